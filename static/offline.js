@@ -1,12 +1,11 @@
 // Lets the page work without a network once it was loaded. `cargo xtask build` puts the version of the site and the list of
-// its files into this worker.
+// its files into `offline.json`.
+//
+// The worker stays the same when the site changes. A browser may put off the change from one worker to the next for minutes,
+// and it holds back the requests of all pages during that change. So a page asks the running worker to keep the new version.
 //
 // Every page gets all its files from its own version: a new page comes from the network, and while it runs it never gets a
 // file of another version from here. What this worker doesn't have goes to the network, as if there were no worker.
-
-const VERSION = "{version}";
-/** The files with their checksums. The page itself is known by the version in it. */
-const FILES = {files};
 
 const PREFIX = `replicarium ${registration.scope} `;
 /** How long the network may take for the page before the one that is here is shown, in milliseconds. */
@@ -14,6 +13,11 @@ const PATIENCE_MS = 5_000;
 /** How long a page may take to say its version, in milliseconds. */
 const REPLY_MS = 5_000;
 const PAGE = "./";
+/** The version of the site, and its files with their checksums. The page itself is known by the version in it. */
+const LIST = "offline.json";
+
+/** The names of this site's caches, one for each version. */
+const cacheNames = async () => (await caches.keys()).filter((name) => name.startsWith(PREFIX));
 
 /** Fetches a file past what the browser has kept of an earlier version, and refuses another content than that of the list. */
 async function fetched(path, integrity) {
@@ -21,18 +25,20 @@ async function fetched(path, integrity) {
   if (!answer.ok) {
     throw new Error(`${path} can't be fetched: status ${answer.status}`);
   }
-  if (path === PAGE && !(await answer.clone().text()).includes(VERSION)) {
-    throw new Error("the site is being updated");
-  }
   return answer;
 }
 
-async function install() {
-  // All of it or nothing: a file that is missing, or of another version, keeps the worker from being installed.
-  const files = await Promise.all([[PAGE, ""], ...Object.entries(FILES)].map(async (file) => [file[0], await fetched(...file)]));
-  const cache = await caches.open(PREFIX + VERSION);
-  await Promise.all(files.map(([path, answer]) => cache.put(path, answer)));
-  await skipWaiting();
+/** Stores all files of a version. If one is missing, or of another version, it stores none. */
+async function store(version, files) {
+  const page = await fetched(PAGE);
+  if (!(await page.clone().text()).includes(version)) {
+    throw new Error("the site is being updated");
+  }
+  const answers = await Promise.all(Object.entries(files).map(async (file) => [file[0], await fetched(...file)]));
+  const cache = await caches.open(PREFIX + version);
+  await Promise.all(answers.map(([path, answer]) => cache.put(path, answer)));
+  // The page comes last, so a cache that has it is complete.
+  await cache.put(PAGE, page);
 }
 
 /** Which version a page is of; none if it doesn't say so. */
@@ -45,18 +51,32 @@ function versionOf(client) {
   });
 }
 
-/** Forgets the versions that no open page is of. */
-async function activate() {
-  await clients.claim();
-  const open = await clients.matchAll({ includeUncontrolled: true });
-  const needed = new Set([VERSION, ...(await Promise.all(open.map(versionOf)))].map((version) => PREFIX + version));
-  const kept = await caches.keys();
-  await Promise.all(kept.filter((name) => name.startsWith(PREFIX) && !needed.has(name)).map((name) => caches.delete(name)));
+/** Forgets the other versions. A page that is still open keeps its files, but no new page opens with them. */
+async function forgetAllBut(version) {
+  for (const name of (await cacheNames()).filter((name) => name !== PREFIX + version)) {
+    await (await caches.open(name)).delete(PAGE);
+    const open = await Promise.all((await clients.matchAll({ includeUncontrolled: true })).map(versionOf));
+    if (!open.includes(name.slice(PREFIX.length))) {
+      await caches.delete(name);
+    }
+  }
+}
+
+/** Keeps the version that the site has now. Several pages may ask for that at once; they take turns. */
+function keep() {
+  return navigator.locks.request(PREFIX, async () => {
+    const { version, files } = await (await fetched(LIST)).json();
+    if (!(await caches.match(PAGE, { cacheName: PREFIX + version }))) {
+      await store(version, files);
+    }
+    await forgetAllBut(version);
+  });
 }
 
 /** The page: the newest there is, or the one that is here if the network does not answer. */
 async function page(request) {
-  const kept = await caches.match(PAGE, { cacheName: PREFIX + VERSION });
+  const pages = await Promise.all((await cacheNames()).map((cacheName) => caches.match(PAGE, { cacheName })));
+  const kept = pages.findLast(Boolean);
   const newest = fetch(request);
   if (!kept) {
     return newest;
@@ -77,8 +97,10 @@ async function file(request, clientId) {
   return kept || fetch(request);
 }
 
-addEventListener("install", (event) => event.waitUntil(install()));
-addEventListener("activate", (event) => event.waitUntil(activate()));
+addEventListener("install", (event) => event.waitUntil(keep().then(() => skipWaiting())));
+addEventListener("activate", (event) => event.waitUntil(clients.claim()));
+// Without a network, or in the middle of an update, the version that is here stays. The next page asks again.
+addEventListener("message", (event) => event.waitUntil(keep().catch(() => {})));
 addEventListener("fetch", (event) => {
   const { request, clientId } = event;
   const address = new URL(request.url);

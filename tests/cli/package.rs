@@ -15,7 +15,7 @@ fn site(name: &str) -> PathBuf {
     fs::create_dir_all(folder.join("exercises")).expect("a folder can be made");
     let map = concat!(env!("CARGO_MANIFEST_DIR"), "/exercises/course.toml");
     fs::copy(map, folder.join("exercises/course.toml")).expect("it can be copied");
-    for path in ["index.html", "offline.js", "embed/scorm.html", "exercises/repair.toml"] {
+    for path in ["index.html", "offline.js", "offline.json", "embed/scorm.html", "exercises/repair.toml"] {
         fs::write(folder.join(path), "x").expect("it can be written");
     }
     folder

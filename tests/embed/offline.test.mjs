@@ -1,6 +1,7 @@
 // The page without a network, and after the site was updated.
 
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit, within } from "./browser.mjs";
@@ -16,9 +17,10 @@ const updated = (path) => {
   if (path === "exercises/one-copy.toml") {
     return `${files(path)}\n# new\n`;
   }
-  if (path === "offline.js") {
-    // The text has another checksum now; it is left out of the list, as the rest of the test needs no checksum of it.
-    return renamed(files(path)).replace(/^ {2}"exercises\/one-copy.toml".*$/m, "");
+  if (path === "offline.json") {
+    const list = JSON.parse(renamed(files(path)));
+    list.files["exercises/one-copy.toml"] = `sha256-${createHash("sha256").update(updated("exercises/one-copy.toml")).digest("base64")}`;
+    return JSON.stringify(list);
   }
   return path === "index.html" ? renamed(files(path)) : files(path);
 };
@@ -29,13 +31,19 @@ async function use(page) {
   await page.keyboard.press("Shift");
 }
 
+const isKept = (page) =>
+  until(() => page.evaluate(async () => (await caches.keys()).length === 1 && navigator.serviceWorker.controller !== null), "the page is kept");
+
+/** The worker holds a lock while it stores and forgets. */
+const rests = (page) => until(() => page.evaluate(async () => (await navigator.locks.query()).held.length === 0), "the worker rests");
+
 test("it works without a network once it was used, and follows an update at once", async () => {
   let current = files;
   const site = await serve({ "/some/path/": (path) => current(path) });
   const address = `${site.origin}/some/path/`;
   const window = await visit(address, { allowed: /ERR_|Failed to load/ });
   await use(window);
-  await until(() => window.evaluate(async () => (await caches.keys()).length === 1 && navigator.serviceWorker.controller !== null), "the page is kept");
+  await isKept(window);
 
   // The site is updated: the next visit shows the new version, and what comes from the old one is gone soon.
   current = updated;
@@ -43,13 +51,13 @@ test("it works without a network once it was used, and follows an update at once
   assert.equal(await versionOf(window), NEXT);
   const text = () => window.evaluate(async () => (await fetch("exercises/one-copy.toml")).text());
   assert.match(await text(), /# new/);
-  // When it begins is up to the browser.
-  await until(() => window.evaluate(async (version) => { const kept = await caches.keys(); return kept.length === 1 && kept[0].endsWith(version); }, NEXT), "only the new version is kept", 180_000);
+  await until(() => window.evaluate(async (version) => { const kept = await caches.keys(); return kept.length === 1 && kept[0].endsWith(version); }, NEXT), "only the new version is kept");
 
   await site.close();
   await window.reload();
   await within(window)("ledger-row-draft.txt").or(within(window)("play")).first().waitFor();
   assert.equal(await versionOf(window), NEXT);
+  assert.match(await text(), /# new/);
   // A lesson that was never opened.
   await window.evaluate(() => { location.hash = "#/course/split-brain"; });
   await within(window)("exercise").waitFor();
@@ -62,15 +70,39 @@ test("a page never gets a file of another version", async () => {
   const old = await visit(site.origin, { allowed: /ERR_|Failed to load/ });
   const keeps = (version) => old.evaluate(async (version) => (await caches.keys()).some((name) => name.endsWith(version)), version);
   await use(old);
-  await until(() => keeps(VERSION), "the page is kept");
+  await isKept(old);
   current = updated;
   const fresh = await visit(site.origin, { context: old.context(), allowed: /ERR_|Failed to load/ });
   await until(() => keeps(NEXT), "the new version is kept too");
+  await rests(fresh);
   const text = (window) => window.evaluate(async () => (await fetch("exercises/redundancy.toml")).ok && (await fetch("exercises/one-copy.toml")).text());
   assert.match(await text(fresh), /# new/);
   // The page that is still open from before has its own texts, with a network and without one.
   assert.doesNotMatch(await text(old), /# new/);
   await site.close();
   assert.doesNotMatch(await text(old), /# new/);
+  await fresh.reload();
+  assert.equal(await versionOf(fresh), NEXT);
   await old.context().close();
+});
+
+test("a site that is half updated does not replace the version that is kept", async () => {
+  let current = files;
+  const site = await serve({ "/": (path) => current(path) });
+  const window = await visit(site.origin, { allowed: /ERR_|Failed to load/ });
+  await use(window);
+  await isKept(window);
+  let isAsked = false;
+  current = (path) => {
+    isAsked ||= path === "offline.json";
+    return path === "exercises/one-copy.toml" ? files(path) : updated(path);
+  };
+  await window.reload();
+  await until(() => isAsked, "the worker asks for the list");
+  await rests(window);
+  await site.close();
+  await window.reload();
+  await within(window)("server-S1").waitFor();
+  assert.equal(await versionOf(window), VERSION);
+  await window.context().close();
 });

@@ -1,6 +1,5 @@
-//! The worker that lets the built page work without a network: it gets the version of the site and the list of its files.
+//! The worker that lets the built page work without a network, and the list of the files that it keeps.
 
-use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
@@ -14,7 +13,7 @@ use crate::project::Project;
 /// What stands in the page where its version is to be.
 const PLACE: &str = "no-version";
 
-/// Puts the worker into the folder of the built site.
+/// Puts the worker and its list into the folder of the built site.
 pub fn add(project: &Project) -> Result<()> {
     let site = project.dist();
     let index = site.join("index.html");
@@ -22,9 +21,9 @@ pub fn add(project: &Project) -> Result<()> {
     let mut files = Vec::new();
     gather(&site, &site, &mut files)?;
     files.sort_unstable();
-    let template = project.root().join("static").join("offline.js");
-    let (page, worker) = written(&page, &files, &read(&template)?)?;
-    for (path, text) in [(index, page), (site.join("offline.js"), worker)] {
+    let worker = read(&project.root().join("static").join("offline.js"))?;
+    let (page, list) = written(&page, &files)?;
+    for (path, text) in [(index, page), (site.join("offline.js"), worker), (site.join("offline.json"), list)] {
         fs::write(&path, text).with_context(|| format!("{} can't be written", path.display()))?;
     }
     Ok(())
@@ -34,21 +33,17 @@ fn read(path: &Path) -> Result<String> {
     fs::read_to_string(path).with_context(|| format!("{} can't be read", path.display()))
 }
 
-/// The page and the worker, both with the version that follows from the page and the files with their checksums.
-fn written(page: &str, files: &[(String, String)], template: &str) -> Result<(String, String)> {
+/// The page and the list, both with the version that follows from the page and the files with their checksums.
+fn written(page: &str, files: &[(String, String)]) -> Result<(String, String)> {
     if page.matches(PLACE).count() != 1 {
         bail!("the built page has no place for its version: {PLACE}");
     }
-    let mut list = String::from("{\n");
-    for (path, checksum) in files {
-        // Writing to a string does not fail.
-        let _ = writeln!(list, "  {path:?}: {checksum:?},");
-    }
-    list.push('}');
-    let digest = Sha256::new().chain_update(page).chain_update(&list).chain_update(template).finalize();
+    let lines: Vec<_> = files.iter().map(|(path, checksum)| format!("  {path:?}: {checksum:?}")).collect();
+    let list = lines.join(",\n");
+    let digest = Sha256::new().chain_update(page).chain_update(&list).finalize();
     let version = digest.iter().take(8).fold(0, |version: u64, byte| version << 8 | u64::from(*byte));
     let version = format!("{version:016x}");
-    Ok((page.replace(PLACE, &version), template.replace("{version}", &version).replace("{files}", &list)))
+    Ok((page.replace(PLACE, &version), format!("{{\"version\": \"{version}\", \"files\": {{\n{list}\n}}}}\n")))
 }
 
 /// The files below a folder that the page may ask for, by their relative addresses, with their checksums.
@@ -64,7 +59,7 @@ fn gather(site: &Path, folder: &Path, files: &mut Vec<(String, String)>) -> Resu
             if address != "embed" {
                 gather(site, &path, files)?;
             }
-        } else if !["index.html", "offline.js"].contains(&address.as_str()) {
+        } else if !["index.html", "offline.js", "offline.json"].contains(&address.as_str()) {
             let bytes = fs::read(&path).with_context(|| format!("{} can't be read", path.display()))?;
             files.push((address, format!("sha256-{}", STANDARD.encode(Sha256::digest(bytes)))));
         }
@@ -80,13 +75,13 @@ mod tests {
     fn the_version_is_another_one_as_soon_as_any_file_is() {
         let page = format!("<html data-version={PLACE}></html>");
         let files = |checksum: &str| vec![("exercises/a.toml".to_owned(), checksum.to_owned())];
-        let (first, worker) = written(&page, &files("one"), "{version} {files}").unwrap();
-        let (second, _) = written(&page, &files("two"), "{version} {files}").unwrap();
+        let (first, list) = written(&page, &files("one")).unwrap();
+        let (second, _) = written(&page, &files("two")).unwrap();
         assert_ne!(first, second);
-        assert_eq!(written(&page, &files("one"), "{version} {files}").unwrap().0, first);
-        let version = worker.split(' ').next().unwrap();
-        assert!(version.len() == 16 && first.contains(version), "{worker}");
-        assert!(worker.contains("\"exercises/a.toml\": \"one\""), "{worker}");
-        assert!(written("<html></html>", &[], "").is_err());
+        assert_eq!(written(&page, &files("one")).unwrap().0, first);
+        let version = list.split('"').nth(3).unwrap();
+        assert!(version.len() == 16 && first.contains(version), "{list}");
+        assert!(list.contains("\"exercises/a.toml\": \"one\""), "{list}");
+        assert!(written("<html></html>", &[]).is_err());
     }
 }

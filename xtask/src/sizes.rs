@@ -59,7 +59,7 @@ pub fn transfer(folder: &Path) -> Result<Transfer> {
     for (path, size) in files.iter().zip(measure(&files)?) {
         let name = path.to_string_lossy();
         // The worker is fetched when everything else has long been there.
-        let part = if name.ends_with("_later.wasm") || name.ends_with("offline.js") {
+        let part = if ["_later.wasm", "offline.js", "offline.json"].iter().any(|end| name.ends_with(end)) {
             &mut transfer.later
         } else if name.ends_with(".wasm") {
             &mut transfer.wasm

@@ -15,7 +15,7 @@ const NEEDED: [&str; 3] = ["index.html", MAP, "embed/scorm.html"];
 /// The map of the course.
 const MAP: &str = "exercises/course.toml";
 /// What belongs to a site of its own only: a platform keeps its own packages.
-const LEFT_OUT: &str = "offline.js";
+const LEFT_OUT: [&str; 2] = ["offline.js", "offline.json"];
 
 /// Files by their addresses within the site.
 pub(super) struct Site(BTreeMap<String, Vec<u8>>);
@@ -29,7 +29,7 @@ impl Site {
         }
         let mut files = BTreeMap::new();
         gather(folder, "", &mut files)?;
-        files.remove(LEFT_OUT);
+        files.retain(|path, _| !LEFT_OUT.contains(&path.as_str()));
         Ok(Self(files))
     }
 
