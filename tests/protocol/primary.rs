@@ -255,6 +255,21 @@ fn who_is_to_go_may_leave_once_the_others_have_everything() {
 }
 
 #[test]
+fn a_new_primary_answers_reads_once_any_successor_would_have_what_it_inherited() {
+    let answers = |in_sync: &[ServerId], ack: Option<Message>| {
+        let mut member = Member::started(S1, &lab::disk(place(1, 5)), |identity| one_ack(&mut identity.settings));
+        member.takes_in(Membership { leaving: [S2].into(), ..membership(1, in_sync, &[]) });
+        if let Some(ack) = ack {
+            member.takes(S2, ack);
+        }
+        member.state.may_answer_reads(member.now)
+    };
+    assert!(!answers(&[S1, S2], None), "S2 may lack it");
+    assert!(answers(&[S1, S2], Some(has(5))), "S2 is to leave, and there is nobody else to wait for");
+    assert!(!answers(&[S1, S2, S3], Some(has(5))), "S3 stays, and may lack it");
+}
+
+#[test]
 fn who_owes_nothing_is_asked_after_a_fifth_of_a_second_and_given_up_after_two() {
     let ask = ["S2: are you there?", "S3: are you there?"];
     let mut member = primary(|_| ());

@@ -88,15 +88,16 @@ impl PrimaryReplica {
 
     fn knows(&self, server: ServerId, peer: &Peer) -> bool {
         let is_fixed = matches!(self.identity.settings.acks, Acks::Count(_));
-        let has_same_disk = || {
-            let named = self.membership.incarnation_of(server);
-            peer.incarnation.is_none_or(|incarnation| incarnation.disk == named.disk) || broken(Mutation::CountNewDisk)
-        };
         match peer.standing {
-            Standing::InSync => has_same_disk(),
-            Standing::Leaving => !is_fixed && has_same_disk(),
+            Standing::InSync => self.has_same_disk(server, peer),
+            Standing::Leaving => !is_fixed && self.has_same_disk(server, peer),
             _ => !is_fixed,
         }
+    }
+
+    fn has_same_disk(&self, server: ServerId, peer: &Peer) -> bool {
+        let named = self.membership.incarnation_of(server);
+        peer.incarnation.is_none_or(|incarnation| incarnation.disk == named.disk) || broken(Mutation::CountNewDisk)
     }
 
     /// Whether this primary may answer reads: its lease runs, and what it inherited is on enough servers.
@@ -107,11 +108,17 @@ impl PrimaryReplica {
         let has_lease = self.identity.control.read_lease.is_none() || now < self.lease_until;
         let is_settled = match settings.acks {
             Acks::Count(count) => {
-                let on_disk =
-                    self.known(leadership).filter(|peer| peer.matched_index >= leadership.inherited_index).count();
-                // Of fewer servers than the acks and the primary any one may be the next primary.
-                let others = self.membership.in_sync.len().saturating_sub(1);
-                leadership.inherited_index == 0 || on_disk >= count.min(others)
+                let has_it = |peer: &Peer| peer.matched_index >= leadership.inherited_index;
+                // Where too few servers stay for the acks, it is enough that every possible next primary has it. A server
+                // that is to leave is one of those, and can't leave until the acks are there.
+                let all_have_it = || {
+                    let mut in_sync =
+                        leadership.peers.iter().filter(|(server, _)| self.membership.in_sync.contains(server));
+                    in_sync.all(|(server, peer)| has_it(peer) && self.has_same_disk(*server, peer))
+                };
+                leadership.inherited_index == 0
+                    || self.known(leadership).filter(|peer| has_it(peer)).count() >= count
+                    || all_have_it()
             }
             Acks::None | Acks::All => true,
         };
