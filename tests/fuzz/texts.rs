@@ -5,54 +5,70 @@ use std::sync::Arc;
 use bolero::check;
 use replicarium::exercise::{Exercise, Submission};
 use replicarium::session::{
-    Opening, Override, Scenario, command_from_line, command_from_text, command_text, setting_from_line,
+    Scenario, Session, command_from_line, command_from_text, command_text, nearest_setting, override_from_line,
 };
-use replicarium::sim::ClientId;
+use replicarium::sim::{ClientId, Span};
 
-use super::{is_a_sentence, open};
+use super::judge::{accepted, advance, judge, run};
+
+/// The most settings or commands of one input.
+const LINES_LIMIT: usize = 8;
+
+/// The built-in scenario that the first byte chooses, and the text that follows.
+fn scenario_and_text(input: &[u8]) -> Option<(&'static Arc<Scenario>, String)> {
+    let (choice, text) = input.split_first()?;
+    let all = Scenario::all();
+    Some((&all[usize::from(*choice) % all.len()], String::from_utf8_lossy(text).into_owned()))
+}
 
 #[test]
 fn a_scenario() {
     check!(name = "scenario").for_each(|input: &[u8]| {
         let source = String::from_utf8_lossy(input);
-        match Scenario::parse("fuzz.toml", &source) {
-            Ok(scenario) => {
-                assert_eq!(*scenario.source, *source, "a scenario keeps its text");
-                open(Opening::new(&Arc::new(scenario), 1));
-            }
-            Err(error) => is_a_sentence(&error),
-        }
+        let Some(scenario) = accepted(Scenario::parse("fuzz.toml", &source)) else { return };
+        assert_eq!(*scenario.source, *source, "a scenario keeps its text");
+        let _ = scenario.advice();
+        run(scenario);
     });
 }
 
 #[test]
 fn a_setting() {
-    let built_in = Scenario::by_slug("three-copies").expect("a built-in scenario");
     check!(name = "setting").for_each(|input: &[u8]| {
-        let line = String::from_utf8_lossy(input);
-        let settings = setting_from_line(&line).into_iter().chain(Override::from_line(&line));
-        for setting in settings {
-            if let Err(error) = Scenario::parse_with("fuzz.toml", &built_in.source, &[setting]) {
-                is_a_sentence(&error);
-            }
+        let Some((built_in, text)) = scenario_and_text(input) else { return };
+        let mut settings = Vec::new();
+        for line in text.lines().take(LINES_LIMIT) {
+            let Some(setting) = override_from_line(line) else {
+                let meant = nearest_setting(line);
+                assert!(
+                    meant.as_deref().is_none_or(|meant| override_from_line(meant).is_some()),
+                    "{meant:?} is no setting"
+                );
+                return;
+            };
+            settings.push(setting);
         }
+        let Some(scenario) = accepted(Scenario::parse_with("fuzz.toml", &built_in.source, &settings)) else { return };
+        let _ = scenario.named_settings();
+        run(scenario);
     });
 }
 
 #[test]
 fn a_command() {
     check!(name = "command").for_each(|input: &[u8]| {
-        let line = String::from_utf8_lossy(input);
-        for read in [command_from_text(&line, 1), command_from_line(&line, 1, ClientId(1))] {
-            match read {
-                Ok(command) => {
-                    if let Some(text) = command_text(&command) {
-                        assert_eq!(command_from_text(&text, 1), Ok(command), "{text} is the same command");
-                    }
-                }
-                Err(error) => is_a_sentence(&error),
+        let Some((built_in, text)) = scenario_and_text(input) else { return };
+        let read = |line| accepted(command_from_line(line, 1, ClientId(1)));
+        let Some(commands) = text.lines().take(LINES_LIMIT).map(read).collect::<Option<Vec<_>>>() else { return };
+        let mut session = Session::new(built_in, 1);
+        for command in commands {
+            if let Some(text) = command_text(&command) {
+                assert_eq!(command_from_text(&text, 1).as_ref(), Ok(&command), "{text} is the same command");
             }
+            accepted(session.apply(command));
+            advance(&mut session, Span::from_millis(200));
         }
+        judge(&session);
     });
 }
 
@@ -60,11 +76,13 @@ fn a_command() {
 fn an_exercise_and_a_submission() {
     check!(name = "submission").for_each(|input: &[u8]| {
         let source = String::from_utf8_lossy(input);
-        if let Err(error) = Submission::read("fuzz.toml", &source) {
-            is_a_sentence(&error);
+        if let Some(submission) = accepted(Submission::read("fuzz.toml", &source))
+            && let Some(text) = submission.text()
+        {
+            assert_eq!(Submission::read("fuzz.toml", &text), Ok(submission), "{text} is the same submission");
         }
-        if let Err(error) = Exercise::parse("fuzz.toml", &source) {
-            is_a_sentence(&error);
+        if let Some(exercise) = accepted(Exercise::parse("fuzz.toml", &source)) {
+            accepted(exercise.drawn(exercise.seed ^ 1));
         }
     });
 }

@@ -1,57 +1,95 @@
 //! A cluster under commands that the input chooses, byte by byte: where random runs draw, a fuzzer can look for a way.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use bolero::check;
-use replicarium::replication::chain;
-use replicarium::replication::primary_replica::Settings;
-use replicarium::replication::{Acks, ControlPolicy, Policy};
 use replicarium::session::{Scenario, Session};
 use replicarium::sim::{Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span};
-use replicarium::world::{Command, Placement, ReadFrom, WorldSettings};
+use replicarium::world::{Command, Placement, ReadFrom};
+
+use super::judge::judge;
 
 /// The most commands of one run.
 const COMMANDS_LIMIT: usize = 60;
+/// How long a healed cluster has to come right.
+const PATIENCE: Span = Span::from_millis(20_000);
 
 #[test]
 fn every_invariant_holds_whatever_is_done() {
     // Here a test is to do the same each time; only a fuzzer goes on from the corpus.
     check!(name = "transitions").with_iterations(0).for_each(|input: &[u8]| {
         let Some((first, transitions)) = input.split_first() else { return };
-        let mut session = Session::new(&Arc::new(scenario(*first)), 1);
+        let mut session = Session::new(scenario(*first), 1);
         for transition in transitions.chunks_exact(3).take(COMMANDS_LIMIT) {
             // What can't be done as things stand is refused.
             let _ = session.apply(command(transition[0], transition[1]));
             session.advance(session.now() + Span::from_millis(u64::from(transition[2]) * 4));
         }
-        assert!(session.violations().is_empty(), "{:?} after {transitions:?}", session.violations());
+        judge(&session);
+        heal(&mut session);
+        comes_to_rest(&mut session);
+        judge(&session);
     });
 }
 
-fn scenario(choice: u8) -> Scenario {
-    let has = |bit: u8| choice & (1 << bit) != 0;
-    let built_in = Scenario::by_slug(if has(6) { "chain" } else { "three-copies" }).expect("a built-in scenario");
-    let policy = Policy {
-        control: ControlPolicy { read_lease: has(2).then(|| Span::from_millis(400)), ..ControlPolicy::default() },
-        primary_replica: Settings {
-            acks: if has(0) { Acks::Count(1) } else { Acks::All },
-            window: if has(1) { 4 } else { 1 },
-            log_limit: if has(3) { 4 } else { 64 },
-            min_in_sync: if has(4) { 2 } else { 1 },
-            ..Settings::default()
-        },
-        chain: chain::Settings { in_flight: if has(1) { 4 } else { 1 }, apportioned_reads: has(0) },
-        files: built_in.settings.policy.files,
-        ..Policy::default()
-    };
-    let coordinators = if has(5) { 3 } else { 1 };
-    Scenario {
-        settings: WorldSettings { policy, coordinators, ..WorldSettings::default() },
-        plan: Vec::new(),
-        chaos: None,
-        expectations: Vec::new(),
-        ..Scenario::clone(built_in)
+/// Ends every fault. The session refuses to end what has not begun.
+fn heal(session: &mut Session) {
+    let view = session.view();
+    let mut commands = vec![Command::HealAll];
+    commands.extend(view.coordinator.nodes.iter().map(|node| Command::RestartCoordinator { node: node.id }));
+    for server in view.servers.iter().map(|server| server.id) {
+        let condition = DiskCondition::default();
+        commands.extend([
+            Command::SetDisk { server, condition },
+            Command::Resume { server },
+            Command::Restart { server },
+        ]);
     }
+    for command in commands {
+        let _ = session.apply(command);
+    }
+}
+
+/// Sooner or later a client can read what the ledger calls safe.
+fn comes_to_rest(session: &mut Session) {
+    let deadline = session.now() + PATIENCE;
+    loop {
+        session.advance(session.now() + Span::from_millis(1_000));
+        let violations = session.check_readable();
+        if violations.is_empty() {
+            return;
+        }
+        assert!(session.now() < deadline, "{violations:?} in the run #{}", session.to_link());
+    }
+}
+
+/// A cluster of three with the settings that the bits of `choice` stand for. It is read from a text, so that a link repeats its run.
+fn scenario(choice: u8) -> &'static Arc<Scenario> {
+    static READ: [OnceLock<Arc<Scenario>>; 256] = [const { OnceLock::new() }; 256];
+    READ[usize::from(choice)].get_or_init(|| {
+        let pick = |bit: u8, set: &'static str, unset| if choice & (1 << bit) == 0 { unset } else { set };
+        let name = pick(6, "chain", "primary-replica");
+        let at_once = pick(1, "4", "1");
+        let rules = if name == "chain" {
+            format!("in_flight = {at_once}, apportioned_reads = {}", pick(0, "true", "false"))
+        } else {
+            let (acks, log_limit, min_in_sync) = (pick(0, "1", "'all'"), pick(3, "4", "64"), pick(4, "2", "1"));
+            format!("window = {at_once}, acks = {acks}, log_limit = {log_limit}, min_in_sync = {min_in_sync}")
+        };
+        let (lease, coordinators, scrub) = (pick(2, "400 ms", "never"), pick(5, "3", "1"), pick(7, "500 ms", "never"));
+        let source = format!(
+            "version = 2
+             title = 'Transitions'
+             teaches = 'Nothing.'
+             story = 'A fuzzer chose these commands.'
+             invitation = 'Which promise is broken?'
+             cluster = {{ zones = ['A', 'B', 'C'], coordinators = {coordinators} }}
+             protocol = {{ name = '{name}', {rules} }}
+             policy = {{ read_lease = '{lease}', scrub_every = '{scrub}' }}
+             files = [{{ name = 'notes.txt', text = 'At first.' }}]"
+        );
+        Arc::new(Scenario::parse("transitions.toml", &source).expect("the text is a scenario"))
+    })
 }
 
 /// One of the kinds of commands, and whom it concerns.

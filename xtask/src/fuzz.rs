@@ -15,13 +15,17 @@ use crate::native;
 use crate::process::{command, output, run};
 use crate::project::Project;
 
-/// Has the compiler count which code runs. None of it needs a nightly one.
+/// Has the compiler count which code runs. None of it needs a nightly one. Comparisons are not traced: the engine
+/// makes too many, and the dictionary has the words that the readers compare with.
 const FLAGS: &str = "--cfg fuzzing --cfg fuzzing_libfuzzer -Cpasses=sancov-module \
-    -Cllvm-args=-sanitizer-coverage-inline-8bit-counters -Cllvm-args=-sanitizer-coverage-level=4 \
-    -Cllvm-args=-sanitizer-coverage-pc-table -Cllvm-args=-sanitizer-coverage-trace-compares";
+    -Cllvm-args=-sanitizer-coverage-inline-8bit-counters -Cllvm-args=-sanitizer-coverage-level=3 \
+    -Cllvm-args=-sanitizer-coverage-pc-table";
+
+/// The tests leave most dependencies unoptimized, and libFuzzer is one of them.
+const OPTIMIZED: &str = r#"profile.test.package."*".opt-level=2"#;
 
 /// The longest input, in bytes.
-const LENGTH_LIMIT: u32 = 4_096;
+const LENGTH_LIMIT: u32 = 8_192;
 
 /// A fuzz target, as its test program tells it.
 struct Target {
@@ -57,20 +61,23 @@ impl Target {
     fn run(&self, project: &Project, words: &Path, seconds: u32) -> Result<()> {
         let folder = Path::new(&self.folder);
         let name = folder.file_name().context("a target has a folder")?;
-        let [found, fewest] = ["found", "fewest"].map(|made| project.target().join("fuzz").join(made).join(name));
+        let [examples, found, fewest] =
+            ["examples", "found", "fewest"].map(|made| project.target().join("fuzz").join(made).join(name));
         let (corpus, crashes) = (folder.join("corpus"), folder.join("crashes"));
         if fewest.exists() {
             fs::remove_dir_all(&fewest)?;
         }
-        for folder in [&found, &fewest, &corpus, &crashes] {
+        for folder in [&examples, &found, &fewest, &corpus, &crashes] {
             fs::create_dir_all(folder)?;
         }
-        let examples = project.root().join("scenarios");
         let (examples, words) = (examples.display(), words.display());
-        let limits = format!("-max_total_time={seconds} -max_len={LENGTH_LIMIT} -timeout=10 -dict={words}");
+        // The entropic schedule searches a list for each place that an input reaches, and a run reaches thousands.
+        let limits = format!("-entropic=0 -max_total_time={seconds} -max_len={LENGTH_LIMIT} -timeout=10 -dict={words}");
         let [known, new, crashes] = [&corpus, &found, &crashes].map(|folder| folder.display());
         run(&mut self.fuzzer(project, &format!("{new} {known} {examples} {limits} -artifact_prefix={crashes}/")))?;
-        run(&mut self.fuzzer(project, &format!("-set_cover_merge=1 {} {known} {new}", fewest.display())))?;
+        // How often an input comes to a place guides the search, but would make the corpus several times as big.
+        let merge = format!("-set_cover_merge=1 -use_counters=0 {} {known} {new} {examples}", fewest.display());
+        run(&mut self.fuzzer(project, &merge))?;
         fs::remove_dir_all(&corpus)?;
         fs::rename(&fewest, &corpus)?;
         Ok(())
@@ -94,10 +101,12 @@ pub fn fuzz(project: &Project, filter: &str, seconds: u32) -> Result<bool> {
     let host = host_triple().context("rustc does not tell its host")?;
     let mut cargo = native::cargo_test(project);
     cargo
+        .args(["--config", OPTIMIZED])
         .args(["--no-default-features", "--test", "fuzz", "--target", &host, "--target-dir"])
         .arg(project.target().join("fuzz"))
         .args(["--", "--nocapture", "--test-threads", "1"])
         .env("RUSTFLAGS", FLAGS)
+        .env("REPLICARIUM_FUZZ_EXAMPLES", project.target().join("fuzz/examples"))
         .env("CARGO_BOLERO_SELECT", "all");
     let told = under("compile the targets", || output(&mut cargo)).0.context("the targets can't be compiled")?;
     let words = write_words(project)?;

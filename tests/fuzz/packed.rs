@@ -1,0 +1,67 @@
+//! Links and stored branches. An input is what they unpack to, since no fuzzer guesses a checksum.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use bolero::check;
+use replicarium::session::{Opening, StoredBranches, Turn};
+use replicarium::sim::Span;
+
+use super::judge::{accepted, advance, judge, open};
+
+const LINK_PREFIX: &str = "r2.";
+
+/// The checksum of a payload, and the payload as one block that is not compressed (RFC 1951, section 3.2.4).
+fn pack(payload: &[u8]) -> Vec<u8> {
+    let length = u16::try_from(payload.len()).expect("inputs are short");
+    [&crc32fast::hash(payload).to_le_bytes()[..], &[1], &length.to_le_bytes(), &(!length).to_le_bytes(), payload]
+        .concat()
+}
+
+/// What stored branches unpack to.
+pub fn payload(packed: &[u8]) -> Vec<u8> {
+    miniz_oxide::inflate::decompress_to_vec(&packed[size_of::<u32>()..]).expect("the engine has packed it")
+}
+
+/// What a link unpacks to.
+pub fn payload_of_link(link: &str) -> Vec<u8> {
+    payload(&URL_SAFE_NO_PAD.decode(&link[LINK_PREFIX.len()..]).expect("the engine has made the link"))
+}
+
+/// The run of the link that has this payload.
+pub fn link_opening(payload: &[u8]) -> Option<Opening> {
+    accepted(Opening::of_link(&format!("{LINK_PREFIX}{}", URL_SAFE_NO_PAD.encode(pack(payload)))))
+}
+
+/// The stored branches that have this payload.
+pub fn branches(payload: &[u8]) -> Option<StoredBranches> {
+    accepted(StoredBranches::read(&pack(payload)))
+}
+
+#[test]
+fn a_link() {
+    check!(name = "link").for_each(|input: &[u8]| {
+        accepted(Opening::of_link(&String::from_utf8_lossy(input)));
+        let Some(mut session) = link_opening(input).and_then(open) else { return };
+        advance(&mut session, Span::from_millis(300));
+        judge(&session);
+    });
+}
+
+#[test]
+fn stored_branches() {
+    check!(name = "branches").for_each(|input: &[u8]| {
+        accepted(StoredBranches::read(input));
+        let Some(stored) = branches(input) else { return };
+        let Some(session) = open(stored.opening()) else { return };
+        let mut branches = stored.with(session);
+        let first = branches.family()[0].id;
+        for turn in [Turn::Undo, Turn::Redo, Turn::To(first)] {
+            let Some(opening) = accepted(branches.opening_for(turn)) else { continue };
+            let opened = opening.map(open);
+            if !matches!(opened, Some(None)) {
+                accepted(branches.turn(turn, opened.flatten()));
+            }
+        }
+        judge(branches.session());
+    });
+}
