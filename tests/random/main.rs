@@ -30,6 +30,10 @@ mod shrink;
 use options::Family;
 use seeds::{deep, for_each_seed, run};
 
+/// A run builds a view after each step. The system's allocator would take a sixth of the time of these tests.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 #[test]
 fn calm() {
     for_each_seed(Family::Calm, 500);
