@@ -5,6 +5,7 @@ use std::ops::Deref;
 use std::rc::Rc;
 
 use crate::check::{CopyHealth, Verdict};
+use crate::event::refusal_sentence;
 use crate::replication::counted;
 use crate::session::{Health, Override, Scenario, StatusLabel, VerdictLabel};
 use crate::sim::{CoordinatorId, FileId, LinkQuality, NodeId, ServerId, Span, Time};
@@ -246,7 +247,7 @@ pub(crate) fn outcome(operation: &OperationView) -> String {
         (OutcomeView::Ok { .. }, OperationKind::Read) => "ok, there is no such file".to_owned(),
         (OutcomeView::Ok { version: Some(version), .. }, _) => format!("ok, {version} is acknowledged"),
         (OutcomeView::Ok { .. }, _) => "ok".to_owned(),
-        (OutcomeView::Refused(reason), _) => format!("refused: {}", uncapitalised(reason)),
+        (OutcomeView::Refused(reason), _) => format!("refused: {}", uncapitalised(&refusal_sentence(*reason))),
         (OutcomeView::Unknown, _) => "no answer in time: it may or may not have been done".to_owned(),
     }
 }

@@ -5,6 +5,7 @@ use serde::Serialize;
 use super::{
     Health, LedgerReport, MessageLabel, OperationLabel, OutcomeLabel, RoleLabel, StatusLabel, milliseconds, node_name,
 };
+use crate::event::refusal_sentence;
 use crate::sim::{GroupId, LinkQuality, NodeId, ServerId};
 use crate::world::{
     CoordinatorView, CopyView, GroupRoleView, GroupView, LinkView, MessageView, OperationView, OutcomeView, ServerView,
@@ -324,7 +325,7 @@ impl From<&OperationView> for OperationReport {
     fn from(operation: &OperationView) -> Self {
         let (version, content, reason) = match &operation.outcome {
             OutcomeView::Ok { version, content } => (*version, content.as_ref(), None),
-            OutcomeView::Refused(reason) => (None, None, Some(reason.clone())),
+            OutcomeView::Refused(reason) => (None, None, Some(refusal_sentence(*reason))),
             OutcomeView::Pending | OutcomeView::Unknown => (None, None, None),
         };
         let text = content.and_then(|content| core::str::from_utf8(content.bytes()).ok());

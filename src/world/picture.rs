@@ -14,7 +14,7 @@ use super::view::{
 };
 use crate::check::{CopyHealth, Oracle as _};
 use crate::client::Outcome;
-use crate::event::{MAIN_GROUP, MessageKind, refusal_sentence};
+use crate::event::{MAIN_GROUP, MessageKind};
 use crate::replication::{Coordinator, Copy, Epoch, GroupSpec, Instance, Membership, ProtocolKind, Revision};
 use crate::sim::{FileId, Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
 
@@ -317,7 +317,7 @@ fn outcome_view(outcome: &Outcome) -> OutcomeView {
                 content: found.and_then(|copy| copy.content.clone()),
             }
         }
-        Outcome::Refused(refusal) => OutcomeView::Refused(refusal_sentence(*refusal)),
+        Outcome::Refused(refusal) => OutcomeView::Refused(*refusal),
         Outcome::Unknown => OutcomeView::Unknown,
     }
 }

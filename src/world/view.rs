@@ -1,6 +1,7 @@
 //! A read-only picture of a world at one moment. The page draws it and knows nothing else.
 
 use crate::check::{CopyHealth, Ledger};
+use crate::client::Refusal;
 use crate::event::{MessageKind, OperationKind};
 use crate::replication::{Contract, Epoch, Policy, Station, Version};
 use crate::sim::{
@@ -315,8 +316,8 @@ pub enum OutcomeView {
         /// What was read.
         content: Option<Content>,
     },
-    /// It was told no; nothing was done. The reason is a sentence.
-    Refused(String),
+    /// It was told no; nothing was done. [`refusal_sentence`](crate::event::refusal_sentence) says why.
+    Refused(Refusal),
     /// No answer came in time: it may or may not have been done.
     Unknown,
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium::check::CopyHealth;
+use replicarium::client::Refusal;
 use replicarium::replication::primary_replica::Fact;
 use replicarium::replication::{Failover, ProtocolFact, ReadsAnywhere, Version};
 use replicarium::sim::{Content, DiskCondition, FileId, GroupId, ServerId, Span};
@@ -372,7 +373,7 @@ fn anyone_is_current(runner: &mut Runner) -> Result<(), Failure> {
 
 fn is_for_want_of_room(runner: &Runner, outcome: Option<&OutcomeView>) -> bool {
     let small = runner.options.settings.disk.capacity_bytes.is_some();
-    small && matches!(outcome, Some(OutcomeView::Refused(reason)) if reason.contains("disk is full"))
+    small && matches!(outcome, Some(OutcomeView::Refused(Refusal::DiskFull)))
 }
 
 /// The outcome of an operation that is asked for up to three times.

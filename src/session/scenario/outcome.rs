@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::expect::{Condition, Counted, Expectation, OperationWord};
 use super::word::{Health, StatusLabel, VerdictLabel};
 use crate::check::CopyHealth;
+use crate::event::refusal_sentence;
 use crate::notation::shown;
 use crate::session::{EventList, Session};
 use crate::sim::{FileId, OperationId, ServerId, Span, Time};
@@ -239,7 +240,9 @@ fn examine_read(view: &View, file: &str, version: u64) -> (bool, String) {
             let found = found.map_or(0, |version| version.0);
             (found == version, format!("it found v{found}"))
         }
-        Some(OutcomeView::Refused(reason)) => (false, format!("it was refused: {}", reason.trim_end_matches('.'))),
+        Some(OutcomeView::Refused(reason)) => {
+            (false, format!("it was refused: {}", refusal_sentence(*reason).trim_end_matches('.')))
+        }
         Some(OutcomeView::Pending | OutcomeView::Unknown) => (false, "it got no answer".to_owned()),
     }
 }
