@@ -76,7 +76,7 @@ impl Target {
         let [known, new, crashes] = [&corpus, &found, &crashes].map(|folder| folder.display());
         run(&mut self.fuzzer(project, &format!("{new} {known} {examples} {limits} -artifact_prefix={crashes}/")))?;
         // How often an input comes to a place guides the search, but would make the corpus several times as big.
-        let merge = format!("-merge=1 -use_counters=0 {} {known} {new} {examples}", fewest.display());
+        let merge = format!("-set_cover_merge=1 -use_counters=0 {} {known} {new} {examples}", fewest.display());
         run(&mut self.fuzzer(project, &merge))?;
         fs::remove_dir_all(&corpus)?;
         fs::rename(&fewest, &corpus)?;
