@@ -46,6 +46,29 @@ const AT_THE_END: f64 = 2.0;
 /// How far it may be behind the clock at 1×, in seconds: it follows in 0.2 s, and frames may be slow here.
 const IN_TIME: f64 = 1.0;
 
+/// How much virtual time passes in a frame, in microseconds, if each step takes a millisecond. The stopwatch of the page is
+/// replaced, so the speed of this machine does not count; `cargo xtask bench --page` measures real frames.
+const FRAMES_OF_A_SLOW_MACHINE: &str = "const done = arguments[0];
+    const clock = () => +document.querySelector('[data-testid=clock]').dataset.micros;
+    const frames = async count => { while (count-- > 0) { await new Promise(requestAnimationFrame); } };
+    const change = async () => {
+        let count = 0;
+        for (const before = clock(); clock() === before && count < 200; count++) { await frames(1); }
+        return count;
+    };
+    let now_ms = performance.now();
+    performance.now = () => ++now_ms;
+    (async () => {
+        await change();
+        const from = clock();
+        await frames(40);
+        const count = 40 + await change();
+        delete performance.now;
+        done((clock() - from) / count);
+    })();";
+/// The steps of 500 µs that would fill a frame of 16 ms on that machine.
+const FRAME_FULL_US: f64 = 16.0 * 500.0;
+
 /// Watches the log for a while: it is at its end, and in step with the clock.
 async fn check_log_follows(page: &Page, when: &str) {
     // Lines come again after what was just done.
@@ -144,13 +167,10 @@ fn a_clock_that_is_behind_says_so_and_frames_go_on() {
             assert_eq!(page.script(shown, Vec::new()).await, json!(true), "it can't be read");
             page.check_accessibility().await;
             page.check_nothing_is_cut_off().await;
-            let count = "const done = arguments[0], began = performance.now(); let frames = 0;
-                const next = () => { frames += 1;
-                    if (performance.now() - began < 2000) { requestAnimationFrame(next); } else { done(frames); } };
-                requestAnimationFrame(next);";
-            let frames = page.client.execute_async(count, Vec::new()).await.expect("frames are counted");
-            // 120 on a machine of one's own.
-            assert!(frames.as_u64().is_some_and(|frames| frames >= 40), "{frames} frames in two seconds");
+            let passed_us = page.client.execute_async(FRAMES_OF_A_SLOW_MACHINE, Vec::new()).await;
+            let passed_us = passed_us.expect("frames go on").as_f64().expect("microseconds");
+            assert!(passed_us > 0.0, "time stands still");
+            assert!(passed_us <= FRAME_FULL_US, "a frame ran {passed_us} µs, which leaves it no time to draw");
             page.speed("1/250×").await;
             page.expect("behind", "data-behind", "false").await;
         });

@@ -130,6 +130,12 @@ fn speed_of_frames_as_fast_as_life() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask bench --page`"]
+fn speed_of_frames_when_the_clock_is_behind() {
+    frames_of("12 servers, 600 writes/s, 60×", &busy_cluster(12, 600), "60×", [16.0, 34.0, 50.0]);
+}
+
+#[test]
+#[ignore = "needs the built page: run `cargo xtask bench --page`"]
 fn speed_of_frames_with_fifty_servers() {
     frames_of("50 servers, 1,000 writes/s, 1/25×", &busy_cluster(50, 1_000), "1/25×", [10.0, 16.0, 34.0]);
 }
