@@ -82,8 +82,8 @@ pub(super) fn fill(file: &str, source: &str, variant: Variant) -> Result<String,
     let mut rest = source;
     while let Some((before, after)) = rest.split_once("{{") {
         filled.push_str(before);
-        let line = source[..source.len() - after.len()].lines().count();
-        let place = |message: String| wrong(file, Some(line), "", &message);
+        let line = || source[..source.len() - after.len()].lines().count();
+        let place = |message: String| wrong(file, Some(line()), "", &message);
         let (name, after) = after.split_once("}}").ok_or_else(|| place(UNENDED.to_owned()))?;
         filled.push_str(&worked_out(name, &values, 0).map_err(place)?);
         rest = after;
@@ -129,16 +129,27 @@ fn wrong(file: &str, line: Option<usize>, field: &str, message: &str) -> Exercis
     ScenarioError { file: file.to_owned(), place, field: field.to_owned(), message: message.to_owned() }.into()
 }
 
-/// Which of its values each name draws in a variant.
-pub(super) fn drawn(file: &str, source: &str, variant: Variant) -> Vec<(String, usize)> {
-    let one = |(name, of): (String, Vec<Value>)| index(file, &name, of.len(), variant).map(|index| (name, index));
-    draws(source).into_iter().filter_map(one).collect()
+/// How many values each name of an exercise can draw. It reads the text once, so trying thousands of seeds is cheap.
+pub(super) struct Choices<'a> {
+    file: &'a str,
+    counts: Vec<(String, usize)>,
 }
 
-/// The values that each name can draw.
-pub(super) fn drawable(source: &str) -> Vec<(String, usize)> {
-    let all = |(name, of): (String, Vec<Value>)| (0..of.len()).map(move |index| (name.clone(), index));
-    draws(source).into_iter().flat_map(all).collect()
+impl<'a> Choices<'a> {
+    pub(super) fn of(file: &'a str, source: &str) -> Self {
+        Self { file, counts: draws(source).into_iter().map(|(name, of)| (name, of.len())).collect() }
+    }
+
+    /// Which of its values each name draws in a variant.
+    pub(super) fn drawn(&self, variant: Variant) -> Vec<(&str, usize)> {
+        let counts = self.counts.iter();
+        counts.filter_map(|(name, count)| Some((name.as_str(), index(self.file, name, *count, variant)?))).collect()
+    }
+
+    /// The values that each name can draw.
+    pub(super) fn all(&self) -> Vec<(&str, usize)> {
+        self.counts.iter().flat_map(|(name, count)| (0..*count).map(|index| (name.as_str(), index))).collect()
+    }
 }
 
 /// Which of so many values a name draws. The exercise's own name is part of it, or all exercises would draw alike.

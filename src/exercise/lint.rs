@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use super::draw;
+use super::draw::Choices;
 use super::error::ExerciseError;
 use super::findings::{Complaint, Findings};
 use super::grade::{Grade, Grading, grade};
@@ -201,10 +201,11 @@ impl Task {
 /// Seeds that draw each value of the exercise at least once, its own seed first.
 fn variants(exercise: &Exercise) -> Vec<u64> {
     let least = if exercise.kind.is_of_questions() { VARIANTS_LEAST } else { 1 };
-    let mut unmet = draw::drawable(&exercise.source);
+    let choices = Choices::of(&exercise.file, &exercise.source);
+    let mut unmet = choices.all();
     let mut seeds = Vec::new();
     for seed in core::iter::once(exercise.seed).chain((1..SEEDS_TRIED).filter(|seed| *seed != exercise.seed)) {
-        let drawn = draw::drawn(&exercise.file, &exercise.source, exercise.variant(seed));
+        let drawn = choices.drawn(exercise.variant(seed));
         let before = unmet.len();
         unmet.retain(|one| !drawn.contains(one));
         if unmet.len() < before || seeds.len() < least {
@@ -219,11 +220,12 @@ fn variants(exercise: &Exercise) -> Vec<u64> {
 
 /// Seeds that draw several names together in ways that none of the others do: what goes well alone may not go together.
 fn together(exercise: &Exercise, others: &[u64]) -> Vec<u64> {
-    let drawn = |seed: u64| draw::drawn(&exercise.file, &exercise.source, exercise.variant(seed));
+    let choices = Choices::of(&exercise.file, &exercise.source);
+    let drawn = |seed: u64| choices.drawn(exercise.variant(seed));
     if drawn(exercise.seed).len() < 2 {
         return Vec::new();
     }
-    let mut met: BTreeSet<Vec<(String, usize)>> = others.iter().map(|seed| drawn(*seed)).collect();
+    let mut met: BTreeSet<Vec<(&str, usize)>> = others.iter().map(|seed| drawn(*seed)).collect();
     (0..SEEDS_TRIED).filter(|seed| met.insert(drawn(*seed))).take(TOGETHER_MOST).collect()
 }
 

@@ -50,7 +50,8 @@ impl Exercise {
     /// can be drawn.
     #[must_use]
     pub fn another(&self, from: u64) -> Option<u64> {
-        let drawn = |seed| draw::drawn(&self.file, &self.source, self.variant(seed));
+        let choices = draw::Choices::of(&self.file, &self.source);
+        let drawn = |seed| choices.drawn(self.variant(seed));
         let own = drawn(self.seed);
         if own.is_empty() {
             return None;
