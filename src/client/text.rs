@@ -13,6 +13,17 @@ const WORDS: [&str; 64] = [
     "grey", "small", "old", "new", "damp", "warm", "still", "sits", "grows", "hides", "waits", "drips", "climbs",
     "sleeps", "turns", "keeps", "copies", "finds", "loses",
 ];
+/// Each word padded with spaces. Copying eight bytes is one instruction, and copying some number of bytes is a call.
+const WORDS_PADDED: [[u8; 8]; 64] = {
+    let mut padded = [[b' '; 8]; 64];
+    let mut index = 0;
+    while index < WORDS.len() {
+        padded[index].split_at_mut(WORDS[index].len()).0.copy_from_slice(WORDS[index].as_bytes());
+        index += 1;
+    }
+    padded
+};
+const WORDS_IN_A_LINE: usize = 10;
 const CONSONANTS: &[u8; 16] = b"bdfghjklmnprstvz";
 const VOWELS: &[u8; 4] = b"aiou";
 
@@ -25,7 +36,8 @@ const VOWELS: &[u8; 4] = b"aiou";
 #[must_use]
 pub fn content_bytes(salt: u64, size_bytes: u64) -> Vec<u8> {
     let size = usize::try_from(size_bytes.min(CONTENT_LIMIT_BYTES)).unwrap_or(0);
-    let mut bytes = Vec::with_capacity(size + 80);
+    let room = size + WORDS_IN_A_LINE * 8;
+    let mut bytes = Vec::with_capacity(room);
     for quarter in [48, 32, 16, 0] {
         // Sixteen bits make a word of five letters: four for each consonant, two for each vowel.
         let bits = salt >> quarter;
@@ -33,14 +45,17 @@ pub fn content_bytes(salt: u64, size_bytes: u64) -> Vec<u8> {
         bytes.extend(letters.map(|(shift, consonant)| letter(bits >> shift, consonant)));
         bytes.push(if quarter == 0 { b'\n' } else { b'-' });
     }
-    let mut state = salt;
-    while bytes.len() < size {
+    let (mut state, mut end) = (salt, bytes.len());
+    bytes.resize(room, 0);
+    while end < size {
         let mut bits = next(&mut state);
-        for place in 0..10 {
-            bytes.extend_from_slice(WORDS[low_bits(bits, 6)].as_bytes());
-            bytes.push(if place == 9 { b'\n' } else { b' ' });
+        for _ in 0..WORDS_IN_A_LINE {
+            let word = low_bits(bits, 6);
+            bytes[end..end + 8].copy_from_slice(&WORDS_PADDED[word]);
+            end += WORDS[word].len() + 1;
             bits >>= 6;
         }
+        bytes[end - 1] = b'\n';
     }
     bytes.truncate(size);
     bytes
