@@ -170,7 +170,7 @@ impl FileHistory {
     }
 
     fn descends_from(&self, revision: Revision, ancestor: Revision) -> bool {
-        self.lineage(revision).any(|member| member == ancestor)
+        revision == ancestor || self.lineage(revision).any(|member| member == ancestor)
     }
 
     /// A revision and all those before it, each once. Their versions count down, so there is an end.

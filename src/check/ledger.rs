@@ -1,6 +1,7 @@
 //! The survival ledger: for each file, what was acknowledged and which copies of it are left.
 
 use std::collections::BTreeSet;
+use std::fmt;
 
 use crate::replication::Version;
 use crate::sim::{FileId, ServerId};
@@ -197,7 +198,7 @@ pub struct FileEvidence {
     pub paused: Vec<ServerId>,
     /// Who answers clients.
     pub served_by: ServedBy,
-    /// Servers that answer readers who take what any server has: they have what was acknowledged.
+    /// While no primary runs, the servers that give what was acknowledged to readers who ask any server.
     pub readers: Vec<ServerId>,
     /// Who answers readers in the place of the primary, if its copy is corrupt.
     pub corrupt_reader: Option<ServerId>,
@@ -261,31 +262,31 @@ impl FileEvidence {
         }
         let others = if down.is_empty() { String::new() } else { format!(", and on the {}", self.disks(&down)) };
         if !self.suffices_without(None) {
-            return (Verdict::Unavailable, format!("Too little of {what} is on {}{others}.", list(&up)));
+            return (Verdict::Unavailable, format!("Too little of {what} is on {}{others}.", Listed(&up)));
         }
         if self.served_by == ServedBy::OnlyServer {
-            return (Verdict::AtRisk, format!("Its only copy is on {}.", list(&up)));
+            return (Verdict::AtRisk, format!("Its only copy is on {}.", Listed(&up)));
         }
         if let (Some((_, CopyHealth::Fresh)), Some(reader)) = (primary, self.corrupt_reader) {
             let reason =
-                format!("The copy on {reader}, which answers readers, is corrupt; {what} is on {}.", list(&up));
+                format!("The copy on {reader}, which answers readers, is corrupt; {what} is on {}.", Listed(&up));
             return (Verdict::AtRisk, reason);
         }
         match primary {
             None if !self.readers.is_empty() => {
                 let reason =
-                    format!("No primary takes changes of it; readers still get {what} from {}.", list(&self.readers));
+                    format!("No primary takes changes of it; readers still get {what} from {}.", Listed(&self.readers));
                 (Verdict::AtRisk, reason)
             }
-            None => (Verdict::Unavailable, format!("No primary serves it; {what} is on {}.", list(&have))),
+            None => (Verdict::Unavailable, format!("No primary serves it; {what} is on {}.", Listed(&have))),
             Some((primary, CopyHealth::Corrupt)) => {
-                let reason = format!("The copy on the primary {primary} is corrupt; {what} is on {}.", list(&up));
+                let reason = format!("The copy on the primary {primary} is corrupt; {what} is on {}.", Listed(&up));
                 (Verdict::AtRisk, reason)
             }
             Some((primary, CopyHealth::Stale | CopyHealth::Missing)) => {
                 let others = match have.as_slice() {
                     [one] => format!("{one} has it, but must follow the primary and drop it"),
-                    more => format!("{} have it, but must follow the primary and drop it", list(more)),
+                    more => format!("{} have it, but must follow the primary and drop it", Listed(more)),
                 };
                 let reason = format!("The primary {primary} lacks {what}; {others}.");
                 (Verdict::LostAcknowledged, reason)
@@ -293,13 +294,13 @@ impl FileEvidence {
             Some((_, CopyHealth::Fresh)) if self.survives_one() => {
                 let is_ahead = |server: &ServerId| self.ahead.iter().any(|(ahead, _)| ahead == server);
                 let have: Vec<ServerId> = up.iter().filter(|server| !is_ahead(server)).copied().collect();
-                (Verdict::Safe, format!("{what} is on {}{others}.{}", list(&have), self.strays()))
+                (Verdict::Safe, format!("{what} is on {}{others}.{}", Listed(&have), self.strays()))
             }
             Some((_, CopyHealth::Fresh)) if down.is_empty() => {
                 let disk = if up.len() == 1 { "that disk" } else { "one of these disks" };
-                (Verdict::AtRisk, format!("{what} is only on {}; losing {disk} loses it.", list(&up)))
+                (Verdict::AtRisk, format!("{what} is only on {}; losing {disk} loses it.", Listed(&up)))
             }
-            Some((_, CopyHealth::Fresh)) => (Verdict::AtRisk, format!("{what} is on {}{others}.", list(&up))),
+            Some((_, CopyHealth::Fresh)) => (Verdict::AtRisk, format!("{what} is on {}{others}.", Listed(&up))),
         }
     }
 
@@ -307,7 +308,7 @@ impl FileEvidence {
     fn judge_members(&self, what: &str, needed: usize) -> (Verdict, String) {
         let running = self.holdings.iter().filter(|holding| holding.is_up).count();
         let have = self.servers(|holding| holding.share != Share::Nothing);
-        let place = format!("{what} on {}", list(&have));
+        let place = format!("{what} on {}", Listed(&have));
         if running < needed || !self.suffices_without(None) {
             (Verdict::Unavailable, format!("{place}: too few of them run."))
         } else if running > needed && self.survives_one() {
@@ -327,7 +328,7 @@ impl FileEvidence {
         };
         match servers {
             [one] => format!("disk of {one}, which is {state}"),
-            more => format!("disks of {}, which are {state}", list(more)),
+            more => format!("disks of {}, which are {state}", Listed(more)),
         }
     }
 
@@ -354,11 +355,11 @@ impl FileEvidence {
         let stale = self.servers(|holding| holding.health == CopyHealth::Stale);
         let corrupt = self.servers(|holding| holding.health == CopyHealth::Corrupt);
         if !left.is_empty() {
-            format!("{what} {were} acknowledged, and too little is left on {}.", list(&left))
+            format!("{what} {were} acknowledged, and too little is left on {}.", Listed(&left))
         } else if !corrupt.is_empty() {
-            format!("{what} {were} acknowledged; only a corrupt copy is left on {}.", list(&corrupt))
+            format!("{what} {were} acknowledged; only a corrupt copy is left on {}.", Listed(&corrupt))
         } else if !stale.is_empty() {
-            format!("{what} {were} acknowledged; only a stale copy is left on {}.", list(&stale))
+            format!("{what} {were} acknowledged; only a stale copy is left on {}.", Listed(&stale))
         } else {
             format!("{what} {were} acknowledged, but no disk has a copy any more.")
         }
@@ -369,12 +370,17 @@ impl FileEvidence {
     }
 }
 
-fn list(servers: &[ServerId]) -> String {
-    let names: Vec<String> = servers.iter().map(ToString::to_string).collect();
-    match names.as_slice() {
-        [] => "no server".to_owned(),
-        [one] => one.clone(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+/// Servers as a sentence names them: "S1, S2 and S3".
+struct Listed<'a>(&'a [ServerId]);
+
+impl fmt::Display for Listed<'_> {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Some((last, others)) = self.0.split_last() else { return formatter.write_str("no server") };
+        for (count, server) in (1..).zip(others) {
+            server.fmt(formatter)?;
+            formatter.write_str(if count == others.len() { " and " } else { ", " })?;
+        }
+        last.fmt(formatter)
     }
 }
 

@@ -84,7 +84,7 @@ fn of_files(session: &Session) -> Vec<Condition> {
             let versions = (1..=version.0).rev().take(VERSIONS);
             conditions.extend(versions.map(|version| Condition::Acknowledged { file: file(), version }));
         }
-        let read = view.operations.iter().rev().find(|one| one.name == row.name && one.kind == OperationKind::Read);
+        let read = view.operations.iter().rev().find(|one| *one.name == row.name && one.kind == OperationKind::Read);
         if let Some(OutcomeView::Ok { version, .. }) = read.map(|read| &read.outcome) {
             let found = version.map_or(0, |version| version.0);
             let versions = (0..=found).rev().take(VERSIONS);

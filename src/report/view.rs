@@ -333,7 +333,7 @@ impl From<&OperationView> for OperationReport {
             operation: operation.id.0,
             client: node_name(NodeId::Client(operation.client)),
             kind: OperationLabel::from(&operation.kind),
-            file: operation.name.clone(),
+            file: operation.name.to_string(),
             started_ms: milliseconds(operation.started),
             ended_ms: operation.ended.map(milliseconds),
             outcome: OutcomeLabel::from(&operation.outcome),

@@ -48,6 +48,11 @@ impl Catalogue {
         self.entry(file).map_or("?", |entry| &entry.name)
     }
 
+    /// The name, to be kept without copying it.
+    pub fn name_shared(&self, file: FileId) -> Arc<str> {
+        self.entry(file).map_or_else(|| Arc::from("?"), |entry| Arc::clone(&entry.name))
+    }
+
     pub fn group(&self, file: FileId) -> Option<GroupId> {
         self.entry(file).map(|entry| entry.group)
     }

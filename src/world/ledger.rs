@@ -77,6 +77,7 @@ impl World {
             let version = self.servers.instance(*id, group)?.copy_on_disk(file)?.version;
             newest.is_some_and(|newest| version > newest).then_some((*id, version))
         };
+        let stands_in = |id: &ServerId| primary.is_none() && self.answers_anyone(*id, group, file);
         let evidence = FileEvidence {
             ahead: if under_way { Vec::new() } else { instances.iter().filter_map(ahead).collect() },
             acknowledged: last.map(|last| last.revision.version),
@@ -95,7 +96,7 @@ impl World {
                 }
                 _ => ServedBy::Primary(held.map(|(id, copy)| (id, self.health(file, copy)))),
             },
-            readers: instances.iter().copied().filter(|id| self.answers_anyone(*id, group, file)).collect(),
+            readers: instances.iter().copied().filter(stands_in).collect(),
             corrupt_reader: primary.and_then(|(_, instance)| instance.reader()).filter(is_corrupt),
             lost_before: self.history.overwritten_by_loss(file).to_vec(),
         };

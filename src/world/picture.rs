@@ -211,7 +211,7 @@ impl World {
     /// The links between servers and to the coordinator; those to clients are not shown.
     fn link_views(&self) -> Vec<LinkView> {
         let nodes: Vec<NodeId> = self.network.nodes().filter(|node| !matches!(node, NodeId::Client(_))).collect();
-        let mut views = Vec::new();
+        let mut views = Vec::with_capacity(nodes.len() * nodes.len() / 2);
         for (index, first) in nodes.iter().enumerate() {
             for second in &nodes[index + 1..] {
                 views.push(self.link_view(*first, *second));
@@ -278,7 +278,7 @@ impl World {
             client: operation.client,
             kind: operation.kind,
             file: operation.file,
-            name: self.file_name(operation.file).to_owned(),
+            name: self.catalogue.name_shared(operation.file),
             started: operation.started,
             ended,
             outcome,

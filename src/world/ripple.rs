@@ -70,7 +70,7 @@ impl View {
             primary,
             last: self.servers.iter().filter(|server| server.role == Role::Replica).find(ends).map(|server| server.id),
             replicas: follows.into_iter().map(|server| (server, said(server))).collect(),
-            file: of.map(|of| of.name.clone()),
+            file: of.map(|of| of.name.to_string()),
             step,
             under_way: changes().filter(pending).count(),
             acks: self.policy.promises().acks.by,
@@ -94,7 +94,7 @@ impl View {
         }
         let Some(waiting) = self.waiting_at(primary) else { return RippleStep::Asked };
         let asks = self.goes(MessageKind::Request, of.file, Some(client), primary);
-        let waits_its_turn = waiting.queued > 0 && waiting.next_file.as_ref() == Some(&of.name);
+        let waits_its_turn = waiting.queued > 0 && waiting.next_file.as_deref() == Some(&*of.name);
         let acks = waiting.acks > 0 || self.goes(MessageKind::Ack, of.file, None, primary);
         match (asks || waits_its_turn, acks) {
             (true, _) => RippleStep::Asked,

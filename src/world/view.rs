@@ -1,5 +1,7 @@
 //! A read-only picture of a world at one moment. The page draws it and knows nothing else.
 
+use std::sync::Arc;
+
 use crate::check::{CopyHealth, Ledger};
 use crate::client::Refusal;
 use crate::event::{MessageKind, OperationKind};
@@ -334,7 +336,7 @@ pub struct OperationView {
     /// The file or the service.
     pub file: FileId,
     /// The name of the file.
-    pub name: String,
+    pub name: Arc<str>,
     /// When it was asked.
     pub started: Time,
     /// When the client learned the outcome.

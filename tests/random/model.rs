@@ -100,7 +100,6 @@ pub struct Model {
     came_in: BTreeMap<(GroupId, ServerId), u64>,
     clocks_were_set: bool,
     groups: BTreeMap<FileId, GroupId>,
-    names: BTreeMap<FileId, String>,
     pub rotted: bool,
 }
 
@@ -131,7 +130,6 @@ impl Model {
             came_in: BTreeMap::new(),
             clocks_were_set: false,
             groups: BTreeMap::new(),
-            names: BTreeMap::new(),
             rotted: false,
         }
     }
@@ -525,7 +523,6 @@ impl Model {
             }
         }
         for row in &view.ledger.rows {
-            self.names.insert(row.file, row.name.clone());
             let is_void = self.kept.get(&row.file).is_none_or(|kept| kept.is_void);
             let is_void = is_void || (self.ever_void.contains(&row.file) && row.reason.contains("took its place"));
             if row.verdict == Verdict::LostAcknowledged && !is_void {

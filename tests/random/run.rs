@@ -30,6 +30,8 @@ pub struct Runner {
     pub is_at_rest: bool,
     /// What clients asked for and were told.
     pub registers: Registers,
+    /// The operation that the last command started.
+    pub started: Option<OperationId>,
     heard: usize,
     given: Given,
 }
@@ -53,6 +55,7 @@ impl Runner {
             options: options.clone(),
             is_at_rest: false,
             registers: Registers::default(),
+            started: None,
             heard: 0,
             given: Given::default(),
         };
@@ -140,6 +143,7 @@ impl Runner {
         let applied = self.session.apply(command.clone());
         let is_done = applied.is_ok();
         let started = applied.ok().flatten();
+        self.started = started;
         if let Some(operation) = started {
             let (file, asked) = match &command {
                 Command::Write { file, content, .. } => (file, Asked::Change(Some(content.clone()))),

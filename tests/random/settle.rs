@@ -383,7 +383,7 @@ pub fn try_until_ok(runner: &mut Runner, command: &Command) -> Result<Option<Out
         if !runner.give(command.clone())? {
             return not_yet(format!("{command:?} is refused")).map(|()| None);
         }
-        let started = runner.session.view().operations.iter().map(|operation| operation.id).max();
+        let started = runner.started;
         let ended = |view: &View| {
             let found = view.operations.iter().find(|operation| Some(operation.id) == started);
             found.filter(|operation: &&OperationView| operation.ended.is_some()).map(|found| found.outcome.clone())

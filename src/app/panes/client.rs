@@ -63,7 +63,7 @@ fn item(operation: &OperationView, start: Time, act: &Callback<Act>) -> Html {
     };
     html! {
         <li key={operation.id.0.to_string()} class={classes!("operation", slug)} data-testid="operation" data-outcome={slug}
-            data-kind={labels::operation_verb(operation.kind).to_lowercase()} data-file={operation.name.clone()}>
+            data-kind={labels::operation_verb(operation.kind).to_lowercase()} data-file={operation.name.to_string()}>
             <span class="op-mark" aria-hidden="true">{ mark }</span>
             <div>
                 <b>{ format!("{} {}", labels::operation_verb(operation.kind), labels::fit(&operation.name, 24)) }</b>
@@ -71,7 +71,7 @@ fn item(operation: &OperationView, start: Time, act: &Callback<Act>) -> Html {
                 <p>{ labels::outcome(operation) }</p>
                 if let Some(content) = content {
                     <div class="row-actions">
-                        { specimen_buttons(&Specimen { name: operation.name.clone(), origin: "as the client read it".to_owned(), content }, act) }
+                        { specimen_buttons(&Specimen { name: operation.name.to_string(), origin: "as the client read it".to_owned(), content }, act) }
                     </div>
                 }
             </div>

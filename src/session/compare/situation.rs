@@ -154,7 +154,7 @@ fn waiting(session: &Session, verdict: &str) -> Option<Situation> {
     if stuck.is_none() && has_primary {
         return None;
     }
-    let mut names: Vec<&str> = pending.iter().map(|operation| operation.name.as_str()).collect();
+    let mut names: Vec<&str> = pending.iter().map(|operation| &*operation.name).collect();
     names.sort_unstable();
     names.dedup();
     let what = match names.as_slice() {
