@@ -190,7 +190,8 @@ fn nodes(rest: &[&str]) -> Option<Vec<NodeId>> {
             },
         });
     }
-    Some(found)
+    let is_zero = |node: &NodeId| matches!(node, NodeId::Client(ClientId(0)) | NodeId::Coordinator(CoordinatorId(0)));
+    (!found.iter().any(is_zero)).then_some(found)
 }
 
 fn two_nodes(rest: &[&str]) -> Option<(NodeId, NodeId)> {
@@ -431,6 +432,12 @@ mod tests {
         ] {
             drop(read_line(line));
         }
-        assert!(read_line("kill S0").is_err());
+    }
+
+    #[test]
+    fn nodes_are_numbered_from_one() {
+        for line in ["kill S0", "partition S1 C0", "cut S1 client 0", "cut S1 coordinator 0"] {
+            assert!(read_line(line).is_err(), "{line}");
+        }
     }
 }

@@ -68,7 +68,7 @@ impl World {
         };
         let servers = self.servers.count() as u64;
         let in_all: u64 = faults.iter().map(|fault| u64::from(fault.per_minute_hundredths)).sum();
-        let expected = in_all * servers * (span.as_micros() / 1_000) / 6_000_000;
+        let expected = in_all.saturating_mul(servers).saturating_mul(span.as_micros() / 1_000) / 6_000_000;
         let is_known_length = span > Span::ZERO && span <= CHAOS_SPAN_LIMIT;
         if kinds.is_empty()
             || kinds.len() < faults.len()
