@@ -256,6 +256,8 @@ pub fn wasm(project: &Project, ready: &Ready) -> Command {
     let mut cargo = native::cargo_test(project);
     cargo
         .args(["--target", TARGET])
+        // The runner spends most of its time on debug information, and then drops it. The tests' profile inherits this.
+        .env("CARGO_PROFILE_DEV_DEBUG", "false")
         .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", "wasm-bindgen-test-runner")
         .env("WASM_BINDGEN_TEST_TIMEOUT", BROWSER_TEST_SECONDS);
     ready.toolchain.choose_for(&mut cargo, project);
