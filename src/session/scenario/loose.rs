@@ -6,7 +6,9 @@ use std::borrow::Cow;
 use super::named::{self, from_the_beginning, policy_rule, rest_after, value_of};
 use super::plan::command_from_text;
 use crate::sim::{ClientId, Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span, ZoneId};
-use crate::world::{Command, Direction, Placement, RandomFault, RandomFaultKind, ReadFrom};
+use crate::world::{
+    Command, CommandError, Direction, Placement, RandomFault, RandomFaultKind, ReadFrom, SLOW_FACTOR_LIMIT,
+};
 
 /// For how long faults begin when nobody says it.
 const CHAOS_SPAN: Span = Span::from_millis(20_000);
@@ -116,7 +118,18 @@ fn loose(line: &str, number: u64, busy: ClientId) -> Option<Result<Command, Stri
     let plain: Vec<&str> = line.split_whitespace().filter(|word| !word.eq_ignore_ascii_case("the")).collect();
     let plain = plain.join(" ");
     let rest = |verb: &str| rest_after(&plain, verb).map(|rest| rest.trim_start_matches(['=', ' ']));
-    FORMS.iter().find_map(|(verb, form, _)| form(&words(rest(verb)?))).map(Ok)
+    FORMS.iter().find_map(|(verb, form, _)| form(&words(rest(verb)?))).map(within_limits)
+}
+
+/// Refuses a factor that no scenario can hold, so that every typed command can be saved and read again.
+fn within_limits(command: Command) -> Result<Command, String> {
+    if let Command::SetLink { quality: LinkQuality { slow_factor, .. }, .. }
+    | Command::SetDisk { condition: DiskCondition { slow_factor, .. }, .. } = command
+        && slow_factor > SLOW_FACTOR_LIMIT
+    {
+        return Err(CommandError::BadSlowFactor(slow_factor).to_string());
+    }
+    Ok(command)
 }
 
 /// A rule of the policy or of the workload: `acks = 1`, `set acks 1`, `fencing off`, `rate 5`.
@@ -431,6 +444,15 @@ mod tests {
             "rate = {",
         ] {
             drop(read_line(line));
+        }
+    }
+
+    #[test]
+    fn a_slow_factor_has_the_limit_of_a_scenario() {
+        for start in ["slow S1 S2", "slow disk S1"] {
+            assert!(read_line(&format!("{start} 1000x")).is_ok(), "{start}");
+            let sentence = read_line(&format!("{start} 1001x")).expect_err(start);
+            assert!(sentence.ends_with("a factor of 1 to 1000, not 1001"), "{sentence}");
         }
     }
 
