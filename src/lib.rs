@@ -22,28 +22,24 @@
 //! ```
 //!
 //! The features: `app` is the page, `cli` the command line, `api` the interface for JavaScript; without any of them
-//! there is only the engine, and no browser crate.
+//! there is only the engine, and no browser crate. The layers live in the crates `replicarium-*`; only the paths of
+//! this crate are promised to stay.
 
-pub mod check;
-pub mod client;
-pub mod event;
-pub mod exercise;
-pub mod glossary;
-pub mod notation;
-pub mod replication;
 pub mod session;
-pub mod sim;
-pub mod text;
-pub mod world;
-
-#[cfg(feature = "report")]
-pub mod report;
 
 #[cfg(feature = "api")]
-pub mod api;
-
+#[doc(inline)]
+pub use replicarium_api as api;
+#[doc(inline)]
+pub use replicarium_course::{self as exercise, glossary};
+#[doc(inline)]
+pub use replicarium_engine::{check, client, event, notation, replication, sim, text, world};
 #[cfg(feature = "app")]
-pub mod app;
+#[doc(inline)]
+pub use replicarium_page as app;
+#[cfg(feature = "report")]
+#[doc(inline)]
+pub use replicarium_report as report;
 
 #[cfg(test)]
 mod tests {

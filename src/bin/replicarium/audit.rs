@@ -52,7 +52,7 @@ struct Audited {
 
 /// Tries every single fault, and tells the smallest sets that do harm.
 pub fn audit(arguments: &Arguments) -> Result<Ending> {
-    let target = Target::Output.check()?;
+    let target = Target::Output;
     let scenario = arguments.choice.load()?;
     let interruption = Interruption::watch()?;
     let mut session = Session::new(&scenario, arguments.seed.unwrap_or(scenario.seed));

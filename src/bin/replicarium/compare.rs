@@ -61,7 +61,7 @@ struct Compared {
 
 /// Runs both and tells in what they differ.
 pub fn compare(arguments: &Arguments) -> Result<Ending> {
-    let target = Target::Output.check()?;
+    let target = Target::Output;
     let (a, b) = load(arguments)?;
     let interruption = Interruption::watch()?;
     let seed = arguments.seed.unwrap_or(a.seed);

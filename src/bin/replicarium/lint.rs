@@ -42,7 +42,7 @@ struct ComplaintReport {
 
 /// Looks at exercises and tells what is wrong with them.
 pub fn lint(arguments: &Arguments) -> Result<Ending> {
-    let target = Target::Output.check()?;
+    let target = Target::Output;
     let mut texts: Vec<(String, String)> = Vec::new();
     if arguments.files.is_empty() {
         texts.extend(BUILT_IN.iter().map(|(id, text)| (format!("{id}.toml"), (*text).to_owned())));

@@ -3,7 +3,7 @@
 
 use std::io::{self, ErrorKind, Write};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 use replicarium::text::visible;
 use serde::Serialize;
 
@@ -19,15 +19,6 @@ pub enum Target {
 }
 
 impl Target {
-    /// Says so before any work is done if what is written there would be lost.
-    pub fn check(self) -> Result<Self> {
-        match self {
-            Self::Output if streams::output_was_closed() => bail!("the standard output is closed"),
-            Self::Error if streams::error_was_closed() => bail!("the standard error is closed"),
-            Self::Output | Self::Error => Ok(self),
-        }
-    }
-
     /// Writes a value as indented JSON.
     pub fn json(self, value: &impl Serialize) -> Result<()> {
         let json = serde_json::to_string_pretty(value).context("the report can't be written")?;

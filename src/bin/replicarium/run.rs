@@ -179,7 +179,7 @@ impl RunReport {
 /// Runs a scenario and tells what became of it.
 pub fn run(arguments: &Arguments) -> Result<Ending> {
     let takes_output = arguments.trace.as_deref().is_some_and(trace::is_standard_output);
-    let target = if takes_output { Target::Error } else { Target::Output }.check()?;
+    let target = if takes_output { Target::Error } else { Target::Output };
     let scenario = arguments.choice.load()?;
     let trace = arguments.trace.as_deref().map(|path| Trace::open(path, arguments.choice.path())).transpose()?;
     let figures = arguments.csv.as_deref().map(|path| FiguresFile::open(path, &arguments.choice)).transpose()?;

@@ -23,7 +23,7 @@ pub struct Arguments {
 
 /// Lists the built-in scenarios, or writes the text of one.
 pub fn list(arguments: &Arguments) -> Result<Ending> {
-    let target = Target::Output.check()?;
+    let target = Target::Output;
     if let Some(slug) = &arguments.slug {
         let Some(scenario) = Scenario::by_slug(slug) else {
             let meant = suggest::nearest(slug, Scenario::all().iter().map(|one| one.slug()));

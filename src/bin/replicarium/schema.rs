@@ -8,6 +8,6 @@ use crate::output::Target;
 
 /// Writes the JSON schema of the scenario format.
 pub fn print() -> Result<Ending> {
-    Target::Output.check()?.write(&scenario_schema())?;
+    Target::Output.write(&scenario_schema())?;
     Ok(Ending::Well)
 }

@@ -46,7 +46,7 @@ pub struct Arguments {
 
 /// Runs a scenario under many seeds and tells how often it went wrong.
 pub fn sweep(arguments: &Arguments) -> Result<Ending> {
-    let target = Target::Output.check()?;
+    let target = Target::Output;
     let scenario = arguments.choice.load()?;
     let last_seed = arguments.first_seed.checked_add(arguments.seeds - 1);
     let last_seed = last_seed.context("the last of the seeds is beyond what a seed can be")?;

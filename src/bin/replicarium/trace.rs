@@ -10,7 +10,7 @@ use replicarium::session::Session;
 use replicarium::text::quoted;
 
 use crate::load::Choice;
-use crate::output::{Target, unless_reader_has_left};
+use crate::output::unless_reader_has_left;
 
 /// Where a trace goes.
 pub struct Trace {
@@ -28,7 +28,6 @@ impl Trace {
     /// the file that the run is read from, if it is one.
     pub fn open(path: &Path, scenario: Option<&Path>) -> Result<Self> {
         let out: Box<dyn Write> = if is_standard_output(path) {
-            Target::Output.check()?;
             Box::new(io::stdout())
         } else {
             if is_same(scenario, path) {

@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result};
 use clap::Parser as _;
 use replicarium::text::{shortened, visible};
 
-use crate::output::{Target, unless_reader_has_left};
+use crate::output::unless_reader_has_left;
 use crate::{CommandLine, REFUSED};
 
 /// Tells what the reader of the arguments has to say, and the exit code that belongs to it.
@@ -16,7 +16,6 @@ pub fn tell(answer: &clap::Error) -> Result<u8> {
         let _ = with_visible_arguments().as_ref().unwrap_or(answer).print();
         return Ok(REFUSED);
     }
-    Target::Output.check()?;
     unless_reader_has_left(answer.print()).context("the help can't be written")?;
     Ok(0)
 }

@@ -35,7 +35,7 @@ pub struct Arguments {
 
 /// Explains what is wrong with a file, and searches for the cheapest change that would have saved it.
 pub fn why(arguments: &Arguments) -> Result<Ending> {
-    let target = Target::Output.check()?;
+    let target = Target::Output;
     if arguments.file.trim().is_empty() {
         bail!("the name of the file is empty; expected one such as notes.txt");
     }

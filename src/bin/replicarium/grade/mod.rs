@@ -80,7 +80,7 @@ impl Graded {
 
 /// Grades submissions.
 pub fn grade(arguments: &Arguments) -> Result<Ending> {
-    let target = Target::Output.check()?;
+    let target = Target::Output;
     let exercise = exercise::load(&arguments.exercise)?;
     let secret = match &arguments.secret {
         Some(path) => Secret::read(&path.display().to_string(), &exercise::read(path, SUBMISSION_SIZE_LIMIT_BYTES)?)?,

@@ -57,7 +57,7 @@ impl Version {
 
 /// Makes the package and says what is in it.
 pub fn package(arguments: &Arguments) -> Result<Ending> {
-    let target = Target::Output.check()?;
+    let target = Target::Output;
     let mut site = Site::read(&arguments.site)?;
     let course = site.assign(&arguments.exercises)?;
     let title = match (&arguments.title, course.entries.as_slice()) {

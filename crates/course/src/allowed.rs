@@ -1,0 +1,120 @@
+//! What a learner may set and do in an exercise, and how much of it.
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::text::quoted;
+use replicarium_engine::world::Command;
+use replicarium_scenario::{Override, Scenario, TimedCommand, command_text, modern_key};
+
+/// What may be set and done.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Allowed {
+    /// The settings, such as `protocol.acks`, or all under one, such as `policy`.
+    pub settings: Vec<String>,
+    /// The commands, by their names in `[[at]]`, such as `kill`.
+    pub commands: Vec<String>,
+    /// Why nothing else is; shown beside the controls that are locked.
+    pub because: String,
+}
+
+/// The most of what may be done. Beyond a limit nothing is graded.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Limits {
+    /// Faults.
+    pub faults: Option<u32>,
+    /// Commands, faults among them.
+    pub commands: Option<u32>,
+    /// Settings.
+    pub settings: Option<u32>,
+    /// Servers, those that are added among them.
+    pub servers: Option<u32>,
+    /// Until when commands may be given, counted from when the learner enters.
+    pub time: Option<Span>,
+}
+
+/// Why an attempt is not graded.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct NotAllowed(pub String);
+
+impl Allowed {
+    /// Whether this setting may be made.
+    #[must_use]
+    pub fn allows_setting(&self, key: &str) -> bool {
+        let key = modern_key(key);
+        self.settings.iter().any(|allowed| {
+            let rest = key.strip_prefix(&*modern_key(allowed));
+            // All rules under `policy` are those of the protocol too.
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+                || (allowed == "policy" && key.starts_with("protocol."))
+        })
+    }
+
+    /// Whether a command of this name may be given.
+    #[must_use]
+    pub fn allows_command(&self, name: &str) -> bool {
+        self.commands.iter().any(|allowed| allowed == name)
+    }
+
+    /// Whether all of an attempt is allowed, and within the limits.
+    ///
+    /// # Errors
+    /// If it is not; the sentence says what, and why.
+    pub fn check(
+        &self,
+        limits: Limits,
+        scenario: &Scenario,
+        overrides: &[Override],
+        commands: &[TimedCommand],
+    ) -> Result<(), NotAllowed> {
+        for one in overrides {
+            if !self.allows_setting(&one.key) {
+                return Err(self.refusal(&format!("the setting {} is locked", quoted(&one.key))));
+            }
+        }
+        for timed in commands {
+            let name = name_of(&timed.command);
+            if !self.allows_command(&name) {
+                return Err(self.refusal(&format!("the command {name} is locked")));
+            }
+            if let Some(most) = limits.time.filter(|most| timed.at.since(Time::ZERO) > *most) {
+                let (at, most) = (timed.at, Time::ZERO + most);
+                return Err(NotAllowed(format!("commands may be given up to {most} here, not at {at}")));
+            }
+            if timed.at.as_micros() > scenario.until.as_micros() {
+                return Err(NotAllowed(format!(
+                    "the command {name} comes at {}, after the end of the run at {}",
+                    timed.at,
+                    Time::ZERO + scenario.until
+                )));
+            }
+        }
+        let count = |is: fn(&Command) -> bool| commands.iter().filter(|timed| is(&timed.command)).count();
+        let servers = scenario.settings.servers.len() + count(|command| matches!(command, Command::AddServer { .. }));
+        for (what, used, most) in [
+            ("fault", count(Command::is_fault), limits.faults),
+            ("command", commands.len(), limits.commands),
+            ("setting", overrides.len(), limits.settings),
+            ("server", servers, limits.servers),
+        ] {
+            if let Some(most) = most.filter(|most| used > *most as usize) {
+                let plural = if most == 1 { "" } else { "s" };
+                return Err(NotAllowed(format!("at most {most} {what}{plural} may be used here, not {used}")));
+            }
+        }
+        Ok(())
+    }
+
+    fn refusal(&self, what: &str) -> NotAllowed {
+        match self.because.trim().trim_end_matches('.') {
+            "" => NotAllowed(what.to_owned()),
+            because => NotAllowed(format!("{what}: {because}")),
+        }
+    }
+}
+
+/// The name of a command in the format; that of random faults, which it has no form for, is `chaos`.
+#[must_use]
+pub fn name_of(command: &Command) -> String {
+    let text = command_text(command).unwrap_or_else(|| "chaos = {}".to_owned());
+    text.split(" = ").next().unwrap_or_default().to_owned()
+}

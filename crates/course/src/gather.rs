@@ -1,0 +1,107 @@
+//! A course out of files: with a map of its own, or simply all the exercises that there are.
+
+use replicarium_engine::text::quoted;
+use replicarium_scenario::{ScenarioError, ScenarioPlace};
+
+use super::error::ExerciseError;
+use super::id::{check_id, id_of};
+use super::index::{Course, EXERCISES_LIMIT, Part};
+use super::task::Exercise;
+
+/// The name of the file that is the map of a course.
+pub const COURSE_FILE: &str = "course.toml";
+/// The most bytes that the files of a course have together.
+pub const COURSE_SIZE_LIMIT_BYTES: usize = 2 << 20;
+
+impl Course {
+    /// A course of the files of a folder: their names without it, and their texts. Its map is `course.toml`; without one,
+    /// the exercises stand in the order of their names, and the folder gives the title. Every exercise is read.
+    ///
+    /// # Errors
+    /// If there are none or too many, if one of them is wrong, or if the map names one that is missing.
+    pub fn gather(folder: &str, files: &[(String, String)]) -> Result<Self, ExerciseError> {
+        let whole = |message: String| {
+            let file = folder.to_owned();
+            ExerciseError::from(ScenarioError { file, place: ScenarioPlace::Whole, field: String::new(), message })
+        };
+        let mut texts: Vec<&(String, String)> = files.iter().filter(|(name, _)| name != COURSE_FILE).collect();
+        texts.sort();
+        let size: usize = files.iter().map(|(_, text)| text.len()).sum();
+        if size > COURSE_SIZE_LIMIT_BYTES {
+            return Err(ExerciseError::TooBig { file: folder.to_owned(), size, limit: COURSE_SIZE_LIMIT_BYTES });
+        }
+        if texts.is_empty() || texts.len() > EXERCISES_LIMIT {
+            let count = texts.len();
+            return Err(whole(format!(
+                "expected 1 to {EXERCISES_LIMIT} exercises, files that end in .toml, not {count}"
+            )));
+        }
+        let mut exercises = Vec::new();
+        for (name, text) in texts {
+            let id = id_of(name);
+            check_id(&id, &id).map_err(|problem| {
+                whole(format!("the name of {} can't be a short name: {}", quoted(name), problem.message))
+            })?;
+            exercises.push(Exercise::parse(name, text)?);
+        }
+        let Some((_, map)) = files.iter().find(|(name, _)| name == COURSE_FILE) else {
+            return Ok(Self::of(folder, &exercises));
+        };
+        let course = Self::read(COURSE_FILE, map)?;
+        let is_there = |id: &str| exercises.iter().any(|exercise| exercise.id == id);
+        match course.entries.iter().find(|entry| !is_there(&entry.id)) {
+            Some(entry) => Err(whole(format!("{COURSE_FILE} names {}, and there is no {}.toml", entry.id, entry.id))),
+            None => Ok(course),
+        }
+    }
+
+    /// A course of these exercises, in their order.
+    #[must_use]
+    pub fn of(title: &str, exercises: &[Exercise]) -> Self {
+        let mut parts: Vec<Part> = Vec::new();
+        for name in exercises.iter().filter_map(|exercise| exercise.part.as_ref()) {
+            if !parts.iter().any(|part| part.name == *name) {
+                parts.push(Part { name: name.clone(), about: String::new() });
+            }
+        }
+        let empty = Self { title: title.to_owned(), about: String::new(), parts, entries: Vec::new() };
+        empty.with(exercises)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const EXERCISE: &str = include_str!("../../../exercises/lose-an-ok.toml");
+
+    fn file(name: &str, text: &str) -> (String, String) {
+        (name.to_owned(), text.to_owned())
+    }
+
+    #[test]
+    fn a_folder_of_exercises_is_a_course() {
+        let lesson = file("one-copy.toml", include_str!("../../../exercises/one-copy.toml"));
+        let course = Course::gather("mine", &[lesson, file("b.toml", EXERCISE)]).unwrap();
+        let ids: Vec<&str> = course.entries.iter().map(|entry| entry.id.as_str()).collect();
+        assert_eq!((course.title.as_str(), ids.as_slice()), ("mine", ["b", "one-copy"].as_slice()));
+        assert_eq!(course.parts.len(), 1);
+    }
+
+    #[test]
+    fn what_is_wrong_with_a_folder_is_told_with_its_place() {
+        let map = "version = 1\ntitle = \"T\"\nabout = \"\"\n[[exercise]]\nid = \"gone\"\nkind = \"break\"\ntitle = \"G\"\n\
+                   summary = \"\"\nminutes = 5\n";
+        let wrong = EXERCISE.replace("minutes = 6", "minutes = 600");
+        for (files, said) in [
+            (vec![], "mine, the whole file: expected 1 to 200 exercises"),
+            (vec![file("Über.toml", EXERCISE)], "the name of \"Über.toml\" can't be a short name"),
+            (vec![file("a.toml", &wrong)], "a.toml, line 6, minutes: "),
+            (vec![file("a.toml", EXERCISE), file("course.toml", map)], "there is no gone.toml"),
+            (vec![file("a.toml", &"#".repeat(COURSE_SIZE_LIMIT_BYTES + 1))], "expected at most 2097152 bytes"),
+        ] {
+            let error = Course::gather("mine", &files).unwrap_err().to_string();
+            assert!(error.contains(said) && !error.contains('\n'), "{error}");
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! Exercises: lessons and challenges, what may be done in them, what is asked, and how an attempt is graded.
+//!
+//! An exercise is a text in TOML; `docs/teaching/exercises.md` explains the format to those who write one. It has no key
+//! of right answers: an answer says what would be true if it were right, and the engine finds out whether it is, in the
+//! variant that the learner's seed draws. A grade is a function of the exercise and a submission, and of nothing else, so
+//! that anyone who has both gets the same.
+
+mod allowed;
+#[cfg(feature = "built-in")]
+mod built_in;
+mod criterion;
+mod deciding;
+mod draw;
+mod error;
+mod fact;
+mod findings;
+mod form;
+mod gather;
+pub mod glossary;
+mod grade;
+mod id;
+mod index;
+mod judging;
+mod limits;
+mod lint;
+mod manuscript;
+mod near;
+mod pace;
+mod question;
+mod read;
+mod run;
+mod secret;
+mod submission;
+mod sum;
+mod task;
+mod vary;
+mod watchable;
+
+pub use allowed::{Allowed, Limits, NotAllowed, name_of};
+#[cfg(feature = "built-in")]
+pub use built_in::{BUILT_IN, text_of};
+pub use criterion::{Audited, Criterion, Seeds};
+pub use deciding::Deciding;
+pub use error::ExerciseError;
+pub use fact::{Fact, hold};
+pub use findings::Complaint;
+pub use gather::{COURSE_FILE, COURSE_SIZE_LIMIT_BYTES};
+pub use grade::{CriterionGrade, Grade, Grading, grade, grade_with};
+pub use id::is_id;
+pub use index::{Course, Entry, Part};
+pub use judging::{Counterexample, kept};
+pub use limits::{ANSWERS_LIMIT, COMMANDS_LIMIT, EXERCISE_SIZE_LIMIT_BYTES, SEEDS_LIMIT, SUBMISSION_SIZE_LIMIT_BYTES};
+pub use lint::{Lint, Linting, lint};
+pub use manuscript::{Field, Manuscript};
+pub use near::near;
+pub use pace::{Observation, Pace, SPEEDS};
+pub use question::{Moment, MomentOf, PossibleAnswer, Question, Right};
+pub use run::{Attempt, Running};
+pub use secret::Secret;
+pub use submission::{ENGINE_VERSION, SUBMISSION_VERSION, Submission};
+pub use task::{EXERCISE_VERSION, Exercise, Kind, Teacher, Trial};

@@ -1,0 +1,418 @@
+//! Finds what is wrong with an exercise that reads well: a question without a right answer, a solution that fails, a wrong
+//! try that passes.
+
+use std::collections::BTreeSet;
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::text::quoted;
+use replicarium_session::analysis::Progress;
+
+use super::draw::Choices;
+use super::error::ExerciseError;
+use super::findings::{Complaint, Findings};
+use super::grade::{Grade, Grading, grade};
+use super::question::{Question, Right};
+use super::run::Attempt;
+use super::secret::Secret;
+use super::submission::Submission;
+use super::task::{Exercise, Kind, Trial};
+use super::watchable;
+use crate::glossary;
+
+/// The fewest variants of questions that are looked at: link and disk times differ from one to the other.
+const VARIANTS_LEAST: usize = 6;
+/// How many seeds are tried to meet each value that an exercise can draw.
+const SEEDS_TRIED: u64 = 2_000;
+/// So many of the ways in which several names can be drawn together are read.
+const TOGETHER_MOST: usize = 200;
+/// The fewest typical wrong tries of a challenge that asks for deeds.
+const WRONG_LEAST: usize = 2;
+
+/// What was looked at, and what is wrong.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Lint {
+    /// What is wrong.
+    pub complaints: Vec<Complaint>,
+    /// How many variants were looked at.
+    pub variants: u64,
+    /// How many attempts were graded.
+    pub graded: usize,
+}
+
+/// Looks at an exercise. `is_known` tells whether there is an exercise with a short name, for those that it leads to.
+#[must_use]
+pub fn lint(exercise: &Exercise, is_known: &dyn Fn(&str) -> bool) -> Lint {
+    let mut linting = Linting::new(exercise.clone(), is_known);
+    while linting.step().is_some() {}
+    linting.finish()
+}
+
+/// What is still to be looked at.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Task {
+    /// What comes of doing nothing.
+    Nothing,
+    /// A solution or a wrong try, by its index.
+    Solution(usize),
+    Wrong(usize),
+    /// The questions in the variant of a seed.
+    Variant(u64),
+    /// Whether the variant of a seed is an exercise at all.
+    Read(u64),
+}
+
+/// An exercise that is being looked at, a piece at a time. It can be dropped at any time.
+pub struct Linting {
+    exercise: Exercise,
+    findings: Findings,
+    /// How many variants were looked at, and how many attempts graded.
+    variants: u64,
+    graded: usize,
+    /// The next one last.
+    tasks: Vec<Task>,
+    total: usize,
+    /// The attempt that is being graded.
+    grading: Option<Grading>,
+}
+
+impl Linting {
+    /// Begins to look at an exercise. `is_known` tells whether there is an exercise with a short name.
+    #[must_use]
+    pub fn new(exercise: Exercise, is_known: &dyn Fn(&str) -> bool) -> Self {
+        let mut findings = Findings::default();
+        check_links(&exercise, is_known, &mut findings);
+        let mut tasks = Vec::new();
+        if !exercise.criteria.is_empty() {
+            tasks.push(Task::Nothing);
+        }
+        if !exercise.kind.is_of_questions() {
+            check_trials(&exercise, &mut findings);
+            tasks.extend((0..exercise.solutions.len()).map(Task::Solution));
+            tasks.extend((0..exercise.wrong.len()).map(Task::Wrong));
+        }
+        let looked_at = variants(&exercise);
+        tasks.extend(together(&exercise, &looked_at).into_iter().map(Task::Read));
+        tasks.extend(looked_at.into_iter().map(Task::Variant));
+        tasks.reverse();
+        Self { exercise, findings, variants: 0, graded: 0, total: tasks.len(), tasks, grading: None }
+    }
+
+    /// Looks a little further, and says how far it is; none once all was looked at.
+    pub fn step(&mut self) -> Option<Progress> {
+        let task = *self.tasks.last()?;
+        let is_done = match task {
+            Task::Variant(seed) => {
+                self.variants += 1;
+                match check_variant(&self.exercise, seed, &mut self.findings) {
+                    Ok(graded) => self.graded += graded,
+                    Err(error) => self.findings.add_under(seed, "draw", error.to_string()),
+                }
+                true
+            }
+            Task::Read(seed) => {
+                if let Err(error) = self.exercise.drawn(seed) {
+                    self.findings.add_under(seed, "draw", error.to_string());
+                }
+                true
+            }
+            Task::Nothing | Task::Solution(_) | Task::Wrong(_) => match self.grade(task) {
+                Ok(None) => false,
+                Ok(Some(grade)) => {
+                    self.graded += 1;
+                    self.judge(task, &grade);
+                    true
+                }
+                Err(error) => {
+                    self.findings.add(task.part(), error.to_string());
+                    true
+                }
+            },
+        };
+        if is_done {
+            self.tasks.pop();
+            self.grading = None;
+        }
+        Some(Progress { done: self.total - self.tasks.len(), total: self.total })
+    }
+
+    /// What was found so far.
+    #[must_use]
+    pub fn finish(self) -> Lint {
+        let complaints = self.findings.complaints(self.variants);
+        Lint { complaints, variants: self.variants, graded: self.graded }
+    }
+
+    /// Grades the attempt of a task a little further; returns its grade once there is one.
+    fn grade(&mut self, task: Task) -> Result<Option<Grade>, ExerciseError> {
+        let mut grading = match self.grading.take() {
+            Some(grading) => grading,
+            None => {
+                Grading::new(&self.exercise, &Submission::of(&self.exercise, self.trial(task)), &Secret::default())?
+            }
+        };
+        if grading.step()?.is_none() {
+            return Ok(Some(grading.finish()));
+        }
+        self.grading = Some(grading);
+        Ok(None)
+    }
+
+    fn trial(&self, task: Task) -> Option<&Trial> {
+        match task {
+            Task::Solution(index) => self.exercise.solutions.get(index),
+            Task::Wrong(index) => self.exercise.wrong.get(index),
+            Task::Nothing | Task::Variant(_) | Task::Read(_) => None,
+        }
+    }
+
+    fn judge(&mut self, task: Task, grade: &Grade) {
+        let (exercise, findings) = (&self.exercise, &mut self.findings);
+        match task {
+            Task::Nothing => check_criteria(exercise, grade, findings),
+            Task::Solution(_) => {
+                for missed in grade.criteria.iter().filter(|one| !one.passed) {
+                    findings.add(task.part(), format!("it misses {}: {}", missed.id, missed.told()));
+                }
+                for note in &grade.notes {
+                    findings.add(task.part(), note.clone());
+                }
+            }
+            Task::Wrong(index) => {
+                if let Some(trial) = exercise.wrong.get(index) {
+                    check_missed(trial, grade, &task.part(), findings);
+                }
+            }
+            Task::Variant(_) | Task::Read(_) => {}
+        }
+    }
+}
+
+impl Task {
+    /// The part of the exercise that it is about.
+    fn part(self) -> String {
+        match self {
+            Self::Nothing => "criterion".to_owned(),
+            Self::Solution(index) => format!("solution {}", index + 1),
+            Self::Wrong(index) => format!("wrong {}", index + 1),
+            Self::Variant(_) | Self::Read(_) => "draw".to_owned(),
+        }
+    }
+}
+
+/// Seeds that draw each value of the exercise at least once, its own seed first.
+fn variants(exercise: &Exercise) -> Vec<u64> {
+    let least = if exercise.kind.is_of_questions() { VARIANTS_LEAST } else { 1 };
+    let choices = Choices::of(&exercise.file, &exercise.source);
+    let mut unmet = choices.all();
+    let mut seeds = Vec::new();
+    for seed in core::iter::once(exercise.seed).chain((1..SEEDS_TRIED).filter(|seed| *seed != exercise.seed)) {
+        let drawn = choices.drawn(exercise.variant(seed));
+        let before = unmet.len();
+        unmet.retain(|one| !drawn.contains(one));
+        if unmet.len() < before || seeds.len() < least {
+            seeds.push(seed);
+        }
+        if unmet.is_empty() && seeds.len() >= least {
+            break;
+        }
+    }
+    seeds
+}
+
+/// Seeds that draw several names together in ways that none of the others do: what goes well alone may not go together.
+fn together(exercise: &Exercise, others: &[u64]) -> Vec<u64> {
+    let choices = Choices::of(&exercise.file, &exercise.source);
+    let drawn = |seed: u64| choices.drawn(exercise.variant(seed));
+    if drawn(exercise.seed).len() < 2 {
+        return Vec::new();
+    }
+    let mut met: BTreeSet<Vec<(&str, usize)>> = others.iter().map(|seed| drawn(*seed)).collect();
+    (0..SEEDS_TRIED).filter(|seed| met.insert(drawn(*seed))).take(TOGETHER_MOST).collect()
+}
+
+fn check_links(exercise: &Exercise, is_known: &dyn Fn(&str) -> bool, findings: &mut Findings) {
+    if let Some(challenge) = exercise.challenge.as_ref().filter(|challenge| !is_known(challenge)) {
+        findings.add("challenge", format!("there is no exercise {}", quoted(challenge)));
+    }
+    for (part, text) in [("text", exercise.text.as_str()), ("explain", exercise.explain.as_deref().unwrap_or_default())]
+    {
+        if let Some(tag) = html_tag(text) {
+            findings.add(part, format!("HTML such as {} is left out: write Markdown", quoted(tag)));
+        }
+        for Link { target, is_picture } in links(text) {
+            let is_good = match (target.strip_prefix("#/course/"), target.strip_prefix("term:")) {
+                (Some(id), _) => is_known(id),
+                (None, Some(term)) => glossary::meaning(&term.replace('-', " ")).is_some(),
+                (None, None) => target.starts_with("https://"),
+            };
+            if is_picture {
+                findings
+                    .add(part, format!("pictures are left out, {} too: say in words what it shows", quoted(target)));
+            } else if !is_good {
+                findings.add(part, format!("the link {} leads nowhere", quoted(target)));
+            }
+        }
+    }
+}
+
+/// A link in Markdown, or a picture, which is written alike.
+struct Link<'a> {
+    target: &'a str,
+    is_picture: bool,
+}
+
+/// The first HTML tag of a text, if it has one outside of code; an address between angle brackets is none.
+fn html_tag(text: &str) -> Option<&str> {
+    // Between two backticks there is code: that is every other piece.
+    text.split('`').step_by(2).find_map(|piece| {
+        piece.match_indices('<').find_map(|(at, _)| {
+            let tag = &piece[at..=at + piece[at..].find('>')?];
+            let is_named = tag[1..].trim_start_matches('/').starts_with(|letter: char| letter.is_ascii_alphabetic());
+            (is_named && !tag.contains([':', '@'])).then_some(tag)
+        })
+    })
+}
+
+fn links(text: &str) -> Vec<Link<'_>> {
+    let link = |(at, _): (usize, &str)| {
+        let (before, rest) = (&text[..at], &text[at + 2..]);
+        let is_picture = before.rfind('[').is_some_and(|begin| before[..begin].ends_with('!'));
+        rest.split_once(')').map(|(target, _)| Link { target, is_picture })
+    };
+    text.match_indices("](").filter_map(link).collect()
+}
+
+/// What holds whatever one does, or can't be missed. `undone` is what doing nothing is worth.
+fn check_criteria(exercise: &Exercise, undone: &Grade, findings: &mut Findings) {
+    if undone.criteria.iter().all(|one| one.passed) {
+        findings.add("criterion", "all of them hold when nothing is done");
+    }
+    for (criterion, untouched) in exercise.criteria.iter().zip(&undone.criteria) {
+        let part = format!("criterion {}", criterion.id);
+        let is_missed = exercise.wrong.iter().any(|trial| trial.misses.contains(&criterion.id));
+        if untouched.passed && !is_missed {
+            findings.add(&part, "nothing misses it: neither a wrong try nor doing nothing");
+        }
+        match (untouched.passed, criterion.already) {
+            (true, false) => findings.add(
+                part,
+                "it holds when nothing is done, and gives points for that; with already = true it counts only together \
+                 with the others",
+            ),
+            (false, true) => findings.add(part, "it does not hold when nothing is done, though already = true says so"),
+            (true, true) | (false, false) => {}
+        }
+    }
+}
+
+/// What is missing among the solutions and the wrong tries, before any of them is run.
+fn check_trials(exercise: &Exercise, findings: &mut Findings) {
+    if exercise.solutions.is_empty() {
+        findings.add("solution", "expected at least one solution that gets all points");
+    }
+    if exercise.wrong.len() < WRONG_LEAST {
+        findings.add("wrong", format!("expected at least {WRONG_LEAST} wrong tries that learners typically make"));
+    }
+    for (number, trial) in (1..).zip(&exercise.wrong) {
+        if trial.belief.as_ref().is_none_or(|belief| belief.trim().is_empty()) {
+            findings.add(format!("wrong[{number}].belief"), "expected the belief behind it");
+        }
+    }
+}
+
+/// A wrong try misses what it says that it misses, and nothing else.
+fn check_missed(trial: &Trial, grade: &Grade, part: &str, findings: &mut Findings) {
+    if grade.passed {
+        findings.add(part, "it passes");
+    }
+    if trial.misses.is_empty() {
+        findings.add(part, "expected the criteria that it is to miss");
+    }
+    for one in &grade.criteria {
+        match (one.passed, trial.misses.contains(&one.id)) {
+            (true, true) => findings.add(part, format!("it meets {}, which it is to miss", one.id)),
+            (false, false) => findings.add(part, format!("it misses {} too: {}", one.id, one.told())),
+            (true, false) | (false, true) => {}
+        }
+    }
+    for missed in &trial.misses {
+        if !grade.criteria.iter().any(|one| one.id == *missed) {
+            findings.add(part, format!("there is no criterion {}", quoted(missed)));
+        }
+    }
+}
+
+/// In each variant every question has one right answer, every answer an explanation, every wrong one a belief; and the
+/// right answers are graded as right.
+fn check_variant(exercise: &Exercise, seed: u64, findings: &mut Findings) -> Result<usize, ExerciseError> {
+    let exercise = exercise.drawn(seed)?;
+    watchable::check(&exercise, seed, findings);
+    let questions: Vec<&Question> = exercise.predict.iter().chain(exercise.asked()).collect();
+    if questions.is_empty() {
+        return Ok(0);
+    }
+    let own = Attempt::run(&exercise.scenario, seed, &[]);
+    if let Some(full) = own.full {
+        findings.add_under(seed, "scenario", full.to_string());
+    }
+    let mut solution = Submission::new(&exercise);
+    for question in questions {
+        let part = format!("question {}", question.id);
+        let right = question.right(&exercise, &own)?;
+        check_right(question, &right, &part, seed, findings);
+        let ends = exercise.scenario.until;
+        for answer in &question.answers {
+            if let Some(see) = answer.see.filter(|see| *see == Span::ZERO || *see > ends) {
+                let (text, see, ends) = (quoted(&answer.text), Time::ZERO + see, Time::ZERO + ends);
+                let message =
+                    format!("the answer {text} shows {see}, where nothing is to be seen: the run ends at {ends}");
+                findings.add_under(seed, &part, message);
+            }
+        }
+        if let Some(answer) = question.solution(&right) {
+            solution.answers.insert(question.id.clone(), answer);
+        }
+    }
+    let graded = grade(&exercise, &solution)?;
+    if exercise.kind.is_of_questions() && !graded.passed {
+        findings.add_under(seed, "question", "the right answers don't give all points");
+    }
+    Ok(1)
+}
+
+fn check_right(question: &Question, right: &Right, part: &str, seed: u64, findings: &mut Findings) {
+    match right {
+        Right::Moment(None) => findings.add_under(seed, part, "there is no such moment in the run"),
+        Right::Moment(Some(_)) => {}
+        Right::Answers(right) => {
+            match right.iter().filter(|is_right| **is_right).count() {
+                1 => {}
+                0 => findings.add_under(seed, part, "no answer is right"),
+                count => findings.add_under(seed, part, format!("{count} answers are right")),
+            }
+            for (answer, is_right) in question.answers.iter().zip(right) {
+                let text = quoted(&answer.text);
+                if answer.because.is_empty() {
+                    findings.add(part, format!("the answer {text} has no explanation"));
+                }
+                // Whether an answer is wrong in one variant or in all makes no difference to who has to explain it.
+                match (answer.belief.is_some(), answer.see.is_some()) {
+                    _ if *is_right => {}
+                    (true, true) => {}
+                    (false, _) => findings.add(part, format!("the answer {text} can be wrong, and names no belief")),
+                    (true, false) => {
+                        findings.add(part, format!("the answer {text} can be wrong, and shows no moment that says so"));
+                    }
+                }
+            }
+        }
+    }
+}
+
+impl Exercise {
+    /// Whether it is a challenge: all but lessons are.
+    #[must_use]
+    pub fn is_challenge(&self) -> bool {
+        self.kind != Kind::Lesson
+    }
+}

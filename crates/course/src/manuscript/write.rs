@@ -1,0 +1,179 @@
+//! The text of an exercise's file, laid out as people write it: texts of several lines as such, and a section for each part.
+
+use core::fmt::Write as _;
+
+use replicarium_scenario::toml_string;
+
+use super::Field;
+
+/// How long a line may become before a list goes over several.
+const LINE_CHARACTERS: usize = 110;
+
+/// The parts of an exercise that are sections of their own, wherever they stand.
+const SECTIONS: [&str; 14] = [
+    "draw",
+    "scenario",
+    "predict",
+    "observe",
+    "happened",
+    "question",
+    "allow",
+    "limits",
+    "criterion",
+    "solution",
+    "wrong",
+    "teacher",
+    "answer",
+    "moment",
+];
+
+/// The order of the fields of a section, as the exercises that come with the program have it.
+const ORDER: [&str; 35] = [
+    "version",
+    "revision",
+    "kind",
+    "id",
+    "name",
+    "title",
+    "belief",
+    "points",
+    "already",
+    "part",
+    "summary",
+    "goal",
+    "minutes",
+    "seed",
+    "ask",
+    "time",
+    "text",
+    "note",
+    "until",
+    "speed",
+    "then",
+    "set",
+    "seeds",
+    "at",
+    "expect",
+    "invariants",
+    "audit",
+    "because",
+    "see",
+    "misses",
+    "challenge",
+    "hints",
+    "explain",
+    "settings",
+    "commands",
+];
+
+pub(super) fn file(root: &Field) -> String {
+    let mut text = String::new();
+    section("", root, &mut text);
+    text
+}
+
+fn section(name: &str, field: &Field, text: &mut String) {
+    let Field::Table(fields) = field else { return };
+    let (mut parts, mut own): (Vec<_>, Vec<_>) = fields.iter().partition(|(key, of)| is_section(name, key, of));
+    own.sort_by_key(|(key, _)| rank(&ORDER, key));
+    parts.sort_by_key(|(key, _)| rank(&SECTIONS, key));
+    for (key, of) in own {
+        // Writing to a string does not fail.
+        let _ = writeln!(text, "{} = {}", key_text(key), value(of));
+    }
+    for (key, of) in parts {
+        let inner = if name.is_empty() { key_text(key) } else { format!("{name}.{}", key_text(key)) };
+        let (head, entries) = match of {
+            Field::List(entries) => (format!("[[{inner}]]\n"), entries.as_slice()),
+            Field::Table(_) | Field::Text(_) | Field::Plain(_) => (format!("[{inner}]\n"), core::slice::from_ref(of)),
+        };
+        for entry in entries {
+            if !text.is_empty() {
+                text.push('\n');
+            }
+            text.push_str(&head);
+            section(&inner, entry, text);
+        }
+    }
+}
+
+/// Whether a field gets a section of its own. Of what is drawn, only values that belong together do.
+fn is_section(outer: &str, key: &str, field: &Field) -> bool {
+    let is_table = |field: &Field| matches!(field, Field::Table(_));
+    let is_list = !field.entries().is_empty() && field.entries().iter().all(is_table);
+    if outer == "draw" { is_list } else { SECTIONS.contains(&key) && (is_table(field) || is_list) }
+}
+
+/// The place of a key; what has none stays behind those that have.
+fn rank(order: &[&str], key: &str) -> usize {
+    order.iter().position(|known| *known == key).unwrap_or(order.len())
+}
+
+fn key_text(key: &str) -> String {
+    let is_bare = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_';
+    if !key.is_empty() && key.bytes().all(is_bare) { key.to_owned() } else { toml_string(key) }
+}
+
+/// A value in one line, or in several where people would write it so.
+fn value(field: &Field) -> String {
+    let line = inline(field);
+    match field {
+        Field::Text(text) if text.contains('\n') => lines(text),
+        Field::List(entries) if line.chars().count() > LINE_CHARACTERS => {
+            let entries: Vec<String> = entries.iter().map(inline).collect();
+            format!("[\n  {},\n]", entries.join(",\n  "))
+        }
+        Field::Text(_) | Field::Plain(_) | Field::List(_) | Field::Table(_) => line,
+    }
+}
+
+fn inline(field: &Field) -> String {
+    match field {
+        Field::Text(text) => toml_string(text),
+        Field::Plain(text) => text.clone(),
+        Field::List(entries) => format!("[{}]", entries.iter().map(inline).collect::<Vec<_>>().join(", ")),
+        Field::Table(fields) if fields.is_empty() => "{}".to_owned(),
+        Field::Table(fields) => format!("{{ {} }}", between_braces(fields)),
+    }
+}
+
+/// The fields of a table in one line.
+pub(super) fn between_braces(fields: &[(String, Field)]) -> String {
+    let fields = fields.iter().map(|(key, of)| format!("{} = {}", key_text(key), inline(of)));
+    fields.collect::<Vec<_>>().join(", ")
+}
+
+/// A text between three quotation marks, in its own lines.
+fn lines(text: &str) -> String {
+    let escaped = |part: &str| toml_string(part).trim_matches('"').to_owned();
+    let one = |line: &str| {
+        let mut parts = line.split('"');
+        let mut written = parts.next().map(escaped).unwrap_or_default();
+        for part in parts {
+            // Only where another quotation mark or the end of the line follows, it could be taken for the end of the text.
+            written.push_str(if part.is_empty() { "\\\"" } else { "\"" });
+            written.push_str(&escaped(part));
+        }
+        written
+    };
+    format!("\"\"\"\n{}\"\"\"", text.split('\n').map(one).collect::<Vec<_>>().join("\n"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::Manuscript;
+    use super::*;
+
+    #[test]
+    fn every_text_comes_back() {
+        for text in
+            ["", "a", "two\nlines\n", "a \"b\"\n\"\"\"c\"\"\"\" d\"\n", "\\ \t \u{1}\n\\\"x\\\\\"", "ends\r\nso\""]
+        {
+            let manuscript = Manuscript::new([("text", Field::text(text)), ("a b", Field::Plain("1.5".to_owned()))]);
+            let written = manuscript.text();
+            let read = Manuscript::read("x.toml", &written).unwrap();
+            assert_eq!(read.said("text"), text, "{written}");
+            assert_eq!(read.said("a b"), "1.5");
+        }
+    }
+}

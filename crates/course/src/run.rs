@@ -1,0 +1,84 @@
+//! The run of one attempt: a cluster, a seed, and commands at their times.
+
+use std::sync::Arc;
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_session::{RunIsFull, Session};
+
+/// How much time passes between two looks at whether the run is full.
+const SLICE: Span = Span::from_millis(200);
+
+/// A run to its end, with what could not be done in it.
+#[derive(Clone)]
+pub struct Attempt {
+    /// The run, at its end.
+    pub session: Session,
+    /// What of the commands could not be carried out as things stood, a sentence each.
+    pub refused: Vec<String>,
+    /// What kept it from its end, if anything did.
+    pub full: Option<RunIsFull>,
+}
+
+/// An attempt that is being run, a slice at a time. It can be dropped at any time.
+pub struct Running {
+    attempt: Attempt,
+    until: Span,
+    /// The commands that are still to come, the next one last.
+    commands: Vec<TimedCommand>,
+}
+
+impl Running {
+    /// Begins to run a scenario under this seed; the commands come at their times, counted from when the learner enters.
+    #[must_use]
+    pub fn new(scenario: &Arc<Scenario>, seed: u64, commands: &[TimedCommand]) -> Self {
+        let attempt = Attempt { session: Session::new(scenario, seed), refused: Vec::new(), full: None };
+        let until = scenario.until;
+        let mut commands: Vec<TimedCommand> =
+            commands.iter().filter(|timed| timed.at.since(Time::ZERO) <= until).cloned().collect();
+        commands.sort_by_key(|timed| timed.at);
+        commands.reverse();
+        Self { attempt, until, commands }
+    }
+
+    /// Runs a little further; tells whether there is more to come.
+    pub fn step(&mut self) -> bool {
+        let attempt = &mut self.attempt;
+        let next = self.commands.last().map_or(self.until, |timed| timed.at.since(Time::ZERO));
+        let (now, next) = (attempt.session.now(), attempt.session.start() + next);
+        if now < next {
+            attempt.full = attempt.session.check_room().err();
+            attempt.session.advance(next.min(now + SLICE));
+            return attempt.full.is_none();
+        }
+        let Some(timed) = self.commands.pop() else { return false };
+        if let Err(error) = attempt.session.apply(timed.command) {
+            attempt.refused.push(format!("At {}: {error}.", timed.at));
+        }
+        true
+    }
+
+    /// The run as far as it came.
+    #[must_use]
+    pub fn finish(self) -> Attempt {
+        self.attempt
+    }
+}
+
+impl Attempt {
+    /// Runs a scenario to its end at once, as [`Running`] does it slice by slice.
+    #[must_use]
+    pub fn run(scenario: &Arc<Scenario>, seed: u64, commands: &[TimedCommand]) -> Self {
+        let mut running = Running::new(scenario, seed, commands);
+        while running.step() {}
+        running.finish()
+    }
+
+    /// The run as it was at this time, counted from when the learner enters.
+    #[must_use]
+    pub fn at(&self, time: Span) -> Session {
+        let mut session = self.session.clone();
+        session.seek(session.start() + time);
+        session
+    }
+}

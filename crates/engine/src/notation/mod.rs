@@ -1,0 +1,24 @@
+//! How people write quantities, words and settings, in scenarios and in commands.
+
+mod quantity;
+mod table;
+mod value;
+mod wait;
+mod whole;
+mod word;
+
+pub use quantity::{
+    Bytes, CoordinatorName, Duration, DurationOrNever, Hundredths, NodeName, Offset, ServerName, ZoneName, exact,
+    server, shown, span,
+};
+#[cfg(feature = "schema")]
+pub(crate) use table::joined;
+pub(crate) use table::table;
+pub use table::{OneOf, Table, alone, one_of, unknown_field};
+pub use value::Value;
+pub use wait::{Delay, PERIOD_MIN, Period, PeriodOrNever, WAIT_LIMIT};
+pub use whole::{AtLeastOne, Count, Few, Natural, Percent, Whole};
+pub use word::word;
+
+#[doc(hidden)]
+pub use crate::{labels, read_labels, schema_of_words, words};

@@ -1,0 +1,145 @@
+//! Words of which one says one of a few things: those that scenarios say, and those that they are told.
+
+use serde::Deserialize as _;
+use serde::de::{Deserializer, Error as _, Unexpected};
+
+/// The schema of a type that is written as one of some words.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! schema_of_words {
+    ($name:ident: $($word:literal),+) => {
+        #[cfg(feature = "schema")]
+        impl schemars::JsonSchema for $name {
+            fn schema_name() -> std::borrow::Cow<'static, str> {
+                stringify!($name).into()
+            }
+
+            fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+                schemars::json_schema!({ "type": "string", "enum": [$($word),+] })
+            }
+        }
+    };
+}
+
+/// A word, and what it says; after it the words that said so in older files, which are read still.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! words {
+    ($(#[$doc:meta])* $name:ident($inner:ty): $($word:literal $(| $old:literal)* => $value:expr),+ $(,)?) => {
+        $(#[$doc])*
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub struct $name(#[doc = "What is meant."] pub $inner);
+
+        impl $name {
+            const WORDS: &'static [&'static str] = &[$($word),+];
+
+            fn value(word: &str) -> Option<$inner> {
+                match word {
+                    $($word $(| $old)* => Some($value),)+
+                    _ => None,
+                }
+            }
+
+            /// The word for a value.
+            #[must_use]
+            #[allow(dead_code, reason = "not every value is ever told")]
+            pub fn word_of(value: $inner) -> &'static str {
+                Self::WORDS.iter().copied().find(|word| Self::value(word) == Some(value)).unwrap_or_default()
+            }
+        }
+
+        impl<'de> serde::Deserialize<'de> for $name {
+            fn deserialize<D: serde::de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                $crate::notation::word(deserializer, Self::WORDS, Self::value).map(Self)
+            }
+        }
+
+        impl From<$name> for $inner {
+            fn from(word: $name) -> Self {
+                word.0
+            }
+        }
+
+        $crate::schema_of_words!($name: $($word),+);
+    };
+}
+
+/// An enum of words, each for one value of the engine.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! labels {
+    ($(#[$doc:meta])* $name:ident($inner:ty): $($(#[$word_doc:meta])* $word:literal => $variant:ident = $value:pat),+ $(,)?) => {
+        $(#[$doc])*
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
+        #[cfg_attr(feature = "api", derive(tsify::Tsify))]
+        pub enum $name {
+            $($(#[$word_doc])* #[serde(rename = $word)] $variant,)+
+        }
+
+        impl $name {
+            /// The word itself.
+            #[must_use]
+            pub fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$variant => $word,)+
+                }
+            }
+        }
+
+        impl From<&$inner> for $name {
+            fn from(value: &$inner) -> Self {
+                match value {
+                    $($value => Self::$variant,)+
+                }
+            }
+        }
+    };
+}
+
+/// The same for what scenarios say too: a label that is read as well.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! read_labels {
+    ($(#[$doc:meta])* $name:ident($inner:ident): $($(#[$word_doc:meta])* $word:literal => $variant:ident),+ $(,)?) => {
+        $crate::labels!(
+            $(#[$doc])*
+            $name($inner): $($(#[$word_doc])* $word => $variant = $inner::$variant),+
+        );
+
+        impl From<$name> for $inner {
+            fn from(label: $name) -> Self {
+                match label {
+                    $($name::$variant => Self::$variant,)+
+                }
+            }
+        }
+
+        impl<'de> serde::Deserialize<'de> for $name {
+            fn deserialize<D: serde::de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                let label = |word: &str| match word {
+                    $($word => Some(Self::$variant),)+
+                    _ => None,
+                };
+                $crate::notation::word(deserializer, &[$($word),+], label)
+            }
+        }
+
+        $crate::schema_of_words!($name: $($word),+);
+    };
+}
+
+/// Reads a word.
+///
+/// # Errors
+/// If it is none of those that there are.
+pub fn word<'de, D: Deserializer<'de>, T>(
+    deserializer: D,
+    words: &[&str],
+    value: impl Fn(&str) -> Option<T>,
+) -> Result<T, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    value(&text).ok_or_else(|| {
+        let quoted: Vec<String> = words.iter().map(|word| format!("\"{word}\"")).collect();
+        D::Error::invalid_value(Unexpected::Str(&text), &quoted.join(" or ").as_str())
+    })
+}

@@ -1,0 +1,77 @@
+//! The protocols, a folder each, all behind one trait; and the coordinator that names the primary.
+//!
+//! A protocol is a pure state machine: see [`Protocol`]. Outside of its folder only the [registry](Instance) names it.
+
+mod acks;
+mod after_sync;
+mod cargo;
+pub mod chain;
+mod change_queue;
+mod control;
+pub mod coordinator;
+mod decisions;
+mod describe;
+mod detector;
+#[cfg(test)]
+mod elected;
+mod group;
+mod held;
+pub mod log_disk;
+mod membership;
+pub mod mutation;
+pub mod offered;
+pub mod one_copy;
+mod packet;
+#[cfg(test)]
+mod peers;
+mod placement;
+mod policy;
+pub mod primary_replica;
+mod promises;
+mod protocol;
+mod registry;
+mod request;
+mod ring;
+mod scrubber;
+pub mod service;
+mod settings;
+/// A solution of the blanks in the protocol that students write.
+#[cfg(feature = "solution")]
+#[path = "../../../../examples/solution/mod.rs"]
+pub mod solution;
+mod store;
+mod stored;
+/// The protocol that students write.
+#[cfg(feature = "student")]
+#[path = "../../../../examples/student/given/mod.rs"]
+pub mod student;
+#[cfg(test)]
+mod toy;
+
+pub use acks::{AckTerms, AckWhen, Acks};
+pub use after_sync::AfterSync;
+pub use cargo::{Cargo, MessageKind, Payload};
+pub use change_queue::{AskedChange, ChangeQueue};
+pub use control::{ControlMessage, Directive, MemberReport};
+pub use coordinator::{Coordinator, CoordinatorNote, FailoverReason};
+pub use decisions::{ConsensusMessage, Decisions};
+pub use describe::{Describe, FileNames, Importance, MAIN_GROUP, NoFact, Topic, counted, in_group, of_group};
+pub use detector::{Detector, HeartbeatHistory};
+pub use group::GroupSpec;
+pub use held::Held;
+pub use membership::{Appointment, Incarnation, Membership, share_of_sum};
+pub use packet::Packet;
+pub use placement::GroupPlacement;
+pub use policy::{ControlChange, ControlForm, ControlPolicy, ControlRemedy, Failover};
+pub use promises::{Consistency, Contract, DecidedBy, Keeps, Promises, ReadsAnywhere, ReadsForward, WriteOrder};
+pub use protocol::{Effect, Identity, Note, Observed, Out, Protocol, Rank, RecordOf, Station, Waiting};
+pub use registry::{
+    Input, Instance, InstanceEffect, PeerMessage, Policy, PolicyChange, PolicyForm, PolicyRemedy, ProtocolFact,
+    ProtocolForm, ProtocolKind, ProtocolTimer, ProtocolWord,
+};
+pub use request::{Answer, ClientMessage, Request};
+pub use ring::{Ring, RingSettings};
+pub use scrubber::Scrubber;
+pub use settings::{NoRemedy, NoRule, Price, Rule, SaferSetting, Settings};
+pub use store::{Change, Copy, Epoch, Files, Position, Revision, Revisions, Snapshot, Store, Update, Version, WriteId};
+pub use stored::Stored;

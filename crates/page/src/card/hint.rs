@@ -1,0 +1,399 @@
+//! What is worth a thought as things stand: the situation as it is, and one thing that can be done about it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use replicarium_engine::check::{CopyHealth, Verdict};
+use replicarium_engine::sim::{CoordinatorId, LinkQuality, NodeId, ServerId, Time};
+use replicarium_engine::world::{
+    Command, LinkView, OperationKind, OutcomeView, ReadFrom, Role, ServerStatus, ServerView, View,
+};
+use replicarium_scenario::Scenario;
+use yew::prelude::*;
+
+use crate::act::{Act, ServerAct};
+use crate::labels;
+use crate::time::timeline::Line;
+
+/// What to try next: a sentence, and a button where one click does it.
+#[derive(Debug, PartialEq)]
+pub(super) struct Next {
+    pub(super) sentence: String,
+    pub(super) button: Option<(String, Step)>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Step {
+    Read(String),
+    Restart(ServerId),
+    Resume(ServerId),
+    RestartCoordinator(CoordinatorId),
+    Promote(ServerId),
+    HealAll,
+}
+
+impl Next {
+    fn watch(sentence: String) -> Self {
+        Self { sentence, button: None }
+    }
+}
+
+pub(super) fn take(step: Step, act: &Callback<Act>) -> Callback<MouseEvent> {
+    let act = act.clone();
+    Callback::from(move |_: MouseEvent| {
+        act.emit(match &step {
+            Step::Read(file) => Act::Apply(Command::Read { file: file.clone(), from: ReadFrom::Primary }),
+            Step::Restart(server) => Act::OnServer(*server, ServerAct::Restart),
+            Step::Resume(server) => Act::OnServer(*server, ServerAct::Resume),
+            Step::Promote(server) => Act::OnServer(*server, ServerAct::Promote),
+            Step::RestartCoordinator(node) => Act::Apply(Command::RestartCoordinator { node: *node }),
+            Step::HealAll => Act::Apply(Command::HealAll),
+        });
+    })
+}
+
+/// What follows from what happened or, as long as nothing has, something that can be done.
+pub(super) fn hint(scenario: &Scenario, view: &View, lines: &[Rc<Line>], start: Time) -> Next {
+    next(view, lines, start).or_else(|| paused(view)).unwrap_or_else(|| Next::watch(idle(scenario, view)))
+}
+
+/// A server that does nothing, until somebody lets it go on.
+fn paused(view: &View) -> Option<Next> {
+    let server = view.servers.iter().find(|server| server.status == ServerStatus::Paused)?.id;
+    let sentence = match view.coordinator.primary {
+        Some(primary) if primary != server => {
+            format!(
+                "{server} is paused and notices nothing, while {primary} is the primary. Resume {server}: what does it believe?"
+            )
+        }
+        _ => format!("{server} is paused and notices nothing. Watch who misses it, or resume it."),
+    };
+    Some(Next { sentence, button: Some((format!("Resume {server}"), Step::Resume(server))) })
+}
+
+/// Something that can be done as things stand.
+fn idle(scenario: &Scenario, view: &View) -> String {
+    if let Some(sentence) = ailing(view) {
+        return sentence;
+    }
+    if let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::AtRisk && row.copies.len() == 1) {
+        let server = row.copies.first().map_or_else(String::new, |(server, _)| server.to_string());
+        return format!("{} has one copy, on {server}. Kill {server} and see what is left of the file.", row.name);
+    }
+    if view.ledger.rows.is_empty() && !scenario.settings.services.is_empty() {
+        return "Click a server to crash it, and watch which server answers the calls.".to_owned();
+    }
+    "Write a file and watch its update go to the replicas, or click a server to break it.".to_owned()
+}
+
+/// What goes wrong though every server runs: a copy, a disk, a clock, a link.
+fn ailing(view: &View) -> Option<String> {
+    let copies = view.servers.iter().flat_map(|server| server.copies.iter().map(move |copy| (server.id, copy)));
+    if let Some((server, copy)) = copies.clone().find(|(_, copy)| copy.health == CopyHealth::Corrupt) {
+        let name = &copy.name;
+        return Some(format!(
+            "{name} on {server} is corrupt. Read {name} a few times: does a client get corrupt bytes?"
+        ));
+    }
+    if let Some(server) = view.servers.iter().find(|server| server.disk.full) {
+        return Some(format!("The disk of {} is full. Write a file: who takes it, and who can't?", server.id));
+    }
+    if let Some(server) = view.servers.iter().find(|server| server.disk.slow_factor > 1) {
+        let (id, factor) = (server.id, server.disk.slow_factor);
+        return Some(format!(
+            "The disk of {id} takes {factor} times as long. Write a file: does its client wait for {id}?"
+        ));
+    }
+    if let Some(server) = view.servers.iter().find(|server| server.clock_drift_ppm != 0) {
+        let pace = if server.clock_drift_ppm > 0 { "fast" } else { "slow" };
+        return Some(format!(
+            "The clock of {} runs {pace}. Cut {} off, and see how long it trusts its lease.",
+            server.id, server.id
+        ));
+    }
+    if let Some(link) = view.links.iter().find(|link| link.quality != LinkQuality::default()) {
+        let ailments = labels::link_ailments(link.quality);
+        let (first, second) = (link.first, link.second);
+        return Some(format!(
+            "The link between {first} and {second} is bad ({}). Write a file, and follow its update along that link.",
+            list(&ailments)
+        ));
+    }
+    if let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged) {
+        return Some(format!("{} was acknowledged, but is lost. Ask the ledger why.", row.name));
+    }
+    let (server, copy) = copies.into_iter().find(|(_, copy)| copy.health == CopyHealth::Stale && copy.on_disk)?;
+    Some(format!("{server} has an old version of {}. Watch whether it gets the new one.", copy.name))
+}
+
+fn list(names: &[String]) -> String {
+    match names {
+        [] => String::new(),
+        [one] => one.clone(),
+        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+    }
+}
+
+/// What is cut: one link, one node from several others, or many links.
+fn what_is_cut(view: &View) -> Option<Next> {
+    // A server that is down is missed for that, not for its links.
+    let is_down = |node: NodeId| {
+        let is_it = |server: &ServerView| NodeId::Server(server.id) == node;
+        view.servers.iter().any(|server| is_it(server) && server.role == Role::Down)
+    };
+    let cuts = |links: &[LinkView]| -> Vec<(NodeId, NodeId)> {
+        let matters = |link: &&LinkView| link.cut && !is_down(link.first) && !is_down(link.second);
+        links.iter().filter(matters).map(|link| (link.first, link.second)).collect()
+    };
+    // What is cut among the servers matters to all clients.
+    let cut = Some(cuts(&view.links)).filter(|cut| !cut.is_empty()).unwrap_or_else(|| cuts(&view.client_cuts));
+    let is_client = |node: &NodeId| matches!(node, NodeId::Client(_));
+    if let [(first, second)] = cut[..] {
+        if let Some(client) = [first, second].into_iter().find(is_client) {
+            let other = if client == first { second } else { first };
+            let sentence =
+                format!("{client} and {other} can't reach each other. Write a file: whom does {client} ask then?");
+            return Some(Next { sentence, button: Some(("Heal all".to_owned(), Step::HealAll)) });
+        }
+        let sentence = format!(
+            "The link between {first} and {second} is cut. Write a file and see whose ack its update waits for; then heal the link."
+        );
+        return Some(Next::watch(sentence));
+    }
+    let mut neighbours: BTreeMap<NodeId, BTreeSet<NodeId>> = BTreeMap::new();
+    for (first, second) in &cut {
+        neighbours.entry(*first).or_default().insert(*second);
+        neighbours.entry(*second).or_default().insert(*first);
+    }
+    // Of equals the first: a server comes before a client.
+    let (most, others) = neighbours.iter().max_by_key(|(node, others)| (others.len(), core::cmp::Reverse(**node)))?;
+    let names: Vec<String> = others.iter().map(ToString::to_string).collect();
+    let more = cut.len() - others.len();
+    let rest = match more {
+        0 => String::new(),
+        1 => ", and one more link is cut".to_owned(),
+        more => format!(", and {more} more links are cut"),
+    };
+    let sentence = format!("{most} is cut off from {}{rest}. Heal the links when you have seen enough.", list(&names));
+    Some(Next { sentence: labels::sentence(&sentence), button: Some(("Heal all".to_owned(), Step::HealAll)) })
+}
+
+/// The server for which a search for a primary waits: no other is sure to have everything that was acknowledged.
+fn who_is_missed(view: &View) -> Option<Next> {
+    let in_sync = &view.coordinator.in_sync;
+    let runs = |id: &ServerId| view.servers.iter().any(|server| server.id == *id && server.status == ServerStatus::Up);
+    let missed = in_sync.first().filter(|_| !in_sync.iter().any(runs))?;
+    let sentence = format!(
+        "The coordinator promotes nobody: only {missed} is sure to have everything that was acknowledged, and it is down. Restart {missed}."
+    );
+    Some(Next { sentence, button: Some((format!("Restart {missed}"), Step::Restart(*missed))) })
+}
+
+/// What follows from what happened, read from the events and the view alone.
+fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
+    if let Some(cut) = what_is_cut(view) {
+        return Some(cut);
+    }
+    let fault = lines.iter().rev().find(|line| line.fell.is_some() && line.at >= start)?;
+    let keeps_files = !view.ledger.rows.is_empty();
+    let down = view.servers.iter().find(|server| server.status != ServerStatus::Up);
+    if let Some(server) = down.filter(|_| view.servers.iter().all(|server| server.status != ServerStatus::Up)) {
+        let lost = view.ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged);
+        let sentence = match lost {
+            Some(row) => {
+                format!("{} was acknowledged, but is lost: no disk has it any more. Restart {}.", row.name, server.id)
+            }
+            None => format!("No server runs, so you can promote none. Restart {} and see what it has.", server.id),
+        };
+        return Some(Next { sentence, button: Some((format!("Restart {}", server.id), Step::Restart(server.id))) });
+    }
+    let watch = |sentence: String| Some(Next::watch(sentence));
+    let nodes = &view.coordinator.nodes;
+    let down_node = nodes.iter().find(|node| !node.is_up);
+    if let Some(node) = down_node.filter(|_| !nodes.iter().any(|node| node.is_up && node.leads)) {
+        if nodes.iter().filter(|node| node.is_up).count() * 2 > nodes.len() {
+            return watch("Watch the other nodes of the coordinator choose one of them to lead.".to_owned());
+        }
+        let sentence =
+            "The coordinator is down: nobody notices a silent server, and nobody promotes another one. Restart it.";
+        return Some(Next {
+            sentence: sentence.to_owned(),
+            button: Some(("Restart it".to_owned(), Step::RestartCoordinator(node.id))),
+        });
+    }
+    if view.coordinator.waits_for_operator {
+        return Some(promote_somebody(view));
+    }
+    let Some(primary) = view.coordinator.primary.filter(|_| !view.coordinator.electing) else {
+        if let Some(next) = who_is_missed(view) {
+            return Some(next);
+        }
+        return watch("Watch the coordinator look for a replica to promote.".to_owned());
+    };
+    let named = view.servers.iter().find(|server| server.id == primary);
+    match named.map(|server| (server.status, server.role)) {
+        Some((ServerStatus::Up, Role::Primary)) => {}
+        Some((ServerStatus::Up, _)) => return watch(format!("Watch {primary} take over as the primary.")),
+        _ if keeps_files => {
+            return watch(format!("Watch the coordinator notice that {primary} is silent, and promote a replica."));
+        }
+        _ => return watch(format!("Watch the coordinator notice that {primary} is silent.")),
+    }
+    if let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged) {
+        let kept = view.ledger.rows.iter().find(|row| matches!(row.verdict, Verdict::Safe | Verdict::AtRisk));
+        let sentence = match kept {
+            Some(kept) => {
+                format!("{} is lost, while {} still has copies. Read {} back.", row.name, kept.name, kept.name)
+            }
+            None => format!("{} was acknowledged, but is lost. More copies would have saved it.", row.name),
+        };
+        if let Some(kept) = kept.filter(|_| !was_read(view, fault.at)) {
+            return Some(Next {
+                sentence,
+                button: Some((format!("Read {}", kept.name), Step::Read(kept.name.clone()))),
+            });
+        }
+    }
+    let readable = view.ledger.rows.iter().find(|row| matches!(row.verdict, Verdict::Safe | Verdict::AtRisk));
+    if let Some(row) = readable.filter(|_| !was_read(view, fault.at)) {
+        // Where each file has a primary of its own, there is no one name to tell.
+        let since = lines.iter().rev().take_while(|line| line.at >= fault.at);
+        let is_new = since.filter(|line| line.epoch.is_some()).count() > 0;
+        let who = match (labels::is_sharded(view), is_new, down) {
+            (true, ..) => String::new(),
+            (false, true, _) => format!("{primary} is now the primary. "),
+            (false, false, Some(_)) => {
+                let down = view.servers.iter().filter(|server| server.status != ServerStatus::Up);
+                let names: Vec<String> = down.map(|server| server.id.to_string()).collect();
+                let verb = if names.len() == 1 { "is" } else { "are" };
+                format!("{} {verb} down, and {primary} is still the primary. ", list(&names))
+            }
+            (false, false, None) => format!("{primary} is the primary, as before. "),
+        };
+        let sentence = format!("{who}Read {} back: is it still there?", row.name);
+        return Some(Next { sentence, button: Some((format!("Read {}", row.name), Step::Read(row.name.clone()))) });
+    }
+    if let Some(server) = down {
+        let sentence = match server.status {
+            _ if !keeps_files => format!("Restart {}, and see what its instance of the service does.", server.id),
+            ServerStatus::Killed => {
+                format!("Restart {}: it comes back with an empty disk and gets its copies again.", server.id)
+            }
+            _ => format!("Restart {}: it comes back with its disk and gets what it missed.", server.id),
+        };
+        return Some(Next { sentence, button: Some((format!("Restart {}", server.id), Step::Restart(server.id))) });
+    }
+    let again = if keeps_files {
+        "All servers run. Write a file, and kill the primary while its update is on the way."
+    } else {
+        "All servers run. Crash one that serves, and watch who answers the calls."
+    };
+    watch(again.to_owned())
+}
+
+/// Failover is by hand, and the primary is gone: whoever is at the page is the operator.
+fn promote_somebody(view: &View) -> Next {
+    let is_there = |server: &&ServerView| server.status == ServerStatus::Up && !server.suspected;
+    let rank = |server: &&ServerView| {
+        let is_in_sync = view.coordinator.in_sync.contains(&server.id);
+        (is_in_sync, server.epoch, server.last_index, core::cmp::Reverse(server.id))
+    };
+    let Some(best) = view.servers.iter().filter(is_there).max_by_key(rank).map(|server| server.id) else {
+        let sentence = "Failover is by hand, but no server is up that you could promote. Restart one.".to_owned();
+        return Next { sentence, button: None };
+    };
+    let sentence = if view.coordinator.in_sync.contains(&best) {
+        format!(
+            "Failover is by hand, and you are the operator: {best} has everything that was acknowledged. Promote it."
+        )
+    } else {
+        format!(
+            "Failover is by hand, and you are the operator. Of the servers that run, {best} is the most up to date. Promote it, or wait."
+        )
+    };
+    Next { sentence, button: Some((format!("Promote {best}"), Step::Promote(best))) }
+}
+
+/// Whether the client read any file, or is about to, after a moment.
+fn was_read(view: &View, after: Time) -> bool {
+    view.operations.iter().any(|operation| {
+        operation.kind == OperationKind::Read
+            && operation.started >= after
+            && !matches!(operation.outcome, OutcomeView::Refused(_) | OutcomeView::Unknown)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use replicarium_engine::sim::Span;
+    use replicarium_session::Session;
+
+    use super::*;
+    use crate::time::timeline::Timeline;
+
+    /// What is said of a built-in scenario so many milliseconds after the learner entered.
+    fn said(slug: &str, milliseconds: u64) -> String {
+        let scenario = Scenario::by_slug(slug).expect("a built-in scenario");
+        let mut session = Session::new(scenario, 61);
+        session.advance(session.start() + Span::from_millis(milliseconds));
+        let timeline = Timeline::new(&session);
+        hint(scenario, &session.view(), &timeline.falls, session.start()).sentence
+    }
+
+    #[test]
+    fn who_is_cut_off_from_whom_is_said_as_it_is() {
+        assert!(said("semi-sync", 700).starts_with("S1 is cut off from S2 and S3."));
+        assert!(said("split-brain", 700).starts_with("S1 is cut off from S2 and the coordinator."));
+    }
+
+    /// What is said after these commands, each of which is given a second to work.
+    fn said_after(commands: &[Command]) -> String {
+        let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
+        let mut session = Session::new(scenario, 61);
+        for command in commands {
+            session.apply(command.clone()).expect("it is possible");
+            session.advance(session.now() + Span::from_millis(1_000));
+        }
+        let timeline = Timeline::new(&session);
+        hint(scenario, &session.view(), &timeline.falls, session.start()).sentence
+    }
+
+    #[test]
+    fn nobody_waits_for_what_is_lost() {
+        assert_eq!(said("split-brain", 3_100), "notes.txt was acknowledged, but is lost. Ask the ledger why.");
+    }
+
+    #[test]
+    fn who_is_paused_is_told_as_paused() {
+        let said = said_after(&[Command::Pause { server: ServerId(1) }]);
+        assert!(said.starts_with("S1 is paused and notices nothing, while S2 is the primary."), "{said}");
+    }
+
+    #[test]
+    fn who_alone_could_be_promoted_is_named() {
+        let crash = |server| Command::Crash { server: ServerId(server) };
+        let said = said_after(&[crash(1), crash(2), crash(3), Command::Restart { server: ServerId(1) }]);
+        assert!(said.starts_with("The coordinator promotes nobody: only S3 is sure to have"), "{said}");
+    }
+
+    #[test]
+    fn all_servers_that_are_down_are_named() {
+        assert!(said("min-in-sync", 900).starts_with("S2 and S3 are down, and S1 is still the primary."));
+    }
+
+    #[test]
+    fn one_of_three_nodes_is_not_the_coordinator() {
+        assert_eq!(
+            said("three-coordinators", 520),
+            "Watch the other nodes of the coordinator choose one of them to lead."
+        );
+    }
+
+    #[test]
+    fn a_service_has_no_copies_to_talk_of() {
+        for at in [550, 3_000] {
+            let said = said("active-active", at);
+            assert!(!["disk", "replica", "file"].iter().any(|word| said.contains(word)), "{said}");
+        }
+    }
+}

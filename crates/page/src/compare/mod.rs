@@ -1,0 +1,27 @@
+//! Compare: two worlds side by side, a mode of the page.
+
+pub(crate) mod bar;
+pub(crate) mod choose;
+pub(crate) mod clock;
+pub(crate) mod list;
+pub(crate) mod state;
+pub(crate) mod table;
+pub(crate) mod world;
+
+use replicarium_session::analysis::Side;
+use yew::prelude::*;
+
+pub(crate) use crate::act::compare::{Move, Pick};
+
+/// The class of a side in style sheets.
+pub(crate) fn class(side: Side) -> &'static str {
+    match side {
+        Side::A => "a",
+        Side::B => "b",
+    }
+}
+
+/// The letter of a side in a ring: open for A, filled for B.
+pub(crate) fn letter(side: Side) -> Html {
+    html! { <span class={classes!("letter", class(side))}>{ side.letter() }</span> }
+}

@@ -1,0 +1,95 @@
+//! What may be done in a challenge: commands by their names, settings as links to their places in the panel.
+
+use replicarium_course::{Allowed, Exercise};
+use yew::prelude::*;
+
+use crate::act::{Act, PolicyAct};
+use crate::course::state::Opened;
+use crate::policy::rows;
+
+/// What may be done, and how much of it.
+pub(super) fn draw(opened: &Opened, act: &Callback<Act>) -> Html {
+    let exercise = &opened.exercise;
+    let commands: Vec<String> = exercise.allowed.commands.iter().map(|name| name.replace('_', " ")).collect();
+    let settings = settings(exercise);
+    let most = most(exercise);
+    html! {
+        <p key="allowed" class="quiet-note allowance" data-testid="allowance">
+            if !commands.is_empty() {
+                { format!("You may {}. ", any_of(&commands)) }
+            }
+            if !settings.is_empty() {
+                { "You may set: " }
+                { for settings.into_iter().enumerate().map(|(index, (key, label))| {
+                    let onclick = act.reform(move |_: MouseEvent| Act::Policy(PolicyAct::Show(key.clone())));
+                    html! { <span key={index}>if index > 0 { { ", " } }<button type="button" class="link" {onclick}>{ label }</button></span> }
+                }) }
+                { ". " }
+            }
+            if !most.is_empty() {
+                { format!("At most {}.", most.join(", ")) }
+            }
+        </p>
+    }
+}
+
+/// Several things of which each may be done.
+fn any_of(all: &[String]) -> String {
+    match all {
+        [rest @ .., last] if !rest.is_empty() => format!("{} or {last}", rest.join(", ")),
+        one => one.join(""),
+    }
+}
+
+/// The settings that may be made, as the panel calls them, each with the key that leads to it.
+fn settings(exercise: &Exercise) -> Vec<(String, String)> {
+    let scenario = &exercise.scenario;
+    let all: Vec<rows::Setting> =
+        rows::sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings).collect();
+    let named = |key: &String| {
+        let only = Allowed { settings: vec![key.clone()], ..Allowed::default() };
+        let mut found = all.iter().filter(|setting| only.allows_setting(&setting.key));
+        let first = found.next()?;
+        let label = match (found.next(), key.split('[').next()) {
+            (Some(_), _) => format!("all of the {key}"),
+            (None, Some("files")) => format!("copies of {}", first.label),
+            (None, _) => first.label.clone(),
+        };
+        Some((first.key.clone(), label))
+    };
+    exercise.allowed.settings.iter().map(|key| named(key).unwrap_or_else(|| (key.clone(), key.clone()))).collect()
+}
+
+fn most(exercise: &Exercise) -> Vec<String> {
+    let limits = exercise.limits;
+    let most = [
+        ("fault", limits.faults),
+        ("command", limits.commands),
+        ("setting", limits.settings),
+        ("server", limits.servers),
+    ];
+    let told = |(what, most): (&str, Option<u32>)| {
+        most.map(|most| format!("{most} {what}{}", if most == 1 { "" } else { "s" }))
+    };
+    most.into_iter().filter_map(told).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use replicarium_course::BUILT_IN;
+
+    use super::*;
+
+    #[test]
+    fn every_setting_of_the_course_has_a_name_in_the_panel() {
+        let mut count = 0;
+        for (id, text) in BUILT_IN {
+            let exercise = Exercise::parse(&format!("{id}.toml"), text).unwrap();
+            for (key, label) in settings(&exercise) {
+                assert!(!label.contains(['_', '[']) && key != label, "{}: {label}", exercise.id);
+                count += 1;
+            }
+        }
+        assert!(count > 10, "{count} settings");
+    }
+}

@@ -1,0 +1,192 @@
+//! The exercise beside the stage: its text, what it asks, and what comes of it.
+
+use replicarium_course::{Entry, Submission};
+use yew::prelude::*;
+
+use crate::act::Act;
+use crate::course::CourseAct;
+use crate::course::state::{Opened, Step};
+use crate::course::{address, allowance, ask, graded};
+use crate::markdown::markdown;
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) opened: Opened,
+    /// Whether the run has come as far as the step lets it.
+    pub(crate) is_at_bound: bool,
+    /// Whether a counterexample is shown in the place of the learner's run.
+    pub(crate) is_aside: bool,
+    /// The name that stands in submissions.
+    pub(crate) name: Option<String>,
+    /// The exercise that comes next.
+    pub(crate) onward: Option<Entry>,
+    pub(crate) act: Callback<Act>,
+}
+
+/// The card.
+pub(crate) struct Card;
+
+impl Component for Card {
+    type Message = ();
+    type Properties = Props;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let Props { opened, is_at_bound, is_aside, name, onward, act } = ctx.props();
+        let exercise = &opened.exercise;
+        let tells_text = matches!(opened.step, Step::Predict | Step::Observe | Step::Work);
+        html! {
+            <section class="story exercise" aria-label="Exercise" data-testid="exercise" data-step={opened.step.word()}>
+                <h1 key="title" tabindex="-1">{ &exercise.title }</h1>
+                <p key="goal" class="goal">{ &exercise.goal }</p>
+                if *is_aside {
+                    <div key="aside" class="card aside" role="note" data-testid="aside">
+                        <p key="what">{ if exercise.is_challenge() {
+                            "On the stage is a run in which your attempt fails. Play it, go back and forth, and ask why."
+                        } else {
+                            "On the stage is the run that the question supposes. Play it, and go back and forth."
+                        } }</p>
+                        { button("Back to your run", "aside-end", "primary", || CourseAct::EndCounterexample, act) }
+                    </div>
+                }
+                if let Some(submission) = &opened.submitted {
+                    { submitted(submission, act) }
+                }
+                if tells_text {
+                    <div key="text">{ markdown(&exercise.text) }</div>
+                }
+                <div key="step" class="step-body" role="group" tabindex="-1" aria-label={opened.step.title()} data-testid="step-body">{ step(opened, *is_at_bound, name.as_deref(), onward.as_ref(), act) }</div>
+            </section>
+        }
+    }
+}
+
+/// Whose attempt is shown, where it is not the learner's own.
+fn submitted(submission: &Submission, act: &Callback<Act>) -> Html {
+    let whose = submission.name.as_ref().map_or_else(String::new, |name| format!(" of {name}"));
+    html! {
+        <div key="submitted" class="card aside" role="note" data-testid="submitted">
+            <p key="what">{ format!("This is the submission{whose}: what was done is done again here, and graded. Your own progress stays as it is.") }</p>
+            { button("Try it yourself", "submitted-end", "", || CourseAct::Again, act) }
+        </div>
+    }
+}
+
+fn step(opened: &Opened, is_at_bound: bool, name: Option<&str>, onward: Option<&Entry>, act: &Callback<Act>) -> Html {
+    match opened.step {
+        Step::Predict => html! {
+            <div class="card">
+                { for opened.asked().into_iter().map(|question| ask::draw(question, opened, act)) }
+                <p key="free" class="quiet-note">{ "The run waits for you. A wrong answer costs nothing." }</p>
+            </div>
+        },
+        Step::Observe => observe(opened, is_at_bound, act),
+        Step::Happened => html! {
+            <div class="card">
+                { for opened.asked().into_iter().map(|question| ask::draw(question, opened, act)) }
+                <p key="free" class="quiet-note">{ "Go back on the track as often as you like before you answer." }</p>
+            </div>
+        },
+        Step::Why => why(opened, act),
+        Step::Challenge => challenge(opened, onward, act),
+        Step::Work => work(opened, name, onward, act),
+    }
+}
+
+fn button(label: &str, test: &'static str, class: &'static str, make: fn() -> CourseAct, act: &Callback<Act>) -> Html {
+    let act = act.clone();
+    let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Course(make())));
+    html! { <button key={test} {class} data-testid={test} {onclick}>{ label }</button> }
+}
+
+fn observe(opened: &Opened, is_at_bound: bool, act: &Callback<Act>) -> Html {
+    let predicted = opened.exercise.predict.as_ref().and_then(|question| opened.given(question));
+    html! {
+        <div class="card">
+            if let Some(predicted) = predicted {
+                <p key="predicted">{ "You predicted: " }<b>{ predicted }</b></p>
+            }
+            if let Some(observation) = &opened.exercise.observation {
+                <div key="watch">{ markdown(&observation.text) }</div>
+            }
+            if is_at_bound {
+                { button("What happened?", "go-on", "primary", || CourseAct::GoOn, act) }
+            } else {
+                <p key="running" class="quiet-note">{ "The run goes on. You may pause it, step, and change its speed." }</p>
+                { button("Go to its end", "to-bound", "", || CourseAct::GoOn, act) }
+            }
+        </div>
+    }
+}
+
+fn why(opened: &Opened, act: &Callback<Act>) -> Html {
+    let questions = opened.exercise.predict.iter().chain(&opened.exercise.happened);
+    html! {
+        <>
+            { for questions.map(|question| ask::verdict(question, opened, act)) }
+            if let Some(explain) = &opened.exercise.explain {
+                <div key="explain" class="explain">{ markdown(explain) }</div>
+            }
+            { button(if opened.exercise.challenge.is_some() { "To the challenge" } else { "Done: to the map" }, "go-on", "primary", || CourseAct::GoOn, act) }
+            { button("Again, with another variant", "variant", "", || CourseAct::Variant, act) }
+        </>
+    }
+}
+
+fn challenge(opened: &Opened, onward: Option<&Entry>, act: &Callback<Act>) -> Html {
+    let target = opened.exercise.challenge.clone().unwrap_or_default();
+    html! {
+        <div class="card">
+            <p key="now">{ "Now do it yourself. What you have seen is all that you need." }</p>
+            <a key="open" class="button primary" data-testid="open-challenge" href={address(Some(&target))}>{ "Open the challenge" }</a>
+            { for onward.map(|entry| graded::next(entry, "")) }
+            { button("Back to the map", "course-map-2", "", || CourseAct::Map, act) }
+        </div>
+    }
+}
+
+fn work(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callback<Act>) -> Html {
+    let exercise = &opened.exercise;
+    let has_questions = !exercise.questions.is_empty();
+    html! {
+        <>
+            if has_questions {
+                <div key="questions" class="card">
+                    { for exercise.questions.iter().map(|question| {
+                        if opened.is_answered() { ask::verdict(question, opened, act) } else { ask::draw(question, opened, act) }
+                    }) }
+                </div>
+            } else {
+                <div key="criteria" class="card">
+                    <h2 key="head">{ "What counts" }</h2>
+                    <ul key="list" class="criteria">
+                        { for exercise.criteria.iter().map(|criterion| html! {
+                            <li key={criterion.id.clone()}>{ &criterion.title }<span class="points">{ points(criterion.points) }</span></li>
+                        }) }
+                    </ul>
+                    { allowance::draw(opened, act) }
+                    if opened.graded.is_none() {
+                        { button("Hand in", "hand-in", "primary", || CourseAct::HandIn, act) }
+                    }
+                    { button("Begin anew", "again", "", || CourseAct::Again, act) }
+                </div>
+            }
+            <div key="grade">{ graded::draw(opened, name, onward, act) }</div>
+            if !exercise.hints.is_empty() {
+                <div key="hints" class="hints">
+                    <ol key="list">{ for exercise.hints.iter().take(opened.hints).enumerate().map(|(index, hint)| html! { <li key={index}>{ hint }</li> }) }</ol>
+                    if opened.hints < exercise.hints.len() && opened.grade.as_ref().is_none_or(|grade| !grade.passed) {
+                        { button(if opened.hints == 0 { "A hint" } else { "One more hint" }, "hint-more", "quiet", || CourseAct::Hint, act) }
+                    }
+                </div>
+            }
+        </>
+    }
+}
+
+fn points(points: u32) -> String {
+    if points == 1 { "1 point".to_owned() } else { format!("{points} points") }
+}

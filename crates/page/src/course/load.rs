@@ -1,0 +1,67 @@
+//! Fetches the texts of a course, each when it is opened.
+
+use js_sys::{Reflect, Uint8Array};
+use replicarium_course::EXERCISE_SIZE_LIMIT_BYTES;
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{ReadableStreamDefaultReader, Response};
+
+use crate::browser::dom;
+
+/// Where the texts are, beside the page.
+const FOLDER: &str = "exercises";
+
+/// The text of a file of the course that comes with the page.
+///
+/// # Errors
+/// If it can't be fetched; the sentence says why.
+pub(crate) async fn text(file: &str) -> Result<String, String> {
+    let answer = fetch(&format!("{FOLDER}/{file}")).await;
+    let answer = answer.ok_or_else(|| format!("{file} can't be loaded: is the network gone?"))?;
+    if !answer.ok() {
+        return Err(format!("there is no {file} in this course"));
+    }
+    read(file, &answer).await
+}
+
+/// The text at an address that may be another server's.
+///
+/// # Errors
+/// If it can't be fetched; the sentence says why.
+pub(crate) async fn foreign(address: &str) -> Result<String, String> {
+    let shown = replicarium_engine::text::shortened(address);
+    let failed =
+        || format!("{shown} can't be loaded: the server is not there, or it lets no other page read it (CORS)");
+    let answer = fetch(address).await.ok_or_else(failed)?;
+    if !answer.ok() {
+        return Err(format!("the server has nothing at {shown} (it answers {})", answer.status()));
+    }
+    read(&shown, &answer).await
+}
+
+async fn fetch(address: &str) -> Option<Response> {
+    let answer = JsFuture::from(dom::window()?.fetch_with_str(address)).await.ok()?;
+    answer.dyn_into().ok()
+}
+
+/// Reads an answer piece by piece, and no more of it than a file may have.
+async fn read(file: &str, answer: &Response) -> Result<String, String> {
+    let broken = || format!("{file} can't be loaded to its end");
+    let body = answer.body().ok_or_else(broken)?;
+    let reader: ReadableStreamDefaultReader = body.get_reader().dyn_into().map_err(|_| broken())?;
+    let mut bytes: Vec<u8> = Vec::new();
+    loop {
+        let piece = JsFuture::from(reader.read()).await.map_err(|_| broken())?;
+        let of = |key: &str| Reflect::get(&piece, &JsValue::from_str(key)).unwrap_or(JsValue::UNDEFINED);
+        if of("done").is_truthy() {
+            break;
+        }
+        bytes.extend(Uint8Array::new(&of("value")).to_vec());
+        if bytes.len() > EXERCISE_SIZE_LIMIT_BYTES {
+            // Whether the rest is still sent or not, nobody reads it.
+            drop(reader.cancel());
+            return Err(format!("{file}: expected at most {EXERCISE_SIZE_LIMIT_BYTES} bytes"));
+        }
+    }
+    String::from_utf8(bytes).map_err(|_| format!("{file} is no text"))
+}

@@ -1,0 +1,66 @@
+//! The course: its map, and an exercise beside the live cluster.
+
+mod allowance;
+mod ask;
+pub(crate) mod card;
+mod graded;
+pub(crate) mod load;
+mod locked;
+pub(crate) mod map;
+pub(crate) mod progress;
+pub(crate) mod source;
+pub(crate) mod state;
+pub(crate) mod steps;
+
+pub(crate) use crate::act::course::CourseAct;
+use crate::editor;
+
+/// The address of the map, and what comes before the short name of an exercise.
+pub(crate) const ADDRESS: &str = "/course";
+
+/// Where an address of the course leads.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Place {
+    Map,
+    /// The exercise with this short name.
+    Exercise(String),
+    /// Where exercises are written, and the draft as a learner sees it.
+    Editor,
+    Preview,
+}
+
+/// Where an address leads; none where it is not of the course.
+pub(crate) fn addressed(fragment: &str) -> Option<Place> {
+    match fragment {
+        editor::ADDRESS => return Some(Place::Editor),
+        editor::PREVIEW => return Some(Place::Preview),
+        _ => {}
+    }
+    let rest = fragment.strip_prefix(ADDRESS)?;
+    match rest.strip_prefix('/') {
+        Some(id) if !id.is_empty() => Some(Place::Exercise(id.to_owned())),
+        Some(_) => Some(Place::Map),
+        None => rest.is_empty().then_some(Place::Map),
+    }
+}
+
+/// The address of an exercise, or of the map.
+pub(crate) fn address(id: Option<&str>) -> String {
+    id.map_or_else(|| format!("#{ADDRESS}"), |id| format!("#{ADDRESS}/{id}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_names_the_map_or_an_exercise() {
+        assert_eq!(addressed("/course"), Some(Place::Map));
+        assert_eq!(addressed("/course/"), Some(Place::Map));
+        let lesson = Some(Place::Exercise("one-copy".to_owned()));
+        assert_eq!(addressed("/course/one-copy"), lesson);
+        assert_eq!((addressed("/editor"), addressed("/editor/preview")), (Some(Place::Editor), Some(Place::Preview)));
+        assert_eq!((addressed("/courses"), addressed("r1-abc"), addressed("")), (None, None, None));
+        assert_eq!(addressed(address(Some("one-copy")).trim_start_matches('#')), lesson);
+    }
+}

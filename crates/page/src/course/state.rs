@@ -1,0 +1,414 @@
+//! The course as it stands: its map, and the exercise that is open.
+
+use std::collections::BTreeMap;
+
+use replicarium_course::{
+    Counterexample, Course, Deciding, Entry, Exercise, Grade, Grading, Kind, Question, Right, Submission, name_of,
+};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::Command;
+use replicarium_scenario::TimedCommand;
+use replicarium_session::{Branches, Session};
+
+pub(crate) use crate::act::course::Step;
+use crate::course::progress::{Kept, Progress};
+use crate::course::source::Source;
+use crate::labels::Shared;
+
+/// What came of an answer that was locked in.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Judged {
+    pub(crate) is_right: bool,
+    pub(crate) because: String,
+    pub(crate) belief: Option<String>,
+    pub(crate) see: Option<Span>,
+}
+
+impl Judged {
+    fn of(question: &Question, right: &Right, answer: &str) -> Self {
+        let (is_right, because) = question.judge(right, answer);
+        let chosen = question.answers.iter().find(|one| one.id == answer);
+        let moment = match right {
+            Right::Moment(at) => *at,
+            Right::Answers(_) => None,
+        };
+        Self {
+            is_right,
+            because,
+            belief: chosen.and_then(|one| one.belief.clone()).filter(|_| !is_right),
+            see: chosen.and_then(|one| one.see).or(moment),
+        }
+    }
+}
+
+/// An exercise that is open.
+#[derive(Clone)]
+pub(crate) struct Opened {
+    pub(crate) exercise: Shared<Exercise>,
+    pub(crate) step: Step,
+    /// The furthest step that was reached.
+    pub(crate) reached: Step,
+    /// What was chosen and is not locked in yet.
+    pub(crate) picked: BTreeMap<String, String>,
+    /// What was locked in.
+    pub(crate) answers: BTreeMap<String, String>,
+    /// What came of that, as far as the engine has found out.
+    pub(crate) verdicts: BTreeMap<String, Judged>,
+    pub(crate) hints: usize,
+    /// How far the grading is, while it goes on.
+    pub(crate) graded: Option<(usize, usize)>,
+    pub(crate) grade: Option<Shared<Grade>>,
+    /// For each criterion that the last attempt missed in a run, that run.
+    pub(crate) counterexamples: Shared<BTreeMap<String, Counterexample>>,
+    pub(crate) tries: u32,
+    /// How many questions of a lesson were answered right, and how many there are, once it was graded.
+    pub(crate) right: (u32, u32),
+    /// Whether what was graded has been solved, now or before.
+    pub(crate) done: bool,
+    /// What was handed in last.
+    pub(crate) handed_in: Option<Shared<Submission>>,
+    /// Whether what is graded was graded before it was taken up again: then it is no new try.
+    pub(crate) is_seen_again: bool,
+    /// What is looked at, if it came as a file; nothing of it is kept as the learner's own.
+    pub(crate) submitted: Option<Shared<Submission>>,
+}
+
+impl PartialEq for Opened {
+    fn eq(&self, other: &Self) -> bool {
+        self.exercise == other.exercise
+            && (self.step, self.reached, self.hints, self.graded, self.tries, self.done)
+                == (other.step, other.reached, other.hints, other.graded, other.tries, other.done)
+            && self.picked == other.picked
+            && self.answers == other.answers
+            && self.verdicts == other.verdicts
+            && self.grade == other.grade
+            && self.submitted == other.submitted
+    }
+}
+
+impl Opened {
+    pub(crate) fn new(exercise: Exercise) -> Self {
+        let step = if exercise.kind == Kind::Lesson { Step::Predict } else { Step::Work };
+        Self {
+            exercise: Shared::new(exercise),
+            step,
+            reached: step,
+            picked: BTreeMap::new(),
+            answers: BTreeMap::new(),
+            verdicts: BTreeMap::new(),
+            hints: 0,
+            graded: None,
+            grade: None,
+            counterexamples: Shared::new(BTreeMap::new()),
+            tries: 0,
+            right: (0, 0),
+            done: false,
+            handed_in: None,
+            is_seen_again: false,
+            submitted: None,
+        }
+    }
+
+    /// Takes up what was handed in.
+    pub(crate) fn look_at(&mut self, submission: Submission) {
+        for (question, answer) in &submission.answers {
+            self.picked.insert(question.clone(), answer.clone());
+            self.lock(question);
+        }
+        if !self.exercise.is_challenge() {
+            self.step = Step::Why;
+            self.reached = Step::Why;
+        }
+        self.submitted = Some(Shared::new(submission));
+    }
+
+    /// Takes up what was kept of it.
+    pub(crate) fn take_up(&mut self, kept: &Kept) {
+        self.tries = kept.tries;
+        self.done = kept.done;
+        self.right = (kept.right, kept.asked);
+        if kept.seed != self.exercise.seed {
+            return;
+        }
+        self.hints = kept.hints;
+        self.picked.clone_from(&kept.picked);
+        for (question, answer) in &kept.answers {
+            self.picked.insert(question.clone(), answer.clone());
+            self.lock(question);
+        }
+        self.is_seen_again = kept.graded;
+        let step = Step::of(&kept.step).filter(|step| (*step == Step::Work) == self.exercise.is_challenge());
+        self.step = step.unwrap_or(self.step);
+        // Who has not answered stands where she is asked.
+        let is_open = |question: &Question| !self.answers.contains_key(&question.id);
+        if !self.exercise.is_challenge() {
+            if self.exercise.predict.as_ref().is_some_and(is_open) {
+                self.step = Step::Predict;
+            } else if self.exercise.happened.iter().any(is_open) {
+                self.step = self.step.min(Step::Happened);
+            }
+        }
+        self.reached = self.step;
+    }
+
+    /// What is kept of it.
+    pub(crate) fn kept(&self, session: &Session) -> Kept {
+        let attempt = if self.exercise.kind.is_of_questions() { None } else { self.submission(session).text() };
+        let open = self.picked.iter().filter(|(question, _)| !self.answers.contains_key(*question));
+        Kept {
+            seed: self.exercise.seed,
+            step: self.reached.word().to_owned(),
+            done: self.done,
+            tries: self.tries,
+            hints: self.hints,
+            right: self.right.0,
+            asked: self.right.1,
+            // A lesson explains its answers one by one instead.
+            graded: self.exercise.is_challenge() && self.is_as_handed_in(session),
+            picked: open.map(|(question, answer)| (question.clone(), answer.clone())).collect(),
+            answers: self.answers.clone(),
+            attempt: attempt.unwrap_or_default(),
+        }
+    }
+
+    /// The questions of the step at hand.
+    pub(crate) fn asked(&self) -> Vec<&Question> {
+        match self.step {
+            Step::Predict => self.exercise.predict.iter().collect(),
+            Step::Happened => self.exercise.happened.iter().collect(),
+            Step::Work => self.exercise.questions.iter().collect(),
+            Step::Observe | Step::Why | Step::Challenge => Vec::new(),
+        }
+    }
+
+    /// Where the run stands when the step is taken up anew; none where it begins at its beginning.
+    pub(crate) fn stands_at(&self) -> Option<Span> {
+        match self.step {
+            Step::Predict => self.bound(),
+            Step::Work if self.exercise.kind.is_of_questions() => self.asks_at(),
+            Step::Work => None,
+            Step::Observe => self.exercise.predict.as_ref().and_then(|question| question.at),
+            Step::Happened | Step::Why | Step::Challenge => {
+                self.exercise.observation.as_ref().map(|observation| observation.until)
+            }
+        }
+    }
+
+    /// Where the run stands while a challenge asks about it.
+    fn asks_at(&self) -> Option<Span> {
+        self.exercise.questions.iter().find_map(|question| question.at)
+    }
+
+    /// How far the run may go.
+    pub(crate) fn bound(&self) -> Option<Span> {
+        match self.step {
+            Step::Predict => self.exercise.predict.as_ref().and_then(|question| question.at),
+            Step::Observe => self.exercise.observation.as_ref().map(|observation| observation.until),
+            // What happens later isn't graded.
+            Step::Work if !self.exercise.kind.is_of_questions() => Some(self.exercise.scenario.until),
+            Step::Work => self.asks_at().filter(|_| !self.is_answered()),
+            Step::Happened | Step::Why | Step::Challenge => None,
+        }
+    }
+
+    /// The last moment at which a command counts, if that is before the run ends.
+    pub(crate) fn last_command_at(&self) -> Option<Span> {
+        self.exercise.limits.time.filter(|time| self.step == Step::Work && *time < self.exercise.scenario.until)
+    }
+
+    /// Why the run goes no further than its bound.
+    pub(crate) fn why_it_stands(&self) -> &'static str {
+        match self.step {
+            _ if self.step < self.reached => {
+                "The run stands here in this step. Go on to the step that you have reached."
+            }
+            Step::Predict => "The run waits for your prediction.",
+            Step::Observe => "The run has shown what there is to see. Go on to “What happened?”.",
+            Step::Work if self.exercise.kind.is_of_questions() => {
+                "The run ends here. It goes on when you have answered."
+            }
+            Step::Work => "The run ends here. Hand in, or go back and do something else.",
+            Step::Happened | Step::Why | Step::Challenge => "The run stands.",
+        }
+    }
+
+    /// Whether every question of the step was answered.
+    pub(crate) fn is_answered(&self) -> bool {
+        self.asked().iter().all(|question| self.answers.contains_key(&question.id))
+    }
+
+    /// Locks in what was chosen for a question; tells whether it could.
+    pub(crate) fn lock(&mut self, question: &str) -> bool {
+        let is_asked = self.questions().any(|one| one.id == question);
+        let Some(answer) = self.picked.get(question).filter(|_| is_asked).cloned() else { return false };
+        self.answers.insert(question.to_owned(), answer);
+        true
+    }
+
+    fn questions(&self) -> impl Iterator<Item = &Question> {
+        self.exercise.predict.iter().chain(self.exercise.asked())
+    }
+
+    /// The answer that was locked in, as people read it.
+    pub(crate) fn given(&self, question: &Question) -> Option<String> {
+        let answer = self.answers.get(&question.id)?;
+        let chosen = question.answers.iter().find(|one| one.id == *answer);
+        Some(chosen.map_or_else(|| answer.clone(), |one| one.text.clone()))
+    }
+
+    /// Finds out a little more about what came of the answers; tells whether there is more to find out.
+    pub(crate) fn decide(&mut self, deciding: &mut Deciding) -> bool {
+        let exercise = self.exercise.clone();
+        let mut questions = exercise.predict.iter().chain(exercise.asked());
+        let open = questions.find_map(|question| {
+            let answer = self.answers.get(&question.id)?;
+            (!self.verdicts.contains_key(&question.id)).then_some((question, answer))
+        });
+        let Some((question, answer)) = open else { return false };
+        let verdict = match deciding.step(&exercise, question) {
+            Ok(None) => return true,
+            Ok(Some(right)) => Judged::of(question, &right, answer),
+            Err(error) => {
+                let because = format!("This can't be judged: {error}.");
+                Judged { is_right: false, because, belief: None, see: None }
+            }
+        };
+        self.verdicts.insert(question.id.clone(), verdict);
+        true
+    }
+
+    /// What is done and answered up to now, as it can be graded.
+    pub(crate) fn submission(&self, session: &Session) -> Submission {
+        let mut submission = Submission::new(&self.exercise);
+        submission.answers.clone_from(&self.answers);
+        submission.answers.retain(|id, _| self.exercise.asked().any(|question| question.id == *id));
+        if !self.exercise.kind.is_of_questions() {
+            let given = self.exercise.scenario.overrides.len();
+            submission.overrides = session.scenario().overrides.iter().skip(given).cloned().collect();
+            let start = session.start();
+            submission.commands = session
+                .commands()
+                .iter()
+                .map(|timed| TimedCommand {
+                    at: Time::ZERO + timed.at.since(start.min(timed.at)),
+                    command: timed.command.clone(),
+                })
+                .collect();
+        }
+        submission
+    }
+
+    /// Whether nothing was done or answered since it was handed in.
+    fn is_as_handed_in(&self, session: &Session) -> bool {
+        let Some(handed_in) = &self.handed_in else { return false };
+        let now = self.submission(session);
+        (&now.answers, &now.overrides, &now.commands) == (&handed_in.answers, &handed_in.overrides, &handed_in.commands)
+    }
+
+    /// Why a command is locked here; none if it may be given.
+    pub(crate) fn lock_on(&self, command: &Command) -> Option<String> {
+        let name = name_of(command);
+        if self.exercise.allowed.allows_command(&name) {
+            return None;
+        }
+        Some(self.locked_because(&format!("The command {name}")))
+    }
+
+    /// Why a setting is locked here; none if it may be made.
+    pub(crate) fn lock_on_setting(&self, key: &str) -> Option<String> {
+        (!self.exercise.allowed.allows_setting(key)).then(|| self.locked_because(&format!("The setting {key}")))
+    }
+
+    /// Why what explains a run is locked; none once it may be asked.
+    pub(crate) fn lock_on_explanations(&self) -> Option<String> {
+        let what = match self.step {
+            Step::Predict | Step::Observe | Step::Happened => "when you have said what happened",
+            Step::Work if !self.exercise.questions.is_empty() && !self.is_answered() => "when you have answered",
+            Step::Work | Step::Why | Step::Challenge => return None,
+        };
+        Some(format!("Why and What if open {what}. They would give the answer away."))
+    }
+
+    /// That a tool is locked here, and why.
+    pub(crate) fn locked_because(&self, what: &str) -> String {
+        let because = self.exercise.allowed.because.trim();
+        if because.is_empty() {
+            format!("{what} is locked in this exercise: here you watch and answer.")
+        } else {
+            format!("{what} is locked in this exercise. {because}")
+        }
+    }
+}
+
+/// The course, while it is open.
+pub(crate) struct CourseState {
+    pub(crate) source: Source,
+    /// Whether an exercise is being written, in the place of the map.
+    pub(crate) is_writing: bool,
+    pub(crate) map: Option<Shared<Course>>,
+    /// Why the map or an exercise could not be opened.
+    pub(crate) failed: Option<String>,
+    pub(crate) progress: Progress,
+    pub(crate) opened: Option<Opened>,
+    pub(crate) grading: Option<Grading>,
+    /// What is known about the questions of the exercise that is open.
+    pub(crate) deciding: Deciding,
+    /// The learner's own runs, while a counterexample is shown in their place.
+    pub(crate) aside: Option<Branches>,
+    /// The lesson that was opened last: its challenge leads on to the lesson after it.
+    pub(crate) lesson: Option<String>,
+    /// A submission whose exercise is on its way.
+    pub(crate) submitted: Option<Submission>,
+    /// The exercise whose text is on its way.
+    pub(crate) awaited: Option<String>,
+    /// Whether it was asked to forget everything, and not yet confirmed.
+    pub(crate) erasing: bool,
+}
+
+impl CourseState {
+    /// A course from its source; from what the address says and this tab has opened, if none is given.
+    pub(crate) fn new(source: Option<Source>) -> Self {
+        let (source, failed) = match source.map_or_else(Source::present, Ok) {
+            Ok(source) => (source, None),
+            Err(error) => {
+                (Source::BuiltIn, Some(format!("Here is the course that comes with this page, since {error}.")))
+            }
+        };
+        Self {
+            progress: source.shelf().map(|shelf| Progress::stored(&shelf)).unwrap_or_default(),
+            source,
+            is_writing: false,
+            map: None,
+            failed,
+            opened: None,
+            grading: None,
+            deciding: Deciding::default(),
+            aside: None,
+            lesson: None,
+            submitted: None,
+            awaited: None,
+            erasing: false,
+        }
+    }
+
+    /// What comes after the exercise that is open: the next lesson for who is on the path of lessons, else the next
+    /// challenge that isn't solved.
+    pub(crate) fn onward(&self) -> Option<&Entry> {
+        let (map, opened) = (self.map.as_ref()?, self.opened.as_ref()?);
+        let lesson = self.lesson.as_ref().and_then(|id| map.lessons().position(|entry| entry.id == *id));
+        if let Some(lesson) = lesson.and_then(|lesson| map.lessons().nth(lesson + 1)) {
+            return Some(lesson);
+        }
+        let at = map.entries.iter().position(|entry| entry.id == opened.exercise.id)?;
+        let is_open = |entry: &&Entry| self.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
+        let is_next = |entry: &&Entry| entry.kind != Kind::Lesson && entry.id != opened.exercise.id && is_open(entry);
+        map.entries.iter().skip(at).chain(&map.entries).find(is_next)
+    }
+
+    /// Has the browser keep the progress.
+    pub(crate) fn store(&self) {
+        if let Some(shelf) = self.source.shelf() {
+            self.progress.store(&shelf);
+        }
+    }
+}

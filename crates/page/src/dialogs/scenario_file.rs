@@ -1,0 +1,66 @@
+//! A file that is meant as a scenario: what was read of it, and the dialog that offers it or says what is wrong.
+
+use std::sync::Arc;
+
+use replicarium_scenario::Scenario;
+use yew::prelude::*;
+
+use crate::act::Act;
+use crate::act::candidate::Candidate;
+use crate::dialogs::modal::Modal;
+
+/// Draws the dialog.
+pub(crate) fn draw(candidate: &Candidate, act: &Callback<Act>) -> Html {
+    match &candidate.read {
+        Ok(scenario) => offer(candidate, scenario, act),
+        Err(sentence) => complaint(candidate, sentence, act),
+    }
+}
+
+fn offer(candidate: &Candidate, scenario: &Arc<Scenario>, act: &Callback<Act>) -> Html {
+    let open = {
+        let (act, scenario) = (act.clone(), Arc::clone(scenario));
+        Callback::from(move |_: MouseEvent| act.emit(Act::RunScenario(Arc::clone(&scenario))))
+    };
+    html! {
+        <Modal key="scenario-file" title={format!("{} is a scenario", candidate.name)} act={act.clone()}>
+            <p data-testid="scenario-offer"><b>{ scenario.title() }</b><br />{ &scenario.teaches }</p>
+            <p class="note">{ "If you open it, it replaces the run that you see. Or store it in the cluster as a file like any other." }</p>
+            <div class="modal-actions">
+                { store(candidate, act) }
+                <button key="open" class="primary" data-testid="scenario-open" onclick={open}>{ "Open the scenario" }</button>
+            </div>
+        </Modal>
+    }
+}
+
+fn complaint(candidate: &Candidate, sentence: &str, act: &Callback<Act>) -> Html {
+    let again = {
+        let act = act.clone();
+        Callback::from(move |_: MouseEvent| {
+            act.emit(Act::CloseDialog);
+            act.emit(Act::ChooseScenario);
+        })
+    };
+    html! {
+        <Modal key="scenario-file" title="Scenario not opened" act={act.clone()}>
+            <p class="complaint" data-testid="scenario-complaint">{ sentence }</p>
+            <p class="note">{ "Nothing has changed: the run that you see goes on." }</p>
+            <div class="modal-actions">
+                if candidate.may_be_stored {
+                    { store(candidate, act) }
+                }
+                <button key="again" class="primary" data-testid="scenario-again" onclick={again}>{ "Choose another file…" }</button>
+            </div>
+        </Modal>
+    }
+}
+
+fn store(candidate: &Candidate, act: &Callback<Act>) -> Html {
+    let (act, name, content) = (act.clone(), candidate.name.clone(), candidate.content.clone());
+    let onclick = Callback::from(move |_: MouseEvent| {
+        act.emit(Act::CloseDialog);
+        act.emit(Act::Store(name.clone(), content.clone()));
+    });
+    html! { <button key="store" data-testid="scenario-store" {onclick}>{ "Store it as a file" }</button> }
+}

@@ -1,0 +1,86 @@
+//! What the learner may do, and how much of it.
+
+use replicarium_course::{Field, Kind};
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::fields::{Sheet, change};
+
+/// The commands that exercises usually allow. A file may name any other.
+const COMMANDS: [&str; 18] = [
+    "write",
+    "read",
+    "delete",
+    "kill",
+    "crash",
+    "restart",
+    "pause",
+    "resume",
+    "wipe",
+    "rot",
+    "cut",
+    "heal",
+    "partition",
+    "heal_all",
+    "zone_outage",
+    "zone_return",
+    "promote",
+    "add_server",
+];
+
+pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
+    let is_built = sheet.editor.draft.kind() == Kind::Build;
+    html! {
+        <section key="allowed" class="sheet" aria-labelledby="sheet-allowed">
+            <h2 key="head" id="sheet-allowed">{ "What learners may do" }</h2>
+            <p key="says">{ "All else is locked, and the page says why. Beyond a limit nothing is graded." }</p>
+            <fieldset key="commands" class="allow-all">
+                <legend key="legend">{ "Commands" }</legend>
+                { for commands(sheet).into_iter().map(|name| chip(sheet, &name)) }
+            </fieldset>
+            if is_built || sheet.manuscript().get("allow.settings").is_some() {
+                { sheet.list("allow.settings", "Settings", "One a line, such as policy.failover; policy allows all under it.", 3) }
+            }
+            { sheet.line("allow.because", "Why all else is locked", "") }
+            <div key="row" class="beside">
+                { sheet.number("limits.faults", "Faults, at most", "") }
+                { sheet.number("limits.commands", "Commands, at most", "") }
+                { sheet.number("limits.servers", "Servers, at most", "") }
+                { sheet.line("limits.time", "Up to", "Such as 2 s.") }
+            </div>
+            if let Some(fault) = sheet.fault("allow") {
+                <p key="fault" class="amiss">{ fault }</p>
+            }
+        </section>
+    }
+}
+
+/// The usual commands, and what else the file names.
+fn commands(sheet: &Sheet<'_>) -> Vec<String> {
+    let own = sheet.manuscript().entries("allow.commands").iter().map(Field::said);
+    let unusual = own.filter(|name| !COMMANDS.contains(name));
+    COMMANDS.into_iter().chain(unusual).map(str::to_owned).collect()
+}
+
+fn chip(sheet: &Sheet<'_>, name: &str) -> Html {
+    let is_on = sheet.manuscript().entries("allow.commands").iter().any(|one| one.said() == name);
+    let shown = name.replace('_', " ");
+    let onchange = {
+        let name = name.to_owned();
+        sheet.link.callback(move |event: Event| {
+            let is_on = event.target_unchecked_into::<HtmlInputElement>().checked();
+            let name = name.clone();
+            change(move |manuscript| {
+                let mut names = manuscript.entries("allow.commands").to_vec();
+                names.retain(|one| one.said() != name);
+                names.extend(is_on.then_some(Field::Text(name)));
+                manuscript.set("allow.commands", Field::List(names));
+            })
+        })
+    };
+    html! {
+        <label key={name.to_owned()} class={classes!("allow-one", is_on.then_some("on"))}>
+            <input type="checkbox" checked={is_on} data-testid={format!("allow-{name}")} {onchange} />{ shown }
+        </label>
+    }
+}

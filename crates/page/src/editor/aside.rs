@@ -1,0 +1,86 @@
+//! What is done with the whole draft: check it, try it as a learner, save it, open another one.
+
+use yew::prelude::*;
+
+use super::fields::{Sheet, id_of, sentence};
+use super::{Msg, PREVIEW, place};
+use crate::browser::{dom, files};
+
+pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
+    let editor = sheet.editor;
+    let title = sheet.manuscript().said("title").trim();
+    let chosen = files::chosen(&sheet.link.callback(Msg::Chosen));
+    html! {
+        <aside key="aside" class="whole" aria-label="The exercise as a whole">
+            <h2 key="title">{ if title.is_empty() { "Your exercise" } else { title } }</h2>
+            <p key="file" class="quiet-note">{ format!("{}.toml", editor.draft.name) }</p>
+            <div key="ways" class="whole-ways">
+                { sheet.button("Check", "check", "primary", || Msg::Check) }
+                <a key="preview" class="button" href={format!("#{PREVIEW}")} data-testid="preview">{ "Try it as a learner" }</a>
+                { sheet.button("Save the file", "save-exercise", "", || Msg::Download) }
+            </div>
+            <div key="told" role="status" data-testid="editor-told">
+                if let Some((told, is_complaint)) = &editor.told {
+                    <p class={if *is_complaint { "amiss" } else { "quiet-note" }}>{ told }</p>
+                }
+            </div>
+            <div key="working" class="working">
+                if let Some(work) = &editor.work {
+                    <label>{ "The engine runs it…" }<progress max={work.progress.map(|(_, total)| total.to_string())} value={work.progress.map(|(done, _)| done.to_string())}></progress></label>
+                }
+            </div>
+            { findings(sheet) }
+            <div key="others" class="others">
+                <label key="open" class="button">{ "Open a file…" }
+                    <input class="hidden" type="file" accept=".toml" data-testid="editor-open" onchange={chosen} /></label>
+                { sheet.button("Begin anew", "editor-fresh", "", || Msg::Fresh) }
+                if editor.before.is_some() {
+                    { sheet.button("Back to the draft before", "editor-restore", "", || Msg::Restore) }
+                }
+            </div>
+            <p key="after" class="quiet-note">{ "Then put the file on a web server, and give learners this page’s address with ?course= and the file’s address. Grade with " }<code>{ format!("replicarium grade {}.toml", editor.draft.name) }</code>{ "." }</p>
+        </aside>
+    }
+}
+
+/// What a check has found: fields that can't be read, and what the engine found by trying.
+fn findings(sheet: &Sheet<'_>) -> Html {
+    let editor = sheet.editor;
+    if !editor.is_checked {
+        let does = if editor.draft.kind().is_of_questions() {
+            "A check finds the right answers in several variants, and says what is missing."
+        } else {
+            "A check runs your solution and the wrong tries, and says what is missing."
+        };
+        return html! { <p key="findings" class="quiet-note">{ does }</p> };
+    }
+    let faults = editor.reading.faults.iter().map(|(field, message)| {
+        let message = sheet.fault(field).unwrap_or_else(|| sentence(message));
+        (field.clone(), message)
+    });
+    let complaints = editor.lint.iter().flat_map(|lint| &lint.complaints);
+    // What stands for a missing text would be complained about a second time.
+    let complaints = complaints.filter(|_| editor.reading.faults.is_empty());
+    let all: Vec<(String, String)> = faults
+        .chain(complaints.map(|one| (place::field(sheet.manuscript(), &one.part), sentence(&one.message))))
+        .collect();
+    let is_well = all.is_empty() && editor.work.is_none() && editor.lint.is_some();
+    let standing = if is_well { "well" } else { "open" };
+    html! {
+        <div key="findings" class="to-dos" tabindex="-1" data-testid="findings" data-standing={standing} data-old={editor.is_changed.to_string()}>
+            if is_well {
+                <p key="well" class="well">{ "✓ Nothing is wrong with it." }{ if editor.is_changed { " You have changed it since." } else { "" } }</p>
+            } else if !all.is_empty() {
+                <h3 key="head">{ if all.len() == 1 { "1 thing to do".to_owned() } else { format!("{} things to do", all.len()) } }</h3>
+                <ul key="all">{ for all.into_iter().enumerate().map(|(index, (place, message))| finding(index, &place, &message)) }</ul>
+            }
+        </div>
+    }
+}
+
+/// A finding, and the way to its field.
+fn finding(index: usize, field: &str, message: &str) -> Html {
+    let id = id_of(field);
+    let onclick = Callback::from(move |_: MouseEvent| dom::focus(&format!("#{id}")));
+    html! { <li key={index}><button type="button" class="to-do" {onclick}><b>{ place::named(field) }</b>{ message }</button></li> }
+}

@@ -1,0 +1,199 @@
+//! What counts: criteria, chosen from what is true and what is false in the run.
+
+use replicarium_course::{Fact, Field, Manuscript};
+use yew::prelude::*;
+
+use super::facts::conditions;
+use super::fields::{Sheet, change, sentence};
+use super::{Msg, facts};
+
+/// The most facts that are offered as buttons.
+const OFFERED: usize = 6;
+
+/// What an audit can ask for, by the words of the format.
+const AUDITED: [(&str, &str); 4] = [
+    ("data", "No single fault loses a file"),
+    ("reads", "No single fault stops reads"),
+    ("writes", "No single fault stops writes"),
+    ("services", "No single fault stops a service"),
+];
+
+pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
+    let count = sheet.manuscript().entries("criterion").len();
+    html! {
+        <section key="criteria" class="sheet" aria-labelledby="sheet-criteria">
+            <h2 key="head" id="sheet-criteria">{ "What counts" }</h2>
+            <p key="says">{ "Ask for something that is true of your run and not of others. The engine judges each try by it." }</p>
+            { offered(sheet) }
+            { audited(sheet) }
+            <div key="entries" class="entries">{ for (1..=count).map(|number| criterion(sheet, number)) }</div>
+            if let Some(fault) = sheet.fault("criterion") {
+                <p key="fault" class="amiss">{ fault }</p>
+            }
+            { sheet.findings("criterion") }
+        </section>
+    }
+}
+
+/// What is true only because of what was done: a button each.
+fn offered(sheet: &Sheet<'_>) -> Html {
+    if !sheet.editor.draft.has_run() {
+        return html! { <p key="offered" class="quiet-note">{ "Take a run first. Then you can choose from what is true in it." }</p> };
+    }
+    let asked: Vec<String> = (1..=sheet.manuscript().entries("criterion").len())
+        .flat_map(|number| sheet.manuscript().entries(&format!("criterion[{number}].expect")))
+        .map(facts::says)
+        .collect();
+    let is_new = |fact: &&Fact| fact.is_so && !fact.is_so_anyway && !asked.contains(&fact.condition.says());
+    let rows = sheet.editor.known.facts.iter().filter(is_new).take(OFFERED).enumerate().map(|(index, fact)| {
+        let says = fact.condition.says();
+        let (title, entry) = (title_of(&says), Field::entry(&fact.condition.text()));
+        let label = title.clone();
+        let onclick = sheet.link.callback(move |_: MouseEvent| {
+            let (title, entry) = (title.clone(), entry.clone());
+            change(move |manuscript| add(manuscript, &title, ("expect", Field::List(entry.into_iter().collect()))))
+        });
+        html! { <li key={says.clone()}><button type="button" class="fact" data-testid={format!("fact-{index}")} {onclick}><span aria-hidden="true">{ "+" }</span>{ label }</button></li> }
+    });
+    let rows: Vec<Html> = rows.collect();
+    html! {
+        <div key="offered" class="offered">
+            <h3 key="head">{ "True only because of what you did" }</h3>
+            if rows.is_empty() {
+                <p key="none" class="quiet-note">{ if sheet.editor.work.is_some() { "The engine runs it…" } else { "Nothing else. All that is true in your run is asked for, or would be true anyway." } }</p>
+            } else {
+                <ul key="rows">{ for rows }</ul>
+            }
+            <div key="ways" class="ways">
+                { sheet.button("Something else…", "criterion-add", "", || change(|manuscript| add(manuscript, "", ("expect", Field::List(Vec::new()))))) }
+                { sheet.button("Every promise is kept", "criterion-invariants", "", || change(|manuscript| {
+                    add(manuscript, "No promise of the cluster is broken", ("invariants", Field::Plain("true".to_owned())));
+                })) }
+                { sheet.button("Try every single fault", "audit-run", "", || Msg::Audit) }
+            </div>
+        </div>
+    }
+}
+
+/// What single faults do to the cluster as it is at the end of the run.
+fn audited(sheet: &Sheet<'_>) -> Html {
+    if sheet.editor.kept.is_empty() {
+        return Html::default();
+    }
+    let rows = sheet.editor.kept.iter().filter_map(|(word, harm)| {
+        let title = AUDITED.iter().find(|(known, _)| known == word).map(|(_, title)| *title)?;
+        let word = (*word).to_owned();
+        let onclick = sheet.link.callback(move |_: MouseEvent| {
+            let audit = Field::table([
+                ("keeps", Field::List(vec![Field::text(&word)])),
+                ("faults", Field::Plain("1".to_owned())),
+            ]);
+            change(move |manuscript| add(manuscript, title, ("audit", audit)))
+        });
+        let found = harm.as_ref().map_or_else(|| "True in your run.".to_owned(), |harm| format!("Not true in your run: {harm}"));
+        Some(html! {
+            <li key={title}><button type="button" class="fact" {onclick}><span aria-hidden="true">{ "+" }</span><span>{ title }<small>{ found }</small></span></button></li>
+        })
+    });
+    html! { <ul key="audited" class="audited" data-testid="audited">{ for rows }</ul> }
+}
+
+fn criterion(sheet: &Sheet<'_>, number: usize) -> Html {
+    let path = format!("criterion[{number}]");
+    let own = |field: &str| format!("{path}.{field}");
+    let manuscript = sheet.manuscript();
+    let (id, audit) = (manuscript.said(&own("id")), manuscript.entries(&own("audit.keeps")));
+    html! {
+        <div key={path.clone()} class="entry" data-testid={format!("criterion-{number}")}>
+            <div key="head" class="entry-head"><h3>{ format!("Criterion {number}") }</h3>{ sheet.remover("Take this criterion away", &path) }</div>
+            { sheet.line(&own("title"), "What the learner reads", "") }
+            if manuscript.get(&own("expect")).is_some() {
+                { conditions(sheet, &own("expect"), "It is met if") }
+            }
+            if manuscript.said(&own("invariants")) == "true" {
+                <p key="invariants" class="quiet-note">{ "It is met if no invariant of the engine is broken." }</p>
+            }
+            if !audit.is_empty() {
+                <p key="audit" class="quiet-note">{ format!("It is met if no single fault takes {}. A client’s own cut link doesn’t count.", audit.iter().map(Field::said).collect::<Vec<_>>().join(", ")) }</p>
+            }
+            { already(sheet, &own("already")) }
+            { sheet.line(&own("because"), "Said when it is missed", "A hint at the reason, not the solution.") }
+            <div key="row" class="beside">
+                { sheet.number(&own("points"), "Points", "Usually 1.") }
+                { sheet.number(&own("seeds.from"), "From seed", "To ask for it under many seeds…") }
+                { sheet.number(&own("seeds.to"), "To seed", "…such as 1 to 20.") }
+            </div>
+            if let Some(fault) = sheet.fault(&path) {
+                <p key="fault" class="amiss">{ fault }</p>
+            }
+            { sheet.findings(&format!("criterion {id}")) }
+        </div>
+    }
+}
+
+/// Whether it holds when nothing is done, so that it counts only together with the others.
+fn already(sheet: &Sheet<'_>, path: &str) -> Html {
+    let (path, checked) = (path.to_owned(), sheet.manuscript().said(path) == "true");
+    let id = super::fields::id_of(&path);
+    let onchange =
+        sheet.link.callback(move |_: Event| {
+            let path = path.clone();
+            change(move |manuscript| {
+                if checked { manuscript.remove(&path) } else { manuscript.set(&path, Field::Plain("true".to_owned())) }
+            })
+        });
+    html! {
+        <label key="already" class="already">
+            <input key="box" {id} type="checkbox" {checked} {onchange} />
+            <span key="says">{ "It holds when nothing is done, so it counts only together with the others." }</span>
+        </label>
+    }
+}
+
+/// Adds a criterion. What the examiner does in the first one happens in all of them.
+fn add(manuscript: &mut Manuscript, title: &str, (key, judged): (&str, Field)) {
+    let id = free_id(manuscript, title);
+    let examined = manuscript.get("criterion[1].at").cloned();
+    let mut entry =
+        vec![("id".to_owned(), Field::Text(id)), ("title".to_owned(), Field::text(title)), (key.to_owned(), judged)];
+    entry.extend(examined.map(|commands| ("at".to_owned(), commands)));
+    manuscript.push("criterion", Field::Table(entry));
+}
+
+/// What is said of a run as a title. The name of a file keeps its letters.
+fn title_of(says: &str) -> String {
+    let begins_with_name = says.split(' ').next().is_some_and(|word| word.contains('.'));
+    if begins_with_name { says.to_owned() } else { sentence(says).trim_end_matches('.').to_owned() }
+}
+
+/// A short name out of a title that no other criterion has.
+fn free_id(manuscript: &Manuscript, title: &str) -> String {
+    let plain = |letter: char| if letter.is_ascii_alphanumeric() { letter.to_ascii_lowercase() } else { ' ' };
+    let plain: String = title.chars().map(plain).collect();
+    let words: Vec<&str> = plain.split_whitespace().take(4).collect();
+    let base: String =
+        if words.is_empty() { "criterion".to_owned() } else { words.join("-").chars().take(32).collect() };
+    let is_taken =
+        |id: &str| manuscript.entries("criterion").iter().any(|one| one.get("id").is_some_and(|own| own.said() == id));
+    let numbered = (2..).map(|number| format!("{base}-{number}"));
+    core::iter::once(base.clone()).chain(numbered).find(|id| !is_taken(id)).unwrap_or(base)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_criterion_gets_a_name_of_its_own_and_the_examiners_commands() {
+        let mut manuscript = Manuscript::new([]);
+        let safe = || ("expect", Field::List(Field::entry("verdict = \"safe\"").into_iter().collect()));
+        add(&mut manuscript, "notes.txt is safe, at last", safe());
+        manuscript.set("criterion[1].at", Field::List(vec![Field::text("x")]));
+        add(&mut manuscript, "notes.txt is safe, at last", safe());
+        assert_eq!(manuscript.said("criterion[1].id"), "notes-txt-is-safe");
+        assert_eq!(manuscript.said("criterion[2].id"), "notes-txt-is-safe-2");
+        assert_eq!(manuscript.said("criterion[2].at[1]"), "x");
+        assert_eq!(title_of("the epoch is 2"), "The epoch is 2");
+        assert_eq!(title_of("notes.txt is safe"), "notes.txt is safe");
+    }
+}

@@ -1,0 +1,402 @@
+//! The exercise that is being written: its file, what is wrong with it, and what a run of the playground gives it.
+
+use std::sync::Arc;
+
+use replicarium_course::{Exercise, ExerciseError, Field, Kind, Manuscript, Trial, name_of};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_scenario::{Override, Scenario, TimedCommand, command_text, exact_span};
+
+use crate::browser::dom;
+
+/// Under which name the browser keeps it.
+const KEY: &str = "replicarium-draft";
+/// What stands for a text that is still to be written, so that the rest can be read and tried.
+const PLACEHOLDER: &str = "…";
+/// The fields without which a file is no exercise, and what stands for them in TOML.
+const REQUIRED: [(&str, &str); 5] =
+    [("title", "\"…\""), ("summary", "\"…\""), ("goal", "\"…\""), ("text", "\"…\""), ("minutes", "5")];
+/// How long before the first thing that happens a lesson asks for a prediction, so that at 1/50 one sees it come.
+const BEFORE_FIRST: Span = Span::from_millis(30);
+/// How many faults of a file are looked for.
+const FAULTS: usize = 60;
+
+/// The run at hand in the playground.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Material {
+    pub(crate) scenario: Arc<Scenario>,
+    pub(crate) seed: u64,
+    /// What was done by hand, counted from when the learner enters.
+    pub(crate) commands: Vec<TimedCommand>,
+    /// How far it went, counted from then.
+    pub(crate) now: Span,
+}
+
+/// An exercise that is being written.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Draft {
+    /// The name of its file without the ending, by which submissions name it.
+    pub(super) name: String,
+    pub(super) manuscript: Manuscript,
+}
+
+/// A draft as far as it can be read: what is wrong with which field, and the exercise with something in the place of what
+/// is missing.
+#[derive(Default)]
+pub(super) struct Reading {
+    pub(super) faults: Vec<(String, String)>,
+    pub(super) exercise: Option<Exercise>,
+}
+
+impl Draft {
+    /// An exercise in which nothing is written yet.
+    pub(super) fn new() -> Self {
+        let manuscript = Manuscript::new([
+            ("version", Field::Plain("1".to_owned())),
+            ("kind", Field::text(Kind::Break.word())),
+            ("title", Field::text("")),
+            ("summary", Field::text("")),
+            ("goal", Field::text("")),
+            ("minutes", Field::Plain("6".to_owned())),
+            ("text", Field::text("")),
+        ]);
+        Self { name: "my-exercise".to_owned(), manuscript }
+    }
+
+    /// What the browser has kept.
+    pub(super) fn stored() -> Option<Self> {
+        let text = storage()?.get_item(KEY).ok().flatten()?;
+        let (name, source) = text.split_once('\n')?;
+        let manuscript = Manuscript::read(name, source).ok()?;
+        Some(Self { name: name.to_owned(), manuscript })
+    }
+
+    /// Has the browser keep it; tells whether it does.
+    pub(super) fn store(&self) -> bool {
+        let text = format!("{}\n{}", self.name, self.manuscript.text());
+        storage().is_some_and(|storage| storage.set_item(KEY, &text).is_ok())
+    }
+
+    /// Reads the text of an exercise's file, to go on with it.
+    pub(super) fn open(file: &str, bytes: Vec<u8>) -> Result<Self, String> {
+        let source = String::from_utf8(bytes).map_err(|_| format!("{file} is no text"))?;
+        let manuscript = Manuscript::read(file, &source).map_err(|error| error.to_string())?;
+        if manuscript.said("kind").is_empty() {
+            return Err(format!("{file} is no exercise: it names no kind"));
+        }
+        let name = file.strip_suffix(".toml").unwrap_or(file);
+        Ok(Self { name: name.to_owned(), manuscript })
+    }
+
+    pub(super) fn file(&self) -> String {
+        format!("{}.toml", self.name)
+    }
+
+    pub(super) fn kind(&self) -> Kind {
+        let word = self.manuscript.said("kind");
+        Kind::ALL.into_iter().find(|kind| kind.word() == word).unwrap_or(Kind::Break)
+    }
+
+    /// Whether it has a cluster yet.
+    pub(super) fn has_run(&self) -> bool {
+        self.manuscript.get("scenario").is_some()
+    }
+
+    /// Reads it, and finds all that is wrong: where a field can't be read, something takes its place, and the rest is read.
+    pub(super) fn read(&self) -> Reading {
+        let mut reading = Reading::default();
+        let mut filled = self.manuscript.clone();
+        for (field, value) in REQUIRED {
+            if filled.get(field).is_none() {
+                reading.faults.push((field.to_owned(), "expected a text".to_owned()));
+                filled.set(field, Field::Plain(value.to_owned()));
+            }
+        }
+        if filled.get("scenario").is_none() {
+            reading.faults.push(("scenario".to_owned(), "take a run from the playground".to_owned()));
+            filled.set("scenario.name", Field::text("three-copies"));
+        }
+        for _ in 0..FAULTS {
+            match Exercise::parse(&self.file(), &filled.text()) {
+                Ok(exercise) => {
+                    reading.exercise = Some(exercise);
+                    break;
+                }
+                Err(ExerciseError::Text(error)) => {
+                    let times = reading.faults.iter().filter(|(field, _)| *field == error.field).count();
+                    let is_filled = match times {
+                        0 => fill(&mut filled, &error.field),
+                        // What was put there doesn't do either.
+                        1 => {
+                            filled.remove(&error.field);
+                            true
+                        }
+                        _ => false,
+                    };
+                    reading.faults.push((error.field, error.message));
+                    if !is_filled {
+                        break;
+                    }
+                }
+                Err(error) => {
+                    reading.faults.push(("scenario".to_owned(), error.to_string()));
+                    break;
+                }
+            }
+        }
+        let mut seen = std::collections::BTreeSet::new();
+        reading.faults.retain(|(field, _)| seen.insert(field.clone()));
+        reading
+    }
+
+    /// Takes the cluster and what was done to it from a run. What it is to an exercise depends on the kind: the solution, the
+    /// examiner's faults, or the story.
+    pub(super) fn take(&mut self, material: &Material) -> Result<(), String> {
+        let Material { scenario, seed, commands, now } = material;
+        let done = written(commands).ok_or(
+            "This run has chaos that was let loose by hand, or files that are no text. An exercise can’t have them.",
+        )?;
+        let kind = self.kind();
+        let own: Vec<String> = scenario.overrides.iter().filter(|one| one.key != "until").map(line).collect();
+        let lasts = exact_span(lasts(scenario, *now));
+        let until = format!("until = {lasts}");
+        let (set, tried) = match kind {
+            Kind::Build => (Vec::new(), own.clone()),
+            Kind::Break => (own.clone(), Vec::new()),
+            Kind::Lesson | Kind::Diagnose | Kind::Order => {
+                (own.iter().cloned().chain(planned(scenario, commands)?).collect(), Vec::new())
+            }
+        };
+        let manuscript = &mut self.manuscript;
+        let known = Scenario::by_slug(scenario.slug()).is_some_and(|known| known.source == scenario.source);
+        let cluster =
+            if known { ("name", Field::text(scenario.slug())) } else { ("text", Field::text(&scenario.source)) };
+        let set = Field::List(set.into_iter().chain([until]).map(Field::Text).collect());
+        manuscript.set("scenario", Field::table([cluster, ("set", set)]));
+        manuscript.set("seed", Field::Plain(seed.to_string()));
+        for part in ["solution", "wrong"] {
+            manuscript.remove(part);
+        }
+        match kind {
+            Kind::Break => {
+                allow(manuscript, commands);
+                manuscript.set("solution[1].title", Field::text("As in the teacher’s run"));
+                manuscript.set("solution[1].at", Field::List(done));
+            }
+            Kind::Build => {
+                let keys = scenario.overrides.iter().filter(|one| one.key != "until").map(|one| Field::text(&one.key));
+                manuscript.set("allow.settings", Field::List(keys.collect()));
+                manuscript.set("allow.because", Field::text("The rest of the cluster is given."));
+                manuscript.set("solution[1].title", Field::text("As in the teacher’s run"));
+                manuscript.set("solution[1].set", Field::List(tried.into_iter().map(Field::Text).collect()));
+                examine(manuscript, &done);
+            }
+            Kind::Lesson => {
+                let before = commands.first().map_or(Span::ZERO, |first| first.at.since(Time::ZERO + BEFORE_FIRST));
+                manuscript.set("predict.time", Field::Text(exact_span(before)));
+                manuscript.set("observe.until", Field::Text(lasts));
+            }
+            Kind::Diagnose | Kind::Order => manuscript.set("question[1].time", Field::Text(lasts)),
+        }
+        Ok(())
+    }
+
+    /// Whether a run is in it as it would be taken now.
+    pub(super) fn has_taken(&self, material: &Material) -> bool {
+        let parts = |draft: &Self| ["scenario", "seed"].map(|part| draft.manuscript.get(part).cloned());
+        let mut again = self.clone();
+        again.take(material).is_ok() && parts(&again) == parts(self)
+    }
+
+    /// Gives it the parts that its kind needs, and takes away those that it can't have.
+    pub(super) fn prepare(&mut self) {
+        let manuscript = &mut self.manuscript;
+        let kind = manuscript.said("kind").to_owned();
+        let (deeds, questions) = (["criterion", "allow", "limits", "solution", "wrong"], ["question"]);
+        let lesson = ["part", "predict", "observe", "happened", "explain", "challenge"];
+        let is_lesson = kind == Kind::Lesson.word();
+        let asks = is_lesson || [Kind::Diagnose, Kind::Order].iter().any(|one| one.word() == kind);
+        let has_no_use = deeds.iter().filter(|_| asks).chain(lesson.iter().filter(|_| !is_lesson));
+        for part in has_no_use.chain(questions.iter().filter(|_| !asks || is_lesson)) {
+            manuscript.remove(part);
+        }
+        let mut need = |part: &str, make: fn() -> Field| {
+            if manuscript.get(part).is_none() {
+                manuscript.set(part, make());
+            }
+        };
+        if is_lesson {
+            need("part", || Field::text("Lessons"));
+            need("predict", || question("predict"));
+            need("observe", || Field::table([("text", Field::text("")), ("until", Field::text("1 s"))]));
+            need("observe.speed", || Field::text("1/50"));
+            need("happened", || Field::List(vec![question("happened")]));
+            need("explain", || Field::text(""));
+        } else if asks {
+            need("question", || Field::List(vec![question("what")]));
+        }
+    }
+
+    /// Adds a wrong try, with the criteria that it misses.
+    pub(super) fn add_wrong(&mut self, trial: &Trial, misses: &[String]) {
+        let texts = |texts: Vec<String>| Field::List(texts.into_iter().map(Field::Text).collect());
+        let mut entry = vec![("title".to_owned(), Field::text(&trial.title)), ("belief".to_owned(), Field::text(""))];
+        if !trial.overrides.is_empty() {
+            entry.push(("set".to_owned(), texts(trial.overrides.iter().map(line).collect())));
+        }
+        if let Some(done) = written(&trial.commands).filter(|done| !done.is_empty()) {
+            entry.push(("at".to_owned(), Field::List(done)));
+        }
+        entry.push(("misses".to_owned(), texts(misses.to_vec())));
+        self.manuscript.push("wrong", Field::Table(entry));
+    }
+}
+
+/// Commands with their times as entries of the file; none if one of them has no form there.
+fn written(commands: &[TimedCommand]) -> Option<Vec<Field>> {
+    let one = |timed: &TimedCommand| {
+        let text = command_text(&timed.command)?;
+        Field::entry(&format!("time = \"{}\", {text}", exact_span(timed.at.since(Time::ZERO))))
+    };
+    commands.iter().map(one).collect()
+}
+
+impl Material {
+    /// The run as a try of an exercise; none if it is of another cluster, or if nothing was done in it.
+    pub(super) fn tried(&self, exercise: &Exercise) -> Option<Trial> {
+        let given = &exercise.scenario;
+        let is_own = |one: &&Override| one.key != "until" && !given.overrides.contains(one);
+        let overrides: Vec<Override> = self.scenario.overrides.iter().filter(is_own).cloned().collect();
+        let is_of_it = self.scenario.source == given.source && !(overrides.is_empty() && self.commands.is_empty());
+        is_of_it.then(|| Trial {
+            title: "The run in the playground".to_owned(),
+            belief: None,
+            overrides,
+            commands: self.commands.clone(),
+            misses: Vec::new(),
+        })
+    }
+}
+
+/// The exercise that the browser keeps as a draft, as far as it can be tried.
+pub(super) fn preview() -> Result<Exercise, String> {
+    let draft = Draft::stored().ok_or("there is no draft in this browser")?;
+    let Reading { faults, exercise } = draft.read();
+    exercise.ok_or_else(|| {
+        let (field, message) = faults.into_iter().next_back().unwrap_or_default();
+        format!("{field}: {message}")
+    })
+}
+
+/// Puts something that can be read in the place of a field that can't; tells whether there was a way.
+fn fill(manuscript: &mut Manuscript, field: &str) -> bool {
+    let last = field.rsplit('.').next().unwrap_or_default();
+    let entry = |text: &str| Field::entry(text).unwrap_or(Field::List(Vec::new()));
+    match (manuscript.get(field), last) {
+        (_, "id") => return false,
+        (Some(Field::Text(_)), _) | (None, "explain" | "part") => manuscript.set(field, Field::text(PLACEHOLDER)),
+        (_, "expect") => manuscript.push(field, entry("verdict = \"safe\"")),
+        (None, "criterion") => {
+            manuscript.push(field, entry("id = \"still-to-come\", title = \"…\", invariants = true"));
+        }
+        (None, "allow") => manuscript.set(field, entry("because = \"…\", commands = [\"write\"]")),
+        (None, "predict") => manuscript.set(field, question("still-to-predict")),
+        (None, "happened" | "question") => manuscript.push(field, question("still-to-ask")),
+        (Some(Field::Table(_)), criterion) if criterion.starts_with("criterion[") => {
+            manuscript.set(&format!("{field}.invariants"), Field::Plain("true".to_owned()));
+        }
+        (Some(_), _) => manuscript.remove(field),
+        (None, _) => return false,
+    }
+    true
+}
+
+/// A question with two answers, in which nothing is written yet.
+pub(super) fn question(id: &str) -> Field {
+    let answer = |id| Field::table([("id", Field::text(id)), ("text", Field::text("")), ("because", Field::text(""))]);
+    Field::table([
+        ("id", Field::text(id)),
+        ("ask", Field::text("")),
+        ("answer", Field::List(vec![answer("a"), answer("b")])),
+    ])
+}
+
+/// How long the exercise's run is: at least as long as the cluster had anyway, since the teacher may have left the playground
+/// before anything came of what she did.
+fn lasts(scenario: &Scenario, now: Span) -> Span {
+    let tenth = 100_000;
+    let now = Span::from_micros(now.as_micros().div_ceil(tenth).max(1) * tenth);
+    now.max(scenario.until)
+}
+
+fn line(one: &Override) -> String {
+    format!("{} = {}", one.key, one.value)
+}
+
+/// The settings that add these commands to what a scenario has planned, whose times have to be in order.
+fn planned(scenario: &Scenario, commands: &[TimedCommand]) -> Result<Vec<String>, String> {
+    if scenario.variation.is_some() && !commands.is_empty() {
+        return Err(
+            "This run is a variation of its scenario. Run the scenario as it is, and do to it what is to happen."
+                .to_owned(),
+        );
+    }
+    let mut all: Vec<&TimedCommand> = scenario.plan.iter().chain(commands).collect();
+    all.sort_by_key(|timed| timed.at);
+    let same = all.iter().zip(&scenario.plan).take_while(|(one, other)| **one == *other).count();
+    let entries = all.iter().enumerate().skip(same).map(|(index, timed)| {
+        let at = exact_span(timed.at.since(Time::ZERO));
+        let text = command_text(&timed.command).unwrap_or_default();
+        format!("at[{}] = {{ time = \"{at}\", {text} }}", index + 1)
+    });
+    Ok(entries.collect())
+}
+
+/// What is allowed beside what the solution does, which would otherwise give it away.
+const USUAL: [&str; 6] = ["write", "read", "kill", "crash", "restart", "cut"];
+
+/// Allows what a solution does among other things, and as many faults as it needs.
+fn allow(manuscript: &mut Manuscript, commands: &[TimedCommand]) {
+    let mut names: Vec<String> = USUAL.map(str::to_owned).to_vec();
+    for name in commands.iter().map(|timed| name_of(&timed.command)) {
+        if !names.contains(&name) {
+            names.push(name);
+        }
+    }
+    manuscript.set("allow.commands", Field::List(names.into_iter().map(Field::Text).collect()));
+    manuscript.set("allow.because", Field::text("The rules of the cluster stay as they are."));
+    let faults = commands.iter().filter(|timed| timed.command.is_fault()).count();
+    manuscript.set("limits.faults", Field::Plain(faults.max(1).to_string()));
+}
+
+/// Has every criterion judged while this happens.
+fn examine(manuscript: &mut Manuscript, done: &[Field]) {
+    if manuscript.entries("criterion").is_empty() {
+        manuscript.push(
+            "criterion",
+            Field::table([
+                ("id", Field::text("kept")),
+                ("title", Field::text("No acknowledged file is lost")),
+                (
+                    "expect",
+                    Field::List(
+                        Field::entry("count = \"files lost after they were acknowledged\", at_most = 0")
+                            .into_iter()
+                            .collect(),
+                    ),
+                ),
+            ]),
+        );
+    }
+    for number in 1..=manuscript.entries("criterion").len() {
+        let path = format!("criterion[{number}].at");
+        if done.is_empty() {
+            manuscript.remove(&path);
+        } else {
+            manuscript.set(&path, Field::List(done.to_vec()));
+        }
+    }
+}
+
+fn storage() -> Option<web_sys::Storage> {
+    dom::window()?.local_storage().ok().flatten()
+}

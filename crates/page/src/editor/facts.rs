@@ -1,0 +1,69 @@
+//! What is true and what is false in the run, to choose from.
+
+use replicarium_course::{Fact, Field};
+use replicarium_scenario::Condition;
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+use super::fields::{Sheet, change, id_of};
+
+/// A heading, and which facts stand under it.
+type Group = (&'static str, fn(&Fact) -> bool);
+
+/// The headings under which facts stand.
+const GROUPS: [Group; 3] = [
+    ("True only because of what you did", |fact| fact.is_so && !fact.is_so_anyway),
+    ("True in any case", |fact| fact.is_so && fact.is_so_anyway),
+    ("Not true in your run", |fact| !fact.is_so),
+];
+
+/// The conditions of a criterion or an answer, and a list to choose another one from.
+pub(super) fn conditions(sheet: &Sheet<'_>, path: &str, label: &str) -> Html {
+    let entries = sheet.manuscript().entries(path).iter().enumerate().map(|(index, entry)| {
+        let own = format!("{path}[{}]", index + 1);
+        html! {
+            <li key={index}><span key="says">{ says(entry) }</span>{ sheet.remover("Take this condition away", &own) }</li>
+        }
+    });
+    let chosen = {
+        let (path, facts) = (path.to_owned(), sheet.editor.known.facts.clone());
+        sheet.link.batch_callback(move |event: Event| {
+            let field: HtmlSelectElement = event.target_unchecked_into();
+            let fact = field.value().parse().ok().and_then(|index: usize| facts.get(index)).cloned();
+            field.set_value("");
+            let (path, entry) = (path.clone(), Field::entry(&fact?.condition.text())?);
+            Some(change(move |manuscript| manuscript.push(&path, entry)))
+        })
+    };
+    let id = id_of(path);
+    html! {
+        <div key={path.to_owned()} class="blank">
+            <label key="label" for={id.clone()}>{ label }</label>
+            <ul key="list" class="conditions">{ for entries }</ul>
+            <select key="choose" id={id.clone()} data-testid={id} onchange={chosen}>
+                <option value="" selected=true>{ "Choose what has to be so…" }</option>
+                { for GROUPS.iter().map(|(title, is_in)| html! {
+                    <optgroup key={*title} label={*title}>
+                        { for sheet.editor.known.facts.iter().enumerate().filter(|(_, fact)| is_in(fact)).map(|(index, fact)| html! {
+                            <option key={index} value={index.to_string()}>{ fact.condition.says() }</option>
+                        }) }
+                    </optgroup>
+                }) }
+            </select>
+            if let Some(fault) = sheet.fault(path).filter(|_| sheet.editor.is_checked) {
+                <small key="fault" class="amiss">{ fault }</small>
+            }
+        </div>
+    }
+}
+
+/// A condition of the file in words, or as it is written where it can't be read.
+pub(super) fn says(entry: &Field) -> String {
+    let written = entry.between_braces();
+    let time = entry.get("time").map(|time| format!(", at {}", time.said())).unwrap_or_default();
+    let mut bare = entry.clone();
+    if let Field::Table(fields) = &mut bare {
+        fields.retain(|(key, _)| key != "time" && key != "because");
+    }
+    Condition::read(&bare.between_braces()).map_or(written, |condition| format!("{}{time}", condition.says()))
+}

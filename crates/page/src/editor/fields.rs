@@ -1,0 +1,184 @@
+//! The fields of the editor: each is one of the exercise's file, with what is wrong with it beside it.
+
+use replicarium_course::{Field, Manuscript};
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use yew::html::Scope;
+use yew::prelude::*;
+
+use super::{Editor, Msg, Props};
+
+/// What every part of the editor is drawn from.
+pub(super) struct Sheet<'a> {
+    pub(super) editor: &'a Editor,
+    pub(super) link: &'a Scope<Editor>,
+    pub(super) props: &'a Props,
+}
+
+/// The message that changes the file.
+pub(super) fn change(change: impl FnOnce(&mut Manuscript) + 'static) -> Msg {
+    Msg::Change(Box::new(change))
+}
+
+/// Whether a text is left out of the file while it is empty.
+fn is_optional(path: &str) -> bool {
+    let name = path.rsplit('.').next().unwrap_or(path);
+    path != "allow.because" && ["because", "belief", "see", "time", "speed", "challenge"].contains(&name)
+}
+
+/// The id of a field's element.
+pub(super) fn id_of(path: &str) -> String {
+    let plain = |letter: char| if letter.is_ascii_alphanumeric() { letter } else { '-' };
+    format!("edit-{}", path.chars().map(plain).collect::<String>().trim_end_matches('-'))
+}
+
+impl Sheet<'_> {
+    pub(super) fn manuscript(&self) -> &Manuscript {
+        &self.editor.draft.manuscript
+    }
+
+    /// A button that does something.
+    pub(super) fn button(
+        &self,
+        label: &str,
+        test: &str,
+        class: &'static str,
+        make: impl Fn() -> Msg + 'static,
+    ) -> Html {
+        let onclick = self.link.callback(move |_: MouseEvent| make());
+        html! { <button key={test.to_owned()} type="button" {class} data-testid={test.to_owned()} {onclick}>{ label }</button> }
+    }
+
+    /// A button that takes a field or an entry away.
+    pub(super) fn remover(&self, label: &str, path: &str) -> Html {
+        let (path, test) = (path.to_owned(), format!("{}-remove", id_of(path)));
+        let onclick = self.link.callback(move |_: MouseEvent| {
+            let path = path.clone();
+            change(move |manuscript| manuscript.remove(&path))
+        });
+        html! { <button key="remove" type="button" class="icon quiet" aria-label={label.to_owned()} title={label.to_owned()} data-testid={test} {onclick}>{ "✕" }</button> }
+    }
+
+    /// A text of one line.
+    pub(super) fn line(&self, path: &str, label: &str, says: &str) -> Html {
+        self.input(path, label, says, "text", Field::Text)
+    }
+
+    /// A number; without one the field is left out.
+    pub(super) fn number(&self, path: &str, label: &str, says: &str) -> Html {
+        self.input(path, label, says, "number", Field::Plain)
+    }
+
+    fn input(&self, path: &str, label: &str, says: &str, kind: &'static str, make: fn(String) -> Field) -> Html {
+        let id = id_of(path);
+        let value = self.manuscript().said(path).to_owned();
+        let oninput = {
+            let path = path.to_owned();
+            self.link.callback(move |event: InputEvent| {
+                let (path, text) = (path.clone(), event.target_unchecked_into::<HtmlInputElement>().value());
+                let may_go = kind == "number" || is_optional(&path);
+                change(move |manuscript| match text.trim() {
+                    "" if may_go => manuscript.remove(&path),
+                    _ => manuscript.set(&path, make(text)),
+                })
+            })
+        };
+        let is_wrong = self.fault(path).is_some();
+        html! {
+            <div key={path.to_owned()} class={classes!("blank", (kind == "number").then_some("short"))}>
+                <label key="label" for={id.clone()}>{ label }</label>
+                <input key="input" id={id.clone()} data-testid={id.clone()} type={kind} min="0" {value} {oninput}
+                    aria-invalid={is_wrong.then_some("true")} aria-describedby={format!("{id}-says")} />
+                { self.notes(path, says) }
+            </div>
+        }
+    }
+
+    /// A text of several lines.
+    pub(super) fn area(&self, path: &str, label: &str, says: &str, rows: u32) -> Html {
+        let value = self.manuscript().said(path).to_owned();
+        let path_of = path.to_owned();
+        self.lines(path, label, says, rows, value, move |manuscript, text| manuscript.set(&path_of, Field::Text(text)))
+    }
+
+    /// A list of texts, one a line.
+    pub(super) fn list(&self, path: &str, label: &str, says: &str, rows: u32) -> Html {
+        let entries: Vec<&str> = self.manuscript().entries(path).iter().map(Field::said).collect();
+        let path_of = path.to_owned();
+        self.lines(path, label, says, rows, entries.join("\n"), move |manuscript, text| {
+            if text.is_empty() {
+                manuscript.remove(&path_of);
+            } else {
+                manuscript.set(&path_of, Field::List(text.split('\n').map(Field::text).collect()));
+            }
+        })
+    }
+
+    fn lines(
+        &self,
+        path: &str,
+        label: &str,
+        says: &str,
+        rows: u32,
+        value: String,
+        set: impl Fn(&mut Manuscript, String) + Clone + 'static,
+    ) -> Html {
+        let id = id_of(path);
+        let oninput = self.link.callback(move |event: InputEvent| {
+            let (set, text) = (set.clone(), event.target_unchecked_into::<HtmlTextAreaElement>().value());
+            change(move |manuscript| set(manuscript, text))
+        });
+        let is_wrong = self.fault(path).is_some();
+        html! {
+            <div key={path.to_owned()} class="blank">
+                <label key="label" for={id.clone()}>{ label }</label>
+                <textarea key="input" id={id.clone()} data-testid={id.clone()} rows={rows.to_string()} {value} {oninput}
+                    aria-invalid={is_wrong.then_some("true")} aria-describedby={format!("{id}-says")} />
+                { self.notes(path, says) }
+            </div>
+        }
+    }
+
+    /// What a field is for, or what is wrong with it.
+    fn notes(&self, path: &str, says: &str) -> Html {
+        let id = format!("{}-says", id_of(path));
+        match self.fault(path) {
+            Some(fault) => {
+                html! { <small key="says" {id} class="amiss" data-testid={format!("{}-fault", id_of(path))}>{ fault }</small> }
+            }
+            None => html! { <small key="says" {id}>{ says }</small> },
+        }
+    }
+
+    /// What is wrong with a field. That something is still to be written is said once somebody has asked for a check.
+    pub(super) fn fault(&self, path: &str) -> Option<String> {
+        let (_, message) = self.editor.reading.faults.iter().find(|(field, _)| field == path)?;
+        let is_empty = self.manuscript().said(path).trim().is_empty();
+        match (is_empty, self.editor.is_checked) {
+            (true, false) => None,
+            (true, true) if message.starts_with("expected a text") => Some("Still to be written.".to_owned()),
+            _ => Some(sentence(message)),
+        }
+    }
+
+    /// What the last check has found in a part, such as `solution 1`.
+    pub(super) fn findings(&self, part: &str) -> Html {
+        let complaints = self.editor.lint.iter().flat_map(|lint| &lint.complaints);
+        let found: Vec<Html> = complaints
+            .filter(|complaint| complaint.part == part)
+            .enumerate()
+            .map(|(index, complaint)| html! { <li key={index}>{ sentence(&complaint.message) }</li> })
+            .collect();
+        if found.is_empty() {
+            Html::default()
+        } else {
+            html! { <ul key="found" class="amiss">{ for found }</ul> }
+        }
+    }
+}
+
+/// A message as a sentence.
+pub(super) fn sentence(message: &str) -> String {
+    let mut letters = message.trim_end_matches('.').chars();
+    let first = letters.next().map(|letter| letter.to_uppercase().to_string()).unwrap_or_default();
+    format!("{first}{}.", letters.as_str())
+}

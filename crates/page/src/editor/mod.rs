@@ -1,0 +1,343 @@
+//! The editor for teachers: an exercise made out of a run, without a compiler.
+//!
+//! The rest of the page knows its address, the component, and the draft as a learner would see it.
+
+mod allowed;
+mod aside;
+mod criteria;
+mod draft;
+mod facts;
+mod fields;
+mod place;
+mod questions;
+mod run;
+mod texts;
+mod tries;
+mod work;
+
+use gloo::timers::callback::Timeout;
+use replicarium_course::{Exercise, Field, Kind, Lint, Manuscript};
+use replicarium_engine::sim::Content;
+use yew::prelude::*;
+
+pub(crate) use self::draft::Material;
+use self::draft::{Draft, Reading};
+use self::fields::Sheet;
+use self::work::{Found, Kept, Known, Tried, Work};
+use crate::act::Act;
+use crate::browser::{dom, files, slice};
+
+/// The address of the editor.
+pub(crate) const ADDRESS: &str = "/editor";
+/// The address under which the draft is tried as a learner would.
+pub(crate) const PREVIEW: &str = "/editor/preview";
+
+/// How long nothing is typed before the draft is read again, in milliseconds.
+const PAUSE_MS: u32 = 350;
+
+/// The draft as a learner would see it, with something in the place of what is still missing.
+///
+/// # Errors
+/// If there is none, or too much is missing.
+pub(crate) fn preview() -> Result<Exercise, String> {
+    draft::preview()
+}
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct Props {
+    /// The run at hand in the playground.
+    pub(crate) material: Material,
+    /// The short names of the exercises that links may lead to.
+    pub(crate) known: Vec<String>,
+    pub(crate) act: Callback<Act>,
+}
+
+/// A change of the file.
+type Change = Box<dyn FnOnce(&mut Manuscript)>;
+
+pub(crate) enum Msg {
+    Change(Change),
+    Name(String),
+    Kind(Kind),
+    /// Takes the run at hand, as what it is to an exercise of this kind.
+    Take,
+    /// Begins anew, opens a file, or goes back to the draft before.
+    Fresh,
+    Chosen(Vec<web_sys::File>),
+    Read(String, Result<Vec<u8>, String>),
+    Restore,
+    /// Nothing was typed for a while.
+    Paused,
+    Slice,
+    Audit,
+    /// Looks for wrong tries, and adds one of those that were found.
+    Near,
+    AddWrong(usize),
+    Check,
+    Download,
+}
+
+/// The editor.
+pub(crate) struct Editor {
+    draft: Draft,
+    /// The draft that a new one or a file has replaced.
+    before: Option<Draft>,
+    /// The run that is in it, if it was taken since the editor was opened.
+    taken: Option<Material>,
+    reading: Reading,
+    known: Known,
+    kept: Kept,
+    near: Vec<Tried>,
+    lint: Option<Lint>,
+    /// Whether something was changed since the last check, and whether there was one.
+    is_changed: bool,
+    is_checked: bool,
+    work: Option<Work>,
+    /// What is to be said, and whether it is a complaint.
+    told: Option<(String, bool)>,
+    pause: Option<Timeout>,
+    next: Option<slice::Next>,
+}
+
+impl Component for Editor {
+    type Message = Msg;
+    type Properties = Props;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let stored = Draft::stored();
+        let is_new = stored.is_none();
+        let mut editor = Self {
+            draft: stored.unwrap_or_else(Draft::new),
+            before: None,
+            taken: None,
+            reading: Reading::default(),
+            known: Known::default(),
+            kept: Kept::new(),
+            near: Vec::new(),
+            lint: None,
+            is_changed: false,
+            is_checked: false,
+            work: None,
+            told: None,
+            pause: None,
+            next: None,
+        };
+        if is_new && !ctx.props().material.commands.is_empty() {
+            editor.take(ctx);
+        } else if editor.draft.has_taken(&ctx.props().material) {
+            editor.taken = Some(ctx.props().material.clone());
+        }
+        editor.read(ctx);
+        editor
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        match msg {
+            Msg::Change(change) => {
+                change(&mut self.draft.manuscript);
+                self.changed(ctx);
+            }
+            Msg::Name(name) => {
+                self.draft.name = name;
+                self.changed(ctx);
+            }
+            Msg::Kind(kind) => {
+                let before = self.draft.clone();
+                self.draft.manuscript.set("kind", Field::text(kind.word()));
+                self.draft.prepare();
+                if let Some(material) = self.taken.clone() {
+                    // It was taken before, so it can be taken again.
+                    self.draft.take(&material).ok();
+                }
+                if before.kind().is_of_questions() != kind.is_of_questions() {
+                    self.before = Some(before);
+                }
+                self.changed(ctx);
+            }
+            Msg::Take => self.take(ctx),
+            Msg::Fresh => self.replace(ctx, Draft::new(), "A new exercise begins.".to_owned()),
+            Msg::Chosen(list) => self.open(ctx, list),
+            Msg::Read(file, bytes) => match bytes.and_then(|bytes| Draft::open(&file, bytes)) {
+                Ok(draft) => self.replace(ctx, draft, format!("{file} is open.")),
+                Err(error) => self.told = Some((format!("{error}. Your draft is as it was."), true)),
+            },
+            Msg::Restore => {
+                if let Some(before) = self.before.take() {
+                    self.replace(ctx, before, "The draft from before is here again.".to_owned());
+                }
+            }
+            Msg::Paused => self.read(ctx),
+            Msg::Slice => return self.slice(ctx),
+            Msg::Audit => self.begin(ctx, |exercise, _| Work::audit(&exercise)),
+            Msg::Near => {
+                let material = &ctx.props().material;
+                self.begin(ctx, |exercise, _| {
+                    let run = material.tried(&exercise);
+                    Work::near(exercise, run)
+                });
+            }
+            Msg::AddWrong(index) => {
+                if index < self.near.len() {
+                    let (trial, misses) = self.near.remove(index);
+                    self.draft.add_wrong(&trial, &misses);
+                    self.changed(ctx);
+                }
+            }
+            Msg::Check => {
+                self.is_checked = true;
+                self.read(ctx);
+                self.begin(ctx, |exercise, known| Work::lint(exercise, &|id| known.iter().any(|one| one == id)));
+            }
+            Msg::Download => {
+                files::download(&self.draft.file(), &Content::new(self.draft.manuscript.text().as_bytes()));
+                self.told = Some((format!("{} is saved.", self.draft.file()), false));
+            }
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let sheet = Sheet { editor: self, link: ctx.link(), props: ctx.props() };
+        let asks_for_deeds = !self.draft.kind().is_of_questions();
+        html! {
+            <main class="editor" data-testid="editor" data-working={self.work.is_some().to_string()}>
+                <div key="sheets" class="sheets">
+                    <header key="head">
+                        <h1>{ "Write an exercise" }</h1>
+                        <p>{ "Bring something about in the playground. Here it becomes an exercise that the engine grades. The draft stays in this browser until you save its file." }</p>
+                    </header>
+                    { run::draw(&sheet) }
+                    if asks_for_deeds {
+                        { criteria::draw(&sheet) }
+                        { allowed::draw(&sheet) }
+                    } else {
+                        { questions::draw(&sheet) }
+                    }
+                    { texts::draw(&sheet) }
+                    if asks_for_deeds {
+                        { tries::draw(&sheet) }
+                    }
+                </div>
+                { aside::draw(&sheet) }
+            </main>
+        }
+    }
+}
+
+impl Editor {
+    /// Takes the run at hand, and says why if it can't.
+    fn take(&mut self, ctx: &Context<Self>) {
+        let taken = self.draft.take(&ctx.props().material);
+        self.told = Some(match taken {
+            Ok(()) => {
+                self.taken = Some(ctx.props().material.clone());
+                ("Your run is in the exercise.".to_owned(), false)
+            }
+            Err(error) => (error, true),
+        });
+        self.changed(ctx);
+    }
+
+    fn replace(&mut self, ctx: &Context<Self>, draft: Draft, told: String) {
+        self.before = Some(core::mem::replace(&mut self.draft, draft));
+        (self.taken, self.kept, self.near, self.lint) = (None, Kept::new(), Vec::new(), None);
+        self.is_checked = false;
+        self.changed(ctx);
+        self.read(ctx);
+        self.told = Some((told, false));
+    }
+
+    fn open(&mut self, ctx: &Context<Self>, list: Vec<web_sys::File>) {
+        let Some(file) = list.into_iter().next() else { return };
+        let name = file.name();
+        if let Some(refusal) = files::refusal(&name, file.size()) {
+            self.told = Some((refusal, true));
+            return;
+        }
+        let link = ctx.link().clone();
+        wasm_bindgen_futures::spawn_local(async move {
+            let bytes = gloo::file::futures::read_as_bytes(&gloo::file::Blob::from(file)).await;
+            link.send_message(Msg::Read(name, bytes.map_err(|error| error.to_string())));
+        });
+    }
+
+    /// Has the browser keep the draft, and reads it as soon as nobody types.
+    fn changed(&mut self, ctx: &Context<Self>) {
+        self.is_changed = true;
+        if !self.draft.store() {
+            self.told = Some(("This browser keeps nothing: save the file before you leave.".to_owned(), true));
+        }
+        let link = ctx.link().clone();
+        self.pause = Some(Timeout::new(PAUSE_MS, move || link.send_message(Msg::Paused)));
+    }
+
+    /// Reads the draft; what is true of its run is found out anew if that is another one now.
+    fn read(&mut self, ctx: &Context<Self>) {
+        let before = core::mem::replace(&mut self.reading, self.draft.read()).exercise;
+        let Some(exercise) = &self.reading.exercise else { return };
+        if self.draft.has_run() && before.is_none_or(|before| !has_same_run(&before, exercise)) {
+            let work = Work::run(exercise.clone());
+            self.kept.clear();
+            self.begin(ctx, |_, _| work);
+        }
+    }
+
+    /// Begins some work on the draft in the place of what is under way.
+    fn begin(&mut self, ctx: &Context<Self>, make: impl FnOnce(Exercise, &[String]) -> Work) {
+        if let Some(exercise) = self.reading.exercise.clone() {
+            self.work = Some(make(exercise, &ctx.props().known));
+            self.later(ctx);
+        }
+    }
+
+    fn later(&mut self, ctx: &Context<Self>) {
+        let link = ctx.link().clone();
+        self.next = Some(slice::next(move || link.send_message(Msg::Slice)));
+    }
+
+    fn slice(&mut self, ctx: &Context<Self>) -> bool {
+        let Some(work) = &mut self.work else { return false };
+        let mut is_time = slice::begin();
+        let found = loop {
+            match work.step() {
+                None if is_time() => {}
+                found => break found,
+            }
+        };
+        let Some(found) = found else {
+            self.later(ctx);
+            return true;
+        };
+        self.work = None;
+        match found {
+            Found::Known(known) => self.known = known,
+            Found::Kept(kept) => self.kept = kept,
+            Found::Near(near) => self.near = near,
+            Found::Lint(lint) => {
+                self.lint = Some(lint);
+                self.is_changed = false;
+                dom::focus_later("[data-testid='findings']".to_owned());
+            }
+        }
+        true
+    }
+}
+
+/// Whether what was found out about one exercise's run holds for the other's.
+fn has_same_run(one: &Exercise, other: &Exercise) -> bool {
+    let commands = |exercise: &Exercise| exercise.criteria.first().map(|criterion| criterion.commands.clone());
+    let tried =
+        |exercise: &Exercise| exercise.solutions.first().map(|trial| (trial.overrides.clone(), trial.commands.clone()));
+    let conditions = |exercise: &Exercise| {
+        let questions = exercise.predict.iter().chain(exercise.asked());
+        let of = |question: &replicarium_course::Question| {
+            let judged = question.answers.iter().map(|answer| (answer.id.clone(), answer.expectations.clone()));
+            (question.id.clone(), judged.collect::<Vec<_>>())
+        };
+        questions.map(of).collect::<Vec<_>>()
+    };
+    (one.seed, &one.scenario) == (other.seed, &other.scenario)
+        && commands(one) == commands(other)
+        && tried(one) == tried(other)
+        && conditions(one) == conditions(other)
+}

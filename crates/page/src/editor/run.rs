@@ -1,0 +1,111 @@
+//! What the exercise is made of: its kind, and the run of the playground.
+
+use replicarium_course::{Field, Kind};
+use replicarium_session::command_label;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::Msg;
+use super::fields::{Sheet, change};
+use crate::act::Act;
+use crate::course::CourseAct;
+
+/// The most commands that are shown.
+const SHOWN: usize = 8;
+
+/// The kinds, and what the teacher's run is to each.
+const KINDS: [(Kind, &str, &str); 5] = [
+    (Kind::Break, "Break it", "Your run is the solution. Learners have to bring the same about."),
+    (Kind::Build, "Build it", "Your settings are the solution. Your faults strike whatever they build."),
+    (Kind::Diagnose, "Diagnose it", "Your run is the story. Learners find out what did the harm."),
+    (Kind::Order, "Order it", "Your run is the story. Learners say what comes next."),
+    (Kind::Lesson, "Lesson", "Predict, watch, say what happened, and read why."),
+];
+
+pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
+    let chosen = sheet.editor.draft.kind();
+    html! {
+        <section key="run" class="sheet" aria-labelledby="sheet-run">
+            <h2 key="head" id="sheet-run">{ "The run" }</h2>
+            <fieldset key="kinds" class="roles">
+                <legend key="legend">{ "What your run is to the learner" }</legend>
+                { for KINDS.into_iter().map(|(kind, title, says)| {
+                    let onchange = sheet.link.callback(move |_: Event| Msg::Kind(kind));
+                    html! {
+                        <label key={title} class={classes!("answer", (kind == chosen).then_some("picked"))}>
+                            <input key="radio" type="radio" name="kind" checked={kind == chosen} data-testid={format!("kind-{}", kind.word())} {onchange} />
+                            <span key="says"><b>{ title }</b><small>{ says }</small></span>
+                        </label>
+                    }
+                }) }
+            </fieldset>
+            { at_hand(sheet) }
+            if sheet.editor.draft.has_run() {
+                <div key="taken" class="beside">
+                    { until(sheet) }
+                    { sheet.number("seed", "Seed", "Of the first variant.") }
+                    { sheet.number("minutes", "Minutes", "How long it takes.") }
+                </div>
+            }
+            <div key="notes">{ for sheet.editor.known.notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="amiss">{ note }</p> }) }</div>
+            if let Some(fault) = sheet.fault("scenario") {
+                <p key="fault" class="amiss">{ fault }</p>
+            }
+        </section>
+    }
+}
+
+/// The run of the playground, and the way to take it.
+fn at_hand(sheet: &Sheet<'_>) -> Html {
+    let material = &sheet.props.material;
+    let act = sheet.props.act.clone();
+    let leave = Callback::from(move |_: MouseEvent| act.emit(Act::Course(CourseAct::Leave)));
+    let is_taken = sheet.editor.taken.as_ref() == Some(material);
+    let settings = material.scenario.overrides.iter().map(|one| format!("{} = {}", one.key, one.value));
+    let commands = &material.commands;
+    html! {
+        <div key="at-hand" class="at-hand" data-testid="at-hand">
+            <p key="what"><b>{ material.scenario.title() }</b>{ format!(", seed {}, up to {}", material.seed, replicarium_engine::sim::Time::ZERO + material.now) }</p>
+            <ol key="done">
+                { for settings.enumerate().map(|(index, line)| html! { <li key={format!("set-{index}")}><span>{ "set" }</span><code>{ line }</code></li> }) }
+                { for commands.iter().take(SHOWN).enumerate().map(|(index, timed)| html! {
+                    <li key={index}><span>{ timed.at.to_string() }</span>{ command_label(&timed.command) }</li>
+                }) }
+                if commands.len() > SHOWN {
+                    <li key="more"><span></span>{ format!("and {} more", commands.len() - SHOWN) }</li>
+                }
+            </ol>
+            if commands.is_empty() && material.scenario.overrides.is_empty() {
+                <p key="nothing">{ "Nothing was done in this run yet. Bring something about in the playground, and come back by Course." }</p>
+            }
+            <div key="ways" class="ways">
+                if is_taken {
+                    <span key="taken" class="taken">{ "✓ In the exercise" }</span>
+                } else {
+                    { sheet.button("Take this run", "take-run", if sheet.editor.draft.has_run() { "" } else { "primary" }, || Msg::Take) }
+                }
+                <button key="leave" type="button" data-testid="to-playground" onclick={leave}>{ "To the playground" }</button>
+            </div>
+        </div>
+    }
+}
+
+/// When the run ends, which is one of the settings over the scenario.
+fn until(sheet: &Sheet<'_>) -> Html {
+    let settings = sheet.manuscript().entries("scenario.set");
+    let own = settings.iter().enumerate().find_map(|(index, one)| Some((index, one.said().strip_prefix("until = ")?)));
+    let Some((index, value)) = own else { return Html::default() };
+    let value = value.to_owned();
+    let oninput = sheet.link.callback(move |event: InputEvent| {
+        let text = event.target_unchecked_into::<HtmlInputElement>().value();
+        let path = format!("scenario.set[{}]", index + 1);
+        change(move |manuscript| manuscript.set(&path, Field::Text(format!("until = {text}"))))
+    });
+    html! {
+        <div key="until" class="blank short">
+            <label key="label" for="edit-until">{ "It ends after" }</label>
+            <input key="input" id="edit-until" data-testid="edit-until" type="text" {value} {oninput} aria-describedby="edit-until-says" />
+            <small key="says" id="edit-until-says">{ "Such as 3 s." }</small>
+        </div>
+    }
+}

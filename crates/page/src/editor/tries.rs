@@ -1,0 +1,80 @@
+//! Solutions, which have to pass, and typical wrong tries, which have to miss what they are said to miss.
+
+use replicarium_course::Field;
+use yew::prelude::*;
+
+use super::Msg;
+use super::fields::Sheet;
+
+pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
+    let count = |list: &str| sheet.manuscript().entries(list).len();
+    let is_ready = sheet.editor.draft.has_run() && count("criterion") > 0;
+    html! {
+        <section key="tries" class="sheet" aria-labelledby="sheet-tries">
+            <h2 key="head" id="sheet-tries">{ "Solution and wrong tries" }</h2>
+            <p key="says">{ "They show that the exercise tells right from wrong. Learners never see them." }</p>
+            <div key="solutions" class="entries">{ for (1..=count("solution")).map(|number| trial(sheet, "solution", number)) }</div>
+            { sheet.findings("solution") }
+            <div key="wrong" class="entries">{ for (1..=count("wrong")).map(|number| trial(sheet, "wrong", number)) }</div>
+            { sheet.findings("wrong") }
+            if is_ready {
+                <div key="near" class="offered">
+                    <h3 key="head">{ "What learners may try" }</h3>
+                    if sheet.editor.near.is_empty() {
+                        <p key="says" class="quiet-note">{ "The engine looks for tries near your solution that fail. A run that you make in the playground is among them." }</p>
+                    } else {
+                        <ul key="rows">{ for sheet.editor.near.iter().enumerate().map(|(index, (trial, misses))| {
+                            let onclick = sheet.link.callback(move |_: MouseEvent| Msg::AddWrong(index));
+                            html! {
+                                <li key={trial.title.clone()}><button type="button" class="fact" data-testid={format!("near-{index}")} {onclick}>
+                                    <span aria-hidden="true">{ "+" }</span><span>{ &trial.title }<small>{ format!("misses “{}”", titles(sheet, misses)) }</small></span>
+                                </button></li>
+                            }
+                        }) }</ul>
+                    }
+                    { sheet.button("Look for wrong tries", "near-run", "", || Msg::Near) }
+                </div>
+            }
+        </section>
+    }
+}
+
+/// The titles of the criteria with these short names.
+fn titles(sheet: &Sheet<'_>, ids: &[String]) -> String {
+    let criteria = sheet.manuscript().entries("criterion");
+    let said = |one: &Field, field: &str| one.get(field).map(|field| field.said().to_owned());
+    let title = |id: &String| {
+        let found = criteria.iter().find(|one| said(one, "id").as_ref() == Some(id));
+        found.and_then(|one| said(one, "title")).unwrap_or_else(|| id.clone())
+    };
+    ids.iter().map(title).collect::<Vec<_>>().join("”, “")
+}
+
+fn trial(sheet: &Sheet<'_>, list: &str, number: usize) -> Html {
+    let path = format!("{list}[{number}]");
+    let own = |field: &str| format!("{path}.{field}");
+    let is_wrong = list == "wrong";
+    let title = if is_wrong { format!("Wrong try {number}") } else { format!("Solution {number}") };
+    let done = ["set", "at"].into_iter().flat_map(|field| sheet.manuscript().entries(&own(field)).to_vec());
+    let shown = done.enumerate().map(|(index, entry)| {
+        let line = if entry.said().is_empty() { entry.between_braces() } else { entry.said().to_owned() };
+        html! { <li key={index}><code>{ line }</code></li> }
+    });
+    let misses: Vec<String> =
+        sheet.manuscript().entries(&own("misses")).iter().map(|one| one.said().to_owned()).collect();
+    html! {
+        <div key={path.clone()} class="entry" data-testid={format!("{list}-{number}")}>
+            <div key="head" class="entry-head"><h3>{ title }</h3>{ sheet.remover("Take this try away", &path) }</div>
+            { sheet.line(&own("title"), "What it does", "") }
+            if is_wrong {
+                { sheet.line(&own("belief"), "The belief behind it", "Such as: Killing the primary always loses its last write.") }
+                { sheet.findings(&own("belief")) }
+            }
+            <ul key="done" class="deeds">{ for shown }</ul>
+            if !misses.is_empty() {
+                <p key="misses" class="quiet-note">{ format!("It misses “{}”.", titles(sheet, &misses)) }</p>
+            }
+            { sheet.findings(&format!("{list} {number}")) }
+        </div>
+    }
+}

@@ -1,0 +1,204 @@
+//! What the engine finds out about a draft, a slice at a time: what is true of its run, what single faults do to it, what is
+//! wrong with it, and which tries near its solution fail.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use replicarium_course::{
+    Attempt, Exercise, Fact, Grading, Lint, Linting, Right, Running, Secret, Submission, Trial, kept, near,
+};
+use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_session::analysis::{Audit, AuditSettings};
+
+/// What is known of the run of a draft.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Known {
+    pub(super) facts: Vec<Fact>,
+    /// For each question and answer, by their short names, whether it is right.
+    pub(super) right: BTreeMap<(String, String), bool>,
+    /// What could not be done in the run, or why it did not come to its end.
+    pub(super) notes: Vec<String>,
+}
+
+/// For each word of what may be kept, what single fault takes it.
+pub(super) type Kept = Vec<(&'static str, Option<String>)>;
+
+/// A try and the criteria that it misses.
+pub(super) type Tried = (Trial, Vec<String>);
+
+/// What came of the work.
+pub(super) enum Found {
+    Known(Known),
+    Kept(Kept),
+    Lint(Lint),
+    Near(Vec<Tried>),
+}
+
+/// Work under way. It can be dropped at any time.
+pub(super) struct Work {
+    job: Job,
+    /// How far it is, of how much.
+    pub(super) progress: Option<(usize, usize)>,
+}
+
+enum Job {
+    Run(Box<Runs>),
+    Audit { running: Option<Box<Running>>, audit: Option<Box<Audit>> },
+    Lint(Option<Box<Linting>>),
+    Near { exercise: Box<Exercise>, tries: Vec<Trial>, grading: Option<Box<Grading>>, found: Vec<Tried> },
+}
+
+/// The run with the solution, and then the one to which that makes a difference.
+struct Runs {
+    exercise: Exercise,
+    running: Running,
+    undone: Option<Running>,
+    done: Option<Attempt>,
+}
+
+impl Runs {
+    fn step(&mut self) -> Option<Known> {
+        if self.running.step() {
+            return None;
+        }
+        if let Some(next) = self.undone.take() {
+            self.done = Some(core::mem::replace(&mut self.running, next).finish());
+            return None;
+        }
+        let done = self.done.take()?;
+        let undone = core::mem::replace(&mut self.running, with_nothing(&self.exercise)).finish();
+        Some(known(&self.exercise, &done, &undone))
+    }
+}
+
+impl Work {
+    /// Finds out what is true at the end of the run.
+    pub(super) fn run(exercise: Exercise) -> Self {
+        let (running, undone) = (with_solution(&exercise), Some(untouched(&exercise)));
+        Self::new(Job::Run(Box::new(Runs { exercise, running, undone, done: None })))
+    }
+
+    /// Tries every single fault at the end of the run.
+    pub(super) fn audit(exercise: &Exercise) -> Self {
+        Self::new(Job::Audit { running: Some(Box::new(with_solution(exercise))), audit: None })
+    }
+
+    pub(super) fn lint(exercise: Exercise, is_known: &dyn Fn(&str) -> bool) -> Self {
+        Self::new(Job::Lint(Some(Box::new(Linting::new(exercise, is_known)))))
+    }
+
+    /// Grades a run, if there is one, and the tries that are near the first solution.
+    pub(super) fn near(exercise: Exercise, run: Option<Trial>) -> Self {
+        let solution = exercise.solutions.first();
+        let is_new = |run: &Trial| {
+            solution.is_none_or(|known| (&known.overrides, &known.commands) != (&run.overrides, &run.commands))
+        };
+        let near = solution.map(|solution| near(&exercise, solution)).unwrap_or_default();
+        let mut tries: Vec<Trial> = run.filter(is_new).into_iter().chain(near).collect();
+        // What the exercise locks is no try.
+        tries.retain(|one| {
+            let scenario = exercise.varied(&one.overrides);
+            scenario.is_ok_and(|scenario| {
+                exercise.allowed.check(exercise.limits, &scenario, &one.overrides, &one.commands).is_ok()
+            })
+        });
+        tries.reverse();
+        Self::new(Job::Near { exercise: Box::new(exercise), tries, grading: None, found: Vec::new() })
+    }
+
+    fn new(job: Job) -> Self {
+        Self { job, progress: None }
+    }
+
+    /// Works a little further; returns what was found once that is known.
+    pub(super) fn step(&mut self) -> Option<Found> {
+        match &mut self.job {
+            Job::Run(runs) => runs.step().map(Found::Known),
+            Job::Audit { running, audit } => {
+                if let Some(one) = running {
+                    if !one.step() {
+                        let attempt = running.take()?.finish();
+                        let settings = AuditSettings { pairs: false, ..AuditSettings::default() };
+                        *audit = Some(Box::new(Audit::new(&attempt.session, settings)));
+                    }
+                    return None;
+                }
+                let audit = audit.as_mut()?;
+                let progress = audit.go_on(|| false);
+                self.progress = progress.map(|progress| (progress.done, progress.total));
+                progress.is_none().then(|| Found::Kept(kept(&audit.finish())))
+            }
+            Job::Lint(linting) => match linting.as_mut()?.step() {
+                Some(progress) => {
+                    self.progress = Some((progress.done, progress.total));
+                    None
+                }
+                None => Some(Found::Lint(linting.take()?.finish())),
+            },
+            Job::Near { exercise, tries, grading, found } => {
+                let Some(one) = tries.last() else { return Some(Found::Near(core::mem::take(found))) };
+                let begin = || {
+                    Grading::new(exercise, &Submission::of(exercise, Some(one)), &Secret::default()).ok().map(Box::new)
+                };
+                let graded = match grading.take().or_else(begin) {
+                    None => None,
+                    Some(mut going) => match going.step() {
+                        Ok(Some(_)) => {
+                            *grading = Some(going);
+                            return None;
+                        }
+                        Ok(None) => Some(going.finish()),
+                        Err(_) => None,
+                    },
+                };
+                let trial = tries.pop()?;
+                let missed = graded.map(|grade| {
+                    grade.criteria.into_iter().filter(|one| !one.passed).map(|one| one.id).collect::<Vec<_>>()
+                });
+                found.extend(missed.filter(|missed| !missed.is_empty()).map(|missed| (trial, missed)));
+                None
+            }
+        }
+    }
+}
+
+/// The examiner's commands, which strike whatever the learner does: those of the first criterion stand for all.
+fn examined(exercise: &Exercise) -> Vec<TimedCommand> {
+    exercise.criteria.first().map(|criterion| criterion.commands.clone()).unwrap_or_default()
+}
+
+fn with_solution(exercise: &Exercise) -> Running {
+    let Some(solution) = exercise.solutions.first() else { return with_nothing(exercise) };
+    let commands: Vec<TimedCommand> = solution.commands.iter().cloned().chain(examined(exercise)).collect();
+    // What can't be set is told by the lint; the run is then that of the cluster as it is.
+    let scenario = exercise.varied(&solution.overrides).unwrap_or_else(|_| exercise.scenario.clone());
+    Running::new(&scenario, exercise.seed, &commands)
+}
+
+fn with_nothing(exercise: &Exercise) -> Running {
+    Running::new(&exercise.scenario, exercise.seed, &examined(exercise))
+}
+
+/// The run to which what was done makes a difference. Where learners only answer, what was done is the exercise's own plan.
+fn untouched(exercise: &Exercise) -> Running {
+    if !exercise.kind.is_of_questions() {
+        return with_nothing(exercise);
+    }
+    let mut scenario = Scenario::clone(&exercise.scenario);
+    scenario.plan.clear();
+    Running::new(&Arc::new(scenario), exercise.seed, &[])
+}
+
+fn known(exercise: &Exercise, done: &Attempt, undone: &Attempt) -> Known {
+    let mut right = BTreeMap::new();
+    // Questions are about the run as the exercise has it.
+    let own = if exercise.kind.is_of_questions() { done } else { undone };
+    for question in exercise.predict.iter().chain(exercise.asked()) {
+        if let Ok(Right::Answers(are)) = question.right(exercise, own) {
+            let answers = question.answers.iter().zip(are);
+            right.extend(answers.map(|(answer, is_right)| ((question.id.clone(), answer.id.clone()), is_right)));
+        }
+    }
+    let notes = done.refused.iter().cloned().chain(done.full.map(|full| format!("The run can’t go on: {full}.")));
+    Known { facts: Fact::all(&done.session, &undone.session), right, notes: notes.collect() }
+}

@@ -1,0 +1,79 @@
+//! What the client knows: its operations and their outcomes, newest first.
+
+use replicarium_engine::sim::Time;
+use replicarium_engine::world::{OperationView, OutcomeView, View};
+use yew::prelude::*;
+
+use crate::act::{Act, Specimen};
+use crate::labels::{self, Shared};
+use crate::panes::ledger::specimen_buttons;
+
+/// How many operations are listed.
+const MOST: usize = 60;
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) view: Shared<View>,
+    /// When the learner entered: the visible clock's 0.
+    pub(crate) start: Time,
+    pub(crate) act: Callback<Act>,
+}
+
+pub(crate) struct ClientPane;
+
+impl Component for ClientPane {
+    type Message = ();
+    type Properties = Props;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let Props { view, start, act } = ctx.props();
+        html! {
+            <>
+                <div key="headline" class="headline plain">
+                    <b>{ "What client C1 was told" }</b>
+                    <small>{ "A client sees ok, refused, or nothing at all." }</small>
+                </div>
+                if view.operations.is_empty() {
+                    <p key="none" class="pane-note">{ "It has asked for nothing yet." }</p>
+                }
+                <ol key="list" class="operations">
+                    { for view.operations.iter().rev().take(MOST).map(|operation| item(operation, *start, act)) }
+                </ol>
+            </>
+        }
+    }
+}
+
+fn item(operation: &OperationView, start: Time, act: &Callback<Act>) -> Html {
+    let slug = labels::outcome_slug(&operation.outcome);
+    let content = match &operation.outcome {
+        OutcomeView::Ok { content: Some(content), .. } => Some(content.clone()),
+        _ => None,
+    };
+    let mark = match operation.outcome {
+        OutcomeView::Pending => "…",
+        OutcomeView::Ok { .. } => "✓",
+        OutcomeView::Refused(_) => "✕",
+        OutcomeView::Unknown => "?",
+    };
+    html! {
+        <li key={operation.id.0.to_string()} class={classes!("operation", slug)} data-testid="operation" data-outcome={slug}
+            data-kind={labels::operation_verb(operation.kind).to_lowercase()} data-file={operation.name.to_string()}>
+            <span class="op-mark" aria-hidden="true">{ mark }</span>
+            <div>
+                <b>{ format!("{} {}", labels::operation_verb(operation.kind), labels::fit(&operation.name, 24)) }</b>
+                <time>{ labels::clock(operation.started, start) }</time>
+                <p>{ labels::outcome(operation) }</p>
+                if let Some(content) = content {
+                    <div class="row-actions">
+                        { specimen_buttons(&Specimen { name: operation.name.to_string(), origin: "as the client read it".to_owned(), content }, act) }
+                    </div>
+                }
+            </div>
+        </li>
+    }
+}

@@ -1,0 +1,138 @@
+//! What a server holds, in words: its state, its links and its copies.
+
+use replicarium_engine::sim::{NodeId, ServerId};
+use replicarium_engine::world::{ServerView, View};
+use yew::prelude::*;
+
+use crate::act::{Act, Specimen};
+use crate::glossary::explained;
+use crate::labels::{self, Shared};
+use crate::locks::Locks;
+use crate::panes::faults;
+use crate::panes::ledger::specimen_buttons;
+use crate::stage::service;
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) view: Shared<View>,
+    pub(crate) selected: Option<ServerId>,
+    /// What the protocol of that server tells of it.
+    pub(crate) lines: Vec<(&'static str, String)>,
+    /// What is shown as locked.
+    #[prop_or_default]
+    pub(crate) locks: Locks,
+    pub(crate) act: Callback<Act>,
+}
+
+pub(crate) struct Inspector;
+
+impl Component for Inspector {
+    type Message = ();
+    type Properties = Props;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let Props { view, selected, lines, locks, act } = ctx.props();
+        let chooser = view.servers.iter().map(|server| {
+            let (id, act) = (server.id, act.clone());
+            let on = *selected == Some(id);
+            html! {
+                <button key={id.to_string()} class={classes!("chip", on.then_some("on"))} aria-pressed={on.to_string()}
+                    onclick={Callback::from(move |_: MouseEvent| act.emit(Act::Inspect(id)))}>{ id.to_string() }</button>
+            }
+        });
+        let shown = selected.and_then(|id| view.servers.iter().find(|server| server.id == id));
+        html! {
+            <div class="inspector">
+                if let Some(note) = locks.note() {
+                    <p key="locks" id={faults::LOCKS_NOTE} class="pane-note" data-testid="pane-locks">{ note }</p>
+                }
+                <div key="chooser" class="chips" role="group" aria-label="Choose a server">{ for chooser }</div>
+                if let Some(server) = shown {
+                    <div key="details">{ details(server, view, lines, locks, act) }</div>
+                } else {
+                    <p key="none" class="pane-note">{ "Choose a server to see what is on its disk, and to break its disk, clock and links." }</p>
+                }
+                <h2 key="coordinator-title">{ "Coordinator" }</h2>
+                <div key="coordinator">{ faults::of_coordinator(view, locks, act) }</div>
+            </div>
+        }
+    }
+}
+
+fn details(
+    server: &ServerView,
+    view: &View,
+    lines: &[(&'static str, String)],
+    locks: &Locks,
+    act: &Callback<Act>,
+) -> Html {
+    let in_sync = view.coordinator.in_sync.contains(&server.id);
+    let serves = service::serves_only(view);
+    let mut facts = vec![
+        ("State", labels::state(server, view).to_owned()),
+        ("Zone", server.zone.to_string()),
+        ("Epoch it has seen", server.epoch.to_string()),
+        ("May be promoted", if in_sync { "yes, it is in sync" } else { "no, it is not in sync" }.to_owned()),
+        ("Suspected", if server.suspected { "yes" } else { "no" }.to_owned()),
+    ];
+    if serves {
+        facts.extend(service::duties(server.id, view));
+    } else {
+        facts.extend(lines.iter().cloned());
+        facts.push(("On its disk", labels::size(server.used_bytes)));
+    }
+    let links = view
+        .links
+        .iter()
+        .filter(|link| link.first == NodeId::Server(server.id) || link.second == NodeId::Server(server.id));
+    html! {
+        <>
+            <h2 key="title">{ server.id.to_string() }</h2>
+            <dl key="facts" data-testid="inspected">
+                { for facts.into_iter().map(|(label, value)| html! { <div key={label}><dt>{ explained(label, 1) }</dt><dd>{ value }</dd></div> }) }
+            </dl>
+            if !serves {
+                <h2 key="copies-title">{ "Copies" }</h2>
+                <div key="copies">
+                    if server.copies.is_empty() {
+                        <p class="pane-note">{ "There are none." }</p>
+                    } else {
+                        { copies(server, Some(locks), act) }
+                    }
+                </div>
+            }
+            <h2 key="faults-title">{ "What is wrong with it" }</h2>
+            <div key="faults">{ faults::of_server(server, view, locks, act) }</div>
+            <h2 key="links-title">{ "Links" }</h2>
+            <div key="links" class="faults">{ for links.map(|link| faults::of_link(server.id, link, locks, act)) }</div>
+        </>
+    }
+}
+
+/// The copies of a server, each to be opened or downloaded as it lies there.
+pub(crate) fn copies(server: &ServerView, rotting: Option<&Locks>, act: &Callback<Act>) -> Html {
+    let items = server.copies.iter().map(|copy| {
+        let badge = labels::copy_badge(copy);
+        let state = if badge.is_empty() { "fresh" } else { badge };
+        let origin = format!("{} on {}, {state}", copy.version, server.id);
+        let specimen = Specimen { name: copy.name.clone(), origin, content: copy.content.clone() };
+        html! {
+            <li key={copy.name.clone()} style={labels::hue_style(copy.file)}>
+                <span class="swatch"></span>
+                <div>
+                    <b>{ labels::fit(&copy.name, 20) }</b>
+                    <small>{ format!("{} · {state} · {}", copy.version, labels::size(copy.content.size_bytes())) }</small>
+                </div>
+                { specimen_buttons(&specimen, act) }
+                if let Some(locks) = rotting {
+                    { faults::rot(server.id, &copy.name, locks, act) }
+                }
+            </li>
+        }
+    });
+    html! { <ul class="copy-list">{ for items }</ul> }
+}

@@ -1,0 +1,141 @@
+//! What must hold after every step: one calm line while all of it does, and what was broken, when, and how.
+
+use replicarium_engine::check::Invariant;
+use replicarium_engine::replication::Contract;
+use yew::prelude::*;
+
+use crate::act::Act;
+use crate::broken::Broken;
+use crate::labels::Shared;
+
+/// Those that are checked after every step.
+fn checked() -> impl Iterator<Item = Invariant> {
+    Invariant::ALL.into_iter().filter(|invariant| invariant.holds_at_each_step())
+}
+
+/// The name in words.
+fn name(invariant: Invariant) -> String {
+    invariant.name().replace('-', " ")
+}
+
+/// Whether anything promises an invariant.
+fn is_promised(invariant: Invariant, contracts: &[Contract]) -> bool {
+    contracts.is_empty() || contracts.iter().any(|contract| invariant.is_promised(contract))
+}
+
+fn summary(broken: &[Broken], contracts: &[Contract]) -> String {
+    let all = checked().count();
+    let failed = checked().filter(|invariant| broken.iter().any(|one| one.invariant == *invariant)).count();
+    let promised = checked().filter(|invariant| is_promised(*invariant, contracts)).count();
+    match (failed, all - promised) {
+        (0, 0) => format!("{all} invariants hold after every step"),
+        (0, 1) => format!("{promised} invariants hold, 1 is not promised by this policy"),
+        (0, more) => format!("{promised} invariants hold, {more} are not promised by this policy"),
+        (1, _) => format!("1 of {all} invariants was broken"),
+        (more, _) => format!("{more} of {all} invariants were broken"),
+    }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) broken: Shared<Vec<Broken>>,
+    /// What the cluster's files are promised.
+    pub(crate) contracts: Vec<Contract>,
+    pub(crate) act: Callback<Act>,
+}
+
+pub(crate) struct Invariants;
+
+impl Component for Invariants {
+    type Message = ();
+    type Properties = Props;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let Props { broken, contracts, act } = ctx.props();
+        let well = broken.is_empty();
+        let names = checked().map(|invariant| {
+            let failed = broken.iter().any(|one| one.invariant == invariant);
+            let (mark, state, told) = match (failed, is_promised(invariant, contracts)) {
+                (true, _) => ("✕", "broken", "broken"),
+                (false, true) => ("✓", "holds", "holds"),
+                (false, false) => ("–", "unpromised", "not promised by this policy"),
+            };
+            html! {
+                <li key={invariant.name()} class={state} data-testid={format!("invariant-{invariant}")} data-state={state}>
+                    <span class="mark-sign" role="img" aria-label={told}>{ mark }</span>
+                    <div><b>{ name(invariant) }</b><p>{ invariant.sentence() }if state == "unpromised" { <em>{ " Not promised by this policy." }</em> }</p></div>
+                </li>
+            }
+        });
+        html! {
+            <section class={classes!("invariants", (!well).then_some("lost"))} aria-label="Invariants" data-testid="invariants"
+                data-broken={broken.len().to_string()}>
+                <ul key="broken" class="broken-list">{ for broken.iter().enumerate().map(|(index, one)| break_of(index, one, act)) }</ul>
+                <details key="names">
+                    <summary data-testid="invariants-summary">
+                        <span class="mark-sign" aria-hidden="true">{ if well { "✓" } else { "✕" } }</span>{ summary(broken, contracts) }
+                    </summary>
+                    <ul>{ for names }</ul>
+                    <p class="pane-note">{ "Each is checked against what every disk really has, and only as far as the policy promises it. \
+                        No fault may break one; only a mistake in a protocol can." }</p>
+                </details>
+            </section>
+        }
+    }
+}
+
+/// One that was broken: what is wrong, and a way to that moment.
+fn break_of(index: usize, one: &Broken, act: &Callback<Act>) -> Html {
+    let (act, at) = (act.clone(), one.at);
+    let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Seek(at)));
+    html! {
+        <li key={index.to_string()} data-testid="violation" data-invariant={one.invariant.name()}>
+            <b>{ format!("Broken: {}", name(one.invariant)) }</b>
+            <p>{ &one.sentence }</p>
+            if let Some(noticed) = &one.noticed {
+                <p class="noticed">{ format!("Noticed at this event: {noticed}") }</p>
+            }
+            if one.within_reach {
+                <button class="quiet" data-testid="violation-jump" {onclick}>{ format!("Go to {}", one.clock) }</button>
+            } else {
+                <p class="noticed">{ format!("That was at {}, before you entered.", one.clock) }</p>
+            }
+        </li>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use replicarium_engine::replication::{DecidedBy, Keeps, Promises, ReadsForward, WriteOrder};
+    use replicarium_engine::sim::Time;
+
+    use super::*;
+
+    #[test]
+    fn the_line_counts_invariants_and_not_how_often_they_were_broken() {
+        assert_eq!(summary(&[], &[]), "9 invariants hold after every step");
+        let nothing = Promises { keeps: Keeps::Nothing, reads: ReadsForward::WhileOnePrimary, ..Promises::NONE };
+        let contract = |promises| Contract { promises, writes: WriteOrder::OneLine, members: DecidedBy::Manager };
+        assert_eq!(summary(&[], &[contract(nothing)]), "7 invariants hold, 2 are not promised by this policy");
+        let one_copy = Promises { keeps: Keeps::Crashes, ..nothing };
+        assert_eq!(
+            summary(&[], &[nothing, one_copy].map(contract)),
+            "8 invariants hold, 1 is not promised by this policy"
+        );
+        let with_lease = Promises { reads: ReadsForward::UnderLease, ..one_copy };
+        assert_eq!(summary(&[], &[contract(with_lease)]), "9 invariants hold after every step");
+        let once = Broken {
+            invariant: Invariant::OnePrimaryPerEpoch,
+            at: Time::ZERO,
+            clock: "0.000 s".to_owned(),
+            within_reach: false,
+            sentence: "Two are.".to_owned(),
+            noticed: None,
+        };
+        assert_eq!(summary(&[once.clone(), once], &[]), "1 of 9 invariants was broken");
+    }
+}

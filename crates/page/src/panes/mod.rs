@@ -1,0 +1,123 @@
+//! The right side: its tabs, and the pane of the one that is chosen.
+
+pub(crate) mod audit;
+pub(crate) mod client;
+pub(crate) mod faults;
+pub(crate) mod figures;
+pub(crate) mod inspector;
+pub(crate) mod invariants;
+pub(crate) mod ledger;
+
+use replicarium_engine::sim::{ServerId, Time};
+use replicarium_engine::world::View;
+use yew::prelude::*;
+
+use crate::act::{Act, Tab};
+use crate::broken::Broken;
+use crate::browser::dom;
+use crate::labels::Shared;
+use crate::locks::Locks;
+use crate::panes::audit::{AuditPane, Shown};
+use crate::panes::client::ClientPane;
+use crate::panes::figures::{Figures, FiguresPane};
+use crate::panes::inspector::Inspector;
+use crate::panes::ledger::LedgerPane;
+use crate::spacetime::card::{EventCard, Told};
+use crate::spacetime::moment::{Moment, MomentStage};
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) tab: Tab,
+    pub(crate) view: Shared<View>,
+    /// When the learner entered: the visible clock's 0.
+    pub(crate) start: Time,
+    /// What was measured, as long as its tab shows it.
+    pub(crate) figures: Shared<Figures>,
+    pub(crate) broken: Shared<Vec<Broken>>,
+    pub(crate) selected: Option<ServerId>,
+    /// What the protocol of that server tells of it, as long as its tab shows it.
+    pub(crate) lines: Vec<(&'static str, String)>,
+    pub(crate) audit: Option<Shown>,
+    /// What is told of the event that is selected in the space-time diagram.
+    pub(crate) event: Option<Shared<Told>>,
+    /// The stage of the moment that the space-time diagram tells of, while it is what is looked at.
+    pub(crate) moment: Option<Shared<Moment>>,
+    /// What is shown as locked.
+    #[prop_or_default]
+    pub(crate) locks: Locks,
+    pub(crate) act: Callback<Act>,
+}
+
+pub(crate) struct Panes;
+
+impl Component for Panes {
+    type Message = ();
+    type Properties = Props;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let Props { tab, view, start, figures, broken, selected, lines, audit, event, moment, locks, act } =
+            ctx.props();
+        let pane = match tab {
+            Tab::Ledger => {
+                html! { <LedgerPane key="ledger" view={view.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /> }
+            }
+            Tab::Figures => html! { <FiguresPane key="figures" figures={figures.clone()} /> },
+            Tab::Inspect => {
+                html! {
+                    <>
+                        if let Some(moment) = moment {
+                            <MomentStage key="moment" moment={moment.clone()} />
+                        }
+                        if let Some(told) = event {
+                            <EventCard key="event" told={told.clone()} act={act.clone()} />
+                        }
+                        <Inspector key="inspect" view={view.clone()} selected={*selected} lines={lines.clone()} locks={locks.clone()} act={act.clone()} />
+                    </>
+                }
+            }
+            Tab::Audit => html! { <AuditPane key="audit" shown={audit.clone()} act={act.clone()} /> },
+            Tab::Client => html! { <ClientPane key="client" view={view.clone()} start={*start} act={act.clone()} /> },
+        };
+        let onkeydown = {
+            let (act, tab) = (act.clone(), *tab);
+            Callback::from(move |event: KeyboardEvent| {
+                let to = match event.key().as_str() {
+                    "ArrowRight" => tab.moved(1),
+                    "ArrowLeft" => tab.moved(Tab::ALL.len() - 1),
+                    "Home" => Tab::ALL[0],
+                    "End" => Tab::ALL[Tab::ALL.len() - 1],
+                    _ => return,
+                };
+                event.prevent_default();
+                act.emit(Act::ShowTab(to));
+                dom::focus(&format!("#tab-{}", to.slug()));
+            })
+        };
+        let labels = Tab::ALL.into_iter().map(|each| {
+            let act = act.clone();
+            let on = each == *tab;
+            // What is broken is told in the ledger; whoever looks at another tab must not miss it.
+            let alarm = each == Tab::Ledger && !broken.is_empty();
+            html! {
+                <button key={each.title()} id={format!("tab-{}", each.slug())} role="tab" aria-selected={on.to_string()} aria-controls="pane"
+                    tabindex={if on { "0" } else { "-1" }} class={on.then_some("on")} data-testid={format!("tab-{}", each.slug())}
+                    onclick={Callback::from(move |_: MouseEvent| act.emit(Act::ShowTab(each)))}>
+                    { each.title() }
+                    if alarm {
+                        <b class="alarm" role="img" aria-label=": an invariant is broken">{ "✕" }</b>
+                    }
+                </button>
+            }
+        });
+        html! {
+            <aside class="side" aria-label="Details">
+                <div key="tabs" class="tabs" role="tablist" {onkeydown}>{ for labels }</div>
+                <div key="pane" id="pane" class="pane" role="tabpanel" aria-labelledby={format!("tab-{}", tab.slug())}>{ pane }</div>
+            </aside>
+        }
+    }
+}

@@ -1,0 +1,507 @@
+//! The root of the page: it owns the session, and every message comes here.
+
+mod acts;
+mod branches;
+mod compare;
+mod course;
+mod export;
+mod flags;
+mod incoming;
+mod look;
+mod opening;
+mod pace;
+mod policy;
+mod reading;
+mod shelf;
+mod spacetime;
+mod stage;
+mod steps;
+mod tries;
+mod watch;
+mod writing;
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use gloo::render::AnimationFrame;
+use gloo::timers::callback::Timeout;
+use replicarium_engine::sim::{OperationId, ServerId};
+use replicarium_scenario::Scenario;
+use replicarium_session::{Branches, Opening, Session, Stop};
+use web_sys::Element;
+use yew::prelude::*;
+
+use self::branches::Surveys;
+use self::opening::Awaited;
+use self::pace::Frames;
+use self::policy::Rules;
+use self::shelf::Shelf;
+use self::steps::Search;
+use self::writing::Writing;
+use crate::act::{Act, Dialog, Tab};
+use crate::broken::Broken;
+use crate::browser::crash;
+use crate::browser::history;
+use crate::browser::later;
+use crate::browser::size::Watched;
+use crate::browser::slice::Next;
+use crate::browser::theme;
+use crate::card::attempts::Attempts;
+use crate::card::{Nudge, Story};
+use crate::compare::state::Comparing;
+use crate::course::source::asked;
+use crate::course::state::CourseState;
+use crate::course::{CourseAct, addressed};
+use crate::dialogs;
+use crate::dialogs::command::CommandDialog;
+use crate::dialogs::partition::PartitionDialog;
+use crate::dialogs::scenario_file;
+use crate::dialogs::why;
+use crate::dialogs::why::Question;
+use crate::dialogs::write::WriteDialog;
+use crate::header::Header;
+use crate::labels::Shared;
+use crate::outside;
+use crate::panes::Panes;
+use crate::panes::audit::Inquiry;
+use crate::panes::figures::Figures;
+use crate::policy::chaos::ChaosPanel;
+use crate::policy::drawer::Drawer;
+use crate::spacetime::moment::Moments;
+use crate::spacetime::state::Diagrammer;
+use crate::stage::Stage;
+use crate::stage::arrangement::Arrangement;
+use crate::stage::cast::Cast;
+use crate::stage::feed::Feed;
+use crate::stage::layout::Layout;
+use crate::stage::messages::Painter;
+use crate::stage::scene::Scene;
+use crate::time::full;
+use crate::time::log::Log;
+use crate::time::speed::{DEFAULT_SPEED, Pacer};
+use crate::time::timeline::Timeline;
+use crate::time::transport::Transport;
+use crate::time::tree::Twig;
+use crate::time::turns::{Due, Turns};
+
+/// The scenario and the seed with which the page opens.
+const OPENING: (&str, u64) = ("at-work", 61);
+/// The name of a run that hangs on no other.
+pub(crate) const AS_IT_WAS: &str = "as it was";
+
+/// Who is on the stage, the width and the height of its room, and how it was arranged by hand.
+type LaidOut = (Cast, (f64, f64), Arrangement);
+
+/// A line that appears over the stage for a while.
+struct Toast {
+    text: String,
+    error: bool,
+    /// A button that leads on, by its label.
+    way: Option<(String, Callback<MouseEvent>)>,
+    /// Takes it away again.
+    _timer: Timeout,
+}
+
+/// The runs with which the page begins.
+#[derive(Clone)]
+pub(crate) struct Entered {
+    /// Under which name the browser keeps them.
+    pub(crate) id: String,
+    /// The page takes them out.
+    pub(crate) runs: Rc<RefCell<Option<Branches>>>,
+    /// What is to be told of them, and whether that is an error.
+    pub(crate) told: Option<(String, bool)>,
+    /// Whether they are those from before a reload.
+    pub(crate) is_restored: bool,
+}
+
+impl PartialEq for Entered {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.runs, &other.runs)
+    }
+}
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) entered: Entered,
+}
+
+/// The page.
+pub(crate) struct Playground {
+    runs: Branches,
+    shelf: Shelf,
+    /// The run that is being opened, if one is.
+    awaited: Option<Awaited>,
+    attempts: Attempts,
+    scene: Scene,
+    timeline: Timeline,
+    /// The way to the stage for what changes there alone.
+    feed: Feed,
+    /// What is read follows in turns while time runs; what of it does in this frame.
+    turns: Turns,
+    due: Due,
+    /// What is known of the branches that are not at hand, and who finds it out.
+    surveys: Surveys,
+    /// The branches as the tree shows them, if there are several.
+    tree: Shared<Vec<Twig>>,
+    /// The space-time diagram.
+    diagram: Diagrammer,
+    /// The small stage beside it, and the tab that was shown before it.
+    moments: Moments,
+    tab_before: Option<Tab>,
+    figures: Shared<Figures>,
+    /// When they were taken last, in milliseconds since the page was opened.
+    figures_at_ms: f64,
+    /// The invariants that did not hold up to now.
+    broken: Shared<Vec<Broken>>,
+    flags: flags::Flags,
+    /// The run that is being written as a file, if one is.
+    writing: Option<Writing>,
+    /// The next slice in which the page reads on in what has happened.
+    reading: Option<Next>,
+    layout: Shared<Layout>,
+    /// What the layout was made for, and how the stages of scenarios were arranged by hand.
+    laid_out: Option<LaidOut>,
+    arrangements: BTreeMap<String, Arrangement>,
+    playing: bool,
+    speed: usize,
+    /// What a step goes to, and until when it is looked for, if it is.
+    stop: Stop,
+    stepping: Option<Search>,
+    pacer: Pacer,
+    frames: Frames,
+    frame: Option<AnimationFrame>,
+    tab: Tab,
+    /// The server whose actions are open, and the one that was last looked at.
+    open: Option<ServerId>,
+    inspected: Option<ServerId>,
+    /// What the protocol of an inspected server tells of it.
+    lines: (Option<ServerId>, Vec<(&'static str, String)>),
+    dialog: Option<Dialog>,
+    /// Two worlds side by side, while they are compared.
+    comparing: Option<Comparing>,
+    /// Selects what had the focus when the comparison began.
+    compared_from: Option<String>,
+    /// The course, while it is open, and the runs of the playground meanwhile.
+    course: Option<CourseState>,
+    parked: Option<Branches>,
+    inquiry: Option<Inquiry>,
+    question: Option<Question>,
+    /// The operations that the person asked for: their outcomes are told, those of workloads stand in the log.
+    asked: BTreeSet<OperationId>,
+    toast: Option<Toast>,
+    show_all: bool,
+    dragging: bool,
+    /// What a screen reader was told last, what it is to be told next, and the timer that keeps the two apart.
+    spoken: String,
+    unspoken: Vec<String>,
+    /// What it is to be told in any case, however much else there is.
+    announced: Vec<String>,
+    speaking: Option<Timeout>,
+    rules: Rules,
+    room: NodeRef,
+    /// The same, once it is there: it grows and shrinks with the footer, the tools and the panes.
+    watched: Option<Watched>,
+    canvas: NodeRef,
+    painter: Painter,
+    act: Callback<Act>,
+    _listeners: Vec<EventListener>,
+}
+
+impl Component for Playground {
+    type Message = Act;
+    type Properties = Props;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let act = ctx.link().callback(|act| act);
+        let Entered { id, runs, told, is_restored } = ctx.props().entered.clone();
+        let scenario = Scenario::by_slug(OPENING.0).unwrap_or_else(|| &Scenario::all()[0]);
+        let runs = runs.take().unwrap_or_else(|| Branches::new(Session::new(scenario, OPENING.1), AS_IT_WAS));
+        let session = runs.session();
+        let scene = Scene::new(session);
+        // Before the rest of the program is there, this is the opening scenario, which needs no link.
+        if later::is_there() {
+            crash::remember(session.to_link());
+        }
+        let mut page = Self {
+            timeline: Timeline::new(session),
+            feed: Feed::default(),
+            turns: Turns::default(),
+            due: Due::ALL,
+            surveys: Surveys::default(),
+            tree: Shared::new(Vec::new()),
+            figures: Shared::new(Figures::of(session, &scene.live)),
+            figures_at_ms: 0.0,
+            broken: Shared::new(Vec::new()),
+            flags: flags::Flags::default(),
+            writing: None,
+            reading: None,
+            layout: Shared::new(Layout::default()),
+            laid_out: None,
+            arrangements: BTreeMap::new(),
+            scene,
+            attempts: Attempts::new(runs.session()),
+            runs,
+            shelf: Shelf::new(id),
+            awaited: None,
+            diagram: Diagrammer::default(),
+            moments: Moments::default(),
+            tab_before: None,
+            playing: !is_restored,
+            speed: DEFAULT_SPEED,
+            stop: Stop::default(),
+            stepping: None,
+            pacer: Pacer::default(),
+            frames: Frames::default(),
+            frame: None,
+            tab: Tab::Ledger,
+            open: None,
+            inspected: None,
+            lines: (None, Vec::new()),
+            dialog: None,
+            comparing: None,
+            compared_from: None,
+            course: None,
+            parked: None,
+            inquiry: None,
+            question: None,
+            asked: BTreeSet::new(),
+            toast: None,
+            show_all: false,
+            dragging: false,
+            spoken: String::new(),
+            unspoken: Vec::new(),
+            announced: Vec::new(),
+            speaking: None,
+            rules: Rules::default(),
+            room: NodeRef::default(),
+            watched: None,
+            canvas: NodeRef::default(),
+            painter: Painter::default(),
+            _listeners: outside::listen(&act),
+            act,
+        };
+        if let Some((text, is_error)) = told {
+            page.tell(text, is_error);
+        }
+        history::replace(page.runs.current());
+        page.look_again();
+        if is_restored {
+            page.changed();
+            page.tell("You are where you were before the reload.".to_owned(), false);
+        }
+        let fragment = crate::browser::dom::fragment();
+        if addressed(&fragment).is_some() {
+            page.later(Act::HashChanged);
+        } else if fragment.is_empty() && asked().is_some() {
+            page.later(Act::Course(CourseAct::Map));
+        }
+        page.arm();
+        page
+    }
+
+    fn update(&mut self, _: &Context<Self>, act: Act) -> bool {
+        if crash::stopped() {
+            return false;
+        }
+        let Some(act) = self.once_there(act) else { return false };
+        self.due = Due::default();
+        self.frames.is_resting = false;
+        let is_frame = matches!(act, Act::Frame(_));
+        let render = match act {
+            // What was begun goes on wherever one is.
+            Act::ReadOn => self.read_on(),
+            Act::WriteOn => self.write_on(),
+            act => self.act(act),
+        };
+        if is_frame && !render {
+            // Most frames only move the messages.
+            self.paint();
+            self.arm();
+            return false;
+        }
+        self.measure();
+        self.inspect();
+        self.judge();
+        self.draw_space_time();
+        self.keep_flags();
+        self.keep_rules();
+        self.read_later();
+        self.arm();
+        render
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, first_render: bool) {
+        if first_render {
+            self.act.emit(Act::Measure);
+        }
+        self.watch_room();
+        self.paint();
+    }
+
+    fn view(&self, _: &Context<Self>) -> Html {
+        if let Some(comparing) = &self.comparing {
+            return self.comparison(comparing);
+        }
+        if let Some(map) = self.view_map() {
+            return map;
+        }
+        let (view, calm, act) = (&self.scene.still, &self.scene.calm, &self.act);
+        let scenario = self.session().scenario();
+        let choices = self.attempts.choices(scenario);
+        let locks = self.locked();
+        html! {
+            <div class="page">
+                <div key="header" class={classes!("top", self.parked.is_some().then_some("in-exercise"))}>
+                <Header key="header" scenario={scenario.clone()} seed={self.session().seed()} theme={theme::shown()} in_course={self.course.is_some()}
+                    undo={self.runs.undo_label().map(str::to_owned)} redo={self.runs.redo_label().map(str::to_owned)} act={act.clone()} />
+                { self.view_steps() }
+                </div>
+                <main key="main" class={self.locks()}>
+                    if let Some(exercise) = self.view_exercise() {
+                        { exercise }
+                    } else {
+                    <Story key="story" scenario={scenario.clone()} view={calm.clone()} lines={self.timeline.falls.clone()}
+                        start={self.session().start()} choices={choices.clone()} answered={self.attempts.answered()} act={act.clone()} />
+                    }
+                    <section key="center" class={classes!("center", self.dragging.then_some("dragging"))} aria-label="Stage">
+                        if self.course.is_none() {
+                        <Nudge key="nudge" scenario={scenario.clone()} view={calm.clone()} lines={self.timeline.falls.clone()}
+                            start={self.session().start()} {choices} answered={self.attempts.answered()} act={act.clone()} />
+                        }
+                        { self.view_bar() }
+                        <div key="room" class="stage-room" ref={self.room.clone()}>
+                            if let Some(diagram) = self.space_time() {
+                                { diagram }
+                            } else {
+                                <Stage key="stage" view={view.clone()} feed={self.feed.clone()} layout={self.layout.clone()} selected={self.open}
+                                    canvas={self.canvas.clone()} start={self.session().start()} calls={self.scene.calls} locks={locks.clone()} act={act.clone()} />
+                            }
+                        </div>
+                        <div key="tools" class={"tools-row"}>
+                            <ChaosPanel key="chaos" tally={self.tally()} settings={self.settings_now()} runs={self.is_in_chaos()}
+                                start={self.session().start()} is_open={self.rules.chaos_is_open} speed={self.speed} act={act.clone()} />
+                            { self.foot() }
+                            if let Some(note) = self.lock_note() {
+                                <p key="locks" class="lock-note" data-testid="locks">{ note }</p>
+                            }
+                        </div>
+                        <div key="waiting" class="waiting">{ self.waiting() }{ self.writing() }</div>
+                        <div key="toasts" class="toasts">{ self.toast() }</div>
+                    </section>
+                    if self.rules.is_open {
+                        <Drawer key="policy" scenario={scenario.clone()} settings={self.settings_now()} allowed={self.allowed()} act={act.clone()} />
+                    } else {
+                    <Panes key="panes" tab={self.tab} view={calm.clone()} start={self.session().start()} figures={self.figures.clone()} broken={self.broken.clone()} selected={self.inspected} lines={self.lines.1.clone()}
+                        audit={self.inquiry.as_ref().map(|inquiry| inquiry.shown.clone())} event={self.told()}
+                        moment={self.moments.shown.clone()} {locks} act={act.clone()} />
+                    }
+                </main>
+                <footer key="footer">
+                    { for full::draw(self.session(), act) }
+                    { for self.view_way_on() }
+                    <Transport key="transport" now={self.session().now()} at={self.timeline.at} start={self.session().start()} end={self.session().end()}
+                        playing={self.playing} speed={self.speed} behind={self.playing && self.pacer.is_behind()} stop={self.stop} searching={self.stepping.is_some()}
+                        track={self.timeline.track.clone()} flags={self.flags.shown.clone()} tree={self.tree.clone()} outcome={self.outcome()} shown={self.shown()} act={act.clone()} />
+                    <Log key="log" lines={self.timeline.lines.clone()} start={self.session().start()} all={self.show_all} playing={self.playing} act={act.clone()} />
+                </footer>
+                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.spoken }</div>
+                <div key="dialogs">{ self.dialog() }</div>
+            </div>
+        }
+    }
+}
+
+/// What opens the scenario with which the page begins, where nothing else is asked for.
+pub(crate) fn opening_run() -> Opening {
+    Opening::new(Scenario::by_slug(OPENING.0).unwrap_or_else(|| &Scenario::all()[0]), OPENING.1)
+}
+
+impl Playground {
+    /// The run at hand.
+    fn session(&self) -> &Session {
+        self.runs.session()
+    }
+
+    /// Lays the stage out anew whenever its room has another size.
+    fn watch_room(&mut self) {
+        let room = self.room.cast::<Element>();
+        if self.watched.as_ref().is_some_and(|watched| room.as_ref().is_some_and(|room| watched.is(room))) {
+            return;
+        }
+        let act = self.act.clone();
+        self.watched = room.and_then(|room| {
+            Watched::new(room, move || {
+                if !crash::stopped() {
+                    act.emit(Act::Measure);
+                }
+            })
+        });
+    }
+
+    /// Draws the messages that are under way.
+    fn paint(&mut self) {
+        if self.frames.is_resting {
+            return;
+        }
+        if let Some(comparing) = &mut self.comparing {
+            comparing.paint();
+        } else if let Some(canvas) = Stage::canvas(&self.canvas) {
+            let live = self.scene.traffic();
+            match &self.moments.shown {
+                Some(moment) => self.painter.paint(&canvas, &moment.layout, moment.messages(live)),
+                None => self.painter.paint(&canvas, &self.layout, live),
+            }
+        }
+    }
+
+    fn toast(&self) -> Html {
+        let Some(toast) = &self.toast else { return Html::default() };
+        let act = self.act.clone();
+        html! {
+            <div class={classes!("toast", toast.error.then_some("error"))} role={if toast.error { "alert" } else { "status" }} data-testid="toast">
+                <span>{ &toast.text }</span>
+                if let Some((label, onclick)) = &toast.way {
+                    <button class="way" data-testid="toast-way" {onclick}>{ label }</button>
+                }
+                <button class="icon quiet" aria-label="Dismiss" onclick={Callback::from(move |_: MouseEvent| act.emit(Act::DismissToast))}>{ "✕" }</button>
+            </div>
+        }
+    }
+
+    fn dialog(&self) -> Html {
+        self.dialog.as_ref().map_or_else(Html::default, |dialog| self.open_dialog(dialog))
+    }
+
+    // The page opens without it.
+    #[inline(never)]
+    fn open_dialog(&self, dialog: &Dialog) -> Html {
+        let act = &self.act;
+        match dialog {
+            Dialog::Help => dialogs::help::draw(act),
+            Dialog::Partition => {
+                html! { <PartitionDialog key="partition" view={self.scene.still.clone()} act={act.clone()} /> }
+            }
+            Dialog::Why => {
+                self.question.as_ref().map_or_else(Html::default, |question| why::draw(&question.shown, act))
+            }
+            Dialog::Share { link, copied, stand_ins } => dialogs::share::draw(link, *copied, stand_ins, act),
+            Dialog::NoLink(reason) => dialogs::share::no_link(reason, self.session().scenario(), act),
+            Dialog::ScenarioFile(candidate) => scenario_file::draw(candidate, act),
+            Dialog::Export => dialogs::export::draw(act),
+            Dialog::Runs(kept) => dialogs::runs::draw(kept, act),
+            Dialog::Preview(specimen) => {
+                html! { <dialogs::preview::Preview key="preview" specimen={specimen.clone()} act={act.clone()} /> }
+            }
+            Dialog::Command => {
+                let given = self.session().commands().len() as u64;
+                html! { <CommandDialog key="command" scenario={self.session().scenario().clone()} {given} locks={self.locked()} act={act.clone()} /> }
+            }
+            Dialog::Write(draft) => {
+                html! { <WriteDialog key="write" draft={draft.clone()} view={self.scene.still.clone()} act={act.clone()} /> }
+            }
+        }
+    }
+}

@@ -1,0 +1,488 @@
+//! What each message does to the page.
+
+use gloo::render::request_animation_frame;
+use gloo::timers::callback::Timeout;
+use replicarium_engine::sim::{FileId, ServerId, Span, Time};
+use replicarium_engine::world::{Command, OutcomeView, ServerStatus, ServerView, View};
+use replicarium_scenario::Scenario;
+use replicarium_session::{Begun, BranchError, Branches, Opening};
+use wasm_bindgen_futures::spawn_local;
+use yew::{Callback, MouseEvent};
+
+use super::opening::Way;
+use super::{Playground, Toast};
+use crate::act::{Act, Dialog, Draft, ServerAct};
+use crate::browser::crash;
+use crate::browser::dom;
+use crate::browser::files;
+use crate::browser::later;
+use crate::browser::slice;
+use crate::browser::theme;
+use crate::dialogs::why::Question;
+use crate::labels;
+use crate::panes::audit::Inquiry;
+use crate::stage::service;
+use crate::time::timeline::Timeline;
+use crate::time::turns::Due;
+
+impl Playground {
+    pub(super) fn act(&mut self, act: Act) -> bool {
+        let is_alone = self.course.is_none() && self.comparing.is_none();
+        let act = if is_alone && act.is_quick() {
+            act
+        } else {
+            match self.elsewhere(act) {
+                Ok(render) => return render,
+                Err(act) => act,
+            }
+        };
+        match act {
+            Act::Frame(at_ms) => return self.frame(at_ms),
+            Act::Opening(act) => return self.on_opening(act),
+            Act::Measure => {
+                self.painter.forget();
+                // The room of the diagram is not that of the stage.
+                if !self.diagram.is_shown() {
+                    self.lay_out();
+                }
+            }
+            Act::TogglePlay => self.play(!self.playing),
+            Act::SetSpeed(speed) => self.set_speed(speed),
+            Act::Faster => self.set_speed(self.speed.saturating_sub(1)),
+            Act::Slower => self.set_speed(self.speed + 1),
+            Act::DismissToast => self.toast = None,
+            Act::Keep => self.keep(),
+            Act::Announce => self.announce(),
+            act => return self.act_on(act),
+        }
+        true
+    }
+
+    /// An act where something else than the playground is open, or is to be.
+    // The page opens without it.
+    #[inline(never)]
+    fn elsewhere(&mut self, act: Act) -> Result<bool, Act> {
+        let act = self.meant(act);
+        // What an exercise has locked is locked before anything else is done with it.
+        self.in_course(act).or_else(|act| self.in_comparison(act))
+    }
+
+    /// An act that needs more than the page opens with.
+    // So it is no part of what opens.
+    #[inline(never)]
+    fn act_on(&mut self, act: Act) -> bool {
+        match act {
+            Act::Select(None) | Act::StopWriting if self.writing.is_some() => self.stop_writing(),
+            // Taken above.
+            Act::Compare(_)
+            | Act::Course(_)
+            | Act::ReadOn
+            | Act::WriteOn
+            | Act::StopWriting
+            | Act::Frame(_)
+            | Act::Opening(_)
+            | Act::Measure
+            | Act::TogglePlay
+            | Act::SetSpeed(_)
+            | Act::Faster
+            | Act::Slower
+            | Act::DismissToast
+            | Act::Keep
+            | Act::Announce => {}
+            Act::Select(None) if self.says_it_waits() => self.cancel_opening(),
+            Act::Step | Act::StopAt(_) | Act::StepSlice | Act::StopStep => self.on_step(&act),
+            Act::StepBack => {
+                let to = Timeline::before(self.session()).unwrap_or(self.session().start());
+                self.seek(to);
+                let last = self.session().events().last().map(|event| self.session().sentence(&event));
+                self.unspoken.extend(last.map(|last| format!("Back to: {last}")));
+                self.speak();
+            }
+            Act::ToStart => self.seek(self.session().start()),
+            Act::Seek(to) => self.seek(to),
+            Act::Apply(command) => self.apply(command),
+            Act::Select(server) => {
+                if server.is_none() {
+                    dom::fold("details.legend[open]");
+                }
+                self.select(server);
+            }
+            Act::Arrange(step) => self.arrange(step),
+            Act::Inspect(server) => self.inspected = Some(server),
+            Act::OnServer(server, act) => {
+                let act = self.act_for(server, act);
+                self.apply(act.command(server));
+                self.select(None);
+            }
+            Act::ShowTab(tab) => self.tab = tab,
+            Act::Audit | Act::AuditSlice | Act::StopAudit | Act::Why(_) | Act::SeekRemedy | Act::RemedySlice => {
+                self.inquire(act);
+            }
+            Act::Open(dialog) => self.dialog = Some(dialog),
+            Act::CloseDialog => self.close_dialog(),
+            Act::Overwrite(file) => self.dialog = Some(Dialog::Write(self.draft(file))),
+            Act::Scenario(slug) => {
+                if let Some(scenario) = Scenario::by_slug(&slug) {
+                    let opening = Opening::new(scenario, self.session().seed());
+                    self.open_session(scenario.title(), opening, Self::start);
+                }
+            }
+            Act::ChooseScenario => dom::click("#scenario-file"),
+            Act::ScenarioChosen(list) => self.take(list, Act::ScenarioLoaded),
+            Act::ScenarioLoaded(name, read) => self.scenario_loaded(name, read),
+            Act::RunScenario(scenario) => self.run(&scenario),
+            Act::Redesign(scenario, setting) => self.redesign(&scenario, setting),
+            Act::Try(number) => self.try_out(number),
+            Act::RunRemedy(settings) => self.run_remedy(&settings),
+            Act::PlayFaults(at, faults) => self.play_faults(at, &faults),
+            Act::Store(name, content) => self.store(name, content),
+            Act::Seed(seed) => self.reseed(seed),
+            Act::Share => self.share(),
+            Act::Copied(done) => {
+                if let Some(Dialog::Share { copied, .. }) = &mut self.dialog {
+                    *copied = Some(done);
+                }
+            }
+            Act::Export(what) => self.export(what),
+            Act::Exported(name, blob) => self.exported(&name, blob),
+            Act::NextTheme => {
+                theme::apply(theme::shown().next());
+                self.painter.forget();
+            }
+            Act::Drop(list) => self.take(list, Act::Loaded),
+            Act::DragOver(over) => {
+                let changed = self.dragging != over;
+                self.dragging = over;
+                return changed;
+            }
+            Act::Loaded(name, read) => self.loaded(name, read),
+            Act::Download(specimen) => {
+                files::download(&specimen.name, &specimen.content);
+            }
+            Act::BadSeed => self.tell(format!("A seed is a whole number from 0 to {}.", u64::MAX), true),
+            Act::Shelf(act) => self.on_shelf(act),
+            Act::Branch(act) => self.on_branches(act),
+            Act::Policy(act) => self.govern(act),
+            Act::ShowAll(all) => {
+                self.show_all = all;
+                self.timeline.show_all(all, self.runs.session());
+            }
+            Act::SpaceTime(act) => return self.on_space_time(act),
+            Act::HashChanged => return self.hash_changed(),
+        }
+        true
+    }
+
+    /// Where there are no files, who wants to write one calls the service.
+    fn meant(&self, act: Act) -> Act {
+        match act {
+            Act::Open(Dialog::Write(draft)) if draft == Draft::default() => match service::only(&self.scene.live) {
+                Some(service) => Act::Apply(Command::Call { service }),
+                None => Act::Open(Dialog::Write(draft)),
+            },
+            act => act,
+        }
+    }
+
+    /// Time goes on if it was the dialog that halted it.
+    fn close_dialog(&mut self) {
+        let question = self.question.as_ref().filter(|_| self.dialog == Some(Dialog::Why));
+        let goes_on = question.is_some_and(|question| question.halted_time);
+        self.dialog = None;
+        if goes_on {
+            self.play(true);
+        }
+    }
+
+    /// The key that pauses a server lets a paused one go on.
+    pub(super) fn act_for(&self, server: ServerId, act: ServerAct) -> ServerAct {
+        let found = self.scene.live.servers.iter().find(|found| found.id == server);
+        let is_paused = found.is_some_and(|found| found.status == ServerStatus::Paused);
+        if act == ServerAct::Pause && is_paused { ServerAct::Resume } else { act }
+    }
+
+    /// What is tried on copies of the world, a slice between two frames.
+    fn inquire(&mut self, act: Act) {
+        match act {
+            Act::Audit => {
+                self.play(false);
+                self.inquiry = Some(Inquiry::new(self.session()));
+                self.later(Act::AuditSlice);
+            }
+            Act::AuditSlice => {
+                let goes_on = self.inquiry.as_mut().is_some_and(|inquiry| inquiry.slice(slice::begin()));
+                if goes_on {
+                    self.later(Act::AuditSlice);
+                } else if self.inquiry.is_some() {
+                    self.unspoken.push("The search for weak points has ended.".to_owned());
+                    self.speak();
+                }
+            }
+            Act::Why(file) => {
+                let halted_time = self.playing;
+                self.play(false);
+                self.question = Some(Question::new(self.session(), &file, halted_time));
+                self.dialog = Some(Dialog::Why);
+            }
+            Act::SeekRemedy => {
+                if let Some(question) = &mut self.question {
+                    question.seek_remedy(self.runs.session());
+                }
+                // The button goes, and the focus is to stay in the dialog.
+                dom::focus_later("[data-testid='remedies']".to_owned());
+                self.later(Act::RemedySlice);
+            }
+            Act::RemedySlice => {
+                let open = self.dialog == Some(Dialog::Why);
+                let goes_on = self.question.as_mut().is_some_and(|question| open && question.slice(slice::begin()));
+                if goes_on {
+                    self.later(Act::RemedySlice);
+                }
+            }
+            Act::StopAudit => {
+                if let Some(inquiry) = &mut self.inquiry {
+                    inquiry.stop();
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Asks for the next frame, if time runs and none is asked for yet.
+    pub(super) fn arm(&mut self) {
+        let playing = self.comparing.as_ref().map_or(self.playing, |comparing| comparing.playing);
+        if playing && self.frame.is_none() && !crash::stopped() {
+            let act = self.act.clone();
+            self.frame = Some(request_animation_frame(move |at_ms| act.emit(Act::Frame(at_ms))));
+        }
+    }
+
+    /// An act that needs more than the page opens with comes again once the rest is there.
+    pub(super) fn once_there(&self, act: Act) -> Option<Act> {
+        if act.is_quick() || later::is_there() {
+            return Some(act);
+        }
+        let again = self.act.clone();
+        spawn_local(async move {
+            if later::awaited().await {
+                again.emit(act);
+            }
+        });
+        None
+    }
+
+    /// The browser gets its turn between two slices.
+    pub(super) fn later(&self, what: Act) {
+        let act = self.act.clone();
+        slice::next(move || act.emit(what)).forget();
+    }
+
+    pub(super) fn play(&mut self, playing: bool) {
+        if self.playing && !playing {
+            self.keep_soon();
+        }
+        self.playing = playing;
+        self.pacer.pause();
+        self.frames.owed = Span::ZERO;
+        if !playing {
+            self.frame = None;
+            self.refresh();
+        }
+    }
+
+    pub(super) fn seek(&mut self, to: Time) {
+        self.play(false);
+        // What was told was true of another moment.
+        self.toast = None;
+        let to = to.clamp(self.session().start(), self.session().end());
+        self.runs.session_mut().seek(to);
+        self.keep_soon();
+        self.refresh();
+    }
+
+    /// Takes the view and the events anew, and tells what is worth telling. In most frames only messages move while time
+    /// runs; tells whether there is more to draw.
+    pub(super) fn refresh(&mut self) -> bool {
+        // While time runs, what is read changes a few times a second.
+        let due = if self.playing { self.turns.at(dom::now_ms(), self.scene.is_crowded()) } else { Due::ALL };
+        self.refresh_what_is(due)
+    }
+
+    /// The same for what is due.
+    pub(super) fn refresh_what_is(&mut self, due: Due) -> bool {
+        let before = self.scene.still.clone();
+        self.due = due;
+        if !self.playing {
+            self.scene.refresh(self.runs.session());
+        } else if !self.scene.follow(self.runs.session(), self.due) {
+            return false;
+        }
+        let news = self.timeline.refresh(self.runs.session(), self.due);
+        // A quiet cluster has answers too.
+        self.answer();
+        self.unspoken.extend(news.iter().map(|line| line.sentence.clone()));
+        let is_stage_alone = self.playing && self.due.is_none();
+        if before == self.scene.still {
+            self.speak();
+            return !is_stage_alone;
+        }
+        let has_same_places = has_same_places(&before, &self.scene.still);
+        if !has_same_places {
+            self.lay_out();
+        }
+        let ended: Vec<String> = self
+            .scene
+            .live
+            .operations
+            .iter()
+            .filter(|operation| operation.outcome != OutcomeView::Pending && self.asked.contains(&operation.id))
+            .filter(|operation| {
+                before.operations.iter().any(|old| old.id == operation.id && old.outcome == OutcomeView::Pending)
+            })
+            .map(|operation| {
+                let verb = labels::operation_verb(operation.kind);
+                format!("{verb} {}: {}.", operation.name, labels::outcome(operation).trim_end_matches('.'))
+            })
+            .collect();
+        let is_told = !ended.is_empty();
+        if let Some(last) = ended.last().cloned() {
+            self.unspoken.extend(ended);
+            // What went wrong since it was asked for is not to be missed.
+            if !self.toast.as_ref().is_some_and(|toast| toast.error) {
+                self.tell(last, false);
+            }
+        }
+        self.speak();
+        !(is_stage_alone && has_same_places && !is_told && self.feed.give(&self.scene.still))
+    }
+
+    /// A screen reader gets what happened at most about once a second, and only the latest of it.
+    pub(super) fn speak(&mut self) {
+        let extra = self.unspoken.len().saturating_sub(3);
+        self.unspoken.drain(..extra);
+        let is_silent = self.unspoken.is_empty() && self.announced.is_empty();
+        if !is_silent && self.speaking.is_none() {
+            let act = self.act.clone();
+            self.speaking = Some(Timeout::new(900, move || act.emit(Act::Announce)));
+        }
+    }
+
+    /// Has a screen reader told what waits to be told.
+    fn announce(&mut self) {
+        self.speaking = None;
+        let mut told = std::mem::take(&mut self.announced);
+        told.append(&mut self.unspoken);
+        self.spoken = told.join(" ");
+    }
+
+    pub(super) fn apply(&mut self, command: Command) {
+        self.give(command, Branches::apply);
+    }
+
+    /// Has a command carried out in one of the two ways that the runs have for it, and shows what came of it.
+    pub(super) fn give(
+        &mut self,
+        command: Command,
+        carry_out: fn(&mut Branches, Command) -> Result<Begun, BranchError>,
+    ) {
+        let before = self.track_of_current();
+        match carry_out(&mut self.runs, command) {
+            Ok(Begun { operation, branch }) => {
+                // What went wrong before is no longer what was done last.
+                if self.toast.as_ref().is_some_and(|toast| toast.error) {
+                    self.toast = None;
+                }
+                if let Some(branch) = branch {
+                    self.forked(branch, before);
+                }
+                self.asked.extend(operation);
+                self.scene.hurry();
+                self.turns.hurry();
+                self.refresh();
+                self.changed();
+                if operation.is_some() && !self.playing {
+                    self.tell("Time is paused: play or step to see what happens.".to_owned(), false);
+                }
+            }
+            Err(error) => self.tell(labels::sentence(&error.to_string()), true),
+        }
+    }
+
+    fn select(&mut self, server: Option<ServerId>) {
+        self.open = server;
+        self.inspected = server.or(self.inspected);
+    }
+
+    fn hash_changed(&mut self) -> bool {
+        let fragment = dom::fragment();
+        if self.visit_course(&fragment) {
+            return true;
+        }
+        if fragment.is_empty() || fragment == self.session().to_link() {
+            return false;
+        }
+        match Opening::of_link(&fragment) {
+            Ok(opening) => {
+                self.open_session("the run of the link", opening, Self::open_link);
+                self.came_by(Way::Link);
+            }
+            Err(error) => self.tell(format!("This link can't be opened: {error}."), true),
+        }
+        true
+    }
+
+    fn draft(&self, file: FileId) -> Draft {
+        let name = self.scene.live.ledger.rows.iter().find(|row| row.file == file).map(|row| row.name.clone());
+        let newest = self
+            .scene
+            .live
+            .servers
+            .iter()
+            .filter(|server| server.status == ServerStatus::Up)
+            .flat_map(|server| &server.copies)
+            .filter(|copy| copy.file == file && copy.content.size_bytes() < 65_536)
+            .max_by_key(|copy| copy.version);
+        let text = newest.and_then(|copy| String::from_utf8(copy.content.bytes().to_vec()).ok()).unwrap_or_default();
+        Draft { name: name.unwrap_or_default(), text, known: true }
+    }
+
+    fn share(&mut self) {
+        let link = match self.session().to_checked_link() {
+            Ok(link) => format!("{}#{link}", dom::page_address()),
+            Err(error) => {
+                self.dialog = Some(Dialog::NoLink(error.to_string()));
+                return;
+            }
+        };
+        self.dialog = Some(Dialog::Share { link: link.clone(), copied: None, stand_ins: self.session().stand_ins() });
+        let act = self.act.clone();
+        wasm_bindgen_futures::spawn_local(async move {
+            act.emit(Act::Copied(dom::copy(&link).await));
+        });
+    }
+
+    /// Tells something for a while; it takes the place of what was told before.
+    pub(super) fn tell(&mut self, text: String, error: bool) {
+        self.show_toast(text, error, None, if error { 9_000 } else { 5_000 });
+    }
+
+    /// Tells something with a button that leads on; there is more time to choose than to read.
+    pub(super) fn offer(&mut self, text: String, error: bool, label: &str, way: impl Fn() -> Act + 'static) {
+        let onclick = self.act.reform(move |_: MouseEvent| way());
+        self.show_toast(text, error, Some((label.to_owned(), onclick)), 12_000);
+    }
+
+    fn show_toast(&mut self, text: String, error: bool, way: Option<(String, Callback<MouseEvent>)>, stays_ms: u32) {
+        let act = self.act.clone();
+        let timer = Timeout::new(stays_ms, move || act.emit(Act::DismissToast));
+        self.toast = Some(Toast { text, error, way, _timer: timer });
+    }
+}
+
+/// Whether two views have the same boxes to be placed: the layout asks for nothing else.
+fn has_same_places(one: &View, other: &View) -> bool {
+    let place = |server: &ServerView| (server.id, server.zone, server.copies.len());
+    one.servers.iter().map(place).eq(other.servers.iter().map(place))
+        && one.clients.len() == other.clients.len()
+        && one.coordinator.nodes.len() == other.coordinator.nodes.len()
+}

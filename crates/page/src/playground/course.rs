@@ -1,0 +1,432 @@
+//! The course on the page: what opens and closes an exercise, and what is kept of it.
+
+mod begin;
+mod counterexample;
+mod grading;
+mod lesson;
+mod locks;
+mod sources;
+mod submitted;
+mod view;
+
+use replicarium_course::Exercise;
+use replicarium_engine::sim::Content;
+use replicarium_scenario::exact_span;
+use replicarium_session::BranchId;
+
+use self::begin::Beginning;
+use self::counterexample::JUST_AFTER;
+use super::Playground;
+use super::opening::Way;
+use crate::act::{Act, BranchAct, Dialog, ShelfAct};
+use crate::browser::{dom, files, history, outlet};
+use crate::course::progress::Progress;
+use crate::course::source::Source;
+use crate::course::state::{CourseState, Opened};
+use crate::course::{CourseAct, Place, addressed};
+use crate::locks::is_command;
+
+/// The most that a seed of a variant is, so that it can be read aloud.
+const VARIANTS: f64 = 100_000.0;
+
+/// Where one is once the map is there.
+const MAP_HEADING: &str = "[data-testid='course'] h1";
+
+impl Playground {
+    /// Takes what is meant for the course, and what the exercise that is open has locked; gives back all else.
+    pub(super) fn in_course(&mut self, act: Act) -> Result<bool, Act> {
+        let act = match act {
+            Act::Course(act) => {
+                self.on_course(act);
+                return Ok(true);
+            }
+            act => act,
+        };
+        let Some(course) = &self.course else { return Err(act) };
+        if leaves(&act) {
+            if let (Act::Seed(seed), true) = (&act, course.opened.is_some()) {
+                self.draw_variant(*seed);
+                return Ok(true);
+            }
+            self.leave(false);
+            return Err(act);
+        }
+        let Some(opened) = &course.opened else {
+            return match act {
+                Act::Drop(list) if !course.is_writing => {
+                    self.open_files(None, list);
+                    Ok(true)
+                }
+                act if is_for_map(&act) => Err(act),
+                _ => Ok(false),
+            };
+        };
+        if matches!(act, Act::TogglePlay | Act::Step) && !self.playing && self.is_at_bound() {
+            self.tell(opened.why_it_stands().to_owned(), false);
+            return Ok(true);
+        }
+        // A submission is opened wherever it is dropped, also where no file may be stored.
+        let act = match act {
+            Act::Drop(list) if !opened.exercise.allowed.allows_command("write") && is_one_text(&list) => {
+                self.open_files(None, list);
+                return Ok(true);
+            }
+            act => act,
+        };
+        let act = match act {
+            Act::OnServer(server, act) => Act::OnServer(server, self.act_for(server, act)),
+            act => act,
+        };
+        match self.locked().on(&act) {
+            Some(reason) => {
+                self.tell(reason, true);
+                Ok(true)
+            }
+            // Where the browser went back to another run, the address says so too.
+            None if matches!(act, Act::Branch(BranchAct::Visit(_))) => Ok(false),
+            None if is_command(&act) && self.is_too_late() => Ok(true),
+            None => Err(act),
+        }
+    }
+
+    fn on_course(&mut self, act: CourseAct) {
+        match act {
+            CourseAct::Map => self.go_to_map(),
+            CourseAct::Leave => self.leave(true),
+            CourseAct::MapCame(came) => self.map_came(*came),
+            CourseAct::TextCame(id, came) => self.text_came(&id, came),
+            CourseAct::Erase(false) => {
+                let mut asks = false;
+                self.with_course(|course| {
+                    course.erasing = !course.erasing;
+                    asks = course.erasing;
+                });
+                let next = if asks { "progress-erase-sure" } else { "progress-erase" };
+                dom::focus_later(format!("[data-testid='{next}']"));
+            }
+            CourseAct::Erase(true) => {
+                self.with_course(|course| {
+                    course.progress = Progress::default();
+                    course.store();
+                    course.erasing = false;
+                });
+                self.speak_of("Your progress is erased.");
+                dom::focus_later("[data-testid='progress-erase']".to_owned());
+            }
+            CourseAct::Export => {
+                let text = self.course.as_ref().map(|course| course.progress.text()).unwrap_or_default();
+                files::download("replicarium-progress.toml", &Content::new(text.as_bytes()));
+            }
+            CourseAct::Import(list) => self.take(list, |_, read| Act::Course(CourseAct::Imported(read))),
+            CourseAct::Imported(read) => self.imported(read),
+            CourseAct::OpenFiles(folder, list) => self.open_files(folder, list),
+            CourseAct::FilesRead(folder, read) => self.files_read(folder, read),
+            CourseAct::OpenBuiltIn => self.change_course(Source::BuiltIn),
+            CourseAct::GradeSlice => self.grade_further(),
+            CourseAct::DecideSlice => self.decide_further(),
+            CourseAct::ShowCounterexample(criterion) => self.show_counterexample(&criterion),
+            CourseAct::EndCounterexample => self.end_counterexample(),
+            CourseAct::StopGrading => {
+                self.with_course(|course| course.grading = None);
+                self.with_opened(|opened| opened.graded = None);
+            }
+            CourseAct::Variant => {
+                // It is from 0 to 99,999.
+                #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
+                let seed = (js_sys::Math::random() * VARIANTS) as u64;
+                let other = self.opened().and_then(|opened| opened.exercise.another(seed));
+                self.draw_variant(other.unwrap_or(seed));
+            }
+            act => self.in_exercise(act),
+        }
+    }
+
+    /// What is done in the exercise that is open.
+    fn in_exercise(&mut self, act: CourseAct) {
+        match act {
+            CourseAct::Pick(question, answer) => self.with_opened(|opened| {
+                opened.picked.insert(question, answer);
+            }),
+            CourseAct::PickNow(question) => {
+                let now = self.session().now().since(self.session().start());
+                self.with_opened(|opened| {
+                    opened.picked.insert(question, exact_span(now));
+                });
+            }
+            CourseAct::Lock(question) => self.lock_in(&question),
+            CourseAct::GoOn => self.go_on(),
+            CourseAct::Back(step) => {
+                self.with_opened(|opened| {
+                    if step <= opened.reached {
+                        opened.step = step;
+                    }
+                });
+            }
+            CourseAct::See(question, at) => {
+                self.end_counterexample();
+                if self.show_supposed(&question, at) {
+                    return;
+                }
+                let to = self.session().start() + at + JUST_AFTER;
+                if to > self.session().end() {
+                    let session = self.runs.session_mut();
+                    session.seek(session.end());
+                    session.advance(to);
+                }
+                self.seek(to);
+                self.speak_of("The stage shows the moment.");
+                show_stage();
+            }
+            CourseAct::Hint => self.with_opened(|opened| opened.hints += 1),
+            CourseAct::HandIn => self.hand_in(),
+            CourseAct::Again => {
+                let exercise = self.opened().map(|opened| (*opened.exercise).clone());
+                if let Some(exercise) = exercise {
+                    self.begin_exercise(exercise, Beginning::Anew);
+                    self.tell("The exercise begins anew.".to_owned(), false);
+                }
+            }
+            CourseAct::Download => self.download_submission(),
+            CourseAct::Name(name) => self.with_course(|course| {
+                course.progress.name = Some(name.trim().to_owned()).filter(|name| !name.is_empty());
+                course.store();
+            }),
+            // Taken before.
+            CourseAct::Map
+            | CourseAct::MapCame(_)
+            | CourseAct::TextCame(..)
+            | CourseAct::Leave
+            | CourseAct::GradeSlice
+            | CourseAct::DecideSlice
+            | CourseAct::StopGrading
+            | CourseAct::ShowCounterexample(_)
+            | CourseAct::EndCounterexample
+            | CourseAct::Variant
+            | CourseAct::Export
+            | CourseAct::Import(_)
+            | CourseAct::Imported(_)
+            | CourseAct::Erase(_)
+            | CourseAct::OpenFiles(..)
+            | CourseAct::FilesRead(..)
+            | CourseAct::OpenBuiltIn => {}
+        }
+        self.keep_course();
+    }
+
+    fn opened(&self) -> Option<&Opened> {
+        self.course.as_ref()?.opened.as_ref()
+    }
+
+    fn with_course(&mut self, change: impl FnOnce(&mut CourseState)) {
+        if let Some(course) = &mut self.course {
+            change(course);
+        }
+    }
+
+    fn with_opened(&mut self, change: impl FnOnce(&mut Opened)) {
+        if let Some(opened) = self.course.as_mut().and_then(|course| course.opened.as_mut()) {
+            change(opened);
+        }
+    }
+
+    fn speak_of(&mut self, told: &str) {
+        self.unspoken.push(told.to_owned());
+        self.speak();
+    }
+
+    /// Goes where an address of the course leads; tells whether it is one.
+    pub(super) fn visit_course(&mut self, fragment: &str) -> bool {
+        let Some(place) = addressed(fragment) else {
+            if self.course.is_some() {
+                self.leave(false);
+            }
+            return false;
+        };
+        self.play(false);
+        self.came_by(Way::Page);
+        self.give_up_opening();
+        self.enter_course(place == Place::Preview);
+        self.with_course(|course| {
+            course.erasing = false;
+            course.is_writing = place == Place::Editor;
+        });
+        self.fetch_map();
+        match place {
+            Place::Map | Place::Editor => {
+                self.close_exercise();
+                self.with_course(|course| course.awaited = None);
+                dom::focus_later(MAP_HEADING.to_owned());
+            }
+            Place::Preview => self.preview(),
+            Place::Exercise(id) => {
+                self.with_course(|course| course.awaited = Some(id.clone()));
+                self.fetch_text(id);
+            }
+        }
+        true
+    }
+
+    fn text_came(&mut self, id: &str, came: Result<String, String>) {
+        let Some(course) = self.course.as_mut().filter(|course| course.awaited.as_deref() == Some(id)) else { return };
+        course.awaited = None;
+        let submitted = course.submitted.take().filter(|submission| submission.exercise == id);
+        let kept = course.progress.kept.get(id).map(|kept| kept.seed);
+        let seed = submitted.as_ref().map(|submission| submission.seed).or(kept);
+        let read = came.and_then(|text| {
+            let exercise = Exercise::parse(&format!("{id}.toml"), &text).map_err(|error| error.to_string())?;
+            if let Some(submission) = &submitted {
+                submission.check_belongs("the submission", &exercise).map_err(|error| error.to_string())?;
+            }
+            seed.map_or(Ok(exercise.clone()), |seed| exercise.drawn(seed)).map_err(|error| error.to_string())
+        });
+        match read {
+            Ok(exercise) => {
+                course.failed = None;
+                self.begin_exercise(exercise, submitted.map_or(Beginning::GoesOn, Beginning::Submitted));
+            }
+            Err(error) => {
+                let told = format!("This exercise can't be opened: {error}.");
+                outlet::tell("replicarium-failed", &told);
+                course.failed = Some(told);
+                self.close_exercise();
+            }
+        }
+    }
+
+    /// Gives a branch an entry of its own in the browser's history. Those of an exercise get none: the address there is
+    /// that of the exercise.
+    pub(super) fn enter_in_history(&self, branch: BranchId) {
+        if self.parked.is_none() {
+            history::push(branch);
+        }
+    }
+
+    /// Closes what lies over the stage or in place of the panes.
+    fn put_away(&mut self) {
+        self.rules.is_open = false;
+        self.dialog = None;
+        self.question = None;
+    }
+
+    /// Draws the exercise anew, for this seed.
+    fn draw_variant(&mut self, seed: u64) {
+        let Some(opened) = self.opened() else { return };
+        match opened.exercise.drawn(seed) {
+            Ok(exercise) => {
+                self.begin_exercise(exercise, Beginning::Anew);
+                self.tell(format!("A variant drawn from seed {seed}."), false);
+            }
+            Err(error) => self.tell(format!("This variant can't be drawn: {error}."), true),
+        }
+    }
+
+    fn imported(&mut self, read: Result<Vec<u8>, String>) {
+        let text = read.and_then(|bytes| String::from_utf8(bytes).map_err(|_| "this file is no text".to_owned()));
+        if text.as_ref().is_ok_and(|text| self.open_submission("submission.toml", text)) {
+            return;
+        }
+        match text.and_then(|text| Progress::read(&text)) {
+            Ok(progress) => {
+                self.with_course(|course| {
+                    course.progress.merge(progress);
+                    course.store();
+                });
+                self.tell("Your progress is here again.".to_owned(), false);
+            }
+            Err(error) => self.tell(format!("This progress can't be imported: {error}."), true),
+        }
+    }
+
+    /// Has the browser keep how the exercise stands.
+    pub(super) fn keep_course(&mut self) {
+        // What somebody else handed in is not the learner's own progress.
+        let Some(opened) = self.opened().filter(|opened| opened.submitted.is_none()) else { return };
+        let (id, kept) = (opened.exercise.id.clone(), opened.kept(self.attempt()));
+        self.with_course(|course| {
+            if course.progress.kept.get(&id) != Some(&kept) {
+                course.progress.kept.insert(id, kept);
+                course.store();
+            }
+        });
+    }
+
+    /// Closes the exercise; the runs of the playground are at hand again.
+    fn close_exercise(&mut self) {
+        self.keep_course();
+        self.with_course(|course| {
+            course.opened = None;
+            course.grading = None;
+            course.aside = None;
+        });
+        if let Some(runs) = self.parked.take() {
+            self.put_away();
+            self.runs = runs;
+            self.surveys = super::Surveys::default();
+            self.play(false);
+            self.show_anew();
+        }
+    }
+
+    /// Back to the playground.
+    fn leave(&mut self, is_new_visit: bool) {
+        self.came_by(Way::Page);
+        self.give_up_opening();
+        self.close_exercise();
+        self.course = None;
+        if is_new_visit || addressed(&dom::fragment()).is_some() {
+            history::push(self.runs.current());
+        }
+        self.later(Act::Measure);
+    }
+}
+
+/// Whether an act takes one out of the course.
+fn leaves(act: &Act) -> bool {
+    matches!(
+        act,
+        Act::Scenario(_) | Act::RunScenario(_) | Act::Seed(_) | Act::Shelf(ShelfAct::Open(_) | ShelfAct::Fresh)
+    )
+}
+
+/// Whether an act means something while the map is shown.
+fn is_for_map(act: &Act) -> bool {
+    matches!(
+        act,
+        Act::NextTheme
+            | Act::Measure
+            | Act::HashChanged
+            | Act::Opening(_)
+            | Act::Select(None)
+            | Act::Open(Dialog::Help)
+            | Act::CloseDialog
+            | Act::DismissToast
+            | Act::Announce
+            | Act::DragOver(_)
+            | Act::ChooseScenario
+            | Act::ScenarioChosen(_)
+            | Act::ScenarioLoaded(..)
+            | Act::BadSeed
+            | Act::Shelf(ShelfAct::Failed(_))
+    )
+}
+
+/// Whether it is one file that can be a submission or a course.
+fn is_one_text(list: &[web_sys::File]) -> bool {
+    matches!(list, [file] if file.name().to_ascii_lowercase().ends_with(".toml"))
+}
+
+/// Scrolls to the top of the exercise, once it is drawn.
+fn show_from_the_top() {
+    show_stage();
+    gloo::timers::callback::Timeout::new(0, || dom::scroll_to_top(".exercise")).forget();
+}
+
+/// Brings the stage into view: on a phone it is above the exercise, and the page itself scrolls.
+fn show_stage() {
+    gloo::timers::callback::Timeout::new(0, || {
+        for scroller in ["main.exercising", "html"] {
+            dom::scroll_to_top(scroller);
+        }
+    })
+    .forget();
+}

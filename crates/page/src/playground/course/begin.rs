@@ -1,0 +1,122 @@
+//! An exercise begins: its cluster is set up beside what is shown, a slice at a time.
+
+use std::sync::Arc;
+
+use replicarium_course::{Deciding, Exercise, Kind, Submission};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::Command;
+use replicarium_scenario::Scenario;
+use replicarium_session::{Branches, Opening, Session};
+
+use super::show_from_the_top;
+use crate::act::{Act, Tab};
+use crate::browser::{dom, outlet};
+use crate::course::state::{Opened, Step};
+use crate::playground::Playground;
+use crate::playground::opening::Way;
+use crate::time::speed::DEFAULT_SPEED;
+
+/// With what an exercise begins.
+pub(super) enum Beginning {
+    /// With nothing.
+    Anew,
+    /// With what was kept of it.
+    GoesOn,
+    /// With what somebody handed in.
+    Submitted(Submission),
+}
+
+impl Playground {
+    /// Opens an exercise.
+    pub(super) fn begin_exercise(&mut self, exercise: Exercise, beginning: Beginning) {
+        let Some(course) = &self.course else { return };
+        let mut opened = Opened::new(exercise);
+        let kept = course.progress.kept.get(&opened.exercise.id);
+        let mut attempt = None;
+        match (beginning, kept) {
+            (Beginning::Submitted(submission), _) => {
+                attempt = Some(submission.clone());
+                opened.look_at(submission);
+            }
+            (Beginning::GoesOn, Some(kept)) => {
+                opened.take_up(kept);
+                attempt = Submission::read("attempt.toml", &kept.attempt).ok();
+            }
+            (Beginning::Anew, Some(kept)) => {
+                (opened.tries, opened.done) = (kept.tries, kept.done);
+                opened.right = (kept.right, kept.asked);
+            }
+            (Beginning::GoesOn | Beginning::Anew, None) => {}
+        }
+        let (opening, last) = resume(&opened, attempt);
+        let title = opened.exercise.title.clone();
+        self.open_session(&title, opening, move |page, session| page.show_exercise(opened, session, last));
+        self.came_by(Way::Exercise);
+    }
+
+    fn show_exercise(&mut self, opened: Opened, session: Session, last: Option<Command>) {
+        let Some(course) = &mut self.course else { return };
+        let (id, title) = (opened.exercise.id.clone(), opened.exercise.title.clone());
+        let is_observed = opened.step == Step::Observe;
+        course.progress.last = Some(id.clone());
+        if opened.exercise.kind == Kind::Lesson {
+            course.lesson = Some(id.clone());
+        }
+        course.grading = None;
+        course.deciding = Deciding::default();
+        course.aside = None;
+        course.opened = Some(opened);
+        if self.parked.is_none() {
+            self.keep();
+            self.parked = Some(std::mem::replace(&mut self.runs, Branches::new(session, "your attempt")));
+        } else {
+            self.runs = Branches::new(session, "your attempt");
+        }
+        if let Some(command) = last {
+            // What can't be done again wasn't done then, either.
+            self.runs.apply(command).ok();
+        }
+        self.surveys = crate::playground::Surveys::default();
+        self.put_away();
+        self.tab = Tab::Ledger;
+        self.show_anew();
+        self.speed = DEFAULT_SPEED;
+        self.play(false);
+        // Who watches goes on watching; all else begins when the learner has read what to do.
+        if is_observed {
+            self.watch();
+        }
+        self.later(Act::Measure);
+        self.keep_course();
+        self.decide_further();
+        self.grade_again();
+        outlet::tell("replicarium-opened", &id);
+        self.speak_of(&format!("{title}."));
+        dom::focus_later("[data-testid='exercise'] h1".to_owned());
+        show_from_the_top();
+    }
+}
+
+/// The exercise's cluster where its step has it stand, with what was set and done before, as far as it can be done again.
+/// The last command is to be given then, so that it can be undone.
+fn resume(opened: &Opened, attempt: Option<Submission>) -> (Opening, Option<Command>) {
+    let exercise = &opened.exercise;
+    let stands_at = opened.stands_at();
+    let Some(mut submission) = attempt.filter(|one| one.seed == exercise.seed) else {
+        let opening = stands_at.map_or_else(
+            || Opening::new(&exercise.scenario, exercise.seed),
+            |until| Opening::like_until(&exercise.scenario, exercise.seed, Vec::new(), until),
+        );
+        return (opening, None);
+    };
+    let own = &exercise.scenario;
+    let all = own.overrides.iter().chain(&submission.overrides).cloned().collect::<Vec<_>>();
+    let scenario = Scenario::parse_with(&own.file_name(), &own.source, &all).map_or_else(|_| Arc::clone(own), Arc::new);
+    // What comes after the end counts for nothing, and could be years away.
+    submission.commands.retain(|timed| timed.at.since(Time::ZERO) <= own.until);
+    submission.commands.sort_by_key(|timed| timed.at);
+    let last = submission.commands.pop();
+    let until = last.as_ref().map(|timed| timed.at.since(Time::ZERO)).max(stands_at).unwrap_or(Span::ZERO);
+    let opening = Opening::like_until(&scenario, exercise.seed, submission.commands, until);
+    (opening, last.map(|timed| timed.command))
+}

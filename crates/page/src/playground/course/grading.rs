@@ -1,0 +1,174 @@
+//! Handing in: an attempt is graded between two frames, and can be saved as a submission.
+
+use replicarium_course::{Grading, Secret, Submission};
+use replicarium_engine::sim::Content;
+use replicarium_report::GradeReport;
+use serde::Serialize;
+
+use crate::act::Act;
+use crate::browser::{dom, files, outlet};
+use crate::course::CourseAct;
+use crate::course::state::CourseState;
+use crate::labels::Shared;
+use crate::playground::Playground;
+
+/// How long a slice of grading may take, in milliseconds.
+const SLICE_MS: f64 = 8.0;
+
+/// What an embedding page gets: the grade, and the submission, from which anybody gets the same grade again.
+#[derive(Serialize)]
+struct Handed {
+    grade: GradeReport,
+    submission: Option<String>,
+}
+
+impl Playground {
+    pub(super) fn hand_in(&mut self) {
+        self.end_counterexample();
+        if let Some(submission) = self.submission() {
+            self.grade(&submission);
+        }
+    }
+
+    /// Grades what came as a file, as it is in that file, and what had been graded before it was taken up again.
+    pub(super) fn grade_again(&mut self) {
+        let Some(opened) = self.opened() else { return };
+        if let Some(submission) = opened.submitted.clone() {
+            self.grade(&submission);
+        } else if opened.is_seen_again
+            && let Some(submission) = self.submission()
+        {
+            self.grade(&submission);
+        }
+    }
+
+    /// The learner's attempt, with the name if one was typed.
+    fn submission(&self) -> Option<Submission> {
+        let course = self.course.as_ref()?;
+        let mut submission = course.opened.as_ref()?.submission(self.attempt());
+        submission.name.clone_from(&course.progress.name);
+        Some(submission)
+    }
+
+    fn grade(&mut self, submission: &Submission) {
+        let Some(opened) = self.opened() else { return };
+        let total = opened.exercise.criteria.len() + opened.exercise.asked().count();
+        match Grading::new(&opened.exercise, submission, &Secret::default()) {
+            Ok(grading) => {
+                self.play(false);
+                self.with_course(|course| course.grading = Some(grading));
+                self.with_opened(|opened| {
+                    opened.graded = Some((0, total));
+                    opened.handed_in = Some(Shared::new(submission.clone()));
+                    opened.grade = None;
+                });
+                self.later(Act::Course(CourseAct::GradeSlice));
+            }
+            Err(error) => self.tell(format!("This can't be graded: {error}."), true),
+        }
+    }
+
+    pub(super) fn grade_further(&mut self) {
+        let Some(course) = &mut self.course else { return };
+        let Some(grading) = &mut course.grading else { return };
+        let until_ms = dom::now_ms() + SLICE_MS;
+        loop {
+            match grading.step() {
+                Ok(Some(progress)) => {
+                    if let Some(opened) = &mut course.opened {
+                        opened.graded = Some((progress.done, progress.total));
+                    }
+                    if dom::now_ms() > until_ms {
+                        break self.later(Act::Course(CourseAct::GradeSlice));
+                    }
+                }
+                Ok(None) => break self.graded(),
+                Err(error) => {
+                    course.grading = None;
+                    self.with_opened(|opened| opened.graded = None);
+                    break self.tell(format!("This can't be graded: {error}."), true);
+                }
+            }
+        }
+    }
+
+    pub(super) fn graded(&mut self) {
+        let Some(mut grading) = self.course.as_mut().and_then(|course| course.grading.take()) else { return };
+        let counterexamples = grading.take_counterexamples().into_iter().collect();
+        let submission = grading.submission().text();
+        let grade = grading.finish();
+        let handed = Handed { grade: GradeReport::from(&grade), submission };
+        let is_lesson = self.opened().is_some_and(|opened| !opened.exercise.is_challenge());
+        let is_own = self.opened().is_some_and(|opened| opened.submitted.is_none());
+        let is_seen_again = self.opened().is_some_and(|opened| opened.is_seen_again);
+        let told = if grade.passed { "Solved" } else { "Not solved yet" };
+        let told = format!("{told}: {} of {} points.", grade.score, grade.maximum);
+        self.with_opened(|opened| {
+            opened.graded = None;
+            opened.tries += u32::from(!is_seen_again);
+            opened.is_seen_again = false;
+            opened.done |= grade.passed;
+            if is_lesson {
+                opened.right = (grade.score, grade.maximum);
+            }
+            opened.grade = Some(Shared::new(grade));
+            opened.counterexamples = Shared::new(counterexamples);
+        });
+        self.keep_course();
+        if let (true, Ok(text)) = (is_own && !is_seen_again, serde_json::to_string(&handed)) {
+            outlet::tell("replicarium-result", &text);
+        }
+        // A lesson explains its answers one by one instead.
+        if !is_lesson && !is_seen_again {
+            self.speak_of(&told);
+            dom::focus_in_sight_later("[data-testid='grade'] h2");
+        }
+    }
+
+    /// Finds out what came of the answers that were locked in.
+    pub(super) fn decide_further(&mut self) {
+        let Some(CourseState { opened: Some(opened), deciding, .. }) = &mut self.course else { return };
+        let until_ms = dom::now_ms() + SLICE_MS;
+        while opened.decide(deciding) {
+            if dom::now_ms() > until_ms {
+                return self.later(Act::Course(CourseAct::DecideSlice));
+            }
+        }
+    }
+
+    pub(super) fn download_submission(&mut self) {
+        let Some(submission) = self.submission() else { return };
+        match submission.text() {
+            Some(text) => {
+                files::download(&file_name(&submission), &Content::new(text.as_bytes()));
+            }
+            None => self.tell(
+                "A submission can't hold chaos that was let loose by hand, or files that are no text.".to_owned(),
+                true,
+            ),
+        }
+    }
+}
+
+/// The name of a submission's file: those of a class can lie in one folder.
+fn file_name(submission: &Submission) -> String {
+    let typed = submission.name.as_deref().unwrap_or_default();
+    let words = typed.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
+    let mut parts = vec![submission.exercise.clone(), submission.seed.to_string()];
+    parts.extend(words.map(str::to_lowercase));
+    format!("{}.toml", parts.join("-"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_that_was_typed_is_part_of_the_file_name() {
+        let text = "submission = 1\nexercise = \"a-b\"\nrevision = 1\nengine = \"1\"\nseed = 61\n";
+        let mut submission = Submission::read("a.toml", text).unwrap();
+        assert_eq!(file_name(&submission), "a-b-61.toml");
+        submission.name = Some(" Zoë O'Hara/.. ".to_owned());
+        assert_eq!(file_name(&submission), "a-b-61-zoë-o-hara.toml");
+    }
+}

@@ -1,0 +1,46 @@
+//! What the page shows of the locks of an exercise as a whole.
+
+use replicarium_course::{Allowed, Kind};
+use yew::prelude::*;
+
+use crate::locks::Locks;
+use crate::playground::Playground;
+
+impl Playground {
+    /// The step at hand, and what is left out while it is locked, as classes of the whole.
+    pub(in crate::playground) fn locks(&self) -> Classes {
+        let Some(opened) = self.opened() else { return Classes::new() };
+        let watched = opened.exercise.kind.is_of_questions().then(|| "locks-all".to_owned());
+        let unexplained = opened.lock_on_explanations().map(|_| "locks-why".to_owned());
+        let step = format!("at-{}", opened.step.word());
+        watched.into_iter().chain(unexplained).chain(["exercising".to_owned(), step]).collect()
+    }
+
+    /// What is locked now, for the controls that show it.
+    pub(in crate::playground) fn locked(&self) -> Locks {
+        let is_aside = self.course.as_ref().is_some_and(|course| course.aside.is_some());
+        Locks::new(self.opened(), is_aside)
+    }
+
+    /// What may be set and done, if an exercise is open.
+    pub(in crate::playground) fn allowed(&self) -> Option<Allowed> {
+        self.opened().map(|opened| opened.exercise.allowed.clone())
+    }
+
+    /// Whether what explains the run is still locked.
+    pub(in crate::playground) fn hides_explanations(&self) -> bool {
+        self.opened().is_some_and(|opened| opened.lock_on_explanations().is_some())
+    }
+
+    /// What stands under locked tools.
+    pub(in crate::playground) fn lock_note(&self) -> Option<String> {
+        let opened = self.opened()?;
+        let because = opened.exercise.allowed.because.trim();
+        Some(if because.is_empty() {
+            let elsewhere = if opened.exercise.kind == Kind::Lesson { " and the challenges have" } else { " has" };
+            format!("Here you watch and answer. What is dashed is locked; the playground{elsewhere} it all.")
+        } else {
+            format!("What is dashed is locked. {because}")
+        })
+    }
+}

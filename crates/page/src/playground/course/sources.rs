@@ -1,0 +1,134 @@
+//! Which course is open: the one that comes with the page, one from an address or from files, or the draft of an exercise.
+
+use replicarium_course::Course;
+
+use super::begin::Beginning;
+use crate::act::Act;
+use crate::browser::{dom, files};
+use crate::course::source::Source;
+use crate::course::state::CourseState;
+use crate::course::{CourseAct, address};
+use crate::editor;
+use crate::labels::Shared;
+use crate::playground::Playground;
+
+impl Playground {
+    /// Opens a course if none is open, or if one leaves the draft of an exercise or comes to it.
+    pub(super) fn enter_course(&mut self, is_draft: bool) {
+        let was_draft = self.course.as_ref().map(|course| course.source == Source::Draft);
+        if was_draft != Some(is_draft) {
+            self.close_exercise();
+            self.course = Some(CourseState::new(is_draft.then_some(Source::Draft)));
+        }
+    }
+
+    /// Has the map fetched, if it isn't there yet.
+    pub(super) fn fetch_map(&self) {
+        let Some(course) = self.course.as_ref().filter(|course| course.map.is_none()) else { return };
+        let (source, act) = (course.source.clone(), self.act.clone());
+        wasm_bindgen_futures::spawn_local(async move {
+            let came = source.map().await;
+            act.emit(Act::Course(CourseAct::MapCame(Box::new((source, came)))));
+        });
+    }
+
+    /// Has the text of an exercise fetched.
+    pub(super) fn fetch_text(&self, id: String) {
+        let Some(course) = &self.course else { return };
+        let (source, act) = (course.source.clone(), self.act.clone());
+        wasm_bindgen_futures::spawn_local(async move {
+            let came = source.text(&id).await;
+            act.emit(Act::Course(CourseAct::TextCame(id, came)));
+        });
+    }
+
+    pub(super) fn map_came(&mut self, (source, came): (Source, Result<Course, String>)) {
+        self.with_course(|course| match came {
+            _ if course.source != source => {}
+            Ok(map) => course.map = Some(Shared::new(map)),
+            Err(error) => course.failed = Some(format!("The course can't be opened: {error}.")),
+        });
+        if self.course.as_ref().is_some_and(|course| course.opened.is_none() && course.awaited.is_none()) {
+            dom::focus_later(super::MAP_HEADING.to_owned());
+        }
+    }
+
+    /// Opens the draft of the editor as a learner would see it.
+    pub(super) fn preview(&mut self) {
+        match editor::preview() {
+            Ok(exercise) => self.begin_exercise(exercise, Beginning::Anew),
+            Err(error) => {
+                self.tell(format!("The draft can't be tried yet: {error}."), true);
+                self.go_to_map();
+            }
+        }
+    }
+
+    /// Reads files to open them as a course.
+    pub(super) fn open_files(&mut self, folder: Option<String>, list: Vec<web_sys::File>) {
+        let mut list = list;
+        list.retain(|file| file.name().to_ascii_lowercase().ends_with(".toml"));
+        let folder = folder.unwrap_or_else(|| match list.as_slice() {
+            [one] => one.name(),
+            _ => "your files".to_owned(),
+        });
+        if let Some(refusal) = list.iter().find_map(|file| files::refusal(&file.name(), file.size())) {
+            self.tell(refusal, true);
+            return;
+        }
+        let act = self.act.clone();
+        wasm_bindgen_futures::spawn_local(async move {
+            let mut read = Ok(Vec::new());
+            for file in list {
+                let name = file.name();
+                let text = gloo::file::futures::read_as_bytes(&gloo::file::Blob::from(file)).await;
+                let text = text.ok().and_then(|bytes| String::from_utf8(bytes).ok());
+                read = match (read, text) {
+                    (Ok(mut texts), Some(text)) => {
+                        texts.push((name, text));
+                        Ok(texts)
+                    }
+                    (Ok(_), None) => Err(format!("{name} is no text")),
+                    (Err(error), _) => Err(error),
+                };
+            }
+            act.emit(Act::Course(CourseAct::FilesRead(folder, read)));
+        });
+    }
+
+    /// Opens a course of files, or says what is wrong with it; then nothing changes.
+    pub(super) fn files_read(&mut self, folder: String, read: Result<Vec<(String, String)>, String>) {
+        if let Ok([(name, text)]) = read.as_deref()
+            && self.open_submission(name, text)
+        {
+            return;
+        }
+        let gathered = read.and_then(|texts| match Course::gather(&folder, &texts) {
+            Ok(_) => Ok(texts),
+            Err(error) => Err(error.to_string()),
+        });
+        match gathered {
+            Ok(texts) => self.change_course(Source::Files(folder, texts)),
+            Err(error) => self.tell(format!("This course can't be opened: {error}."), true),
+        }
+    }
+
+    /// Goes over to another course; the tab keeps it over a reload.
+    pub(super) fn change_course(&mut self, source: Source) {
+        self.close_exercise();
+        // What was wrong with another one is settled.
+        self.toast = None;
+        source.keep();
+        self.course = Some(CourseState::new(Some(source)));
+        self.fetch_map();
+    }
+
+    /// Goes to the address of the map, or of the editor while its draft is tried; it is opened when the browser says so.
+    pub(in crate::playground) fn go_to_map(&self) {
+        let is_draft = self.course.as_ref().is_some_and(|course| course.source == Source::Draft);
+        let to = if is_draft { format!("#{}", editor::ADDRESS) } else { address(None) };
+        if let Some(window) = dom::window() {
+            window.location().set_hash(&to).ok();
+        }
+    }
+}

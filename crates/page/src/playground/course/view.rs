@@ -1,0 +1,90 @@
+//! What is drawn of the course.
+
+use replicarium_engine::sim::Time;
+use replicarium_scenario::TimedCommand;
+use yew::prelude::*;
+
+use crate::act::{Act, Dialog};
+use crate::browser::theme;
+use crate::course::card::Card;
+use crate::course::source::Source;
+use crate::course::state::{CourseState, Step};
+use crate::course::{CourseAct, map, steps};
+use crate::dialogs;
+use crate::editor::{Editor, Material};
+use crate::header::Header;
+use crate::playground::Playground;
+
+impl Playground {
+    /// The map, if it is what is shown.
+    pub(in crate::playground) fn view_map(&self) -> Option<Html> {
+        let course = self.course.as_ref().filter(|course| course.opened.is_none())?;
+        let act = &self.act;
+        Some(html! {
+            <div class="page on-map">
+                <Header key="header" scenario={self.session().scenario().clone()} seed={self.session().seed()} theme={theme::shown()} in_course=true act={act.clone()} />
+                if course.is_writing {
+                    <Editor key="editor" material={self.material()} known={known(course)} act={act.clone()} />
+                } else {
+                    { map::draw(course, act) }
+                }
+                <div key="waiting" class="waiting">{ self.waiting() }</div>
+                <div key="toasts" class="toasts course-toasts">{ self.toast() }</div>
+                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.spoken }</div>
+                <div key="dialogs">{ if self.dialog == Some(Dialog::Help) { dialogs::help::draw(act) } else { Html::default() } }</div>
+            </div>
+        })
+    }
+
+    /// The bar of the exercise that is open.
+    pub(in crate::playground) fn view_steps(&self) -> Html {
+        let Some(opened) = self.opened() else { return Html::default() };
+        let Some(course) = &self.course else { return Html::default() };
+        let map = course.map.as_ref();
+        html! {
+            <>
+                { steps::draw(opened, map.map(|course| &**course), course.source == Source::Draft, &self.act) }
+                if let Some(origin) = course.source.origin() {
+                    <p key="origin" class="origin" data-testid="origin">{ format!("This exercise doesn’t come with Replicarium. It is from {origin}.") }</p>
+                }
+            </>
+        }
+    }
+
+    /// What leads on once a run has shown what there is to see: on a phone the card beside the stage is out of sight then.
+    pub(in crate::playground) fn view_way_on(&self) -> Option<Html> {
+        let is_seen = self.opened().is_some_and(|opened| opened.step == Step::Observe) && self.is_at_bound();
+        let onclick = self.act.reform(|_: MouseEvent| Act::Course(CourseAct::GoOn));
+        is_seen.then(|| html! { <button key="way-on" class="primary way-on small-screen" data-testid="go-on-below" {onclick}>{ "What happened?" }</button> })
+    }
+
+    /// The run at hand, as the editor takes it.
+    fn material(&self) -> Material {
+        let session = self.session();
+        let start = session.start();
+        let commands = session.commands().iter().filter(|timed| timed.at <= session.now());
+        Material {
+            scenario: session.scenario().clone(),
+            seed: session.seed(),
+            commands: commands
+                .map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(start.min(timed.at)), ..timed.clone() })
+                .collect(),
+            now: session.now().since(start.min(session.now())),
+        }
+    }
+
+    /// The card of the exercise that is open.
+    pub(in crate::playground) fn view_exercise(&self) -> Option<Html> {
+        let course = self.course.as_ref()?;
+        let opened = course.opened.as_ref()?;
+        Some(html! {
+            <Card key={format!("exercise-{}", opened.exercise.id)} opened={opened.clone()} is_at_bound={self.is_at_bound()}
+                is_aside={course.aside.is_some()} name={course.progress.name.clone()} onward={course.onward().cloned()} act={self.act.clone()} />
+        })
+    }
+}
+
+/// The short names of the exercises of the course, which links may lead to.
+fn known(course: &CourseState) -> Vec<String> {
+    course.map.iter().flat_map(|map| &map.entries).map(|entry| entry.id.clone()).collect()
+}

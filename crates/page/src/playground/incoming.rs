@@ -1,0 +1,91 @@
+//! Files that come in: data to be stored, and scenarios to be run.
+
+use std::sync::Arc;
+
+use replicarium_engine::sim::Content;
+use replicarium_engine::world::{Command, Placement};
+use replicarium_scenario::Scenario;
+use replicarium_session::Opening;
+
+use super::Playground;
+use crate::act::candidate::Candidate;
+use crate::act::{Act, Dialog};
+use crate::browser::files;
+
+impl Playground {
+    /// Reads files; each comes back by itself as a message that `then` makes.
+    pub(super) fn take(&mut self, list: Vec<web_sys::File>, then: fn(String, Result<Vec<u8>, String>) -> Act) {
+        for file in list {
+            let name = file.name();
+            if let Some(refusal) = files::refusal(&name, file.size()) {
+                self.tell(refusal, true);
+                continue;
+            }
+            let act = self.act.clone();
+            let blob = gloo::file::Blob::from(file);
+            wasm_bindgen_futures::spawn_local(async move {
+                let bytes = gloo::file::futures::read_as_bytes(&blob).await;
+                act.emit(then(name, bytes.map_err(|error| error.to_string())));
+            });
+        }
+    }
+
+    /// Stores what was dropped, or asks first if it is a scenario.
+    pub(super) fn loaded(&mut self, name: String, read: Result<Vec<u8>, String>) {
+        let Some(bytes) = self.readable(&name, read) else { return };
+        if self.is_submission(&name, &bytes) {
+            return;
+        }
+        match Candidate::dropped(&name, &bytes) {
+            Some(candidate) => self.present(candidate),
+            None => self.store(name, Content::new(&bytes)),
+        }
+    }
+
+    /// Opens what was chosen as a scenario, or says what is wrong with it.
+    pub(super) fn scenario_loaded(&mut self, name: String, read: Result<Vec<u8>, String>) {
+        let Some(bytes) = self.readable(&name, read) else { return };
+        if self.is_submission(&name, &bytes) {
+            return;
+        }
+        let candidate = Candidate::chosen(name, &bytes);
+        match candidate.read {
+            Ok(scenario) => self.run(&scenario),
+            Err(_) => self.present(candidate),
+        }
+    }
+
+    /// Opens a file if it is a submission of the course; tells whether it is one.
+    fn is_submission(&mut self, name: &str, bytes: &[u8]) -> bool {
+        std::str::from_utf8(bytes).is_ok_and(|text| self.open_submission(name, text))
+    }
+
+    /// Runs a scenario from its beginning, with the seed that it asks for.
+    pub(super) fn run(&mut self, scenario: &Arc<Scenario>) {
+        let advice =
+            scenario.advice().map(|advice| format!(" It is written in an older form: {advice}.")).unwrap_or_default();
+        let told = format!("The scenario of {} runs now.{advice}", scenario.file_name());
+        self.open_session(scenario.title(), Opening::new(scenario, scenario.seed), |page, session| {
+            page.dialog = None;
+            page.start(session);
+            page.tell(told, false);
+        });
+    }
+
+    pub(super) fn store(&mut self, name: String, content: Content) {
+        self.apply(Command::Write { file: name, content, placement: Placement::EveryServer });
+    }
+
+    fn present(&mut self, candidate: Candidate) {
+        // A question that is still open is not to be answered with another file in mind.
+        if matches!(self.dialog, Some(Dialog::ScenarioFile(_))) {
+            self.tell(format!("{} was not opened: decide about one scenario at a time.", candidate.name), true);
+            return;
+        }
+        self.dialog = Some(Dialog::ScenarioFile(candidate));
+    }
+
+    fn readable(&mut self, name: &str, read: Result<Vec<u8>, String>) -> Option<Vec<u8>> {
+        read.map_err(|error| self.tell(format!("{name} could not be read: {error}."), true)).ok()
+    }
+}

@@ -1,0 +1,293 @@
+//! What is done with the space-time diagram.
+
+use gloo::timers::callback::Timeout;
+use replicarium_engine::sim::{NodeId, Time};
+use replicarium_engine::world::ServerStatus;
+use replicarium_session::analysis::Diagram;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::Playground;
+use crate::act::{Act, Export, Tab};
+use crate::browser::dom;
+use crate::faults;
+use crate::labels::{self, Shared};
+use crate::spacetime::card::Told;
+use crate::spacetime::frame::Way;
+use crate::spacetime::{LaneRole, SpaceTime, SpaceTimeAct, View, bar, legend};
+use crate::stage::tools::{self, Tools};
+
+/// How far apart two drawings are while time runs, in milliseconds.
+const DRAW_EVERY_MS: f64 = 90.0;
+
+/// The room at both sides of the small stage in its pane, and how wide it is at most.
+const PANE_RIM: f64 = 34.0;
+const MOMENT_WIDEST: f64 = 400.0;
+
+/// How far apart two notes of what has happened are while the stage is shown, in milliseconds.
+const NOTE_EVERY_MS: f64 = 400.0;
+
+impl Playground {
+    pub(super) fn on_space_time(&mut self, act: SpaceTimeAct) -> bool {
+        let diagram = &mut self.diagram;
+        match act {
+            SpaceTimeAct::Show(view) => self.show(view),
+            SpaceTimeAct::Turn => {
+                let other = if diagram.view == View::Stage { View::SpaceTime } else { View::Stage };
+                self.show(other);
+            }
+            SpaceTimeAct::Look => diagram.awaits_room = false,
+            SpaceTimeAct::Hover(event) => {
+                diagram.hovered = event;
+                diagram.light(self.runs.session());
+            }
+            SpaceTimeAct::Pin(event) => {
+                diagram.pin(event);
+                self.tell_pinned();
+            }
+            SpaceTimeAct::Release => {
+                diagram.release(self.runs.session());
+            }
+            SpaceTimeAct::Cause => {
+                let moved = diagram.go_to_cause(self.runs.session());
+                self.follow_pinned(moved);
+            }
+            SpaceTimeAct::Effect => {
+                let moved = diagram.go_to_effect(self.runs.session());
+                self.follow_pinned(moved);
+            }
+            SpaceTimeAct::Lane(next) => {
+                let moved =
+                    diagram.go_to_lane(self.runs.session(), next).ok_or("There is no line with an event there.");
+                self.follow_pinned(moved);
+            }
+            SpaceTimeAct::Zoom(closer) => diagram.zoom(self.runs.session(), closer),
+            SpaceTimeAct::Pan(pixels) => diagram.pan(self.runs.session(), pixels),
+            SpaceTimeAct::Filter(filter) => {
+                diagram.options.filter = filter;
+                diagram.light(self.runs.session());
+            }
+            SpaceTimeAct::Heartbeats => diagram.options.heartbeats = !diagram.options.heartbeats,
+            SpaceTimeAct::Fold => diagram.options.fold = !diagram.options.fold,
+            SpaceTimeAct::Go => {
+                if let Some(at) = diagram.told.as_ref().map(|told| told.at) {
+                    return self.act(Act::Seek(at));
+                }
+            }
+            SpaceTimeAct::Export => self.export(Export::Svg(View::SpaceTime)),
+            SpaceTimeAct::Why(file, at) => {
+                self.act(Act::Seek(at));
+                return self.act(Act::Why(file));
+            }
+        }
+        true
+    }
+
+    /// Draws the diagram anew, if it is shown and something of it changed.
+    pub(super) fn draw_space_time(&mut self) {
+        let now_ms = dom::now_ms();
+        if !self.diagram.is_shown() {
+            // What was lost is known only from where it has happened, so it is noted there.
+            if !self.playing || now_ms - self.diagram.made_at_ms > NOTE_EVERY_MS {
+                self.diagram.made_at_ms = now_ms;
+                self.diagram.note(self.runs.session());
+            }
+            return;
+        }
+        if !self.diagram.awaits_room {
+            self.draw_shown_space_time(now_ms);
+        }
+    }
+
+    // The page opens without it.
+    #[inline(never)]
+    fn draw_shown_space_time(&mut self, now_ms: f64) {
+        if self.playing && now_ms - self.diagram.made_at_ms < DRAW_EVERY_MS && self.diagram.picture.is_some() {
+            return;
+        }
+        self.diagram.made_at_ms = now_ms;
+        let Some(room) = self.room.cast::<Element>() else { return };
+        let width = f64::from(room.client_width()).max(280.0);
+        // On a phone the page scrolls as a whole, so the diagram is as high as it needs to be.
+        let height = if dom::media("(max-width: 760px)") { 0.0 } else { f64::from(room.client_height()) };
+        self.diagram.asks = self.hides_explanations();
+        let before = self.diagram.pinned;
+        if self.diagram.draw(self.runs.session(), self.playing, (width, height)) {
+            let act = self.act.clone();
+            Timeout::new(0, move || act.emit(Act::SpaceTime(SpaceTimeAct::Look))).forget();
+        }
+        if let Some(told) = self.diagram.told.as_ref().filter(|_| self.diagram.pinned != before) {
+            self.unspoken.push(told.in_short());
+            self.speak();
+        }
+        self.take_moment();
+    }
+
+    /// Takes the small stage of the moment that is told of, where the inspector shows it.
+    fn take_moment(&mut self) {
+        if self.tab != Tab::Inspect {
+            self.moments.clear();
+            return;
+        }
+        let pane = dom::document().and_then(|document| document.get_element_by_id("pane"));
+        let width = pane.map_or(0.0, |pane| f64::from(pane.client_width()) - PANE_RIM).clamp(220.0, MOMENT_WIDEST);
+        let told = self.diagram.told.as_deref();
+        let (present, shown) = (&self.scene.still, (width, &self.canvas));
+        self.moments.show(self.runs.session(), (told, present), shown);
+    }
+
+    fn show(&mut self, view: View) {
+        match (self.diagram.view, view) {
+            (View::Stage, View::SpaceTime) => {
+                self.tab_before = Some(std::mem::replace(&mut self.tab, Tab::Inspect));
+                self.diagram.reopen(self.runs.session().now());
+                self.diagram.awaits_room = true;
+            }
+            (View::SpaceTime, View::Stage) => {
+                self.moments.clear();
+                if dom::is_there("[data-testid=spacetime]:focus") {
+                    dom::focus_later("[data-testid=view-stage]".to_owned());
+                }
+                // Whoever chose another tab meanwhile keeps it.
+                self.tab = self.tab_before.take().filter(|_| self.tab == Tab::Inspect).unwrap_or(self.tab);
+            }
+            (View::Stage, View::Stage) | (View::SpaceTime, View::SpaceTime) => {}
+        }
+        self.diagram.view = view;
+        // The room has another height beside the other view's tools.
+        let then = match view {
+            View::Stage => Act::Measure,
+            View::SpaceTime => Act::SpaceTime(SpaceTimeAct::Look),
+        };
+        let act = self.act.clone();
+        Timeout::new(0, move || act.emit(then)).forget();
+    }
+
+    fn follow_pinned(&mut self, moved: Result<(), &'static str>) {
+        match moved {
+            Ok(()) => self.tell_pinned(),
+            Err(reason) => {
+                self.unspoken.push(reason.to_owned());
+                self.speak();
+            }
+        }
+    }
+
+    /// Shows the pinned event in the window and in the inspector, and tells it.
+    fn tell_pinned(&mut self) {
+        let diagram = &mut self.diagram;
+        if let Some(found) = diagram.pinned.and_then(|event| diagram.causality.event(self.runs.session(), event)) {
+            diagram.reveal(self.runs.session(), found.at);
+            self.tab = Tab::Inspect;
+            self.unspoken.push(found.sentence);
+            self.speak();
+        }
+        self.diagram.light(self.runs.session());
+    }
+
+    pub(super) fn view_bar(&self) -> Html {
+        let heartbeats = self.diagram.picture.as_ref().map_or(0, |picture| picture.heartbeats);
+        // Among very many servers nobody follows one update.
+        let beside = tools::many(&self.layout, &self.act).unwrap_or_else(|| self.ripple());
+        let reset = self.is_arranged().then(|| tools::reset(&self.act));
+        html! {
+            <bar::ViewBar key="view-bar" view={self.diagram.view} options={self.diagram.options} {heartbeats} act={self.act.clone()}>
+                { beside }{ for reset }
+            </bar::ViewBar>
+        }
+    }
+
+    /// The diagram, if it is what is looked at.
+    pub(super) fn space_time(&self) -> Option<Html> {
+        let diagram = &self.diagram;
+        // The stage stays until there is something in its place.
+        let is_seen = diagram.is_shown() && (diagram.picture.is_some() || !diagram.awaits_room);
+        is_seen.then(|| {
+            let Some(picture) = diagram.picture.clone() else { return html! { <p class="pane-note">{ "Drawing…" }</p> } };
+            html! {
+                <SpaceTime key="spacetime" {picture} pinned={diagram.pinned_trace.clone()} hovered={diagram.hovered_trace.clone()}
+                    filter={diagram.options.filter} roles={self.roles()} losses={self.told_losses()}
+                    now={self.session().now()} act={self.act.clone()} />
+            }
+        })
+    }
+
+    /// What stands under the view: the tools of the stage, or the legend of the diagram.
+    pub(super) fn foot(&self) -> Html {
+        match self.diagram.view {
+            View::Stage => html! {
+                <Tools key="tools" can_heal={faults::is_anything_to_heal(&self.scene.still)}
+                    service={crate::stage::service::only(&self.scene.still)}
+                    locks={self.locked()} act={self.act.clone()} />
+            },
+            View::SpaceTime => {
+                let left_out = self.diagram.picture.as_ref().and_then(|picture| picture.left_out.as_ref());
+                // Where the pane is far below, the finding stands under the drawing.
+                let told = self.told().map(
+                    |told| html! { <p key="found" class="found" data-testid="spacetime-found">{ told.in_short() }</p> },
+                );
+                html! { <div key="foot" class="spacetime-foot">{ for told }{ legend::draw(left_out) }</div> }
+            }
+        }
+    }
+
+    /// What is told of the pinned event, while the diagram is shown.
+    pub(super) fn told(&self) -> Option<Shared<Told>> {
+        self.diagram.told.clone().filter(|_| self.diagram.is_shown())
+    }
+
+    /// Since when a server is the primary, if it was not at the start, or until when it was.
+    fn change(&self, node: NodeId, diagram: &Diagram) -> Option<String> {
+        let (now, start) = (self.session().now(), self.session().start());
+        let mut until_now = diagram.primacies.iter().rev().filter(|primacy| primacy.from <= now);
+        let last = until_now.find(|primacy| NodeId::Server(primacy.server) == node)?;
+        let clock = |at: Time| Time::ZERO + at.since(start);
+        match last.to.filter(|to| *to <= now) {
+            Some(to) => Some(format!("primary to {}", clock(to))),
+            None => (last.from > start).then(|| format!("from {}", clock(last.from))),
+        }
+    }
+
+    /// The stretches of time that the diagram shows to scale, for the timeline.
+    pub(super) fn shown(&self) -> Vec<(Time, Time)> {
+        let picture = self.diagram.picture.as_ref().filter(|_| self.diagram.is_shown());
+        picture.map(|picture| picture.frame.scale.open().collect()).unwrap_or_default()
+    }
+
+    /// The name of each line, what its node is now, and since when or until when it is or was the primary.
+    fn roles(&self) -> Vec<LaneRole> {
+        let view = &self.scene.live;
+        let Some(picture) = &self.diagram.picture else { return Vec::new() };
+        let role = |node: &NodeId| match node {
+            NodeId::Client(_) => (node.to_string(), "client".to_owned()),
+            NodeId::Server(id) => {
+                let found = view.servers.iter().find(|server| server.id == *id);
+                let role = found.map_or("not there", |server| match server.status {
+                    ServerStatus::Up => labels::title(server, server.role),
+                    down => labels::status(down),
+                });
+                (node.to_string(), role.to_owned())
+            }
+            NodeId::Coordinator(id) => {
+                let found = view.coordinator.nodes.iter().find(|found| found.id == *id);
+                let role = match found {
+                    Some(found) if !found.is_up => "down",
+                    Some(found) if found.leads && view.coordinator.nodes.len() > 1 => "leads",
+                    _ => "",
+                };
+                let number = if view.coordinator.nodes.len() > 1 { format!(" {}", id.0) } else { String::new() };
+                let word = if picture.frame.way == Way::Down { "Coord." } else { "Coordinator" };
+                (format!("{word}{number}"), role.to_owned())
+            }
+        };
+        picture
+            .diagram
+            .lanes
+            .iter()
+            .map(|node| {
+                let (name, role) = role(node);
+                LaneRole { node: *node, name, change: self.change(*node, &picture.diagram), role }
+            })
+            .collect()
+    }
+}

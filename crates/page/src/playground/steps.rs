@@ -1,0 +1,101 @@
+//! Steps: to the next event of the chosen kind, which may be far away, so it is looked for bit by bit.
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_session::Stop;
+
+use super::Playground;
+use crate::act::Act;
+use crate::browser::slice;
+
+/// How far ahead it is looked for.
+const FAR: Span = Span::from_millis(60_000);
+/// How far ahead the next event of any kind is looked for.
+const NEAR: Span = Span::from_millis(1_000);
+/// How much virtual time is run between two looks at the clock.
+const SLICE_STEP: Span = Span::from_millis(5);
+
+/// A search for an event of a kind that is under way.
+#[derive(Clone, Copy)]
+pub(super) struct Search {
+    /// How far it goes.
+    until: Time,
+    /// The moment at which it began, and how far the run had come.
+    from: Time,
+    end: Time,
+}
+
+impl Playground {
+    pub(super) fn on_step(&mut self, act: &Act) {
+        match act {
+            Act::Step => {
+                self.play(false);
+                self.toast = None;
+                let ahead = if self.stop == Stop::Event { NEAR } else { FAR };
+                let (from, end) = (self.session().now(), self.session().end());
+                self.stepping = Some(Search { until: self.bounded(from + ahead), from, end });
+                self.step_further();
+            }
+            Act::StopAt(stop) => {
+                self.stop = *stop;
+                self.stepping = None;
+            }
+            Act::StepSlice => self.step_further(),
+            Act::StopStep => self.stepping = None,
+            _ => {}
+        }
+    }
+
+    fn step_further(&mut self) {
+        let Some(Search { until, from, end }) = self.stepping else { return };
+        if self.playing {
+            // Somebody let time run meanwhile.
+            self.stepping = None;
+            return;
+        }
+        let mut has_time = slice::begin();
+        let stop = self.stop;
+        let session = self.runs.session_mut();
+        let mut is_found = false;
+        while !is_found && session.now() < until && session.check_room().is_ok() && has_time() {
+            is_found = session.step_to(stop, (session.now() + SLICE_STEP).min(until));
+        }
+        let goes_on = !is_found && session.now() < until && session.check_room().is_ok();
+        let is_in_vain = !goes_on && !is_found && stop != Stop::Event;
+        let is_full = session.check_room().is_err();
+        if is_in_vain {
+            // Who looks for a loss wants to see it, not the time without one.
+            let session = self.runs.session_mut();
+            session.forget_after(end);
+            session.seek(from);
+        }
+        self.refresh();
+        if goes_on {
+            self.later(Act::StepSlice);
+            return;
+        }
+        self.stepping = None;
+        if is_found {
+            let last = self.session().events().last().map(|event| self.session().sentence(&event));
+            self.unspoken.extend(last);
+            self.speak();
+        }
+        match (is_found, is_in_vain, is_full) {
+            // A run that is full says so by itself.
+            (true, ..) | (false, false, true) => {}
+            (false, false, false) => self.tell(format!("{} within 1 s.", nothing(stop)), false),
+            (false, true, false) => self.tell(format!("{} in the next 60 s.", nothing(stop)), false),
+            (false, true, true) => self.tell(format!("{} until the run is full.", nothing(stop)), false),
+        }
+    }
+}
+
+fn nothing(stop: Stop) -> &'static str {
+    match stop {
+        Stop::Event => "Only routine messages",
+        Stop::Message => "No message",
+        Stop::Fault => "No fault",
+        Stop::Failover => "No failover",
+        Stop::Loss => "No loss",
+        Stop::Repair => "No repair",
+    }
+}

@@ -1,0 +1,54 @@
+//! What is measured of the run and judged in it, as the page shows it.
+
+use super::Playground;
+use crate::act::Tab;
+use crate::broken::Broken;
+use crate::browser::dom;
+use crate::labels::Shared;
+use crate::panes::figures::Figures;
+use crate::time::turns::Topic;
+
+/// How far apart two looks at the figures are at most while time runs, in milliseconds.
+const LOOK_EVERY_MS: f64 = 250.0;
+
+impl Playground {
+    /// Takes the figures anew if they are seen, and if they are not from a moment ago while time runs.
+    pub(super) fn measure(&mut self) {
+        if self.tab != Tab::Figures {
+            return;
+        }
+        let now_ms = dom::now_ms();
+        if self.playing && !self.due.has(Topic::Panes) && now_ms - self.figures_at_ms < LOOK_EVERY_MS {
+            return;
+        }
+        self.figures_at_ms = now_ms;
+        let figures = Figures::of(self.session(), &self.scene.live);
+        if figures != *self.figures {
+            self.figures = Shared::new(figures);
+        }
+    }
+
+    /// Takes anew what is told of the inspected server, if that is seen, and as often as all that is read.
+    pub(super) fn inspect(&mut self) {
+        let server = self.inspected.filter(|_| self.tab == Tab::Inspect);
+        if !self.playing || self.due.has(Topic::Panes) || self.lines.0 != server {
+            self.lines = (server, server.map(|server| self.session().server_lines(server)).unwrap_or_default());
+        }
+    }
+
+    /// Takes in the invariants that did not hold up to now, and tells those that are new.
+    pub(super) fn judge(&mut self) {
+        let Some(broken) = Broken::news(self.session(), &self.broken) else { return };
+        let told: Vec<String> = broken
+            .iter()
+            .skip(self.broken.len())
+            .map(|one| format!("An invariant is broken: {}", one.sentence))
+            .collect();
+        self.broken = Shared::new(broken);
+        if let Some(last) = told.last() {
+            self.tell(last.clone(), true);
+        }
+        self.unspoken.extend(told);
+        self.speak();
+    }
+}

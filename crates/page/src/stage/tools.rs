@@ -1,0 +1,129 @@
+//! The tools under the stage, and its legend.
+
+use replicarium_engine::world::Command;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::act::{Act, Dialog, Draft, PolicyAct};
+use crate::browser::files;
+use crate::labels;
+use crate::locks::Locks;
+use crate::stage::arrangement::{Many, Move};
+use crate::stage::layout::{Density, Layout, MOST_BOXES, MOST_FULL};
+use crate::stage::legend;
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct Props {
+    /// Whether some link is cut or bad.
+    #[prop_or_default]
+    pub(crate) can_heal: bool,
+    /// The service to call, in a cluster that keeps no files.
+    #[prop_or_default]
+    pub(crate) service: Option<String>,
+    /// What is shown as locked.
+    #[prop_or_default]
+    pub(crate) locks: Locks,
+    pub(crate) act: Callback<Act>,
+}
+
+pub(crate) struct Tools {
+    file: NodeRef,
+}
+
+impl Component for Tools {
+    type Message = ();
+    type Properties = Props;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self { file: NodeRef::default() }
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let Props { can_heal, service, locks, act } = ctx.props();
+        let write = locks.marks(&Act::Open(Dialog::Write(Draft::default())));
+        let send = |make: fn() -> Act| {
+            let act = act.clone();
+            Callback::from(move |_: MouseEvent| act.emit(make()))
+        };
+        let choose = {
+            let (file, act, is_locked) = (self.file.clone(), act.clone(), write.is_some());
+            Callback::from(move |_: MouseEvent| {
+                if is_locked {
+                    // It is refused, and told why.
+                    act.emit(Act::Open(Dialog::Write(Draft::default())));
+                } else if let Some(field) = file.cast::<HtmlInputElement>() {
+                    field.click();
+                }
+            })
+        };
+        let onchange = files::on_chosen(act, Act::Drop);
+        html! {
+            <div class="tools">
+                if let Some(service) = service {
+                    <button key="call" data-testid="call" aria-disabled={locks.mark(&Command::Call { service: service.clone() })} onclick={call(service, act)}>
+                        <kbd>{ "W" }</kbd>{ format!("Call {}", labels::fit(service, 16)) }</button>
+                } else {
+                    <button key="write" data-testid="write-open" aria-disabled={write} onclick={send(|| Act::Open(Dialog::Write(Draft::default())))}>
+                        <kbd>{ "W" }</kbd>{ "Write a file" }</button>
+                }
+                <button key="add" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
+                    <kbd>{ "A" }</kbd>{ "Add server" }</button>
+                <button key="partition" data-testid="partition-open" aria-disabled={locks.marks(&Act::Open(Dialog::Partition))} title="Cut some servers off from the others"
+                    onclick={send(|| Act::Open(Dialog::Partition))}><kbd>{ "P" }</kbd>{ "Partition" }</button>
+                <button key="heal" class={(!can_heal).then_some("idle")} data-testid="heal-all" aria-disabled={locks.mark(&Command::HealAll)}
+                    title={if *can_heal { "Mend every link" } else { "Every link works" }} onclick={send(|| Act::Apply(Command::HealAll))}>
+                    <kbd>{ "H" }</kbd>{ "Heal all" }</button>
+                <button key="command" data-testid="command-open" aria-disabled={locks.marks(&Act::Open(Dialog::Command))} title="Any command, or another setting"
+                    onclick={send(|| Act::Open(Dialog::Command))}><kbd>{ ":" }</kbd>{ "Command" }</button>
+                <button key="policy" data-testid="policy-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::Open))} title="Every setting has a control"
+                    onclick={send(|| Act::Policy(PolicyAct::Open))}><kbd>{ "E" }</kbd>{ "Policy…" }</button>
+                <button key="chaos" data-testid="chaos-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::ToggleChaos))} title="Random faults, and how much clients ask for"
+                    onclick={send(|| Act::Policy(PolicyAct::ToggleChaos))}><kbd>{ "C" }</kbd>{ "Chaos" }</button>
+                if service.is_none() {
+                    <button key="choose" class="choose" aria-disabled={write} onclick={choose} title="An image, a PDF, anything up to 4 MiB: choose it, or drop it anywhere">
+                        <b>{ "File…" }</b></button>
+                }
+                <input key="file" class="hidden" type="file" multiple=true tabindex="-1" aria-label="Choose a file" data-testid="file-input"
+                    ref={self.file.clone()} {onchange} />
+                <details key="legend" class="legend">
+                    <summary>{ "Legend" }</summary>
+                    { legend::draw() }
+                </details>
+            </div>
+        }
+    }
+}
+
+/// The switch between the two ways in which many servers are told; none where there is no choice.
+pub(crate) fn many(layout: &Layout, act: &Callback<Act>) -> Option<Html> {
+    let density = layout.density;
+    if density == Density::Full || !(MOST_FULL + 1..=MOST_BOXES).contains(&layout.servers.len()) {
+        return None;
+    }
+    let ways =
+        [(Many::Counts, Density::Compact, "Counts", "counts"), (Many::HeatMap, Density::Heat, "Heat map", "heat-map")];
+    let buttons = ways.into_iter().map(|(many, shown, title, slug)| {
+        let act = act.clone();
+        let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Arrange(Move::Tell(many))));
+        html! {
+            <button key={slug} aria-pressed={(shown == density).to_string()} data-testid={format!("many-{slug}")} {onclick}>{ title }</button>
+        }
+    });
+    Some(html! {
+        <span key="many" class="segments many-servers" role="group" aria-label="How many servers are shown">{ for buttons }</span>
+    })
+}
+
+/// Puts back what was moved by hand.
+pub(crate) fn reset(act: &Callback<Act>) -> Html {
+    let onclick = act.reform(|_: MouseEvent| Act::Arrange(Move::Reset));
+    html! {
+        <button key="reset" class="icon reset" data-testid="reset-arrangement" aria-label="Put servers and zones back in their usual places"
+            title="Put servers and zones back in their usual places" {onclick}>{ "↺" }</button>
+    }
+}
+
+fn call(service: &str, act: &Callback<Act>) -> Callback<MouseEvent> {
+    let (act, service) = (act.clone(), service.to_owned());
+    Callback::from(move |_: MouseEvent| act.emit(Act::Apply(Command::Call { service: service.clone() })))
+}

@@ -1,0 +1,99 @@
+//! What came of a branch, in a few words.
+
+use replicarium_engine::check::Verdict;
+use replicarium_engine::world::{Duty, View};
+
+/// What came of a branch: the worst that can be said of its last moment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum BranchOutcome {
+    /// It was not run to its end yet.
+    Unknown,
+    /// Nothing that a client was told is kept is gone, and all of it can be read.
+    NothingLost,
+    /// There is no file to lose, and each service is served.
+    Served,
+    /// No instance of so many services serves.
+    NotServed(usize),
+    /// So many files exist, but no client can reach them.
+    OutOfReach(usize),
+    /// So many files have lost what a client was told is kept.
+    Lost(usize),
+}
+
+impl BranchOutcome {
+    pub(crate) fn of(view: &View) -> Self {
+        let rows = &view.ledger.rows;
+        let count = |verdict: Verdict| rows.iter().filter(|row| row.verdict == verdict).count();
+        let is_served = |duty: Duty| duty == Duty::Serves;
+        let not_served = view
+            .services
+            .iter()
+            .filter(|service| !service.instances.iter().any(|instance| is_served(instance.duty)))
+            .count();
+        match (count(Verdict::LostAcknowledged), count(Verdict::Unavailable), not_served) {
+            (0, 0, 0) if rows.is_empty() && !view.services.is_empty() => Self::Served,
+            (0, 0, 0) => Self::NothingLost,
+            (0, 0, services) => Self::NotServed(services),
+            (0, files, _) => Self::OutOfReach(files),
+            (files, ..) => Self::Lost(files),
+        }
+    }
+
+    pub(crate) fn text(self) -> String {
+        match self {
+            Self::Unknown => "…".to_owned(),
+            Self::NothingLost => "nothing lost".to_owned(),
+            Self::Served => "served".to_owned(),
+            Self::NotServed(1) => "not served".to_owned(),
+            Self::NotServed(services) => format!("{services} not served"),
+            Self::OutOfReach(1) => "1 unavailable".to_owned(),
+            Self::OutOfReach(files) => format!("{files} unavailable"),
+            Self::Lost(1) => "1 file lost".to_owned(),
+            Self::Lost(files) => format!("{files} files lost"),
+        }
+    }
+
+    pub(crate) fn class(self) -> &'static str {
+        match self {
+            Self::Unknown => "unknown",
+            Self::NothingLost | Self::Served => "kept",
+            Self::NotServed(_) | Self::OutOfReach(_) => "away",
+            Self::Lost(_) => "lost",
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use replicarium_engine::sim::{ServerId, Span};
+    use replicarium_engine::world::Command;
+    use replicarium_scenario::Scenario;
+    use replicarium_session::Session;
+
+    use super::*;
+
+    fn after(slug: &str, commands: Vec<Command>) -> BranchOutcome {
+        let mut session = Session::new(Scenario::by_slug(slug).expect("it is built in"), 61);
+        session.advance(session.start() + Span::from_millis(200));
+        for command in commands {
+            session.apply(command).expect("it can be done");
+        }
+        session.advance(session.now() + Span::from_millis(20));
+        BranchOutcome::of(&session.view())
+    }
+
+    fn crash(server: u16) -> Command {
+        Command::Crash { server: ServerId(server) }
+    }
+
+    #[test]
+    fn the_worst_is_told() {
+        assert_eq!(after("at-work", Vec::new()), BranchOutcome::NothingLost);
+        assert_eq!(after("active-active", Vec::new()), BranchOutcome::Served);
+        assert_eq!(after("active-active", vec![crash(1), crash(2)]), BranchOutcome::NotServed(1));
+        let all_down = after("at-work", vec![crash(1), crash(2), crash(3)]);
+        assert!(matches!(all_down, BranchOutcome::OutOfReach(files) if files > 0), "{all_down:?}");
+        let killed = after("at-work", (1..=3).map(|server| Command::Kill { server: ServerId(server) }).collect());
+        assert!(matches!(killed, BranchOutcome::Lost(files) if files > 0), "{killed:?}");
+    }
+}

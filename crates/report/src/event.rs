@@ -1,0 +1,119 @@
+//! Events, each with its sentence and with what it is made of.
+
+use replicarium_engine::world::Event;
+use replicarium_session::Session;
+use serde::Serialize;
+use serde_json::{Map, Value};
+
+use super::named::Named;
+use super::{ImportanceLabel, milliseconds};
+
+/// One event.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "api", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub struct EventReport {
+    /// Its number; numbers grow by one from event to event.
+    pub id: u64,
+    /// When it happened, in milliseconds since the world began.
+    pub at_ms: f64,
+    /// The number of the event that caused it; left out for a command and for what only time brings about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<u64>,
+    /// What happened, as in `ServerKilled`.
+    pub kind: String,
+    /// How much it matters to someone who watches.
+    pub importance: ImportanceLabel,
+    /// What happened, as one plain sentence.
+    pub sentence: String,
+    /// The protocol that alone knows of such events, as in `PrimaryReplica`; left out for what can happen in any group.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub protocol: Option<String>,
+    /// What it happened to, by the names of the fields of its kind.
+    #[cfg_attr(feature = "api", tsify(type = "Record<string, unknown>"))]
+    pub data: Map<String, Value>,
+}
+
+impl EventReport {
+    /// The report of one of the session's events.
+    #[must_use]
+    pub fn new(session: &Session, event: &Event) -> Self {
+        // An event has nothing that JSON could not hold: all that it consists of has names.
+        let (mut kind, data) = taken_apart(event.kind.serialize(Named(session)).unwrap_or_default());
+        let (mut data, mut protocol) = (fields(data), None);
+        if let Some(fact) = data.remove("fact") {
+            // What only one protocol knows of is told like everything else, and says whose it is.
+            let (owner, own) = taken_apart(fact);
+            let (name, own) = taken_apart(own);
+            data.extend(fields(own));
+            (kind, protocol) = (name, Some(owner));
+        }
+        debug_assert!(!kind.is_empty(), "every kind of event has a name");
+        Self {
+            id: event.id.0,
+            at_ms: milliseconds(event.at),
+            cause: event.cause.map(|cause| cause.0),
+            kind,
+            importance: ImportanceLabel::from(&event.importance()),
+            sentence: session.sentence(event),
+            protocol,
+            data,
+        }
+    }
+}
+
+/// A value that is one of several, as its name and what it holds.
+fn taken_apart(value: Value) -> (String, Value) {
+    match value {
+        Value::Object(fields) => fields.into_iter().next().unwrap_or_default(),
+        Value::String(name) => (name, Value::Null),
+        _ => Default::default(),
+    }
+}
+
+/// The fields of a value that has any.
+fn fields(value: Value) -> Map<String, Value> {
+    if let Value::Object(fields) = value { fields } else { Map::new() }
+}
+
+#[cfg(test)]
+mod tests {
+    use replicarium_engine::sim::{ServerId, Span};
+    use replicarium_engine::world::Command;
+    use replicarium_scenario::Scenario;
+
+    use super::*;
+
+    #[test]
+    fn an_event_is_told_with_its_sentence_and_its_data() {
+        let mut session = Session::new(&Scenario::all()[0], 61);
+        session.apply(Command::Kill { server: ServerId(1) }).unwrap();
+        session.advance(session.now() + Span::from_millis(1_000));
+        let reports: Vec<EventReport> =
+            session.events().iter().map(|event| EventReport::new(&session, &event)).collect();
+        let killed = reports.iter().find(|report| report.kind == "ServerKilled").unwrap();
+        assert_eq!(serde_json::to_string(&killed.data).unwrap(), r#"{"server":"S1"}"#);
+        assert_eq!(killed.importance, ImportanceLabel::Fault);
+        let sent = reports.iter().find(|report| report.kind == "MessageSent").unwrap();
+        assert!(sent.data["from"].is_string(), "{:?}", sent.data);
+        assert!(reports.iter().all(|report| !report.kind.is_empty() && !report.sentence.is_empty()));
+        let nodes_by_number = |report: &&EventReport| {
+            let text = serde_json::to_string(&report.data).unwrap();
+            ["\"Server\"", "\"Client\"", "\"Coordinator\"", "\"server\":1", "_"].iter().any(|part| text.contains(part))
+        };
+        assert_eq!(reports.iter().find(nodes_by_number), None);
+    }
+
+    #[test]
+    fn what_only_a_protocol_knows_of_is_told_with_its_name() {
+        let mut session = Session::new(&Scenario::all()[0], 61);
+        for command in [Command::Crash { server: ServerId(2) }, Command::Restart { server: ServerId(2) }] {
+            session.apply(command).unwrap();
+            session.advance(session.now() + Span::from_millis(1_000));
+        }
+        let mut reports = session.events().iter().map(|event| EventReport::new(&session, &event));
+        let own = reports.find(|report| report.kind == "CaughtUp").unwrap();
+        assert_eq!(own.protocol.as_deref(), Some("PrimaryReplica"));
+        assert_eq!(serde_json::to_string(&own.data).unwrap(), r#"{"group":0,"replica":"S2","server":"S1"}"#);
+    }
+}

@@ -1,0 +1,120 @@
+//! Conditions as text: the other way round of the entries of `[[expect]]`.
+
+use core::fmt::Write as _;
+
+use replicarium_engine::notation::exact;
+use replicarium_engine::sim::Span;
+use serde::Deserialize;
+
+use super::describe::describe;
+use super::document::Document;
+use super::expect::{Condition, ExpectForm, OperationWord};
+use super::word::{Health, StatusLabel, VerdictLabel};
+use super::written::toml_string;
+
+/// A condition by itself.
+#[derive(Deserialize)]
+struct Line {
+    expect: ExpectForm,
+}
+
+impl Condition {
+    /// What should hold, as the end of a sentence, as in `notes.txt is safe`.
+    #[must_use]
+    pub fn says(&self) -> String {
+        describe(self)
+    }
+
+    /// The condition in the form of the entries of `[[expect]]`, without a time, as in `file = "a.txt", verdict = "safe"`.
+    #[must_use]
+    pub fn text(&self) -> String {
+        match self {
+            Self::Verdict { file, verdict } => {
+                let file = file.as_ref().map_or_else(String::new, |file| format!("file = {}, ", toml_string(file)));
+                format!("{file}verdict = \"{}\"", VerdictLabel::from(verdict).as_str())
+            }
+            Self::Acknowledged { file, version } => format!("file = {}, acknowledged = {version}", toml_string(file)),
+            Self::Read { file, version } => format!("file = {}, read = {version}", toml_string(file)),
+            Self::Copies { file, count } => format!("file = {}, copies = {count}", toml_string(file)),
+            Self::Health { file, server, health } => {
+                let health = Health::from(health).as_str();
+                format!("file = {}, server = \"{server}\", health = \"{health}\"", toml_string(file))
+            }
+            Self::Text { file, server, text } => {
+                format!("file = {}, server = \"{server}\", text = {}", toml_string(file), toml_string(text))
+            }
+            Self::Primary(primary) => {
+                format!("primary = \"{}\"", primary.map_or_else(|| "none".to_owned(), |server| server.to_string()))
+            }
+            Self::Primaries(count) => format!("primaries = {count}"),
+            Self::Epoch(epoch) => format!("epoch = {epoch}"),
+            Self::InSync(servers) => {
+                let servers: Vec<String> = servers.iter().map(|server| format!("\"{server}\"")).collect();
+                format!("in_sync = [{}]", servers.join(", "))
+            }
+            Self::Status { server, status } => {
+                format!("server = \"{server}\", status = \"{}\"", StatusLabel::from(status).as_str())
+            }
+            Self::Availability { least_hundredths } => {
+                format!("availability_percent = {}.{:02}", least_hundredths / 100, least_hundredths % 100)
+            }
+            Self::Latency { kind, percentile, least, most } => {
+                let mut text = format!("latency = \"{}\", percentile = {percentile}", OperationWord::word_of(*kind));
+                for (name, bound) in [("least", least), ("most", most)] {
+                    if let Some(bound) = bound {
+                        // Writing to a string does not fail.
+                        let _ = write!(text, ", {name} = \"{}\"", exact(*bound));
+                    }
+                }
+                text
+            }
+            Self::Count { counted, least, most } => {
+                let mut text = format!("count = \"{}\"", counted.words());
+                for (name, bound) in [("at_least", least), ("at_most", most)] {
+                    if let Some(bound) = bound {
+                        let _ = write!(text, ", {name} = {bound}");
+                    }
+                }
+                text
+            }
+        }
+    }
+
+    /// Reads one entry of `[[expect]]` in the form in which [`Self::text`] writes it; none if it is wrong.
+    #[must_use]
+    pub fn read(text: &str) -> Option<Self> {
+        let line = format!("expect = {{ {text} }}");
+        let document = Document::parse("", &line, &[], &[]).ok()?;
+        let read: Line = document.read().ok()?;
+        Some(read.expect.expectation("", Span::from_micros(u64::MAX)).ok()?.condition)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Scenario;
+
+    #[test]
+    fn what_is_written_reads_as_the_same_condition() {
+        let own = Scenario::all().iter().flat_map(|scenario| &scenario.expectations);
+        let mut conditions: Vec<Condition> = own.map(|one| one.condition.clone()).collect();
+        for text in [
+            "primary = \"none\"",
+            "in_sync = [\"S1\", \"S3\"]",
+            "file = \"a \\\"b\\\".txt\", read = 0",
+            "file = \"a.txt\", server = \"S1\", text = \"one, two\\n\"",
+            "availability_percent = 99.05",
+            "latency = \"reads\", least = \"4 ms\", most = \"1.5 s\"",
+            "count = \"bytes sent\", at_least = 1, at_most = 9",
+        ] {
+            conditions.push(Condition::read(text).unwrap());
+        }
+        assert!(conditions.len() > 40);
+        for condition in conditions {
+            let text = condition.text();
+            assert_eq!(Condition::read(&text), Some(condition), "{text}");
+        }
+        assert_eq!(Condition::read("verdict = \"fine\""), None);
+    }
+}

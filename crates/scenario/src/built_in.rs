@@ -1,0 +1,112 @@
+//! The scenarios that come with the program, from the files in `scenarios/`.
+
+use std::sync::{Arc, LazyLock, OnceLock};
+
+use super::Scenario;
+
+macro_rules! files {
+    ($($slug:literal),+ $(,)?) => {
+        /// The slugs and texts, in the order in which they are offered.
+        static FILES: &[(&str, &str)] = &[$(($slug, include_str!(concat!(env!("SCENARIOS"), "/", $slug, ".toml")))),+];
+    };
+}
+
+files![
+    "three-copies",
+    "at-work",
+    "ack-none",
+    "ack-one",
+    "ack-all-window",
+    "one-copy",
+    "slow-disk",
+    "semi-sync",
+    "min-in-sync",
+    "ack-in-memory",
+    "paused-primary",
+    "split-brain",
+    "by-hand",
+    "skewed-lease",
+    "rot-unseen",
+    "rot-caught",
+    "scrub",
+    "disk-full",
+    "twice",
+    "lossy-links",
+    "stale-reads",
+    "read-spread",
+    "ring-repair",
+    "add-server",
+    "zone-outage-repair",
+    "lone-coordinator",
+    "three-coordinators",
+    "active-standby",
+    "active-active",
+    "chain",
+    "chain-tail",
+    "chain-gap",
+    "chain-reads",
+    "stormy-weather",
+];
+
+/// Each is read when it is first asked for.
+static SCENARIOS: [OnceLock<Option<Arc<Scenario>>>; FILES.len()] = [const { OnceLock::new() }; FILES.len()];
+
+static ALL: LazyLock<Vec<Arc<Scenario>>> = LazyLock::new(|| {
+    // A test reads each of them, so that none is left out here.
+    FILES.iter().filter_map(|(slug, _)| by_slug(slug)).cloned().collect()
+});
+
+/// The title is taken from its line, so that a list of all scenarios does not have to parse them.
+static LISTED: LazyLock<Vec<(&str, &str)>> = LazyLock::new(|| {
+    let title = |text: &'static str| text.lines().find_map(|line| line.strip_prefix("title = \"")?.strip_suffix('"'));
+    FILES.iter().map(|&(slug, text)| (slug, title(text).unwrap_or(slug))).collect()
+});
+
+/// All built-in scenarios.
+pub(super) fn all() -> &'static [Arc<Scenario>] {
+    &ALL
+}
+
+/// Their slugs and titles.
+pub(super) fn listed() -> &'static [(&'static str, &'static str)] {
+    &LISTED
+}
+
+/// The one with this slug.
+pub(super) fn by_slug(slug: &str) -> Option<&'static Arc<Scenario>> {
+    let index = FILES.iter().position(|(known, _)| *known == slug)?;
+    SCENARIOS[index].get_or_init(|| Scenario::parse(slug, FILES[index].1).ok().map(Arc::new)).as_ref()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_built_in_file_is_a_scenario() {
+        for ((slug, title), (_, text)) in LISTED.iter().zip(FILES) {
+            let parsed = Scenario::parse(&format!("scenarios/{slug}.toml"), text).map_err(|error| error.to_string());
+            let parsed = parsed.unwrap();
+            assert_eq!((parsed.slug(), parsed.title()), (*slug, *title));
+            assert_eq!(by_slug(slug).map(|scenario| &**scenario), Some(&parsed));
+        }
+        assert_eq!(all().len(), LISTED.len());
+    }
+
+    #[test]
+    fn every_one_reads_back_from_its_text() {
+        for scenario in all() {
+            let read = Scenario::parse(&scenario.file_name(), &scenario.to_toml()).unwrap();
+            assert_eq!(read, **scenario, "{}", scenario.slug);
+        }
+    }
+
+    #[test]
+    fn what_was_set_over_a_text_is_told_at_its_head() {
+        let set = all()[0].set("protocol.acks", "none").unwrap();
+        let text = set.to_toml();
+        assert!(text.contains("#   --set 'protocol.acks=none'\n"), "{text}");
+        let read = Scenario::parse(&set.file_name(), &text).unwrap();
+        assert_eq!(read.settings, all()[0].settings, "it is a comment");
+    }
+}

@@ -1,0 +1,122 @@
+//! The fields of a scenario one by one, so that two scenarios can be compared by key.
+
+use replicarium_engine::notation::Value;
+use toml::de::{DeArray, DeTable, DeValue};
+
+use super::Scenario;
+use super::document::{self, Document, Override};
+use super::tries::VARIATION;
+
+/// The fields that change nothing of a run, and those that are compared as a whole.
+const NOT_SETTINGS: [&str; 12] =
+    ["version", "title", "teaches", "story", "invitation", "seed", "until", "at", "chaos", "expect", "try", VARIATION];
+
+impl Scenario {
+    /// The settings that its text names, with what was set over it: keys such as `protocol.acks`, and values as in TOML.
+    /// What happens by itself is no setting.
+    #[must_use]
+    pub fn named_settings(&self) -> Vec<(String, String)> {
+        let overrides = self.overrides_in_effect();
+        let placed = document::place(&self.source, &overrides);
+        let file = self.file_name();
+        let mut settings = Vec::new();
+        // It was read before, so it can be read again.
+        if let Ok(document) = Document::parse(&file, &self.source, &overrides, &placed) {
+            gather_table(document.root(), "", &mut settings);
+        }
+        settings.retain(|(key, _)| !NOT_SETTINGS.iter().any(|other| is_under(key, other)));
+        settings
+    }
+
+    /// What was set over the text, with the settings of the variation in its place.
+    fn overrides_in_effect(&self) -> Vec<Override> {
+        let varied = || self.tried().map_or_else(Vec::new, |tried| tried.settings.clone());
+        let mut overrides = Vec::new();
+        if !self.overrides.iter().any(|one| one.key == VARIATION) {
+            overrides.extend(varied());
+        }
+        for one in &self.overrides {
+            if one.key == VARIATION { overrides.extend(varied()) } else { overrides.push(one.clone()) }
+        }
+        overrides
+    }
+
+    /// The value of a rule of the policy where no text names it, in the words of a scenario; none for what has no
+    /// short one.
+    #[must_use]
+    pub fn rule(&self, key: &str) -> Option<String> {
+        if key == "cluster.coordinators" {
+            return Some(self.settings.coordinators.to_string());
+        }
+        let name = key.strip_prefix("policy.").or_else(|| key.strip_prefix("protocol."))?;
+        let value = self.settings.policy.value(name)?;
+        match value {
+            Value::Word(word) => Some(word.to_owned()),
+            Value::Number(_) | Value::Switch(_) => Some(value.to_string()),
+            Value::Time(_) | Value::Never | Value::Table { .. } => None,
+        }
+    }
+
+    /// The first rule of the files' protocol with another value than it has: what is compared where nobody says what. None if
+    /// the protocol offers no rules.
+    #[must_use]
+    pub fn another_rule(&self) -> Option<Override> {
+        let policy = &self.settings.policy;
+        let (offered, value) = policy
+            .files
+            .offered()
+            .iter()
+            .find_map(|offered| Some((offered, offered.another(&policy.value(offered.name)?)?.0)))?;
+        // A single word needs no quotation marks.
+        let value = if value.contains(' ') { value } else { value.trim_matches('"') };
+        Some(Override { key: format!("protocol.{}", offered.name), value: value.to_owned() })
+    }
+}
+
+fn is_under(key: &str, field: &str) -> bool {
+    key.strip_prefix(field).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+}
+
+fn gather_table(table: &DeTable<'_>, outer: &str, settings: &mut Vec<(String, String)>) {
+    for (key, value) in table {
+        let name = key.get_ref();
+        let key = if outer.is_empty() { name.to_string() } else { format!("{outer}.{name}") };
+        gather(value.get_ref(), key, settings);
+    }
+}
+
+fn gather(value: &DeValue<'_>, key: String, settings: &mut Vec<(String, String)>) {
+    match value {
+        DeValue::Table(table) => gather_table(table, &key, settings),
+        DeValue::Array(array) if has_tables(array) => {
+            for (number, entry) in (1..).zip(array.iter()) {
+                gather(entry.get_ref(), format!("{key}[{number}]"), settings);
+            }
+        }
+        other => settings.push((key, shown(other))),
+    }
+}
+
+fn has_tables(array: &DeArray<'_>) -> bool {
+    array.iter().any(|entry| matches!(entry.get_ref(), DeValue::Table(_)))
+}
+
+/// A value in one line; texts without quotation marks, as settings are given.
+fn shown(value: &DeValue<'_>) -> String {
+    match value {
+        DeValue::String(text) => text.to_string(),
+        DeValue::Integer(number) => number.as_str().to_owned(),
+        DeValue::Float(number) => number.as_str().to_owned(),
+        DeValue::Boolean(is_so) => is_so.to_string(),
+        DeValue::Datetime(moment) => moment.to_string(),
+        DeValue::Array(array) => {
+            let entries: Vec<String> = array.iter().map(|entry| shown(entry.get_ref())).collect();
+            format!("[{}]", entries.join(", "))
+        }
+        DeValue::Table(table) => {
+            let fields: Vec<String> =
+                table.iter().map(|(key, value)| format!("{} = {}", key.get_ref(), shown(value.get_ref()))).collect();
+            format!("{{ {} }}", fields.join(", "))
+        }
+    }
+}

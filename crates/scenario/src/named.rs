@@ -1,0 +1,260 @@
+//! Settings as people type them: `acks = 1`, `fencing off`, `lease 150 ms`.
+
+use std::borrow::Cow;
+
+use replicarium_engine::replication::ProtocolKind;
+use replicarium_engine::replication::offered::{Choice, Offered};
+use strsim::normalized_damerau_levenshtein;
+
+use super::document::Override;
+
+/// How alike two words have to be, from 0 for nothing in common to 1 for the same.
+const LIKENESS_MIN: f64 = 0.7;
+
+/// A setting by its section and its name, and by which names people may call it.
+type Names = (&'static str, &'static str, &'static [&'static str]);
+
+/// The rules by which failures are handled, as far as they can change while a cluster runs.
+const CONTROL: [Names; 5] = [
+    ("policy", "failover", &["failover"]),
+    ("policy", "checksums", &["checksums", "checksum"]),
+    ("policy", "detector", &["detector", "suspect after"]),
+    ("policy", "scrub_every", &["scrub_every", "scrub every", "scrub"]),
+    ("policy", "repair_after", &["repair_after", "repair after"]),
+];
+
+/// Settings that hold from the beginning of a run.
+const FROM_THE_BEGINNING: [Names; 8] = [
+    ("protocol", "name", &["protocol"]),
+    ("policy", "read_lease", &["read_lease", "read lease", "lease"]),
+    ("policy", "heartbeat_every", &["heartbeat_every", "heartbeat every", "heartbeats", "heartbeat"]),
+    ("cluster", "coordinators", &["coordinators"]),
+    ("cluster", "service_time", &["service_time", "service time"]),
+    ("disk", "sync_time", &["sync_time", "sync time"]),
+    ("network", "between_zones", &["between_zones", "between zones", "latency"]),
+    ("network", "within_zone", &["within_zone", "within zone", "latency within a zone"]),
+];
+
+/// A setting that people may mean.
+struct Setting {
+    section: &'static str,
+    name: &'static str,
+    /// What it may be called, in small letters.
+    called: Vec<Cow<'static, str>>,
+    /// How the folder of its protocol offers it.
+    offered: Option<&'static Offered>,
+}
+
+impl Setting {
+    fn key(&self) -> String {
+        format!("{}.{}", self.section, self.name)
+    }
+}
+
+impl From<Names> for Setting {
+    fn from((section, name, called): Names) -> Self {
+        let called = called.iter().copied().map(Cow::Borrowed).collect();
+        Self { section, name, called, offered: None }
+    }
+}
+
+/// The rules of all protocols, as their folders name and offer them: those that can change while a cluster runs, or the others.
+fn own_rules(can_change: bool) -> impl Iterator<Item = Setting> {
+    ProtocolKind::with_rules().flat_map(move |(_, protocol)| {
+        let changeable = protocol.changeable();
+        let rules = protocol.names().into_iter().filter(move |name| changeable.contains(name) == can_change);
+        rules.map(move |name| {
+            let offered = protocol.offered().iter().find(|offered| offered.name == name);
+            let mut called = vec![Cow::Borrowed(name), Cow::Owned(name.replace('_', " "))];
+            if let Some(offered) = offered {
+                called.push(Cow::Owned(offered.label.to_lowercase()));
+                called.extend(offered.also.iter().copied().map(Cow::Borrowed));
+            }
+            Setting { section: "protocol", name, called, offered }
+        })
+    })
+}
+
+/// The rules that can change while a cluster runs.
+fn rules() -> impl Iterator<Item = Setting> {
+    CONTROL.into_iter().map(Setting::from).chain(own_rules(true))
+}
+
+/// What holds from the beginning of a run.
+fn beginnings() -> impl Iterator<Item = Setting> {
+    FROM_THE_BEGINNING.into_iter().map(Setting::from).chain(own_rules(false))
+}
+
+/// What follows a name as its value: `= 1`, ` 1`, ` to 1`.
+pub(super) fn value_of<'a>(line: &'a str, name: &str) -> Option<&'a str> {
+    let rest = rest_after(line, name).or_else(|| {
+        line.get(..name.len())
+            .filter(|start| start.eq_ignore_ascii_case(name))
+            .and_then(|_| line.get(name.len()..))
+            .filter(|rest| rest.starts_with('='))
+    })?;
+    let value = rest.trim_start().strip_prefix('=').unwrap_or(rest).trim();
+    let value = value.strip_prefix("to ").unwrap_or(value);
+    (!value.is_empty()).then_some(value)
+}
+
+/// The setting that a line names, and the value that follows.
+fn find(line: &str, settings: impl Iterator<Item = Setting>) -> Option<(Setting, &str)> {
+    let line = rest_after(line, "set").unwrap_or(line);
+    // “ack when” is another rule than “ack”.
+    let found = settings.filter_map(|setting| {
+        let key = setting.key();
+        let called = setting.called.iter().map(|name| &**name).chain([key.as_str()]);
+        let (length, value) =
+            called.filter_map(|name| Some((name.len(), value_of(line, name)?))).max_by_key(|(length, _)| *length)?;
+        Some((length, setting, value))
+    });
+    found.max_by_key(|(length, ..)| *length).map(|(_, setting, value)| (setting, value))
+}
+
+/// A rule of the policy by its name, and its value as a scenario writes it: `failover = manual`, `set checksums off`.
+pub(super) fn policy_rule(line: &str) -> Option<(&'static str, String)> {
+    find(line, rules()).map(|(setting, value)| (setting.name, written(&setting, value)))
+}
+
+/// Reads a setting of the policy as people type it, such as `checksums off` or `failover = manual`; none if it is not one of these.
+#[must_use]
+pub fn setting_from_line(line: &str) -> Option<Override> {
+    find(line.trim(), rules()).map(|(setting, value)| Override { key: setting.key(), value: written(&setting, value) })
+}
+
+/// Reads a setting over a scenario as people type it: any with its whole key, such as `network.between_zones = 20 ms`, and
+/// those of the policy without.
+#[must_use]
+pub fn override_from_line(line: &str) -> Option<Override> {
+    // A key with a point or a bracket is the whole name of a setting.
+    let is_whole = line.split_once('=').is_some_and(|(key, _)| key.contains(['.', '[']));
+    let loose = if is_whole { None } else { setting_from_line(line).or_else(|| from_the_beginning(line)) };
+    loose.or_else(|| Override::from_line(line))
+}
+
+/// Reads a setting that holds from the beginning of a run, such as `lease = 150 ms`; none if it is not one of these.
+#[must_use]
+pub fn from_the_beginning(line: &str) -> Option<Override> {
+    let (setting, value) = find(line.trim(), beginnings())?;
+    // A lease is the only one of these that there may not be.
+    let value = if setting.name == "read_lease" && matches!(value, "off" | "none") { "never" } else { value };
+    Some(Override { key: setting.key(), value: value.to_owned() })
+}
+
+/// The setting that is most like that of a line, with the line's value; none if nothing is like it.
+#[must_use]
+pub fn nearest_setting(line: &str) -> Option<String> {
+    nearest(line, names(), |meant| setting_from_line(meant).or_else(|| from_the_beginning(meant)).is_some())
+}
+
+/// All names by which people may call a setting, but for whole keys.
+pub(super) fn names() -> impl Iterator<Item = Cow<'static, str>> {
+    rules().chain(beginnings()).flat_map(|setting| setting.called)
+}
+
+/// The line that begins with one of these names, is most like this one, and is understood.
+pub(super) fn nearest(
+    line: &str,
+    names: impl Iterator<Item = Cow<'static, str>>,
+    is_understood: impl Fn(&str) -> bool,
+) -> Option<String> {
+    let typed: Vec<&str> = line.split([' ', '=']).filter(|word| !word.is_empty()).collect();
+    let mut alike: Vec<(f64, String)> = Vec::new();
+    for known in names {
+        let (start, rest) = typed.split_at(known.split(' ').count().min(typed.len()));
+        let likeness = normalized_damerau_levenshtein(&start.join(" ").to_lowercase(), &known);
+        if likeness < LIKENESS_MIN {
+            continue;
+        }
+        let with_sign = if line.contains('=') && !rest.is_empty() { " = " } else { " " };
+        let meant = format!("{known}{with_sign}{}", rest.join(" ")).trim_end().to_owned();
+        if meant != line && is_understood(&meant) {
+            alike.push((likeness, meant));
+        }
+    }
+    alike.into_iter().max_by(|(one, _), (other, _)| one.total_cmp(other)).map(|(_, meant)| meant)
+}
+
+/// A value as a scenario has to write it.
+fn written(setting: &Setting, value: &str) -> String {
+    let plain = value.trim_matches('"');
+    let choice = setting.offered.map(|offered| offered.choice);
+    let is_switch = setting.name == "checksums" || choice == Some(Choice::Switch);
+    let called = |(_, label): &&(&str, &str)| label.eq_ignore_ascii_case(plain);
+    if let Some((value, _)) = choice.and_then(|choice| choice.values().iter().find(called)) {
+        return (*value).to_owned();
+    }
+    match plain.to_lowercase().as_str() {
+        "on" | "yes" if is_switch => "true".to_owned(),
+        "off" | "no" if is_switch => "false".to_owned(),
+        "off" | "none" if setting.name == "scrub_every" => "\"never\"".to_owned(),
+        "coordinator" if setting.name == "failover" => "\"automatic\"".to_owned(),
+        "operator" | "an operator" | "by hand" if setting.name == "failover" => "\"manual\"".to_owned(),
+        _ if setting.name == "detector" && !plain.starts_with('{') => format!("{{ time_out = \"{plain}\" }}"),
+        lower if plain.starts_with('{') || plain.parse::<u64>().is_ok() || matches!(lower, "true" | "false") => {
+            plain.to_owned()
+        }
+        lower => format!("\"{}\"", lower.replace(['"', '\\'], "")),
+    }
+}
+
+/// What follows a verb of one or several words, whatever its letters' case.
+pub(super) fn rest_after<'a>(line: &'a str, verb: &str) -> Option<&'a str> {
+    let mut rest = line.trim_start();
+    for word in verb.split(' ') {
+        let start = rest.get(..word.len()).filter(|start| start.eq_ignore_ascii_case(word))?;
+        rest = &rest[start.len()..];
+        if !rest.is_empty() && !rest.starts_with(char::is_whitespace) {
+            return None;
+        }
+        rest = rest.trim_start();
+    }
+    Some(rest)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_setting_is_understood_as_people_type_it() {
+        for (line, key, value) in [
+            ("acks=1", "protocol.acks", "1"),
+            ("acks = none", "protocol.acks", "\"none\""),
+            ("Fencing off", "protocol.fencing", "false"),
+            ("set window to 4", "protocol.window", "4"),
+            ("suspect after 90 ms", "policy.detector", "{ time_out = \"90 ms\" }"),
+            ("an ack means memory", "protocol.ack_when", "\"in memory\""),
+            ("in_flight=4", "protocol.in_flight", "4"),
+            ("in flight 4", "protocol.in_flight", "4"),
+            ("on their way at once = 4", "protocol.in_flight", "4"),
+            ("apportioned reads on", "protocol.apportioned_reads", "true"),
+        ] {
+            let read = setting_from_line(line).unwrap_or_else(|| panic!("{line}"));
+            assert_eq!((read.key.as_str(), read.value.as_str()), (key, value), "{line}");
+        }
+        assert_eq!(setting_from_line("kill S1"), None);
+        assert_eq!(setting_from_line("fencing"), None);
+    }
+
+    #[test]
+    fn what_holds_from_the_beginning_has_short_names_too() {
+        for (line, key, value) in [
+            ("lease = 150 ms", "policy.read_lease", "150 ms"),
+            ("set heartbeat every 20 ms", "policy.heartbeat_every", "20 ms"),
+            ("latency=50 ms", "network.between_zones", "50 ms"),
+            ("latency within a zone = 2 ms", "network.within_zone", "2 ms"),
+            ("coordinators 3", "cluster.coordinators", "3"),
+            ("drop after 300 ms", "protocol.drop_after", "300 ms"),
+        ] {
+            let read = from_the_beginning(line).unwrap_or_else(|| panic!("{line}"));
+            assert_eq!((read.key.as_str(), read.value.as_str()), (key, value), "{line}");
+            assert_eq!(override_from_line(line), Some(read), "{line}");
+        }
+        assert_eq!(from_the_beginning("acks = 1"), None);
+        assert_eq!(from_the_beginning("lease"), None);
+        assert_eq!(nearest_setting("fencin = off").as_deref(), Some("fencing = off"));
+        assert_eq!(nearest_setting("colour = red"), None);
+    }
+}

@@ -1,0 +1,121 @@
+//! Scenarios as version 1 of the format had them: the rules of the protocol stood in `[policy]`, beside those by which
+//! failures are handled.
+
+use std::borrow::Cow;
+
+use replicarium_engine::replication::ProtocolKind;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
+
+/// The section in which the rules of the protocol stand, and that in which they stood.
+const NOW: &str = "protocol";
+const BEFORE: &str = "policy";
+
+/// What was moved: the rules of the only protocol that there was for files.
+fn moved() -> Vec<&'static str> {
+    ProtocolKind::default().names()
+}
+
+/// The key of a setting as it is called now: `protocol.acks` for `policy.acks`.
+#[must_use]
+pub fn modern_key(key: &str) -> Cow<'_, str> {
+    let name = key.strip_prefix(BEFORE).and_then(|rest| rest.strip_prefix('.'));
+    match name {
+        Some(name) if moved().into_iter().any(|own| Some(own) == name.split(['.', '[']).next()) => {
+            Cow::Owned(format!("{NOW}.{name}"))
+        }
+        _ => Cow::Borrowed(key),
+    }
+}
+
+/// Moves what stands where version 1 had it, if the text is of that version. Returns the names of what was moved.
+pub(super) fn modernise(root: &mut DeTable<'_>) -> Vec<&'static str> {
+    let is_old =
+        matches!(root.get("version").map(Spanned::get_ref), Some(DeValue::Integer(one)) if one.as_str() == "1");
+    let Some(policy) = root.get_mut(BEFORE).filter(|_| is_old) else { return Vec::new() };
+    let span = policy.span();
+    let DeValue::Table(policy) = policy.get_mut() else { return Vec::new() };
+    let names: Vec<&str> = moved().into_iter().filter(|name| policy.contains_key(*name)).collect();
+    let moved: Vec<_> = names.iter().filter_map(|name| policy.remove_entry(*name)).collect();
+    if moved.is_empty() {
+        return names;
+    }
+    let key = Spanned::new(span.clone(), Cow::Borrowed(NOW));
+    let now = root.entry(key).or_insert_with(|| Spanned::new(span, DeValue::Table(DeTable::new())));
+    if let DeValue::Table(now) = now.get_mut() {
+        now.extend(moved);
+    }
+    names
+}
+
+/// How to write a text anew, if something in it was moved.
+pub(super) fn advice(source: &str) -> Option<String> {
+    let mut root = DeTable::parse(source).ok()?;
+    let moved = modernise(root.get_mut());
+    let list = match moved.as_slice() {
+        [] => return None,
+        [one] => (*one).to_owned(),
+        [before @ .., last] => format!("{} and {last}", before.join(", ")),
+    };
+    let belongs = if moved.len() == 1 { "belongs" } else { "belong" };
+    Some(format!("{list} {belongs} in [{NOW}] now, no longer in [{BEFORE}]; move that, and write version = 2"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Scenario;
+
+    const HEAD: &str = "title = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\n";
+
+    fn read(text: &str) -> Result<Scenario, String> {
+        let (version, rest) = text.split_once('\n').unwrap();
+        Scenario::parse("x.toml", &format!("{version}\n{HEAD}{rest}")).map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn a_text_of_version_1_is_read_as_what_it_meant_and_says_how_to_write_it_anew() {
+        let old = read("version = 1\n[policy]\nacks = 1\nwindow = 4\nfailover = \"manual\"\n").unwrap();
+        let new = "version = 2\n[protocol]\nname = \"primary-replica\"\nacks = 1\nwindow = 4\n[policy]\nfailover = \"manual\"\n";
+        let new = read(new).unwrap();
+        assert_eq!(old.settings, new.settings);
+        assert_eq!(old.named_settings().len() + 1, new.named_settings().len(), "the name is said too");
+        let advice =
+            "acks and window belong in [protocol] now, no longer in [policy]; move that, and write version = 2";
+        assert_eq!((old.advice().as_deref(), new.advice()), (Some(advice), None));
+        assert_eq!(read("version = 1\n[policy]\nfailover = \"manual\"\n").unwrap().advice(), None);
+    }
+
+    #[test]
+    fn a_text_of_version_2_keeps_to_its_sections() {
+        let wrong = read("version = 2\n[policy]\nacks = 1\n").unwrap_err();
+        assert!(wrong.starts_with("x.toml, line 7, policy.acks: unknown field `acks`"), "{wrong}");
+        let wrong = read("version = 2\n[protocol]\nwindow = 1\nname = \"one copy\"\n").unwrap_err();
+        assert!(wrong.contains("expected \"primary-replica\""), "{wrong}");
+    }
+
+    #[test]
+    fn what_was_counted_by_another_name_is_read_and_told_by_that_of_now() {
+        let counts = |what: &str| {
+            let expect = format!("version = 2\n[[expect]]\ncount = \"{what}\"\nat_most = 0\n");
+            read(&expect).map(|scenario| scenario.expectations)
+        };
+        let now = counts("corrupt reads").unwrap();
+        assert_eq!(counts("damaged reads"), Ok(now));
+        let wrong = counts("broken reads").unwrap_err();
+        assert!(wrong.contains("\"corrupt reads\"") && !wrong.contains("damaged"), "{wrong}");
+    }
+
+    #[test]
+    fn keys_have_the_names_of_now() {
+        for (key, expected) in [
+            ("policy.acks", "protocol.acks"),
+            ("policy.when_short.time_out", "protocol.when_short.time_out"),
+            ("policy.failover", "policy.failover"),
+            ("protocol.acks", "protocol.acks"),
+            ("policy", "policy"),
+        ] {
+            assert_eq!(modern_key(key), expected);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+//! Times that the fields of a scenario name, judged by how long they may be.
+
+use replicarium_engine::notation::{Duration, PERIOD_MIN, WAIT_LIMIT};
+use replicarium_engine::sim::Span;
+
+use super::error::Problem;
+
+/// Takes over what was said.
+pub(super) fn set<T>(target: &mut T, value: Option<T>) {
+    if let Some(value) = value {
+        *target = value;
+    }
+}
+
+/// A time that may be zero.
+pub(super) fn setting(field: &str, time: Option<Duration>) -> Result<Option<Span>, Problem> {
+    match time {
+        Some(Duration(span)) if span > WAIT_LIMIT => Err(Problem::new(field, "expected at most a day")),
+        time => Ok(time.map(|time| time.0)),
+    }
+}
+
+/// A time after which something comes round again.
+pub(super) fn period(field: &str, time: Option<Duration>) -> Result<Option<Span>, Problem> {
+    match time {
+        Some(Duration(span)) if !(PERIOD_MIN..=WAIT_LIMIT).contains(&span) => {
+            Err(Problem::new(field, "expected a time from 1 ms to a day"))
+        }
+        time => Ok(time.map(|time| time.0)),
+    }
+}

@@ -1,0 +1,265 @@
+//! The table of two outcomes: each number in A and in B, the difference, and what is better.
+
+use replicarium_engine::check::{Operations, Times};
+use replicarium_engine::sim::Span;
+
+use super::measure::{Favours, Judgement, Measure};
+use super::outcome::{Recovery, RunOutcome};
+
+/// A share of the operations that is worth a sentence: more than one in so many.
+const MUCH_ONE_IN: u64 = 20;
+/// So much longer without a primary is worth a sentence.
+const LONG: Span = Span::from_millis(500);
+
+/// Tells a difference that is worth a sentence.
+type Told = fn(&OutcomeRow) -> Option<String>;
+
+/// One line of the table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OutcomeRow {
+    /// A short name that stays the same, such as `lost`.
+    pub key: &'static str,
+    /// What is measured, for people.
+    pub label: String,
+    /// In A.
+    pub a: Measure,
+    /// In B.
+    pub b: Measure,
+    /// How B compares with A.
+    pub judgement: Judgement,
+}
+
+/// Builds the lines.
+struct Rows<'a> {
+    worlds: [&'a RunOutcome; 2],
+    rows: Vec<OutcomeRow>,
+}
+
+impl Rows<'_> {
+    fn add(&mut self, key: &'static str, label: &str, favours: Favours, measure: impl Fn(&RunOutcome) -> Measure) {
+        let [a, b] = self.worlds.map(measure);
+        self.rows.push(OutcomeRow { key, label: label.to_owned(), a, b, judgement: a.judge(b, favours) });
+    }
+
+    fn any(&self, is_so: impl Fn(&RunOutcome) -> bool) -> bool {
+        self.worlds.iter().any(|world| is_so(world))
+    }
+}
+
+/// What came of two runs. What neither of them has is left out: calls where there is no service, reads where nobody reads.
+pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
+    let mut rows = Rows { worlds: [a, b], rows: Vec::new() };
+    let count = |count: usize| Measure::Count(u64::try_from(count).unwrap_or(u64::MAX));
+    let has_files = rows.any(|world| !world.files.is_empty());
+    if has_files || rows.any(|world| world.metrics.writes.started > 0) {
+        rows.add("lost", "Lost after the ok", Favours::Less, |world| count(world.lost));
+    }
+    if rows.any(|world| world.metrics.reads.started > 0) {
+        rows.add("staleReads", "Stale reads", Favours::Less, |world| Measure::Count(world.metrics.stale_reads));
+        rows.add("corruptReads", "Corrupt reads", Favours::Less, |world| Measure::Count(world.metrics.corrupt_reads));
+    }
+    if has_files {
+        let label = match (a.files.as_slice(), b.files.as_slice()) {
+            ([one], [two]) if one == two => format!("Fresh copies of {one}"),
+            _ => "Fresh copies".to_owned(),
+        };
+        rows.add("freshCopies", &label, Favours::More, |world| {
+            let (fresh, all) = world.fresh;
+            Measure::Of(fresh as u64, all as u64)
+        });
+    }
+    add_operations(&mut rows);
+    let needs_primary = rows.any(|world| world.without_primary.is_some());
+    if needs_primary {
+        rows.add("withoutPrimary", "Without a primary", Favours::Less, |world| {
+            world.without_primary.map_or(Measure::Missing, Measure::Span)
+        });
+    }
+    rows.add("faultToOk", "From a fault to the next ok", Favours::Less, |world| match world.recovery {
+        Recovery::None => Measure::Missing,
+        Recovery::After(span) => Measure::Span(span),
+        Recovery::Never => Measure::Never,
+    });
+    if needs_primary {
+        rows.add("promotions", "New primaries", Favours::Neither, |world| {
+            world.without_primary.map_or(Measure::Missing, |_| Measure::Count(world.metrics.failover_count))
+        });
+    }
+    rows.add("sentBytes", "Sent over links", Favours::Less, |world| Measure::Bytes(world.metrics.sent_bytes));
+    rows.add("writtenBytes", "Written to disks", Favours::Less, |world| Measure::Bytes(world.metrics.written_bytes));
+    rows.add("storedBytes", "Stored on disks", Favours::Less, |world| Measure::Bytes(world.metrics.stored_bytes));
+    rows.rows
+}
+
+fn add_operations(rows: &mut Rows<'_>) {
+    if rows.any(|world| world.metrics.writes.started > 0) {
+        let told = |operations: &Operations| Measure::Of(operations.ok, operations.started);
+        rows.add("writesOk", "Writes acknowledged", Favours::More, |world| told(&world.metrics.writes));
+        rows.add("writesUnknown", "Writes, outcome unknown", Favours::Less, |world| {
+            Measure::Count(world.metrics.writes.unknown)
+        });
+        rows.add("writesRefused", "Writes refused", Favours::Less, |world| {
+            Measure::Count(world.metrics.writes.refused)
+        });
+        rows.add("timeToOkP50", "Time to ok, p50", Favours::Less, |world| {
+            percentile(&world.metrics.writes.latency, |times| times.median)
+        });
+        rows.add("timeToOkP99", "Time to ok, p99", Favours::Less, |world| {
+            percentile(&world.metrics.writes.latency, |times| times.p99)
+        });
+        rows.add("longestGap", "Longest wait for a write's ok", Favours::Less, |world| {
+            let writes = &world.metrics.writes;
+            if writes.started == 0 { Measure::Missing } else { Measure::Span(writes.longest_gap) }
+        });
+    }
+    for (kind, ok, failed, label) in [(0, "readsOk", "readsFailed", "Reads"), (1, "callsOk", "callsFailed", "Calls")] {
+        let of = |world: &RunOutcome| if kind == 0 { world.metrics.reads } else { world.metrics.calls };
+        if rows.any(|world| of(world).started > 0) {
+            rows.add(ok, &format!("{label} answered"), Favours::More, |world| {
+                Measure::Of(of(world).ok, of(world).started)
+            });
+            rows.add(failed, &format!("{label} without an answer"), Favours::Less, |world| {
+                Measure::Count(of(world).unknown + of(world).refused)
+            });
+        }
+    }
+}
+
+fn percentile(times: &Times, of: impl Fn(&Times) -> Span) -> Measure {
+    if times.count == 0 { Measure::Missing } else { Measure::Percentile(of(times)) }
+}
+
+/// What came of it, in one or two sentences.
+pub(super) fn summary(rows: &[OutcomeRow]) -> String {
+    let find = |key: &str| rows.iter().find(|row| row.key == key);
+    let mut sentences = Vec::new();
+    if let Some(OutcomeRow { a: Measure::Count(a), b: Measure::Count(b), .. }) = find("lost") {
+        let files = |count: u64| match count {
+            0 => "none".to_owned(),
+            1 => "1".to_owned(),
+            count => count.to_string(),
+        };
+        if a == b && *a == 0 {
+            sentences.push("Neither loses a file after its ok.".to_owned());
+        } else if a == b {
+            sentences.push(format!("Both lose {} after the ok.", plural(*a, "file")));
+        } else if *a > *b {
+            sentences.push(format!("A loses {} after the ok, B loses {}.", plural(*a, "file"), files(*b)));
+        } else {
+            sentences.push(format!("B loses {} after the ok, A loses {}.", plural(*b, "file"), files(*a)));
+        }
+    }
+    let differences: [(&str, Told); 8] = [
+        ("staleReads", |row| counted(row, "stale read")),
+        ("corruptReads", |row| counted(row, "corrupt read")),
+        ("writesOk", |row| answered(row, "writes get an ok")),
+        ("readsOk", |row| answered(row, "reads are answered")),
+        ("callsOk", |row| answered(row, "calls are answered")),
+        ("withoutPrimary", without_primary),
+        ("faultToOk", |row| sooner(row, "After a fault, B's next ok comes")),
+        ("timeToOkP50", |row| sooner(row, "At the median, B's ok comes")),
+    ];
+    let greatest = differences.iter().find_map(|(key, told)| told(find(key)?));
+    sentences.extend(greatest);
+    if sentences.is_empty() {
+        let differs = rows.iter().any(|row| row.judgement != Judgement::Same);
+        sentences.push(if differs { "The two runs end differently." } else { "The two runs end the same." }.to_owned());
+    }
+    sentences.join(" ")
+}
+
+/// Something bad of which the worlds have different numbers.
+fn counted(row: &OutcomeRow, noun: &str) -> Option<String> {
+    let (Measure::Count(a), Measure::Count(b)) = (row.a, row.b) else { return None };
+    (a != b).then(|| format!("A has {}, B has {b}.", plural(a, noun)))
+}
+
+/// How many operations were answered, if one world leaves far more of them without an answer: what is under way at the
+/// end is no difference.
+fn answered(row: &OutcomeRow, what: &str) -> Option<String> {
+    let (Measure::Of(a, all_a), Measure::Of(b, all_b)) = (row.a, row.b) else { return None };
+    let (open_a, open_b) = (all_a.saturating_sub(a), all_b.saturating_sub(b));
+    let is_much = open_a.abs_diff(open_b) * MUCH_ONE_IN > all_a.max(all_b);
+    is_much.then(|| format!("In A {a} of {all_a} {what}, in B {b} of {all_b}."))
+}
+
+/// How long there was no primary, if that is a matter of more than a moment.
+fn without_primary(row: &OutcomeRow) -> Option<String> {
+    let (Measure::Span(a), Measure::Span(b)) = (row.a, row.b) else { return None };
+    let is_long = a.as_micros().abs_diff(b.as_micros()) >= LONG.as_micros();
+    is_long.then(|| format!("A is without a primary for {}, B for {}.", shown_span(a), shown_span(b)))
+}
+
+/// How much sooner or later something comes in B.
+fn sooner(row: &OutcomeRow, what: &str) -> Option<String> {
+    match (row.a, row.b) {
+        (Measure::Never, Measure::Span(_)) => {
+            return Some("After a fault no ok ever comes in A; in B it does.".to_owned());
+        }
+        (Measure::Span(_), Measure::Never) => {
+            return Some("After a fault no ok ever comes in B; in A it does.".to_owned());
+        }
+        _ => {}
+    }
+    let delta = row.a.delta(row.b).filter(|_| row.judgement != Judgement::Same)?;
+    let than = if delta > 0 { "later" } else { "sooner" };
+    Some(format!("{what} {} {than}.", shown_span(Span::from_micros(delta.unsigned_abs()))))
+}
+
+pub(super) fn plural(count: u64, noun: &str) -> String {
+    if count == 1 { format!("1 {noun}") } else { format!("{count} {noun}s") }
+}
+
+/// Milliseconds with one decimal below a second, else seconds with three.
+pub(super) fn shown_span(span: Span) -> String {
+    let micros = span.as_micros();
+    if micros >= 1_000_000 {
+        let milliseconds = micros / 1_000;
+        return format!("{}.{:03} s", milliseconds / 1_000, milliseconds % 1_000);
+    }
+    let tenths = (micros + 50) / 100;
+    format!("{}.{} ms", tenths / 10, tenths % 10)
+}
+
+fn shown_bytes(bytes: u64) -> String {
+    if bytes < 1_000 {
+        return format!("{bytes} B");
+    }
+    let (unit, size) = if bytes < 1_000_000 { ("kB", 1_000) } else { ("MB", 1_000_000) };
+    let tenths = bytes.saturating_mul(10) / size;
+    format!("{}.{} {unit}", tenths / 10, tenths % 10)
+}
+
+impl Measure {
+    /// For people, as in `18 of 20`, `56.8 ms` or `–`.
+    #[must_use]
+    pub fn shown(self) -> String {
+        match self {
+            Self::Count(count) => count.to_string(),
+            Self::Of(part, whole) => format!("{part} of {whole}"),
+            Self::Span(span) | Self::Percentile(span) => shown_span(span),
+            Self::Bytes(bytes) => shown_bytes(bytes),
+            Self::Never => "never".to_owned(),
+            Self::Missing => "–".to_owned(),
+        }
+    }
+}
+
+impl OutcomeRow {
+    /// The difference of B from A for people, as in `+34.9 ms`, `−1` or `0`.
+    #[must_use]
+    pub fn delta_shown(&self) -> String {
+        let Some(delta) = self.a.delta(self.b) else { return "–".to_owned() };
+        let size = delta.unsigned_abs();
+        let shown = match self.a {
+            Measure::Span(_) | Measure::Percentile(_) => shown_span(Span::from_micros(size)),
+            Measure::Bytes(_) => shown_bytes(size),
+            Measure::Count(_) | Measure::Of(..) | Measure::Never | Measure::Missing => size.to_string(),
+        };
+        match delta {
+            0 => shown,
+            1.. => format!("+{shown}"),
+            _ => format!("−{shown}"),
+        }
+    }
+}

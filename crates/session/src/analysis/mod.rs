@@ -1,0 +1,20 @@
+//! What is found out about a session: why a file was lost, which failures it would not survive, how two runs differ,
+//! and what caused an event.
+
+mod audit;
+mod causality;
+mod compare;
+mod why;
+
+pub use audit::{Audit, AuditFindings, AuditSettings, Fault, Finding, Harm, HarmDone, Progress};
+pub use causality::{
+    Absence, Arrow, Causality, Conclusion, Cone, Diagram, Fate, Heartbeats, Learned, Link, Outage, Point, Primacy,
+    Quiet, Sort, Wait,
+};
+pub use compare::{
+    Comparison, Contender, Contrast, Favours, FirstDifference, Happening, Judgement, Landmark, Measure, Mood,
+    OutcomeRow, Parting, Setup, Shared, Side, Situation, TOLD_LIMIT,
+};
+pub use why::{
+    Evidence, Explanation, Loss, Remedies, RemediesFound, Remedy, RemedyChange, Step, Told, Trouble, WhyError,
+};

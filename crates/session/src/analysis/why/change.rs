@@ -1,0 +1,180 @@
+//! Changes that may save a file, from the cheapest to the dearest: rules of the policy, each of which knows its price, and
+//! what else a scenario says.
+
+use replicarium_engine::client::ReadTarget;
+use replicarium_engine::replication::{ControlRemedy, Policy, PolicyChange, PolicyRemedy, Price};
+use replicarium_engine::sim::{ServerId, ZoneId};
+use replicarium_engine::world::{Command, Placement, ReadFrom, WorldSettings};
+use replicarium_scenario::Scenario;
+
+/// One change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RemedyChange {
+    /// A rule of the policy is another.
+    Rule(PolicyRemedy),
+    /// All reads go to the primary.
+    ReadFromPrimary,
+    /// The file has so many copies.
+    Copies {
+        /// How many; as many as there are servers is a copy on every one.
+        copies: u8,
+    },
+    /// The coordinator has three nodes.
+    ThreeCoordinators,
+    /// The cluster has one server more, in a zone of its own.
+    OneMoreServer,
+}
+
+impl RemedyChange {
+    /// The changes that would alter a run in which these rules held, from the cheapest to the dearest.
+    pub(super) fn candidates(scenario: &Scenario, policy: &Policy, copies: FileCopies) -> Vec<Self> {
+        let settings = &scenario.settings;
+        let servers = settings.servers.len();
+        let rules = policy.remedies(servers, copies.promoted_by_hand).into_iter().map(Self::Rule);
+        let mut found: Vec<Self> = rules.chain([Self::ReadFromPrimary]).collect();
+        if let Some(now) = copies.now {
+            // With one server a second copy takes a second server too, which is tried as a pair.
+            let most = u8::try_from(servers.max(2)).unwrap_or(u8::MAX).min(now.saturating_add(3));
+            found.extend(((now + 1)..=most).map(|copies| Self::Copies { copies }));
+        }
+        if settings.coordinators < 3 {
+            found.push(Self::ThreeCoordinators);
+        }
+        found.push(Self::OneMoreServer);
+        found.sort_by_key(|change| change.price());
+        found
+    }
+
+    fn price(self) -> Price {
+        match self {
+            Self::Rule(remedy) => remedy.price(),
+            Self::ReadFromPrimary => Price::Load,
+            Self::Copies { .. } => Price::Disks,
+            Self::ThreeCoordinators | Self::OneMoreServer => Price::Machines,
+        }
+    }
+
+    /// Whether the other one is the same, perhaps with another number.
+    pub(super) fn is_like(self, other: Self) -> bool {
+        match (self, other) {
+            (Self::Rule(one), Self::Rule(other)) => one.is_like(other),
+            _ => core::mem::discriminant(&self) == core::mem::discriminant(&other),
+        }
+    }
+
+    /// Makes the change in a scenario; `file` is the name of the file that it is about.
+    pub(super) fn apply(self, scenario: &mut Scenario, file: &str) {
+        let settings = &mut scenario.settings;
+        match self {
+            Self::Rule(remedy) => remedy.apply(&mut settings.policy),
+            Self::ReadFromPrimary => {
+                for client in &mut settings.clients {
+                    client.read_from = ReadTarget::Primary;
+                }
+            }
+            Self::Copies { copies } => {
+                let placement = placement_of(copies, settings);
+                for (name, _, of) in &mut scenario.files {
+                    if name == file {
+                        *of = placement;
+                    }
+                }
+            }
+            Self::ThreeCoordinators => settings.coordinators = 3,
+            Self::OneMoreServer => {
+                let used = |zone: &ZoneId| settings.servers.contains(zone);
+                let zone = (0..26).map(ZoneId).find(|zone| !used(zone)).unwrap_or(ZoneId(0));
+                settings.servers.push(zone);
+            }
+        }
+    }
+
+    /// The command as it is given in the changed run; none if it has no place there.
+    pub(super) fn translate(self, command: Command, file: &str, scenario: &Scenario) -> Option<Command> {
+        match (self, command) {
+            (Self::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover)), Command::Promote { .. }) => None,
+            (Self::ReadFromPrimary, Command::Read { file, .. }) => {
+                Some(Command::Read { file, from: ReadFrom::Primary })
+            }
+            // The placement of a file that is there already is no longer the write's to choose.
+            (Self::Copies { copies }, Command::Write { file: name, content, .. })
+                if name == file && !scenario.files.iter().any(|(opening, ..)| opening == file) =>
+            {
+                Some(Command::Write { file: name, content, placement: placement_of(copies, &scenario.settings) })
+            }
+            // The rule is as it is to be from the beginning, whatever an operator made of it.
+            (Self::Rule(remedy), Command::SetPolicy { changes }) => {
+                let changes: Vec<PolicyChange> =
+                    changes.into_iter().filter(|other| other.name() != remedy.name()).collect();
+                (!changes.is_empty()).then_some(Command::SetPolicy { changes })
+            }
+            (_, command) => Some(command),
+        }
+    }
+
+    /// What it costs, in words.
+    #[must_use]
+    pub fn cost(self) -> &'static str {
+        match self {
+            Self::Rule(remedy) => remedy.cost(),
+            Self::ReadFromPrimary => "more load on the primary, and longer trips for clients that are far from it",
+            Self::Copies { .. } => "space on more disks, and more acks for each write",
+            Self::ThreeCoordinators => "two more machines for the coordinator",
+            Self::OneMoreServer => "one more machine",
+        }
+    }
+
+    /// What it is, as an order with a small first letter.
+    #[must_use]
+    pub fn describe(self) -> String {
+        match self {
+            Self::Rule(remedy) => remedy.describe(),
+            Self::ReadFromPrimary => "read from the primary only".to_owned(),
+            Self::Copies { copies } => format!("keep {copies} copies of the file"),
+            Self::ThreeCoordinators => "run the coordinator on three nodes".to_owned(),
+            Self::OneMoreServer => "add one server".to_owned(),
+        }
+    }
+}
+
+/// What a search for a remedy must know of the file and the run.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct FileCopies {
+    /// How many copies the file has by its placement, unless it is on every server.
+    pub(super) now: Option<u8>,
+    /// Where its only copy is, if it has one only.
+    pub(super) home: Option<ServerId>,
+    /// Whether somebody promoted a server by hand.
+    pub(super) promoted_by_hand: bool,
+}
+
+impl FileCopies {
+    /// What the scenario and the commands say of a file.
+    pub(super) fn of<'a>(scenario: &Scenario, commands: impl Iterator<Item = &'a Command> + Clone, file: &str) -> Self {
+        let opening = scenario.files.iter().find(|(name, _, _)| name == file).map(|(_, _, placement)| *placement);
+        let written = |command: &Command| match command {
+            Command::Write { file: name, placement, .. } if name == file => Some(*placement),
+            _ => None,
+        };
+        let placement = opening.or_else(|| commands.clone().find_map(written));
+        let now = match placement {
+            Some(Placement::OneServer(_)) => Some(1),
+            Some(Placement::Ring { factor }) => Some(factor),
+            Some(Placement::EveryServer) | None => None,
+        };
+        let home = match placement {
+            Some(Placement::OneServer(server)) => Some(server),
+            _ => None,
+        };
+        let mut commands = commands;
+        Self { now, home, promoted_by_hand: commands.any(|command| matches!(command, Command::Promote { .. })) }
+    }
+}
+
+pub(super) fn placement_of(copies: u8, settings: &WorldSettings) -> Placement {
+    match copies {
+        0 | 1 => Placement::OneServer(ServerId(1)),
+        copies if usize::from(copies) >= settings.servers.len() => Placement::EveryServer,
+        factor => Placement::Ring { factor },
+    }
+}

@@ -1,0 +1,12 @@
+//! How long a check waits for a client in a copy of a world.
+
+use replicarium_engine::client::ClientSettings;
+use replicarium_engine::sim::Span;
+
+/// The longest that a client is waited for, even if its own timeout is longer: an audit has many cases.
+pub(crate) const PATIENCE_LIMIT: Span = Span::from_millis(10_000);
+
+/// How long a client waits for an answer.
+pub(crate) fn patience(client: Option<&ClientSettings>) -> Span {
+    client.map_or(Span::from_millis(1_000), |client| client.time_out)
+}

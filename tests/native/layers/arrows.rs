@@ -1,0 +1,129 @@
+//! Which module imports which: each name leads to the module that defines it, whoever hands it on.
+
+use core::fmt;
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{CRATES, Sources};
+
+/// For each folder, which of its rooms imports which other one, with an example.
+pub struct Arrows(BTreeMap<Vec<String>, BTreeMap<(String, String), String>>);
+
+/// One thing that a module uses.
+pub struct Use<'a> {
+    pub by: &'a [String],
+    pub name: &'a str,
+    /// The module that defines it.
+    pub of: Vec<String>,
+}
+
+impl fmt::Display for Use<'_> {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} imports {} of {}", self.by.join("::"), self.name, self.of.join("::"))
+    }
+}
+
+/// Follows every import of every module.
+pub fn uses(sources: &Sources) -> impl Iterator<Item = Use<'_>> {
+    sources.iter().flat_map(move |(by, source)| {
+        let imported = source.imports.iter().filter(|import| !import.is_public || source.mentions(&import.name));
+        let imported = imported.map(|import| &import.path);
+        let written = source.paths.iter().filter(|path| path.len() > 1);
+        imported.chain(written).filter_map(move |path| {
+            let of = definition(sources, by, path, 0)?;
+            Some(Use { by, name: path.last().map_or("", String::as_str), of })
+        })
+    })
+}
+
+/// Which rooms of which folders use each other.
+pub fn arrows(sources: &Sources) -> Arrows {
+    let mut found: BTreeMap<Vec<String>, BTreeMap<(String, String), String>> = BTreeMap::new();
+    for one in uses(sources) {
+        let (from, to) = (one.by, &one.of);
+        let shared = from.iter().zip(to).take_while(|(one, other)| one == other).count();
+        if let (Some(room), Some(other)) = (from.get(shared), to.get(shared)) {
+            let rooms = found.entry(from[..shared].to_vec()).or_default();
+            rooms.entry((room.clone(), other.clone())).or_insert_with(|| one.to_string());
+        }
+    }
+    Arrows(found)
+}
+
+/// The module in which the thing at the end of a path is defined; none if it is of another crate.
+fn definition(sources: &Sources, from: &[String], path: &[String], depth: usize) -> Option<Vec<String>> {
+    let (first, rest) = path.split_first()?;
+    let (mut module, mut rest) = match first.as_str() {
+        // The command line is a program of its own.
+        "crate" if from.first().is_some_and(|first| first == "bin") => (from[..2].to_vec(), rest),
+        "crate" => (from.iter().take(1).filter(|layer| is_crate(layer)).cloned().collect(), rest),
+        "replicarium" | "replicarium_engine" => (Vec::new(), rest),
+        "replicarium_session" if rest.first().is_some_and(|next| next == "analysis") => (Vec::new(), rest),
+        name if name.starts_with("replicarium_") => (vec![name.replace("replicarium_", "")], rest),
+        "self" => (from.to_vec(), rest),
+        "super" => {
+            let up = path.iter().take_while(|part| *part == "super").count();
+            (from[..from.len().checked_sub(up)?].to_vec(), &path[up..])
+        }
+        _ if is_module(sources, &below(from, first)) => (from.to_vec(), path),
+        _ => return None,
+    };
+    while let Some((next, after)) = rest.split_first().filter(|(next, _)| is_module(sources, &below(&module, next))) {
+        module = below(&module, next);
+        rest = after;
+    }
+    let Some((name, after)) = rest.split_first() else { return Some(module) };
+    // Whoever hands a name on has it from elsewhere. No name goes through as many hands as this.
+    let handed_on = sources.get(&module).into_iter().flat_map(|source| &source.imports);
+    let handed_on = handed_on.filter(|import| import.name == *name && depth < 10).find_map(|import| {
+        let path: Vec<String> = import.path.iter().chain(after).cloned().collect();
+        definition(sources, &module, &path, depth + 1)
+    });
+    Some(handed_on.unwrap_or(module))
+}
+
+/// Whether a layer is a crate by itself.
+fn is_crate(layer: &str) -> bool {
+    CRATES.iter().any(|(_, known)| *known == Some(layer))
+}
+
+/// Whether there is such a module: a file, or a folder of which only the files are given.
+fn is_module(sources: &Sources, path: &[String]) -> bool {
+    sources.range(path.to_vec()..).next().is_some_and(|(found, _)| found.starts_with(path))
+}
+
+fn below(module: &[String], name: &str) -> Vec<String> {
+    module.iter().cloned().chain([name.to_owned()]).collect()
+}
+
+impl Arrows {
+    /// An example of each import that is a part of a circle.
+    pub fn circles(&self) -> Vec<String> {
+        self.0.values().flat_map(circle).collect()
+    }
+
+    /// An example of each import of a layer by one that comes before it, or by or of one that has no place.
+    pub fn upwards(&self, layers: &[&str]) -> Vec<String> {
+        let place = |layer: &str| layers.iter().position(|known| *known == layer);
+        let goes_up = |(from, to): &(String, String)| match (place(from), place(to)) {
+            (Some(from), Some(to)) => from < to,
+            _ => true,
+        };
+        let rooms = self.0.get(&Vec::new()).into_iter().flatten();
+        rooms.filter(|(rooms, _)| goes_up(rooms)).map(|(_, example)| format!("upwards: {example}")).collect()
+    }
+}
+
+/// What is left once all rooms are gone that import nobody, or that nobody imports, and then those of which the same is
+/// true by now, and so on.
+fn circle(rooms: &BTreeMap<(String, String), String>) -> Vec<String> {
+    let mut left: BTreeMap<&(String, String), &String> = rooms.iter().collect();
+    loop {
+        let importing: BTreeSet<&String> = left.keys().copied().map(|(from, _)| from).collect();
+        let imported: BTreeSet<&String> = left.keys().copied().map(|(_, to)| to).collect();
+        let before = left.len();
+        left.retain(|(from, to), _| imported.contains(from) && importing.contains(to));
+        if left.len() == before {
+            return left.into_values().map(|example| format!("in a circle: {example}")).collect();
+        }
+    }
+}

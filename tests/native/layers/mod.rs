@@ -1,0 +1,135 @@
+//! The layers hold: no two modules import each other, and no layer imports one above it.
+//!
+//! A folder and the files in it are one module with rooms: they may know each other. Two rooms of one folder may not,
+//! neither directly nor by way of others.
+
+mod arrows;
+mod protocols;
+mod source;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use arrows::{Arrows, arrows};
+use source::Source;
+
+/// The layers, each of which may use only those before it.
+const LAYERS: [&str; 16] = [
+    "text",
+    "sim",
+    "notation",
+    "replication",
+    "client",
+    "event",
+    "check",
+    "world",
+    "scenario",
+    "session",
+    "analysis",
+    "course",
+    "report",
+    "api",
+    "page",
+    "bin",
+];
+
+/// The crates, and the layer that each one is, unless it has several.
+const CRATES: [(&str, Option<&str>); 7] = [
+    ("engine", None),
+    ("scenario", Some("scenario")),
+    ("session", None),
+    ("course", Some("course")),
+    ("report", Some("report")),
+    ("api", Some("api")),
+    ("page", Some("page")),
+];
+
+/// The modules of a program, by their paths.
+type Sources = BTreeMap<Vec<String>, Source>;
+
+/// Reads all files of a folder.
+fn read(folder: &Path, path: &[String], sources: &mut Sources) {
+    let entries = fs::read_dir(folder).expect("the folder can be read");
+    for entry in entries.map(|entry| entry.expect("the entry can be read").path()) {
+        let name = entry.file_stem().and_then(|name| name.to_str()).expect("names are text").to_owned();
+        let below = || path.iter().cloned().chain([name.clone()]).collect::<Vec<String>>();
+        if entry.is_dir() {
+            read(&entry, &below(), sources);
+        } else if entry.extension().is_some_and(|ending| ending == "rs") {
+            let is_root = matches!(name.as_str(), "mod" | "lib") || (name == "main" && !path.is_empty());
+            let text = fs::read_to_string(&entry).expect("the file can be read");
+            sources.insert(if is_root { path.to_vec() } else { below() }, Source::read(&text));
+        }
+    }
+}
+
+fn made_up(files: &[(&str, &str)]) -> Arrows {
+    let path = |name: &str| name.split('/').filter(|part| !part.is_empty()).map(str::to_owned).collect();
+    arrows(&files.iter().map(|(name, text)| (path(name), Source::read(text))).collect())
+}
+
+/// The modules of all crates as one tree with the layers at its top, without those that are there for tests only.
+fn project() -> Sources {
+    let mut sources = Sources::new();
+    let top = Path::new(env!("CARGO_MANIFEST_DIR"));
+    for (name, layer) in CRATES {
+        let path: Vec<String> = layer.map(str::to_owned).into_iter().collect();
+        read(&top.join("crates").join(name).join("src"), &path, &mut sources);
+    }
+    read(&top.join("src/bin"), &["bin".to_owned()], &mut sources);
+    let tests: Vec<Vec<String>> = sources.iter().flat_map(|(path, source)| source.tests_below(path)).collect();
+    sources.retain(|path, _| !tests.iter().any(|test| path.starts_with(test)));
+    assert!(sources.len() > 300, "only {} modules were found", sources.len());
+    sources
+}
+
+#[test]
+fn no_two_modules_import_each_other_and_no_layer_one_above_it() {
+    let sources = project();
+    let arrows = arrows(&sources);
+    let complaints: Vec<String> = arrows.circles().into_iter().chain(arrows.upwards(&LAYERS)).collect();
+    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+}
+
+#[test]
+fn a_circle_is_found_whoever_hands_the_names_on() {
+    let root = ("", "mod one;\nmod other;\n\npub use one::One;\npub use other::{Other, another};\n");
+    let one = ("one", "use super::Other;\n\npub struct One(Other);\n");
+    let other = ("other", "pub struct Other;\n\npub fn another() -> crate::One {}\n");
+    let found = made_up(&[root, one, other]).circles();
+    assert_eq!(found.len(), 2, "{found:?}");
+    assert!(found[0].contains("one imports Other of other"), "{found:?}");
+    let innocent =
+        ("other", "/// See [`crate::One`].\npub struct Other;\n\n#[cfg(test)]\nmod tests {\n    use crate::One;\n}\n");
+    assert_eq!(made_up(&[root, one, innocent]).circles(), Vec::<String>::new());
+}
+
+#[test]
+fn a_circle_is_found_that_goes_by_way_of_a_third_module() {
+    let files = [
+        ("room/a", "use super::b::B;\n"),
+        ("room/b", "use crate::room::{\n    c::deep::{C, D},\n};\n"),
+        ("room/c/deep", "use super::super::a::A;\n"),
+        ("room/d", "use super::a::A;\n"),
+    ];
+    let found = made_up(&files).circles();
+    assert_eq!(found.len(), 3, "the fourth only looks on: {found:?}");
+}
+
+#[test]
+fn a_folder_and_its_files_may_know_each_other() {
+    let files =
+        [("room", "mod part;\n\nuse part::Part;\n\npub struct Whole(Part);\n"), ("room/part", "use super::Whole;\n")];
+    assert_eq!(made_up(&files).circles(), Vec::<String>::new());
+}
+
+#[test]
+fn an_arrow_that_goes_up_is_found_and_so_is_a_layer_without_a_place() {
+    let files =
+        [("low", "fn f() {\n    crate::high::part::g();\n}\n"), ("high/part", "use crate::new::New;\n"), ("new", "")];
+    let found = made_up(&files).upwards(&["low", "high"]);
+    assert_eq!(found.len(), 2, "{found:?}");
+    assert!(found.iter().any(|one| one.contains("low imports g of high::part")), "{found:?}");
+    assert!(found.iter().any(|one| one.contains("new")), "{found:?}");
+}

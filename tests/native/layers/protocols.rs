@@ -1,0 +1,107 @@
+//! A protocol is named in its own folder and in the registry, and nowhere else.
+
+use replicarium::replication::Policy;
+
+use super::arrows::uses;
+use super::source::Source;
+use super::{Sources, project};
+
+/// The registry, which has the list of all protocols.
+const REGISTRY: [&str; 2] = ["replication", "registry"];
+
+/// A protocol: its name in the list, that of its settings, and its folder.
+struct Listed {
+    name: String,
+    settings: String,
+    folder: Vec<String>,
+}
+
+/// The protocols of the list.
+fn listed(sources: &Sources) -> Vec<Listed> {
+    let text = include_str!("../../../crates/engine/src/replication/registry/mod.rs");
+    let list = text.split_once("$make! {\n").and_then(|(_, rest)| rest.split_once("\n        }"));
+    let (list, _) = list.expect("the registry has a list");
+    // What is there in tests only is no part of the program.
+    let (list, _) = list.split_once("#[cfg(test)]").unwrap_or((list, ""));
+    let entries = list.lines().map(|line| line.trim().trim_end_matches(',')).filter(|line| !line.is_empty());
+    let entries = entries.map(|entry| entry.split_once(": "));
+    let folder = |name: &str| {
+        let folder = ["replication", name].map(str::to_owned).to_vec();
+        assert!(sources.contains_key(&folder), "{name} has a folder of its own");
+        folder
+    };
+    let entries = entries.map(|entry| entry.expect("each protocol has settings and a name"));
+    let listed = |(settings, name): (&str, &str)| Listed {
+        folder: folder(settings),
+        name: name.to_owned(),
+        settings: settings.to_owned(),
+    };
+    entries.map(listed).collect()
+}
+
+#[test]
+fn only_the_registry_names_a_protocol_outside_of_its_folder() {
+    let sources = project();
+    let protocols = listed(&sources);
+    assert!(protocols.len() >= 3, "only {} protocols were found", protocols.len());
+    let mut complaints: Vec<String> = Vec::new();
+    for Listed { name, settings, folder } in &protocols {
+        let may_name =
+            |module: &[String]| module.starts_with(folder) || module.starts_with(&REGISTRY.map(str::to_owned));
+        let others = uses(&sources).filter(|one| one.of.starts_with(folder) && !may_name(one.by));
+        complaints.extend(others.map(|one| one.to_string()));
+        // The registry knows its protocols by a macro, which no import tells.
+        let knowing =
+            uses(&sources).filter(|one| one.by.starts_with(folder) && one.of.starts_with(&REGISTRY.map(str::to_owned)));
+        complaints.extend(knowing.map(|one| one.to_string()));
+        // The registry's sums have a variant for each protocol.
+        for (module, source) in sources.iter().filter(|(module, _)| !may_name(module)) {
+            let named = source.paths.iter().filter(|path| path[1..].contains(name));
+            complaints.extend(named.map(|path| format!("{} names {}", module.join("::"), path.join("::"))));
+            if source.of_policy.contains(settings) {
+                complaints.push(format!("{} reads the settings of {name}", module.join("::")));
+            }
+        }
+    }
+    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+}
+
+/// Whether a text names a protocol's setting, and does not only use the same word in a sentence: it says no more than that, or
+/// gives it a value, or a key, or writes it as no sentence would.
+fn names_setting(text: &str, name: &str) -> bool {
+    let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '_';
+    text.match_indices(name).any(|(at, _)| {
+        let (before, after) = (&text[..at], &text[at + name.len()..]);
+        let is_whole = !before.ends_with(is_of_word) && !after.starts_with(is_of_word);
+        let is_alone = before.is_empty() && after.is_empty();
+        let is_set = before.ends_with("protocol.") || after.trim_start().starts_with('=');
+        is_whole && (is_alone || is_set || name.contains('_'))
+    })
+}
+
+#[test]
+fn only_the_folder_of_a_protocol_names_its_settings() {
+    let sources = project();
+    let folders: Vec<Vec<String>> = listed(&sources).into_iter().map(|one| one.folder).collect();
+    let names: Vec<&str> = Policy::own_names().collect();
+    assert!(names.len() >= 12, "only {names:?} were found");
+    let is_outside = |module: &[String]| !folders.iter().any(|folder| module.starts_with(folder));
+    let mut complaints: Vec<String> = Vec::new();
+    for (module, source) in sources.iter().filter(|(module, _)| is_outside(module)) {
+        for text in &source.texts {
+            let named = names.iter().filter(|name| names_setting(text, name));
+            complaints.extend(named.map(|name| format!("{} names {name}: {text}", module.join("::"))));
+        }
+    }
+    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+}
+
+#[test]
+fn a_setting_is_found_in_what_a_text_says_and_not_in_a_sentence() {
+    let text = "fn f() {\n    let letter = '\"';\n    g(\"window\", \"the \\\"window\\\" is small\", r#\"protocol.window\"#);\n}\n";
+    let found = Source::read(text).texts;
+    assert_eq!(found.len(), 3, "{found:?}");
+    assert_eq!(found.iter().map(|text| names_setting(text, "window")).collect::<Vec<_>>(), [true, false, true]);
+    assert!(names_setting("set window = 8", "window") && !names_setting("windows = 8", "window"));
+    assert!(names_setting("see min_in_sync", "min_in_sync") && !names_setting("too few acks", "acks"));
+}

@@ -1,0 +1,10 @@
+//! The tests of the analyses, of changing policies and of the code's layers, which run natively only.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod audit;
+mod causality;
+mod chains;
+mod chaos;
+mod layers;
+mod policy;
+mod why;

@@ -1,0 +1,143 @@
+//! What the format promises of every exercise: what the first variant shows, what doing nothing is worth, and what the lint finds.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use replicarium::exercise::{Attempt, Exercise, Grade, Kind, Right, Submission, grade, lint};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use super::{KEPT, all};
+
+/// The right answers of each lesson in the variant that everybody meets first. They are its point: the loss in the lesson on
+/// losses, the failover in that on failovers.
+const POINTS: [(&str, &str); 15] = [
+    ("one-copy", "silence lost empty"),
+    ("redundancy", "safe v1 lost"),
+    ("single-points", "nobody unavailable nobody"),
+    ("failover", "first time-out false"),
+    ("primary-and-replicas", "s123 last"),
+    ("the-ack", "v2 both"),
+    ("what-an-ack-means", "lost memory"),
+    ("waiting-for-some", "v2 lost-told"),
+    ("reads-from-replicas", "v1 stale"),
+    ("split-brain", "ok two lost"),
+    ("zones-fail-together", "at-risk at-risk"),
+    ("rot-and-scrubbing", "later fresh left"),
+    ("repair", "safe soon"),
+    ("redundancy-for-speed", "fast badly not-shared"),
+    ("under-chaos", "rough many kept"),
+];
+
+fn right_answers(exercise: &Exercise) -> String {
+    let own = Attempt::run(&exercise.scenario, exercise.seed, &[]);
+    let questions = exercise.predict.iter().chain(exercise.asked());
+    let answers = questions.map(|question| {
+        let right: Right = question.right(exercise, &own).expect("it can be judged");
+        question.solution(&right).expect("one is right")
+    });
+    answers.collect::<Vec<_>>().join(" ")
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_first_variant_of_a_lesson_shows_its_point() {
+    let lessons = all().into_iter().filter(|exercise| exercise.kind == Kind::Lesson);
+    let found: Vec<(String, String)> = lessons.map(|lesson| (lesson.id.clone(), right_answers(&lesson))).collect();
+    let found: Vec<(&str, &str)> = found.iter().map(|(id, answers)| (id.as_str(), answers.as_str())).collect();
+    assert_eq!(found, POINTS);
+}
+
+/// Nobody can hand on a list of right answers: hardly two seeds ask the same, and no answer is right in most of them.
+#[wasm_bindgen_test(unsupported = test)]
+fn there_is_no_key_to_copy() {
+    const SEEDS: usize = 60;
+    for exercise in all().into_iter().filter(|exercise| matches!(exercise.kind, Kind::Diagnose | Kind::Order)) {
+        let variants: Vec<Exercise> =
+            (100..).take(SEEDS).map(|seed| exercise.drawn(seed).expect("it reads well")).collect();
+        let told = |one: &Exercise| format!("{}{:?}{:?}", one.text, one.questions, one.scenario.plan);
+        let different: BTreeSet<String> = variants.iter().map(told).collect();
+        assert!(different.len() > SEEDS * 9 / 10, "{}: {} of {SEEDS} differ", exercise.id, different.len());
+        let mut answers: BTreeMap<String, usize> = BTreeMap::new();
+        for variant in &variants {
+            let own = Attempt::run(&variant.scenario, variant.seed, &[]);
+            let first = variant.questions.first().expect("it asks something");
+            let right = first.right(variant, &own).expect("it can be judged");
+            *answers.entry(first.solution(&right).expect("one is right")).or_default() += 1;
+        }
+        assert!(answers.values().all(|often| *often < SEEDS * 4 / 5), "{}: {answers:?}", exercise.id);
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn whoever_hands_in_nothing_gets_nothing() {
+    for exercise in all() {
+        let grade = grade(&exercise, &Submission::new(&exercise)).expect("it can be graded");
+        assert_eq!(grade.score, 0, "{}: {:?}", exercise.id, grade.criteria);
+    }
+}
+
+/// An exercise with what has to be brought about, beside what holds when nothing is done.
+fn two_sided(mark: &str) -> Exercise {
+    let text = KEPT.replace("settings = [\"policy\"]", "commands = [\"write\"]");
+    let text = text.replace("id = \"goes-on\"\n", &format!("id = \"goes-on\"\n{mark}"));
+    let written = "\n[[criterion]]\nid = \"written\"\ntitle = \"The notes are changed\"\nbecause = \"Nobody wrote.\"\n\
+                   expect = [{ file = \"notes.txt\", text = \"New.\", server = \"S1\" }]\n";
+    Exercise::parse("kept.toml", &(text + written)).expect("it reads well")
+}
+
+fn graded(exercise: &Exercise, deeds: &str) -> Grade {
+    let text = Submission::new(exercise).text().expect("it has one") + deeds;
+    grade(exercise, &Submission::read("a.toml", &text).expect("it reads well")).expect("it can be graded")
+}
+
+const WRITE: &str = "\n[[at]]\ntime = \"0.5 s\"\nwrite = { file = \"notes.txt\", text = \"New.\" }\n";
+
+#[wasm_bindgen_test(unsupported = test)]
+fn what_held_already_counts_only_together_with_the_others() {
+    let exercise = two_sided("already = true\n");
+    let points = |grade: &Grade| grade.criteria.iter().map(|one| (one.passed, one.score)).collect::<Vec<_>>();
+    let undone = graded(&exercise, "");
+    assert_eq!(points(&undone), [(true, 0), (false, 0)]);
+    assert!(undone.criteria[0].told().starts_with("This held before anything was done"), "{:?}", undone.criteria);
+    // The reason comes first, and then what was found.
+    assert!(undone.criteria[1].told().starts_with("Nobody wrote. At "), "{:?}", undone.criteria);
+    let done = graded(&exercise, WRITE);
+    assert_eq!((points(&done), done.passed), (vec![(true, 1), (true, 1)], true));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_lint_finds_what_holds_when_nothing_is_done() {
+    let of = |mark| lint(&two_sided(mark), &|_| true).complaints;
+    let says = |mark, part: &str, said: &str| of(mark).iter().any(|one| one.part == part && one.message.contains(said));
+    assert!(says("", "criterion goes-on", "it holds when nothing is done"), "{:?}", of(""));
+    assert!(!says("already = true\n", "criterion goes-on", "it holds"), "{:?}", of("already = true\n"));
+    let wrong = two_sided("").source.replace("id = \"written\"\n", "id = \"written\"\nalready = true\n");
+    let wrong = lint(&Exercise::parse("kept.toml", &wrong).expect("it reads well"), &|_| true).complaints;
+    let is_told = wrong.iter().any(|one| one.part == "criterion written" && one.message.contains("does not hold"));
+    assert!(is_told, "{wrong:?}");
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_refusal_stands_once() {
+    let exercise = two_sided("");
+    let refused = graded(&exercise, "\n[[at]]\ntime = \"0.5 s\"\nkill = \"S1\"\n");
+    let refusal = refused.refusal.as_deref().unwrap_or_default();
+    assert!(refusal.starts_with("Nothing is graded: the command kill is locked"), "{refusal}");
+    assert!(refused.criteria.iter().all(|one| !one.passed && one.told().is_empty()), "{:?}", refused.criteria);
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_lint_finds_what_nobody_can_watch_and_what_is_no_link() {
+    let source = include_str!("../../../exercises/one-copy.toml");
+    let found = |from: &str, to: &str| {
+        let text = source.replace(from, to);
+        assert_ne!(text, source, "{from}");
+        let exercise = Exercise::parse("one-copy.toml", &text).expect("it reads well");
+        lint(&exercise, &|_| true).complaints
+    };
+    let hasty = found("speed = \"1/25\"", "speed = \"1/2\"");
+    assert!(hasty.len() == 1 && hasty[0].message.starts_with("nobody can watch what happens at 0.500 s"), "{hasty:?}");
+    let picture = found("Three servers run,", "![A server](s1.png) Three servers run,");
+    assert!(picture.len() == 1 && picture[0].message.contains("pictures are left out"), "{picture:?}");
+    // One belief is missing, in whatever variants the answer is wrong.
+    let silent = found("belief = \"What a server once had can always be read.\"\n", "");
+    assert!(silent.len() == 1 && silent[0].message.contains("\"v1, from S1\" can be wrong"), "{silent:?}");
+}

@@ -1,0 +1,8 @@
+//! The tests that run natively, and as Wasm in Node and in Chrome.
+
+mod engine;
+mod exercises;
+mod measure;
+mod model;
+mod same_bits;
+mod scenarios;
