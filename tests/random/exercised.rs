@@ -17,6 +17,7 @@ struct Count {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --deep` runs it"]
 fn each_rule_is_needed_in_some_run() {
     let seeds = number_from_environment("REPLICARIUM_SEEDS").unwrap_or(100);
     let mut counts = [Count::default(); Mutation::ALL.len()];

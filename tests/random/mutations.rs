@@ -111,6 +111,7 @@ fn every_breakage_has_a_check_that_is_meant_to_see_it() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --deep` runs it"]
 fn every_breakage_is_noticed() {
     let mut unnoticed = Vec::new();
     let only = std::env::var("REPLICARIUM_RULE").ok();

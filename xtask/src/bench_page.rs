@@ -6,13 +6,10 @@ use crate::headings::under;
 use crate::process::tee;
 use crate::project::Project;
 use crate::setup::Scope;
-use crate::sizes::Transfer;
 use crate::{build, sizes, test};
 
 /// What a line with a figure has in it.
 const MARK: &str = "figure: ";
-/// How much a visitor may have to download at most before the page runs, packed by brotli.
-const TRANSFER_LIMIT_KILOBYTES: f64 = 450.0;
 
 /// One measured figure.
 #[derive(Debug, PartialEq)]
@@ -29,15 +26,15 @@ struct Figure {
 pub fn bench(project: &Project) -> Result<bool> {
     let ready = build::set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
-    build::build(project, ready.toolchain, &build::How::default())?;
+    build::build(project, ready.toolchain, build::How::Small)?;
     let mut figures = Vec::new();
-    let mut cargo = test::page_command(project, browser, &["speed_of", "--ignored", "--nocapture"])?;
+    let mut cargo =
+        test::page_command(project, browser, &["speed_of", "--ignored", "--nocapture", "--test-threads=1"])?;
     let (status, _) = under("the page in a browser", || tee(&mut cargo.command, |line| figures.extend(figure(line))));
     let status = status?;
     if figures.is_empty() {
         bail!("nothing was measured ({status})");
     }
-    figures.extend(transfers(sizes::transfer(&project.dist())?));
     println!();
     for figure in &figures {
         println!("{}", row(figure));
@@ -45,22 +42,6 @@ pub fn bench(project: &Project) -> Result<bool> {
     println!("the machine is shared: compare the figures of one run, not those of one run with another");
     sizes::print(&project.dist())?;
     Ok(status.success())
-}
-
-fn transfers(Transfer { wasm, later, rest }: Transfer) -> [Figure; 7] {
-    let figure = |name: &str, value: f64, at_most: Option<f64>| {
-        let name = format!("transfer: {name}");
-        Figure { name, value, unit: "kB".to_owned(), at_most }
-    };
-    [
-        figure("Wasm, as it is", wasm[0], None),
-        figure("Wasm, by brotli", wasm[1], None),
-        figure("the rest, as it is", rest[0], None),
-        figure("the rest, by brotli", rest[1], None),
-        figure("the page as it opens, by brotli", wasm[1] + rest[1], Some(TRANSFER_LIMIT_KILOBYTES)),
-        figure("Wasm that comes later, as it is", later[0], None),
-        figure("Wasm that comes later, by brotli", later[1], None),
-    ]
 }
 
 /// The figure in a line such as `figure: seek = 12.5 ms (at most 50)`.

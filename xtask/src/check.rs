@@ -21,9 +21,20 @@ pub fn check(project: &Project) -> bool {
         ("lints, everything", &["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"]),
         (
             "lints, engine only",
-            &["clippy", "--workspace", "--all-targets", "--no-default-features", "--", "-D", "warnings"],
+            &[
+                "clippy",
+                "-p",
+                "replicarium",
+                "-p",
+                "replicarium-engine",
+                "--all-targets",
+                "--no-default-features",
+                "--",
+                "-D",
+                "warnings",
+            ],
         ),
-        ("docs", &["doc", "--no-deps", "--workspace"]),
+        ("docs", &["doc", "--no-deps", "--workspace", "--all-features", "--lib"]),
     ];
     let mut failed = Vec::new();
     for (name, arguments) in checks {

@@ -13,7 +13,6 @@ mod content_type;
 mod embed;
 mod fuzz;
 mod headings;
-mod idle;
 mod native;
 mod node;
 mod npm;
@@ -27,7 +26,7 @@ mod serve;
 mod setup;
 mod shots;
 mod sizes;
-mod split;
+mod suite;
 mod tally;
 mod test;
 mod webdriver;
@@ -38,8 +37,10 @@ use std::process::ExitCode;
 use anyhow::Result;
 use clap::{Parser, Subcommand};
 
+use crate::build::How;
 use crate::project::Project;
 use crate::setup::Scope;
+use crate::suite::Suite;
 
 /// The playground's set-up, builds and tests.
 #[derive(Parser)]
@@ -64,15 +65,18 @@ enum Task {
         /// With the protocol in `examples/student/`, for links to its runs.
         #[arg(long)]
         student: bool,
+        /// Build incrementally and hardly optimized, for working on the page.
+        #[arg(long)]
+        quick: bool,
     },
     /// Build the static site into `dist/` and print the sizes of what a visitor downloads.
     Build {
         /// Compile the standard library for size too, where the toolchain can.
         #[arg(long)]
         smallest: bool,
-        /// Have functions with this in their names come after the page has opened, to find out what they cost.
-        #[arg(long, value_name = "WORD")]
-        later: Vec<String>,
+        /// Build incrementally and hardly optimized, for working on the page.
+        #[arg(long, conflicts_with = "smallest")]
+        quick: bool,
     },
     /// Build the npm package into `dist-npm/` and print its sizes.
     Npm {
@@ -87,8 +91,15 @@ enum Task {
     },
     /// Run every test: native, Node, headless Chrome, the npm package, and the built page end to end.
     Test {
-        /// Only run the random tests, in release, for this many seconds.
-        #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "3600")]
+        /// Only this suite.
+        suite: Option<Suite>,
+        /// Only the Rust tests with this in their names.
+        filter: Option<String>,
+        /// Test a page that is built incrementally and hardly optimized.
+        #[arg(long)]
+        quick: bool,
+        /// Run the long tests instead: new random seeds for this many seconds, every rule taken out, every layout.
+        #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "3600", conflicts_with = "suite")]
         deep: Option<u32>,
     },
     /// Judge the protocol in `examples/student/` as Wasm, in Node. Natively `cargo test -p student` does it.
@@ -112,8 +123,6 @@ enum Task {
         #[arg(long)]
         page: bool,
     },
-    /// Find out in a browser which functions the page opens without, so that builds leave them for later.
-    Idle,
     /// Check format, lints, docs and licences.
     Check,
     /// Save screenshots of each view of the built page.
@@ -138,19 +147,26 @@ fn run(task: Task) -> Result<ExitCode> {
     let project = Project::find()?;
     let clean = match task {
         Task::Setup => setup::setup(&project, Scope::Everything).map(|_| true)?,
-        Task::Serve { port, open, student } => {
-            let set_up = if student { setup::setup } else { build::set_up };
-            let ready = set_up(&project, Scope::Build)?;
-            build::build(&project, ready.toolchain, &build::How { student, ..build::How::default() })?;
+        Task::Serve { port, open, student, quick } => {
+            let how = match (student, quick) {
+                (true, _) => How::Student,
+                (false, true) => How::Quick,
+                (false, false) => How::Small,
+            };
+            build::build(&project, how.set_up(&project, Scope::Build)?.toolchain, how)?;
             serve::serve_until_stopped(&project.dist(), port, open)?;
             true
         }
-        Task::Build { smallest, later } => {
-            // With a standard library for size too, the page is compiled otherwise.
-            let set_up = if smallest { setup::setup } else { build::set_up };
-            let ready = set_up(&project, Scope::Build)?;
-            build::build(&project, ready.toolchain, &build::How { smallest, later, student: false })?;
-            sizes::print(&project.dist())?;
+        Task::Build { smallest, quick } => {
+            let how = match (smallest, quick) {
+                (true, _) => How::Smallest,
+                (false, true) => How::Quick,
+                (false, false) => How::Small,
+            };
+            build::build(&project, how.set_up(&project, Scope::Build)?.toolchain, how)?;
+            if !quick {
+                sizes::print(&project.dist())?;
+            }
             true
         }
         Task::Npm { test } => {
@@ -161,12 +177,14 @@ fn run(task: Task) -> Result<ExitCode> {
         }
         Task::Scorm { exercises } => {
             let ready = build::set_up(&project, Scope::Build)?;
-            build::build(&project, ready.toolchain, &build::How::default())?;
+            build::build(&project, ready.toolchain, How::Small)?;
             scorm::package(&project, &exercises)?;
             true
         }
-        Task::Test { deep: None } => test::test(&project),
-        Task::Test { deep: Some(seconds) } => test::deep(&project, seconds)?,
+        Task::Test { suite, filter, quick, deep: None } => {
+            test::test(&project, suite, filter.as_deref(), if quick { How::Quick } else { How::Small })
+        }
+        Task::Test { deep: Some(seconds), .. } => test::deep(&project, seconds)?,
         Task::Student { chrome } => {
             let ready = setup::setup(&project, if chrome { Scope::Browser } else { Scope::Build })?;
             if !chrome {
@@ -177,7 +195,6 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Fuzz { filter, seconds } => fuzz::fuzz(&project, &filter, seconds)?,
         Task::Bench { page: false } => bench::bench(&project)?,
         Task::Bench { page: true } => bench_page::bench(&project)?,
-        Task::Idle => idle::list(&project)?,
         Task::Check => check::check(&project),
         Task::Shots { out } => shots::shots(&project, &out)?,
     };

@@ -17,7 +17,7 @@ use crate::{build, test};
 pub fn shots(project: &Project, out: &Path) -> Result<bool> {
     let ready = build::set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
-    build::build(project, ready.toolchain, &build::How::default())?;
+    build::build(project, ready.toolchain, build::How::Small)?;
     let out = env::current_dir().context("the current folder can't be read")?.join(out);
     fs::create_dir_all(&out).with_context(|| format!("{} can't be created", out.display()))?;
     let (tally, _) = under("pictures", || test::page(project, browser, &["shots", "--ignored"], Some(&out)));

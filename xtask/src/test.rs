@@ -3,16 +3,19 @@
 use std::fmt::Write as _;
 use std::path::Path;
 use std::process::Command;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, bail};
+use clap::ValueEnum as _;
 
 use crate::browser::Browser;
+use crate::build::How;
 use crate::headings::{human, under};
 use crate::process::tee;
 use crate::project::Project;
 use crate::serve::Site;
 use crate::setup::{self, Ready, Scope, TARGET};
+use crate::suite::Suite;
 use crate::tally::Tally;
 use crate::webdriver::Driver;
 use crate::{build, embed, native, npm};
@@ -20,30 +23,26 @@ use crate::{build, embed, native, npm};
 /// The built page is tested below a path like this one, since a static host may serve it from any.
 const SUB_PATH: &str = "/some/sub/path/";
 
-/// The engine's suites that run on every target, and that of the protocol which students write.
-const ENGINE_SUITES: [&str; 21] = [
+/// What all tests in Wasm are built with, so that each crate is compiled once. With `mutations` the page can be seen to
+/// report a broken invariant.
+const WASM_BUILD: [&str; 7] = [
     "--package",
     "replicarium",
     "--package",
     "solution",
     "--no-default-features",
     "--features",
-    "replicarium/course",
-    "--test",
-    "engine",
-    "--test",
-    "exercises",
-    "--test",
-    "measure",
-    "--test",
-    "model",
-    "--test",
-    "same_bits",
-    "--test",
-    "scenarios",
-    "--test",
-    "solution",
+    "replicarium/app,replicarium/course,replicarium/mutations",
 ];
+
+/// The engine's tests that run on every target, and those of the protocol that students write.
+const PORTABLE: [&str; 4] = ["--test", "portable", "--test", "solution"];
+
+/// The tests of the page that are no pictures and no measurements.
+const PAGE_TESTS: [&str; 5] = ["--include-ignored", "--skip", "shots", "--skip", "speed"];
+
+/// How many browsers test the page at once.
+const PAGE_WORKERS: &str = "--test-threads=2";
 
 /// Seconds a browser test may take; a busy machine needs more than the runner's own 20.
 const BROWSER_TEST_SECONDS: &str = "120";
@@ -56,83 +55,86 @@ struct Outcome {
     took: Duration,
 }
 
-/// Sets up and runs all suites, going on when one fails; tells whether all passed.
+/// Sets up and runs one suite or all, continuing when one fails; tells whether all passed.
 ///
 /// When the set-up fails, the suites that can do with what is there are run nevertheless.
-pub fn test(project: &Project) -> bool {
-    let (ready, _) = under("set up", || {
-        build::set_up(project, Scope::Everything).or_else(|error| {
-            eprintln!("error: {error:#}");
-            setup::present(Scope::Everything)
-        })
+pub fn test(project: &Project, only: Option<Suite>, filter: Option<&str>, how: How) -> bool {
+    let start = Instant::now();
+    let suites: Vec<Suite> = only.map_or_else(|| Suite::value_variants().to_vec(), |suite| vec![suite]);
+    let mut steps = Vec::new();
+    let ready = suites.iter().find_map(|suite| suite.scope()).and_then(|scope| {
+        let (ready, took) = under("set up", || {
+            how.set_up(project, scope)
+                .inspect_err(|error| eprintln!("error: {error:#}"))
+                .or_else(|_| setup::present(scope))
+        });
+        steps.push(("set up", took));
+        ready.ok()
     });
-    let ready = || ready.as_ref().ok().context("the set-up failed, see above");
-    let browser = || ready()?.browser.as_ref().context("there is no browser with its driver");
-
-    let native = |arguments: &[&str]| {
-        let mut cargo = native::cargo_test(project);
-        cargo.args(arguments);
-        cargo
-    };
-
-    let outcomes = [
-        suite("unit tests, the page's too", || cargo_test(&mut native(&native::UNIT_TESTS))),
-        suite("native tests", || {
-            // Cargo runs the examples in the documentation by themselves only.
-            let mut tally = cargo_test(native(&native::ONE_BUILD).args(native::PROGRAMS_AND_FILES))?;
-            tally.add(cargo_test(native(&native::ONE_BUILD).arg("--doc"))?);
-            Ok(tally)
-        }),
-        suite("engine in Node", || cargo_test(wasm(project, ready()?).args(ENGINE_SUITES))),
-        suite("the npm package, installed", || {
-            let package = npm::build(project, ready()?.toolchain)?;
-            npm::test::test(project, &package)
-        }),
-        suite("engine in headless Chrome", || {
-            let mut cargo = wasm(project, ready()?);
-            in_browser(&mut cargo, project, browser()?)?;
-            browser_test(cargo.args(ENGINE_SUITES).env("WASM_BINDGEN_USE_BROWSER", "1"))
-        }),
-        suite("components in headless Chrome", || {
-            let mut cargo = wasm(project, ready()?);
-            in_browser(&mut cargo, project, browser()?)?;
-            // With breakages on purpose, so that the page can be seen to tell them. The page is compiled longer than
-            // these tests run, so it is not optimized.
-            browser_test(cargo.args(["--profile", "dev", "--features", "mutations", "--test", "components"]))
-        }),
-        // What can't be built can't be tested.
-        suite("the built page, end to end", || {
-            let browser = browser()?;
-            build::build(project, ready()?.toolchain, &build::How::default())?;
-            page(
-                project,
-                browser,
-                &["--include-ignored", "--skip", "shots", "--skip", "speed", "--skip", "functions_that_run"],
-                None,
-            )
-        }),
-        suite("the page in platforms", || embed::test(project, browser()?)),
-    ];
-    let (lines, clean) = summary(&outcomes);
+    let ready = || ready.as_ref().context("the set-up failed, see above");
+    let mut site: Option<Result<()>> = None;
+    let mut outcomes = Vec::new();
+    for suite in suites {
+        if suite.needs_site() && site.is_none() {
+            let begun = Instant::now();
+            site = Some(ready().and_then(|ready| build::build(project, ready.toolchain, how)));
+            steps.push(("build the page", begun.elapsed()));
+        }
+        let (tally, took) = under(suite.title(), || match &site {
+            Some(Err(error)) if suite.needs_site() => bail!("{error:#}"),
+            _ => run_suite(project, suite, filter, ready()),
+        });
+        let tally = tally.inspect_err(|error| eprintln!("error: {error:#}")).ok();
+        outcomes.push(Outcome { name: suite.title(), tally, took });
+    }
+    steps.push(("everything", start.elapsed()));
+    let (lines, clean) = summary(&outcomes, &steps);
     println!("\n{lines}");
     clean
 }
 
-/// Runs the random tests for so many seconds, and then with each rule taken out; tells whether all passed.
+fn run_suite(project: &Project, suite: Suite, filter: Option<&str>, ready: Result<&Ready>) -> Result<Tally> {
+    if suite == Suite::Native {
+        return cargo_test(native::tests(project).args(filter));
+    }
+    let ready = ready?;
+    let browser = || ready.browser.as_ref().context("there is no browser with its driver");
+    let mut cargo = wasm(project, ready);
+    cargo.args(WASM_BUILD).args(filter);
+    match suite {
+        Suite::Native | Suite::Node => cargo_test(cargo.args(PORTABLE)),
+        Suite::Chrome => {
+            in_browser(&mut cargo, project, browser()?)?;
+            browser_test(cargo.args(PORTABLE).env("WASM_BINDGEN_USE_BROWSER", "1"))
+        }
+        Suite::Components => {
+            in_browser(&mut cargo, project, browser()?)?;
+            browser_test(cargo.args(["--test", "components"]))
+        }
+        Suite::Page => {
+            let arguments: Vec<&str> = PAGE_TESTS.into_iter().chain([PAGE_WORKERS]).chain(filter).collect();
+            page(project, browser()?, &arguments, None)
+        }
+        Suite::Platforms => embed::test(project, browser()?),
+        Suite::Npm => npm::test::test(project, &npm::build(project, ready.toolchain)?),
+    }
+}
+
+/// Runs the tests that are too long for CI; tells whether all passed.
 ///
-/// They are built like the other native tests: compiled once, and with the asserts of the engine.
+/// These are new random seeds for so many seconds, the search for a run that notices each broken rule, and the layout
+/// of every scenario at every size.
 pub fn deep(project: &Project, seconds: u32) -> Result<bool> {
-    let random = || {
-        let mut cargo = native::cargo_test(project);
-        cargo.args(native::ONE_BUILD).args(["--test", "random"]);
-        cargo
-    };
-    let seeds = cargo_test(random().args(["--", "--nocapture"]).env("REPLICARIUM_DEEP_SECONDS", seconds.to_string()))?;
-    let breakages =
-        cargo_test(random().args(["--features", "replicarium/mutations", "mutations", "--", "--nocapture"]))?;
-    let (passed, failed) = (seeds.passed + breakages.passed, seeds.failed + breakages.failed);
-    println!("\n{passed} passed, {failed} failed");
-    Ok(failed == 0)
+    let mut random = native::tests(project);
+    random.args(["--test", "random", "--", "--include-ignored", "--nocapture"]);
+    let mut tally = cargo_test(random.env("REPLICARIUM_DEEP_SECONDS", seconds.to_string()))?;
+    let ready = build::set_up(project, Scope::Everything)?;
+    build::build(project, ready.toolchain, How::Small)?;
+    let browser = ready.browser.as_ref().context("there is no browser with its driver")?;
+    let mut layouts = page_command(project, browser, &["boxes", "--ignored", PAGE_WORKERS])?;
+    tally.add(cargo_test(layouts.command.env("REPLICARIUM_ALL_LAYOUTS", "1"))?);
+    println!("\n{} passed, {} failed", tally.passed, tally.failed);
+    Ok(tally.failed == 0)
 }
 
 /// Judges the protocol that a student has written, as Wasm in Node or in Chrome; tells whether it keeps every promise.
@@ -149,8 +151,8 @@ pub fn student(project: &Project, ready: &Ready, in_chrome: bool) -> Result<bool
     Ok(tally.failed == 0)
 }
 
-/// A line for each suite, one for all of them at the end, and whether all passed.
-fn summary(outcomes: &[Outcome]) -> (String, bool) {
+/// A line for each suite and each other step, one for all tests at the end, and whether all passed.
+fn summary(outcomes: &[Outcome], steps: &[(&str, Duration)]) -> (String, bool) {
     let mut lines = String::new();
     let mut total = Tally::default();
     let mut not_run = Vec::new();
@@ -167,6 +169,9 @@ fn summary(outcomes: &[Outcome]) -> (String, bool) {
             Some(tally) => total.add(*tally),
             None => not_run.push(*name),
         }
+    }
+    for (name, took) in steps {
+        let _ = writeln!(lines, "{name:<58} {:>12}", human(*took));
     }
     let _ = write!(lines, "\n{} passed, {} failed", total.passed, total.failed);
     if !not_run.is_empty() {
@@ -200,23 +205,15 @@ pub fn page_command(project: &Project, browser: &Browser, filter: &[&str]) -> Re
     let site = Site::serve(&project.dist(), SUB_PATH, 0)?;
     let driver = Driver::start(browser)?;
     let axe = setup::axe_script().context("axe-core is there no longer")?;
-    let mut cargo = native::cargo_test(project);
+    let mut cargo = native::tests(project);
     cargo
-        .args(native::ONE_BUILD)
         .args(["--test", "page", "--"])
         .args(filter)
-        // One browser at a time keeps the pictures and the timing of a small machine steady.
-        .arg("--test-threads=1")
         .env("PLAYGROUND_URL", site.url())
         .env("WEBDRIVER_URL", driver.url())
         .env("CHROME_BINARY", &browser.chrome)
         .env("AXE_CORE", axe);
     Ok(PageCommand { command: cargo, _site: site, _driver: driver })
-}
-
-fn suite(name: &'static str, run: impl FnOnce() -> Result<Tally>) -> Outcome {
-    let (tally, took) = under(name, || run().inspect_err(|error| eprintln!("error: {error:#}")).ok());
-    Outcome { name, tally, took }
 }
 
 fn cargo_test(cargo: &mut Command) -> Result<Tally> {
@@ -256,8 +253,6 @@ pub fn wasm(project: &Project, ready: &Ready) -> Command {
     let mut cargo = native::cargo_test(project);
     cargo
         .args(["--target", TARGET])
-        // The runner spends most of its time on debug information, and then drops it. The tests' profile inherits this.
-        .env("CARGO_PROFILE_DEV_DEBUG", "false")
         .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", "wasm-bindgen-test-runner")
         .env("WASM_BINDGEN_TEST_TIMEOUT", BROWSER_TEST_SECONDS);
     ready.toolchain.choose_for(&mut cargo, project);
@@ -285,17 +280,18 @@ mod tests {
 
     #[test]
     fn the_last_line_counts_all_suites() {
-        let (lines, clean) = summary(&[outcome("native", Some((3, 0))), outcome("Node", Some((2, 0)))]);
+        let (lines, clean) = summary(&[outcome("native", Some((3, 0))), outcome("Node", Some((2, 0)))], &[]);
         assert!(clean);
         assert_eq!(lines.lines().last(), Some("5 passed, 0 failed"));
-        let (lines, clean) = summary(&[outcome("native", Some((3, 1)))]);
+        let (lines, clean) = summary(&[outcome("native", Some((3, 1)))], &[]);
         assert!(!clean);
         assert_eq!(lines.lines().last(), Some("3 passed, 1 failed"));
     }
 
     #[test]
     fn the_last_line_names_what_could_not_be_run() {
-        let (lines, clean) = summary(&[outcome("native", Some((3, 0))), outcome("Node", None), outcome("page", None)]);
+        let (lines, clean) =
+            summary(&[outcome("native", Some((3, 0))), outcome("Node", None), outcome("page", None)], &[]);
         assert!(!clean);
         assert_eq!(lines.lines().last(), Some("3 passed, 0 failed, 2 of 3 suites could not be run: Node; page"));
     }

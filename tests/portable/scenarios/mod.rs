@@ -320,10 +320,7 @@ mod schema {
             std::fs::write(PATH, scenario_schema()).expect("the file can be written");
         }
         let committed = std::fs::read_to_string(PATH).expect("the schema is there");
-        assert!(
-            committed == scenario_schema(),
-            "it is not; REPLICARIUM_BLESS=1 cargo xtask test native schema"
-        );
+        assert!(committed == scenario_schema(), "it is not; REPLICARIUM_BLESS=1 cargo xtask test native schema");
     }
 
     /// Every field that has a type also says what it is.

@@ -7,7 +7,6 @@ mod node_step;
 mod platforms;
 mod release;
 mod step;
-mod terser;
 mod toolchain;
 mod trunk;
 mod typescript;
@@ -26,6 +25,11 @@ pub use crate::setup::platforms::packages as platform_packages;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
 pub use crate::setup::typescript::compiler as typescript_compiler;
+
+/// Whether there is a wasm-opt that can optimize the page. Without one the page is built all the same.
+pub fn has_wasm_opt() -> bool {
+    wasm_opt::WasmOpt.look().is_ok()
+}
 
 /// How much is needed.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -65,12 +69,14 @@ pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Resu
         Box::new(wasm_target::WasmTarget),
         Box::new(wasm_bindgen::WasmBindgen::of(project)?),
         Box::new(trunk::Trunk),
-        Box::new(wasm_opt::WasmOpt),
-        Box::new(terser::Terser),
     ];
+    // Node comes before all that npm installs, so that a machine without it is told so.
+    if scope == Scope::Everything {
+        steps.push(Box::new(node_step::Node));
+    }
+    steps.push(Box::new(wasm_opt::WasmOpt));
     if scope == Scope::Everything {
         steps.push(Box::new(axe_core::AxeCore));
-        steps.push(Box::new(node_step::Node));
         steps.push(Box::new(typescript::TypeScript));
         steps.push(Box::new(platforms::Platforms));
     }
@@ -79,7 +85,7 @@ pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Resu
     }
     step::take_those(&steps, 0..1)?;
     let beside = match work {
-        Some(work) if steps.iter().any(|step| step.look().is_err()) => {
+        Some(work) if steps.iter().any(|step| step.without().is_none() && step.look().is_err()) => {
             println!("      the page is compiled beside the next steps");
             Some(work(Toolchain::find()?)?)
         }

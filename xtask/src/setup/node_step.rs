@@ -26,6 +26,8 @@ impl Step for Node {
     }
 
     fn by_hand(&self) -> String {
-        "install Node (18 or later) with npm and put both on the path".into()
+        "install Node 20 or later with npm: from https://nodejs.org, or by `brew install node`, \
+         `winget install OpenJS.NodeJS.LTS` or `sudo dnf install nodejs npm`"
+            .into()
     }
 }

@@ -23,6 +23,11 @@ pub trait Step {
 
     /// What to do when no way worked.
     fn by_hand(&self) -> String;
+
+    /// What happens without it, if the work can continue without it.
+    fn without(&self) -> Option<&'static str> {
+        None
+    }
 }
 
 /// One way to get what a step needs.
@@ -76,6 +81,10 @@ fn take(step: &dyn Step, number: &str) -> Result<()> {
             }
         }
     }
+    if let Some(consequence) = step.without() {
+        println!("    {consequence}\n    to get it: {}", step.by_hand());
+        return Ok(());
+    }
     bail!(
         "step {number} {name} failed after {}\n  {}\n  by hand: {}\n  then start the same command again; \
          what is done stays done",
@@ -97,6 +106,7 @@ mod tests {
     struct Switch {
         on: Rc<Cell<bool>>,
         works: bool,
+        without: Option<&'static str>,
     }
 
     impl Step for Switch {
@@ -122,13 +132,18 @@ mod tests {
         fn by_hand(&self) -> String {
             "press harder".into()
         }
+        fn without(&self) -> Option<&'static str> {
+            self.without
+        }
     }
 
     #[test]
     fn only_the_steps_of_the_places_are_taken() {
         let switches: Vec<Rc<Cell<bool>>> = (0..3).map(|_| Rc::default()).collect();
-        let steps: Vec<Box<dyn Step>> =
-            switches.iter().map(|on| Box::new(Switch { on: Rc::clone(on), works: true }) as Box<dyn Step>).collect();
+        let steps: Vec<Box<dyn Step>> = switches
+            .iter()
+            .map(|on| Box::new(Switch { on: Rc::clone(on), works: true, without: None }) as Box<dyn Step>)
+            .collect();
         take_those(&steps, 1..3).unwrap();
         assert_eq!(switches.iter().map(|on| on.get()).collect::<Vec<_>>(), [false, true, true]);
     }
@@ -136,13 +151,18 @@ mod tests {
     #[test]
     fn the_second_way_is_taken_when_the_first_fails() {
         let on = Rc::new(Cell::new(false));
-        take(&Switch { on: Rc::clone(&on), works: true }, "[1/1]").unwrap();
+        take(&Switch { on: Rc::clone(&on), works: true, without: None }, "[1/1]").unwrap();
         assert!(on.get());
     }
 
     #[test]
+    fn an_optional_step_that_fails_stops_nothing() {
+        assert!(take(&Switch { on: Rc::default(), works: false, without: Some("it stays dark") }, "[1/1]").is_ok());
+    }
+
+    #[test]
     fn a_failure_says_the_step_the_reasons_and_what_to_do() {
-        let error = take(&Switch { on: Rc::default(), works: false }, "[1/1]").unwrap_err().to_string();
+        let error = take(&Switch { on: Rc::default(), works: false, without: None }, "[1/1]").unwrap_err().to_string();
         for part in ["[1/1] switch", "wishes move nothing", "it is off", "by hand: press harder"] {
             assert!(error.contains(part), "{part} is missing in: {error}");
         }

@@ -34,7 +34,16 @@ impl Step for WasmOpt {
     }
 
     fn ways(&self) -> Vec<Way> {
-        vec![Way::new("npm", || node::install("binaryen", NPM_VERSION))]
+        // The page does not need it, so nothing is installed system-wide for it.
+        let by_npm = || {
+            node::version().context("Node is not installed")?;
+            node::install("binaryen", NPM_VERSION)
+        };
+        vec![Way::new("npm", by_npm)]
+    }
+
+    fn without(&self) -> Option<&'static str> {
+        Some("the page is built without it, and is somewhat larger")
     }
 
     fn by_hand(&self) -> String {

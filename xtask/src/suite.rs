@@ -1,0 +1,49 @@
+//! The suites of tests.
+
+use clap::ValueEnum;
+
+use crate::setup::Scope;
+
+/// A part of the tests that can be run by itself. `cargo xtask test` runs them in this order.
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Suite {
+    /// Unit tests, the engine's suites, random runs and the command line.
+    Native,
+    /// The engine as Wasm in Node.
+    Node,
+    /// The engine as Wasm in headless Chrome.
+    Chrome,
+    /// The page's components in headless Chrome.
+    Components,
+    /// The built page, end to end.
+    Page,
+    /// The built page inside learning platforms.
+    Platforms,
+    /// The npm package, installed.
+    Npm,
+}
+
+impl Suite {
+    /// Its heading in the output.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Native => "native tests",
+            Self::Node => "engine in Node",
+            Self::Chrome => "engine in headless Chrome",
+            Self::Components => "components in headless Chrome",
+            Self::Page => "the built page, end to end",
+            Self::Platforms => "the page in platforms",
+            Self::Npm => "the npm package, installed",
+        }
+    }
+
+    /// The tools that it needs beside Rust.
+    pub fn scope(self) -> Option<Scope> {
+        (self != Self::Native).then_some(Scope::Everything)
+    }
+
+    /// Whether it tests the built site.
+    pub fn needs_site(self) -> bool {
+        matches!(self, Self::Page | Self::Platforms | Self::Npm)
+    }
+}
