@@ -10,7 +10,7 @@ use super::options::{Family, Options};
 use super::run::generate;
 
 const SEEDS_AT_MOST: u64 = 1_000;
-/// What only the state machine by itself shows: see `tests/protocol.rs`.
+/// What only the state machine by itself shows: see `crates/engine/tests/protocol/`.
 pub const BY_THE_STATE_MACHINE: [Mutation; 2] = [Mutation::CountOldAcks, Mutation::KeepAcksOfLostDisk];
 
 /// What drawn runs notice, each with the check that is meant to; [`directed`] says it for the others.

@@ -13,6 +13,7 @@ mod content_type;
 mod embed;
 mod fuzz;
 mod headings;
+mod install;
 mod native;
 mod node;
 mod npm;

@@ -21,6 +21,8 @@ pub enum Suite {
     Platforms,
     /// The npm package, installed.
     Npm,
+    /// `cargo package`, and `cargo install` of the last commit.
+    Install,
 }
 
 impl Suite {
@@ -34,12 +36,13 @@ impl Suite {
             Self::Page => "the built page, end to end",
             Self::Platforms => "the page in platforms",
             Self::Npm => "the npm package, installed",
+            Self::Install => "the crates, packaged and installed",
         }
     }
 
     /// The tools that it needs beside Rust.
     pub fn scope(self) -> Option<Scope> {
-        (self != Self::Native).then_some(Scope::Everything)
+        (!matches!(self, Self::Native | Self::Install)).then_some(Scope::Everything)
     }
 
     /// Whether it tests the built site.

@@ -18,7 +18,7 @@ use crate::setup::{self, Ready, Scope, TARGET};
 use crate::suite::Suite;
 use crate::tally::Tally;
 use crate::webdriver::Driver;
-use crate::{build, embed, native, npm};
+use crate::{build, embed, install, native, npm};
 
 /// The built page is tested below a path like this one, since a static host may serve it from any.
 const SUB_PATH: &str = "/some/sub/path/";
@@ -40,6 +40,8 @@ const PORTABLE: [&str; 4] = ["--test", "portable", "--test", "solution"];
 
 /// The tests of the page that are no pictures and no measurements.
 const PAGE_TESTS: [&str; 5] = ["--include-ignored", "--skip", "shots", "--skip", "speed"];
+
+const NOT_SET_UP: &str = "the set-up failed; above it says what is missing and how to get it";
 
 /// How many browsers test the page at once.
 const PAGE_WORKERS: &str = "--test-threads=2";
@@ -71,18 +73,18 @@ pub fn test(project: &Project, only: Option<Suite>, filter: Option<&str>, how: H
         steps.push(("set up", took));
         ready.ok()
     });
-    let ready = || ready.as_ref().context("the set-up failed, see above");
     let mut site: Option<Result<()>> = None;
     let mut outcomes = Vec::new();
     for suite in suites {
         if suite.needs_site() && site.is_none() {
             let begun = Instant::now();
-            site = Some(ready().and_then(|ready| build::build(project, ready.toolchain, how)));
+            site =
+                Some(ready.as_ref().context(NOT_SET_UP).and_then(|ready| build::build(project, ready.toolchain, how)));
             steps.push(("build the page", begun.elapsed()));
         }
         let (tally, took) = under(suite.title(), || match &site {
             Some(Err(error)) if suite.needs_site() => bail!("{error:#}"),
-            _ => run_suite(project, suite, filter, ready()),
+            _ => run_suite(project, suite, filter, ready.as_ref()),
         });
         let tally = tally.inspect_err(|error| eprintln!("error: {error:#}")).ok();
         outcomes.push(Outcome { name: suite.title(), tally, took });
@@ -93,30 +95,34 @@ pub fn test(project: &Project, only: Option<Suite>, filter: Option<&str>, how: H
     clean
 }
 
-fn run_suite(project: &Project, suite: Suite, filter: Option<&str>, ready: Result<&Ready>) -> Result<Tally> {
-    if suite == Suite::Native {
-        return cargo_test(native::tests(project).args(filter));
-    }
-    let ready = ready?;
-    let browser = || ready.browser.as_ref().context("there is no browser with its driver");
-    let mut cargo = wasm(project, ready);
-    cargo.args(WASM_BUILD).args(filter);
+fn run_suite(project: &Project, suite: Suite, filter: Option<&str>, ready: Option<&Ready>) -> Result<Tally> {
+    let ready = || ready.context(NOT_SET_UP);
+    let browser = || ready()?.browser.as_ref().context("there is no browser with its driver");
+    let wasm_tests = |programs: &[&str]| -> Result<Command> {
+        let mut cargo = wasm(project, ready()?);
+        cargo.args(WASM_BUILD).args(programs).args(filter);
+        Ok(cargo)
+    };
     match suite {
-        Suite::Native | Suite::Node => cargo_test(cargo.args(PORTABLE)),
+        Suite::Native => cargo_test(native::tests(project).args(filter)),
+        Suite::Node => cargo_test(&mut wasm_tests(&PORTABLE)?),
         Suite::Chrome => {
+            let mut cargo = wasm_tests(&PORTABLE)?;
             in_browser(&mut cargo, project, browser()?)?;
-            browser_test(cargo.args(PORTABLE).env("WASM_BINDGEN_USE_BROWSER", "1"))
+            browser_test(cargo.env("WASM_BINDGEN_USE_BROWSER", "1"))
         }
         Suite::Components => {
+            let mut cargo = wasm_tests(&["--test", "components"])?;
             in_browser(&mut cargo, project, browser()?)?;
-            browser_test(cargo.args(["--test", "components"]))
+            browser_test(&mut cargo)
         }
         Suite::Page => {
             let arguments: Vec<&str> = PAGE_TESTS.into_iter().chain([PAGE_WORKERS]).chain(filter).collect();
             page(project, browser()?, &arguments, None)
         }
         Suite::Platforms => embed::test(project, browser()?),
-        Suite::Npm => npm::test::test(project, &npm::build(project, ready.toolchain)?),
+        Suite::Npm => npm::test::test(project, &npm::build(project, ready()?.toolchain)?),
+        Suite::Install => install::test(project),
     }
 }
 

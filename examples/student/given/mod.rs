@@ -1,7 +1,7 @@
 //! What is given beside `server.rs`: it makes a protocol of the engine out of the functions there.
 //!
 //! Under the feature `student` the engine compiles this folder as one of its protocols, by the list in
-//! `src/replication/registry/mod.rs`. Scenarios call it `"student"`.
+//! `crates/engine/src/replication/registry/mod.rs`. Scenarios call it `"student"`.
 
 mod actions;
 mod log;

@@ -1,0 +1,66 @@
+//! The test of what a user without a checkout gets from cargo.
+
+use std::path::Path;
+use std::process::Command;
+use std::{env, fs, process};
+
+use anyhow::{Context as _, Result, ensure};
+
+use crate::process::{command, output, run};
+use crate::project::Project;
+use crate::tally::Tally;
+
+/// Packages every crate, and installs the last commit the way the README says, both outside the checkout.
+pub fn test(project: &Project) -> Result<Tally> {
+    // A new folder each time: cargo keeps the crates that it packaged under the folder's name and their version.
+    let folder = env::temp_dir().join(format!("replicarium-install-{}", process::id()));
+    fs::create_dir_all(&folder).with_context(|| format!("{} can't be created", folder.display()))?;
+    let mut tally = Tally::default();
+    for (name, result) in [("cargo package", package(project, &folder)), ("cargo install", install(project, &folder))] {
+        match result {
+            Ok(()) => {
+                println!("ok {name}");
+                tally.passed += 1;
+            }
+            Err(error) => {
+                println!("not ok {name}: {error:#}");
+                tally.failed += 1;
+            }
+        }
+    }
+    fs::remove_dir_all(&folder).with_context(|| format!("{} can't be removed", folder.display()))?;
+    Ok(tally)
+}
+
+/// Cargo with a build folder of its own, and without the debug information that nobody will read.
+fn cargo(folder: &Path) -> Command {
+    let mut cargo = command("cargo");
+    cargo.env("CARGO_TARGET_DIR", folder.join("target"));
+    cargo.env("CARGO_PROFILE_DEV_DEBUG", "false").env("CARGO_INCREMENTAL", "0");
+    cargo
+}
+
+fn package(project: &Project, folder: &Path) -> Result<()> {
+    run(cargo(folder).current_dir(project.root()).args(["package", "--workspace", "--locked", "--allow-dirty"]))
+}
+
+fn install(project: &Project, folder: &Path) -> Result<()> {
+    let path = project.root().to_string_lossy().replace('\\', "/");
+    let address = format!("file:///{}", path.trim_start_matches('/'));
+    let mut install = cargo(folder);
+    install.current_dir(folder).args(["install", "--git", &address, "replicarium", "--locked", "--debug", "--root"]);
+    run(install.arg(folder))?;
+
+    let bin = folder.join("bin");
+    let name = format!("replicarium{}", env::consts::EXE_SUFFIX);
+    let installed: Vec<_> = fs::read_dir(&bin)?.map(|entry| Ok(entry?.file_name())).collect::<Result<_>>()?;
+    ensure!(installed == [name.as_str()], "it installed {installed:?}");
+
+    // Between them they need the built-in scenarios, the built-in exercises and the glossary.
+    for (arguments, expected) in [(["run", "three-copies"], "notes.txt"), (["lint", "one-copy"], "one-copy")] {
+        let said = output(command(bin.join(&name)).current_dir(folder).args(arguments));
+        let said = said.with_context(|| format!("`replicarium {}` failed", arguments.join(" ")))?;
+        ensure!(said.contains(expected), "`replicarium {}` does not name {expected}:\n{said}", arguments.join(" "));
+    }
+    Ok(())
+}
