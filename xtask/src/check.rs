@@ -1,4 +1,4 @@
-//! Format, lints, docs and licences.
+//! Format, lints, types, docs and licences.
 
 use std::time::Duration;
 
@@ -7,6 +7,7 @@ use anyhow::{Context as _, Result, bail};
 use crate::headings::under;
 use crate::process::{command, find, run, stream};
 use crate::project::Project;
+use crate::{javascript, setup};
 
 /// Fetches the advisory database.
 const DATABASE: [&str; 3] = ["deny", "fetch", "db"];
@@ -14,8 +15,34 @@ const DATABASE: [&str; 3] = ["deny", "fetch", "db"];
 /// How long that may take.
 const DATABASE_LIMIT: Duration = Duration::from_secs(60);
 
-/// Runs every check, going on when one fails; tells whether all passed.
-pub fn check(project: &Project) -> bool {
+/// Runs every check, or only those of JavaScript, and continues when one fails. Returns whether all passed.
+pub fn check(project: &Project, only_javascript: bool) -> bool {
+    let mut failed = Vec::new();
+    if !only_javascript {
+        check_rust(project, &mut failed);
+    }
+    // These come last: on a fresh machine the tests, which CI runs at the same time, have installed Node by now.
+    check_javascript(project, &mut failed);
+    println!();
+    if failed.is_empty() {
+        println!("all checks passed");
+    } else {
+        println!("failed: {}", failed.join(", "));
+    }
+    failed.is_empty()
+}
+
+fn check_javascript(project: &Project, failed: &mut Vec<&str>) {
+    match under("JavaScript tools", setup::javascript_tools).0 {
+        Ok(modules) => {
+            note("ESLint", under("ESLint", || javascript::lint(project, &modules)).0, failed);
+            note("tsc", under("tsc", || javascript::check_types(project, &modules)).0, failed);
+        }
+        Err(error) => note("JavaScript tools", Err(error), failed),
+    }
+}
+
+fn check_rust(project: &Project, failed: &mut Vec<&str>) {
     let checks: [(&str, &[&str]); 4] = [
         ("format", &["fmt", "--all", "--check"]),
         ("lints, everything", &["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"]),
@@ -36,31 +63,23 @@ pub fn check(project: &Project) -> bool {
         ),
         ("docs", &["doc", "--no-deps", "--workspace", "--all-features", "--lib"]),
     ];
-    let mut failed = Vec::new();
     for (name, arguments) in checks {
-        note(name, under(name, || cargo(project, arguments)).0, &mut failed);
+        note(name, under(name, || cargo(project, arguments)).0, failed);
     }
     if find("cargo-deny").is_some() {
         let deny = &["deny", "check", "licenses", "bans", "sources"];
-        note("licences", under("licences", || cargo(project, deny)).0, &mut failed);
+        note("licences", under("licences", || cargo(project, deny)).0, failed);
         // Their database comes over the network; a machine that can't reach it is no project at fault.
         let fetch = || stream(command("cargo").current_dir(project.root()).args(DATABASE), Some(DATABASE_LIMIT));
         if under("advisory database", fetch).0.is_err() {
             println!("advisories are not checked: their database can't be fetched");
         } else {
             let deny = &["deny", "check", "--disable-fetch", "advisories"];
-            note("advisories", under("advisories", || cargo(project, deny)).0, &mut failed);
+            note("advisories", under("advisories", || cargo(project, deny)).0, failed);
         }
     } else {
         println!("\nlicences and advisories are not checked: cargo-deny is not installed");
     }
-    println!();
-    if failed.is_empty() {
-        println!("all checks passed");
-    } else {
-        println!("failed: {}", failed.join(", "));
-    }
-    failed.is_empty()
 }
 
 fn note<'a>(name: &'a str, result: Result<()>, failed: &mut Vec<&'a str>) {

@@ -14,6 +14,7 @@ mod embed;
 mod fuzz;
 mod headings;
 mod install;
+mod javascript;
 mod native;
 mod node;
 mod npm;
@@ -125,7 +126,11 @@ enum Task {
         page: bool,
     },
     /// Check format, lints, docs and licences.
-    Check,
+    Check {
+        /// Only the lints and types of JavaScript.
+        #[arg(long)]
+        javascript: bool,
+    },
     /// Save screenshots of each view of the built page.
     Shots {
         /// The folder to save them in.
@@ -196,7 +201,7 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Fuzz { filter, seconds } => fuzz::fuzz(&project, &filter, seconds)?,
         Task::Bench { page: false } => bench::bench(&project)?,
         Task::Bench { page: true } => bench_page::bench(&project)?,
-        Task::Check => check::check(&project),
+        Task::Check { javascript } => check::check(&project, javascript),
         Task::Shots { out } => shots::shots(&project, &out)?,
     };
     Ok(if clean { ExitCode::SUCCESS } else { ExitCode::FAILURE })

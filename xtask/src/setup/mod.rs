@@ -3,6 +3,7 @@
 mod axe_core;
 mod cargo_install;
 mod chrome;
+mod javascript_tools;
 mod node_step;
 mod platforms;
 mod release;
@@ -14,6 +15,8 @@ mod wasm_bindgen;
 mod wasm_opt;
 mod wasm_std;
 mod wasm_target;
+
+use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, bail};
 
@@ -29,6 +32,13 @@ pub use crate::setup::typescript::compiler as typescript_compiler;
 /// Whether there is a wasm-opt that can optimize the page. Without one the page is built all the same.
 pub fn has_wasm_opt() -> bool {
     wasm_opt::WasmOpt.look().is_ok()
+}
+
+/// Gets Node and the tools that check JavaScript, and returns the folder with their packages.
+pub fn javascript_tools() -> Result<PathBuf> {
+    let steps: [Box<dyn Step>; 2] = [Box::new(node_step::Node), Box::new(javascript_tools::JavaScriptTools)];
+    step::take_those(&steps, 0..steps.len())?;
+    Ok(javascript_tools::modules())
 }
 
 /// How much is needed.

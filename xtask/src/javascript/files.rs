@@ -1,0 +1,97 @@
+//! Which JavaScript files are checked: all in the checkout, except those listed here.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context as _, Result};
+
+/// The files that are older than the checks. Don't add to this list.
+pub const EXEMPT: &[&str] = &[
+    "npm/browser.js",
+    "npm/node.js",
+    "npm/tests/broken.test.mjs",
+    "npm/tests/import.test.mjs",
+    "npm/tests/require.test.cjs",
+    "npm/tests/web.test.mjs",
+    "static/embed/jsinput.js",
+    "static/embed/launch.js",
+    "static/embed/outbox.js",
+    "static/embed/page.js",
+    "static/embed/progress.js",
+    "static/embed/record.js",
+    "static/embed/replicarium.js",
+    "static/embed/scorm.js",
+    "static/embed/xapi.js",
+    "static/later.js",
+    "static/offline.js",
+    "tests/embed/browser.mjs",
+    "tests/embed/notebook.test.mjs",
+    "tests/embed/offline.test.mjs",
+    "tests/embed/page.test.mjs",
+    "tests/embed/scorm.test.mjs",
+    "tests/embed/xapi.test.mjs",
+    "tests/page/boxes.js",
+];
+
+/// The files to check, sorted, as paths from `root` with forward slashes.
+pub fn checked(root: &Path) -> Result<Vec<String>> {
+    let gitignore = fs::read_to_string(root.join(".gitignore")).context(".gitignore can't be read")?;
+    let generated: Vec<&str> = gitignore.lines().filter_map(|line| line.trim_end().strip_prefix('/')).collect();
+    let mut files = Vec::new();
+    let mut folders = vec![String::new()];
+    while let Some(prefix) = folders.pop() {
+        let folder = root.join(&prefix);
+        let unreadable = || format!("{} can't be read", folder.display());
+        for entry in fs::read_dir(&folder).with_context(unreadable)? {
+            let entry = entry.with_context(unreadable)?;
+            let name = entry.file_name();
+            let path = format!("{prefix}{}", name.to_string_lossy());
+            if name == ".git" || name == "node_modules" || generated.contains(&path.as_str()) {
+                continue;
+            }
+            if entry.file_type().with_context(unreadable)?.is_dir() {
+                // Cargo marks its build folders, whatever their names are.
+                if !entry.path().join("CACHEDIR.TAG").exists() {
+                    folders.push(path + "/");
+                }
+            } else if is_javascript(&path) && !EXEMPT.contains(&path.as_str()) {
+                files.push(path);
+            }
+        }
+    }
+    files.sort_unstable();
+    Ok(files)
+}
+
+/// Whether a file is a test or supports tests.
+pub fn is_test(path: &str) -> bool {
+    path.split('/').any(|part| part == "tests")
+}
+
+fn is_javascript(path: &str) -> bool {
+    Path::new(path).extension().is_some_and(|extension| ["js", "mjs", "cjs"].iter().any(|known| extension == *known))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_file_in_any_folder_is_checked_unless_it_is_generated() {
+        let root = tempfile::tempdir().unwrap();
+        let new = [".github/a.cjs", "b.mjs", "docs/dist/c.js", "static/embed/d.js"];
+        let other = ["static/embed/page.js", "dist/e.js", "npm/node_modules/f.js", "out/CACHEDIR.TAG", "out/g.js"];
+        for path in new.iter().chain(&other).map(|path| root.path().join(path)) {
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, "").unwrap();
+        }
+        fs::write(root.path().join(".gitignore"), "/dist\n").unwrap();
+        assert_eq!(checked(root.path()).unwrap(), new);
+    }
+
+    #[test]
+    fn tests_are_the_files_in_a_tests_folder() {
+        assert!(is_test("npm/tests/serve.test.mjs") && is_test("tests/embed/server.mjs"));
+        assert!(!is_test("static/tests.js"));
+    }
+}
