@@ -1,4 +1,9 @@
 //! The history of all writes, as a graph: which write replaced which, and which of them were acknowledged.
+//!
+//! A write replaces the revisions that its server knew: one in a log, several where concurrent writes met. The
+//! *frontier* is the set of acknowledged writes that no other acknowledged write replaces. If a protocol's contract
+//! orders writes, the frontier has one revision at most, and of two concurrent ones one was lost. Otherwise both count
+//! until a later write replaces them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -1,4 +1,7 @@
 //! A drawing of the page as a file of its own: every style is in it, and nothing else is needed to look at it.
+//!
+//! Each element of the copy gets the style that the browser computed for it. Messages, which the page paints on a
+//! canvas, are added as paths. A PNG is that drawing at twice the size.
 
 use gloo::file::{Blob, ObjectUrl};
 use wasm_bindgen::prelude::Closure;

@@ -1,6 +1,9 @@
 //! The editor for teachers: an exercise made out of a run, without a compiler.
 //!
 //! The rest of the page knows its address, the component, and the draft as a learner would see it.
+//!
+//! It changes a `Manuscript`, the fields of the file as a tree, and keeps the fields that it has no control for. To
+//! find all faults at once, and to try an incomplete draft, it puts a placeholder into each field that can't be read.
 
 mod allowed;
 mod aside;

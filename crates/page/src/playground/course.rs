@@ -1,4 +1,7 @@
 //! The course on the page: what opens and closes an exercise, and what is kept of it.
+//!
+//! While an exercise is open, the playground's runs are set aside. A counterexample from grading sets the learner's run
+//! aside in turn, so nothing done in it can be handed in. Progress is kept under the name of the course's source.
 
 mod begin;
 mod counterexample;

@@ -1,4 +1,7 @@
 //! Opening a run beside the one at hand: that one stays as it is until the other is ready, or for good.
+//!
+//! The current run stays in use until the new one is open. After 300 ms a card shows progress and *Cancel*, which
+//! restores the dialog, the header and the address. A second opening replaces the first.
 
 use std::sync::Arc;
 

@@ -1,5 +1,8 @@
 //! Nobody reads what changes with every frame: while time runs, what is read follows a few times a second, and one thing
 //! at a time, so that no frame has to draw all of it.
+//!
+//! The log, the marks and the panes take turns, at most one per frame; when paused, all are exact. While the log
+//! follows, only its last lines are in the page.
 
 /// What is read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,5 +1,11 @@
 //! What the leading node of the coordinator does: it hears the servers, finds out who should be in which group, and has
 //! the [manager](super::manager) of the groups bring that about.
+//!
+//! It can be lost, and rebuilt from the decisions and the next heartbeats. Its three parts don't know each other:
+//! failure detection, placement, and the manager. It gives up a server that is silent for `repair_after` and has its
+//! copies recreated; if the server returns, surplus copies are trimmed. Groups move towards their placement a few at a
+//! time, first in and then out. Most decisions change one of thousands of groups, so two indices
+//! (`membership_index.rs`, `placement/assignments.rs`) are updated instead of rebuilt.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

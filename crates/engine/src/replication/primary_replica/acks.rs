@@ -1,4 +1,11 @@
 //! What a primary does with acknowledgements: counts them as the policy demands, and answers clients and readers.
+//!
+//! The primary keeps two numbers per replica: `matched_index`, up to which the logs agree on disk, and `counted_index`,
+//! up to which the policy counts acks. Only the first drives log agreement, so a weak ack can lose data but never mixes
+//! up logs. When acks don't come, `when_short` decides: wait, report an unknown outcome, or continue asynchronously.
+//!
+//! The primary pings a replica that owes no ack and has been silent for half of `drop_after`. After `drop_after` it
+//! reports the replica, and stops counting it for `min_in_sync`.
 
 use super::peer::{Peer, Standing};
 use super::primary::{Leadership, UnderWay};

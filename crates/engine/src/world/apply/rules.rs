@@ -1,4 +1,8 @@
 //! The rules of a running cluster change, and what its clients do in the background.
+//!
+//! All servers and coordinator nodes read new rules at the same moment, before any of them acts. The checker judges an
+//! acknowledgement by the rules under which its update was logged. It promises nothing for updates logged under other
+//! rules, because a failover looks for updates where the current rules put them.
 
 use std::sync::Arc;
 

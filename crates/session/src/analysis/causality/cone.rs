@@ -1,4 +1,6 @@
 //! What happened before an event, and what after it, in the sense of what can have influenced what.
+//!
+//! The past of an event is found by one sweep backwards, which ends as soon as every line is reached.
 
 use std::collections::BTreeSet;
 

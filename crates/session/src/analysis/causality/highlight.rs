@@ -1,4 +1,7 @@
 //! Where the diagram opens: the last event whose past has something to tell, and a window around it that can be read.
+//!
+//! The diagram's window holds the 48 messages nearest to that event, so it opens as fast in a busy run as in a quiet
+//! one.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,7 @@
 //! All branches as bytes that a browser keeps, so that a reload goes on where one was.
+//!
+//! The format is postcard with a CRC-32, deflated unless it is big. Stored runs may come from another version, so they
+//! are replayed command by command.
 
 use std::sync::Arc;
 

@@ -1,4 +1,8 @@
 //! Opening a run: from its beginning to where it is to be taken up, in one piece or a slice at a time.
+//!
+//! It advances in pieces of some tens of events and checks its budget between them. `Session::new`,
+//! `Session::from_link` and `Run::open` are the same code run to its end. It works on a session of its own, so it can
+//! be dropped at any time.
 
 mod entry;
 mod leg;

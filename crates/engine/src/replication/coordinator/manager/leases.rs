@@ -1,4 +1,9 @@
 //! Read leases: until when each server may answer reads as a primary without asking anybody.
+//!
+//! The coordinator confirms heartbeats, and a primary answers reads only for `read_lease` after a confirmed one, by its
+//! own clock. A new primary is named only once the old one has promised, or its lease has ended by the coordinator's
+//! clock. From then on the old one gets no further lease. A slow clock breaks this, which is what the clock fault is
+//! for.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,14 @@
 //! What becomes of the members of a group: they catch up, lag, fall silent, forget, and go.
+//!
+//! When a write waits for all replicas or for none, the in-sync set shrinks around a silent server, as Kafka's does.
+//! When it waits for `k`, the set does not shrink, as in Raft: an update may be on any `k` replicas, so a failover must
+//! hear from all but `k` of those that can have it. That includes the *forgetful* (in sync until they lost their disk)
+//! and the *departed* (removed while they may have had what too few others have). `Acks::promises_needed` has both
+//! rules.
+//!
+//! A server enters the in-sync set in two steps: the primary first waits for its acks, then the coordinator admits it.
+//! It leaves in two as well: the primary reports that everything acknowledged is safe without it, then the coordinator
+//! removes it. Until then it may be promoted.
 
 use super::election::Candidates;
 use super::{ManagedGroup, Manager};

@@ -1,4 +1,9 @@
 //! The search for a new primary of a group: prepare and promise, then the most up-to-date is named.
+//!
+//! With manual failover only an operator names another primary. A primary that returns with its disk begins a new
+//! epoch, however long its disk takes, and nobody else may win that search. One that returns without its disk, or was
+//! removed, leaves the group waiting for an operator, and the in-sync set does not shrink meanwhile. A primary that is
+//! to leave hands over by itself.
 
 use std::collections::BTreeSet;
 
