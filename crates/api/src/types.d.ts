@@ -77,6 +77,10 @@ export interface Commands {
     restart_coordinator: CoordinatorName;
     /** An operator promotes this server, whatever it lacks. */
     promote: ServerName;
+    /** An operator changes these rules of the protocol and the policy, as in `{ acks: 1 }`. */
+    policy: Record<string, string | number | boolean | object>;
+    /** The background workload of a client gets another rate or share of reads. */
+    workload: { client: `client ${number}`; rate?: number; read_percent?: number };
 }
 
 /** One command, as in `{ kill: "S1" }`: an object with exactly one of the fields of `Commands`. */

@@ -38,8 +38,20 @@ mod tests {
         let commands =
             include_str!("types.d.ts").split("interface Commands {").nth(1).unwrap().split("\n}").next().unwrap();
         let mut expected = properties(&forms["At"]);
-        assert!(expected.remove("time"));
-        for form in ["AddServer", "Write", "Read", "Rot", "DiskCondition", "ClockSkew", "OneWay", "Partition", "Link"] {
+        // Only an entry of a plan has these.
+        assert!(expected.remove("time") && expected.remove("name"));
+        for form in [
+            "AddServer",
+            "Write",
+            "Read",
+            "Rot",
+            "DiskCondition",
+            "ClockSkew",
+            "OneWay",
+            "Partition",
+            "Link",
+            "NewWorkload",
+        ] {
             expected.extend(properties(&forms[form]));
         }
         assert_eq!(names_of_fields(commands), expected);
