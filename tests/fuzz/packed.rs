@@ -8,7 +8,7 @@ use replicarium::sim::Span;
 
 use super::judge::{accepted, advance, judge, open};
 
-const LINK_PREFIX: &str = "r2.";
+const LINK_PREFIXES: [&str; 2] = ["r3.", "r2."];
 
 /// The checksum of a payload, and the payload as one block that is not compressed (RFC 1951, section 3.2.4).
 fn pack(payload: &[u8]) -> Vec<u8> {
@@ -24,12 +24,13 @@ pub fn payload(packed: &[u8]) -> Vec<u8> {
 
 /// What a link unpacks to.
 pub fn payload_of_link(link: &str) -> Vec<u8> {
-    payload(&URL_SAFE_NO_PAD.decode(&link[LINK_PREFIX.len()..]).expect("the engine has made the link"))
+    payload(&URL_SAFE_NO_PAD.decode(&link[LINK_PREFIXES[0].len()..]).expect("the engine has made the link"))
 }
 
-/// The run of the link that has this payload.
+/// The run of the link that has this payload, in any version of the format.
 pub fn link_opening(payload: &[u8]) -> Option<Opening> {
-    accepted(Opening::of_link(&format!("{LINK_PREFIX}{}", URL_SAFE_NO_PAD.encode(pack(payload)))))
+    let encoded = URL_SAFE_NO_PAD.encode(pack(payload));
+    LINK_PREFIXES.iter().find_map(|prefix| accepted(Opening::of_link(&format!("{prefix}{encoded}"))))
 }
 
 /// The stored branches that have this payload.

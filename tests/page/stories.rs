@@ -161,7 +161,7 @@ fn a_panic_shows_a_dialog_with_a_link_to_the_last_state() {
         page.script("window.dispatchEvent(new Event('replicarium-test-panic'));", Vec::new()).await;
         page.find("crash-dialog").await;
         let link = page.find("crash-link").await.attr("href").await.expect("an attribute").expect("a link");
-        assert!(link.contains("#r2."), "{link}");
+        assert!(link.contains("#r3."), "{link}");
         let complaints = page.console_complaints().await;
         assert!(complaints.iter().any(|line| line.contains("panic")), "the panic is in the console: {complaints:?}");
         page.client.goto(&link).await.expect("the link opens");

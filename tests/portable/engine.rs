@@ -261,6 +261,18 @@ fn the_trace_has_the_golden_hash_on_every_target() {
 const GOLDEN_HASH: &str = "7025c650ecfed028f3f9d23e074d4ebc028ca527df0da99f4917ec06e96753c4";
 
 #[wasm_bindgen_test(unsupported = test)]
+fn the_engine_version_changes_with_the_golden_traces() {
+    let traces: Vec<&str> = include_str!("../../scenarios/golden.txt").lines().chain([GOLDEN_HASH]).collect();
+    let digest = blake3::hash(traces.join("\n").as_bytes()).to_hex();
+    let suffix = format!("+{}", &digest[..8]);
+    assert_eq!(
+        replicarium::session::ENGINE_VERSION,
+        format!("{}{suffix}", env!("CARGO_PKG_VERSION")),
+        "the golden traces changed: end ENGINE_VERSION with {suffix:?} in crates/session/src/session/recording.rs"
+    );
+}
+
+#[wasm_bindgen_test(unsupported = test)]
 fn a_link_leads_to_the_same_moment() {
     let session = eventful(61);
     let reopened = Session::from_link(&session.to_link()).expect("the link opens");

@@ -114,6 +114,13 @@ impl Session {
         self.read(|session| Ok(session.seed() as f64))
     }
 
+    /// A one-line warning that the run may play differently than its author saw it: another engine made its link, or its
+    /// scenario was written for an earlier one. Otherwise `undefined`.
+    #[wasm_bindgen(getter, js_name = engineNotice)]
+    pub fn engine_notice(&self) -> Result<Option<String>, Error> {
+        self.read(|session| Ok(session.engine_notice()))
+    }
+
     /// Gives a command now, as in `{ kill: "S1" }`. Given in the past, it replaces all that was to come.
     ///
     /// @returns The number of the operation that a client began by it, as in `view().operations`, if it asks a client for one.
@@ -381,7 +388,7 @@ pub fn scenarios() -> Result<JsValue, Error> {
     guarded(|| to_js(&Scenario::all().iter().map(|scenario| ScenarioReport::from(&**scenario)).collect::<Vec<_>>()))
 }
 
-/// The version of the engine, as in `0.1.0`.
+/// The version of the package, as in `0.1.0`.
 #[wasm_bindgen]
 #[must_use]
 pub fn version() -> String {

@@ -8,7 +8,7 @@ use super::error::ExerciseError;
 use super::judging::{Counterexample, Judged, Judging};
 use super::run::Attempt;
 use super::secret::Secret;
-use super::submission::{ENGINE_VERSION, Submission};
+use super::submission::Submission;
 use super::task::Exercise;
 
 /// What is said of a criterion that holds, but gives no points yet.
@@ -106,11 +106,7 @@ impl Grading {
     pub fn new(exercise: &Exercise, submission: &Submission, secret: &Secret) -> Result<Self, ExerciseError> {
         submission.check_belongs("the submission", exercise)?;
         let exercise = exercise.drawn(submission.seed)?;
-        let mut notes = Vec::new();
-        if submission.engine != ENGINE_VERSION {
-            let found = replicarium_engine::text::shortened(&submission.engine);
-            notes.push(format!("It was made with version {found} of the engine, and is graded with {ENGINE_VERSION}."));
-        }
+        let mut notes = Vec::from_iter(submission.engine_notice());
         let (overrides, commands) = (&submission.overrides, &submission.commands);
         let scenario = exercise.varied(overrides)?;
         let refusal = exercise.allowed.check(exercise.limits, &scenario, overrides, commands).err();

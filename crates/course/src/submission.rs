@@ -5,9 +5,10 @@ use std::fmt::Write as _;
 
 use replicarium_engine::notation::{Natural, Whole};
 use replicarium_engine::sim::Time;
-use replicarium_engine::text::quoted;
+use replicarium_engine::text::{quoted, shortened};
 use replicarium_scenario::embedding::{AtForm, Document, Problem};
 use replicarium_scenario::{Override, TimedCommand, command_text, exact_span};
+use replicarium_session::ENGINE_VERSION;
 use serde::Deserialize;
 
 use super::error::ExerciseError;
@@ -17,8 +18,6 @@ use super::task::{Exercise, Trial};
 
 /// The version of the format.
 pub const SUBMISSION_VERSION: u32 = 1;
-/// The version of the engine that is written into submissions.
-pub const ENGINE_VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The most characters of a name.
 const NAME_LIMIT_CHARACTERS: usize = 80;
 
@@ -121,6 +120,18 @@ impl Submission {
             overrides: read::overrides("set", &form.set).map_err(locate)?,
             commands: read::commands("at", &form.at).map_err(locate)?,
             answers: form.answers,
+        })
+    }
+
+    /// A one-line warning if another engine made it. This engine grades it all the same.
+    #[must_use]
+    pub fn engine_notice(&self) -> Option<String> {
+        (self.engine != ENGINE_VERSION).then(|| {
+            format!(
+                "This submission was made with version {} of the engine and is graded with {ENGINE_VERSION}, so its \
+                 run may play differently.",
+                shortened(&self.engine)
+            )
         })
     }
 

@@ -9,7 +9,7 @@ use toml::Spanned;
 use toml::de::{DeArray, DeTable, DeValue};
 
 use super::error::{Problem, ScenarioError, ScenarioPlace};
-use super::older::{modern_key, modernise};
+use super::older::{modern_key, modernise, modernise_override};
 use super::reader;
 
 /// A setting that is made over the file's own: a key such as `protocol.acks` and a value such as `none`.
@@ -92,6 +92,7 @@ impl<'a> Document<'a> {
                 field: one.key.clone(),
                 message,
             })?;
+            modernise_override(document.root.get_mut(), &one.key);
             document.overrides.push((offset, one));
         }
         Ok(document)

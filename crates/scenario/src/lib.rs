@@ -150,6 +150,12 @@ impl Scenario {
         older::advice(&self.source)
     }
 
+    /// A one-line warning that it may play differently than its author saw it, if it has an older format version.
+    #[must_use]
+    pub fn engine_notice(&self) -> Option<String> {
+        older::engine_notice(&self.source)
+    }
+
     /// Whether somebody meant the text of a file as a scenario, so that what is wrong with it is worth telling; any
     /// other file is merely a file.
     #[must_use]

@@ -30,9 +30,30 @@ pub fn modern_key(key: &str) -> Cow<'_, str> {
 
 /// Moves what stands where version 1 had it, if the text is of that version. Returns the names of what was moved.
 pub(super) fn modernise(root: &mut DeTable<'_>) -> Vec<&'static str> {
-    let is_old =
-        matches!(root.get("version").map(Spanned::get_ref), Some(DeValue::Integer(one)) if one.as_str() == "1");
-    let Some(policy) = root.get_mut(BEFORE).filter(|_| is_old) else { return Vec::new() };
+    if is_version_1(root) { move_rules(root) } else { Vec::new() }
+}
+
+fn is_version_1(root: &DeTable<'_>) -> bool {
+    matches!(root.get("version").map(Spanned::get_ref), Some(DeValue::Integer(one)) if one.as_str() == "1")
+}
+
+/// Handles an override of the whole policy that has rules of the protocol, such as `policy={acks=1}`. As in version 1, it
+/// replaces all of those rules.
+pub(super) fn modernise_override(root: &mut DeTable<'_>, key: &str) {
+    let policy = root.get(BEFORE).and_then(|policy| policy.get_ref().as_table()).filter(|_| key == BEFORE);
+    if !policy.is_some_and(|policy| moved().iter().any(|name| policy.contains_key(*name))) {
+        return;
+    }
+    if let Some(DeValue::Table(protocol)) = root.get_mut(NOW).map(Spanned::get_mut) {
+        for name in moved() {
+            protocol.remove(name);
+        }
+    }
+    move_rules(root);
+}
+
+fn move_rules(root: &mut DeTable<'_>) -> Vec<&'static str> {
+    let Some(policy) = root.get_mut(BEFORE) else { return Vec::new() };
     let span = policy.span();
     let DeValue::Table(policy) = policy.get_mut() else { return Vec::new() };
     let names: Vec<&str> = moved().into_iter().filter(|name| policy.contains_key(*name)).collect();
@@ -46,6 +67,11 @@ pub(super) fn modernise(root: &mut DeTable<'_>) -> Vec<&'static str> {
         now.extend(moved);
     }
     names
+}
+
+pub(super) fn engine_notice(source: &str) -> Option<String> {
+    let notice = "This scenario was written for an earlier engine (version = 1), so it may play differently now.";
+    is_version_1(DeTable::parse(source).ok()?.get_ref()).then(|| notice.to_owned())
 }
 
 /// How to write a text anew, if something in it was moved.

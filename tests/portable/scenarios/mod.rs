@@ -237,7 +237,9 @@ fn a_link_carries_a_scenario_that_is_not_built_in() {
     let changed = built_in.set("policy.repair_after", "700 ms").expect("the setting is good");
     let session = run(&std::sync::Arc::new(changed));
     let link = session.to_link();
-    assert!(run(built_in).to_link().len() < 60, "a built-in scenario travels by its name");
+    // The engine's version and its length, in Base64.
+    let engine = (replicarium::session::ENGINE_VERSION.len() + 1) * 4 / 3;
+    assert!(run(built_in).to_link().len() < 60 + engine, "a built-in scenario travels by its name");
     let reopened = Session::from_link(&link).expect("the link opens");
     assert_eq!(reopened.trace_hash(), session.trace_hash());
     assert_eq!(reopened.scenario(), session.scenario());

@@ -11,12 +11,15 @@ use replicarium_scenario::{Override, RUN_LIMIT, Scenario, ScenarioError, TimedCo
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+use super::recording::{ENGINE_VERSION, RecordedBy};
 use super::{RunIsFull, Session};
 
 /// A file above this size, in bytes, travels in a link as a stand-in: as many bytes of another content.
 pub const STAND_IN_ABOVE_BYTES: u64 = 8 * 1024;
 /// The version of the format, in front of each link.
-const PREFIX: &str = "r2.";
+const PREFIX: &str = "r3.";
+/// Version 2 has the same content, but without the engine's identifier at its end.
+const PREFIX_2: &str = "r2.";
 /// The longest link, in characters.
 pub const LINK_LIMIT_CHARACTERS: usize = 1024 * 1024;
 /// The most bytes that a link may unpack to.
@@ -36,7 +39,9 @@ const STAND_IN: &[u8] = b"This file was too big for the link. ";
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum LinkError {
     /// It doesn't begin as a link does.
-    #[error("the link does not begin with {PREFIX}, so it is not a Replicarium link or comes from another version")]
+    #[error(
+        "the link begins with neither {PREFIX} nor {PREFIX_2}, so it is not a Replicarium link or comes from another version"
+    )]
     Format,
     /// A character or the length is wrong.
     #[error("the link is damaged: it has a character that no link has, or its end is missing")]
@@ -130,7 +135,7 @@ impl Session {
             commands: before_now.iter().map(pack).collect(),
         };
         // Nothing in a session is beyond what postcard can encode.
-        let bytes = postcard::to_allocvec(&packed).unwrap_or_default();
+        let bytes = postcard::to_allocvec(&(packed, ENGINE_VERSION)).unwrap_or_default();
         debug_assert!(!bytes.is_empty(), "every session has an encoding");
         bytes
     }
@@ -157,6 +162,7 @@ pub(super) struct UnpackedLink {
     pub seed: u64,
     pub now: Time,
     pub commands: Vec<PackedCommand>,
+    pub engine: RecordedBy,
 }
 
 impl UnpackedLink {
@@ -164,7 +170,7 @@ impl UnpackedLink {
         if link.len() > LINK_LIMIT_CHARACTERS {
             return Err(LinkError::Limit(TOO_MANY_CHARACTERS));
         }
-        let encoded = link.strip_prefix(PREFIX).ok_or(LinkError::Format)?;
+        let encoded = link.strip_prefix(PREFIX).or_else(|| link.strip_prefix(PREFIX_2)).ok_or(LinkError::Format)?;
         let checked = URL_SAFE_NO_PAD.decode(encoded).map_err(|_| LinkError::Encoding)?;
         let (checksum, compressed) = checked.split_first_chunk::<4>().ok_or(LinkError::Packing)?;
         let bytes = miniz_oxide::inflate::decompress_to_vec_with_limit(compressed, UNPACKED_LIMIT_BYTES)
@@ -173,6 +179,12 @@ impl UnpackedLink {
             return Err(LinkError::Packing);
         }
         let (packed, rest): (Packed, &[u8]) = postcard::take_from_bytes(&bytes).map_err(|_| LinkError::Packing)?;
+        let (engine, rest) = if link.starts_with(PREFIX_2) {
+            (None, rest)
+        } else {
+            let (engine, rest) = postcard::take_from_bytes(rest).map_err(|_| LinkError::Packing)?;
+            (Some(engine), rest)
+        };
         if !rest.is_empty() {
             return Err(LinkError::Packing);
         }
@@ -180,7 +192,8 @@ impl UnpackedLink {
         if packed.commands.len() > COMMANDS_LIMIT {
             return Err(LinkError::Limit(TOO_MANY_COMMANDS));
         }
-        Ok(Self { scenario, seed: packed.seed, now: packed.now, commands: packed.commands })
+        let engine = RecordedBy::from_name(engine);
+        Ok(Self { scenario, seed: packed.seed, now: packed.now, commands: packed.commands, engine })
     }
 }
 

@@ -10,6 +10,7 @@ mod observer;
 mod opening;
 pub(crate) mod patience;
 mod readable;
+mod recording;
 mod retrace;
 mod run;
 mod run_limit;
@@ -28,6 +29,7 @@ pub use expectations::{ExpectationResult, Fulfilment};
 pub use link::{LINK_LIMIT_CHARACTERS, LinkError, STAND_IN_ABOVE_BYTES};
 pub use live_chaos::ChaosTally;
 pub use opening::{Doing, Opened, Opening, OpeningError};
+pub use recording::ENGINE_VERSION;
 use replicarium_engine::check::{Ledger, Metrics, Violation};
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::{Command, CommandError, Event, MAIN_GROUP, MessageView, View, World, WorldSettings};
@@ -40,6 +42,7 @@ pub use visit::Visit;
 use self::events::Events;
 use self::live_chaos::LiveChaos;
 use self::observer::Observer;
+use self::recording::Recording;
 use self::saved::{Saved, SavedWorlds};
 
 /// How far apart the moments are at which it is looked whether a run is full.
@@ -78,6 +81,7 @@ pub struct Session {
     saved: SavedWorlds,
     start: Time,
     end: Time,
+    recording: Recording,
 }
 
 impl Session {
@@ -112,6 +116,7 @@ impl Session {
             saved: SavedWorlds::default(),
             start,
             end: start,
+            recording: Recording::default(),
         };
         session.advance_without_saving(start);
         session.save();
@@ -128,6 +133,13 @@ impl Session {
     #[must_use]
     pub fn seed(&self) -> u64 {
         self.seed
+    }
+
+    /// A one-line warning that the run may play differently than its author saw it: it was opened from a link or a
+    /// saved run of another engine, or its scenario was written for an earlier one.
+    #[must_use]
+    pub fn engine_notice(&self) -> Option<String> {
+        self.recording.notice().or_else(|| self.scenario.engine_notice())
     }
 
     /// The time now.

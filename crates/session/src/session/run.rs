@@ -1,10 +1,12 @@
 //! What a run follows from: from these few things the engine makes all of it again.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use replicarium_engine::sim::Time;
 use replicarium_scenario::{Scenario, TimedCommand};
 
+use super::recording::RecordedBy;
 use super::{LinkError, Session};
 
 /// What a run follows from, and how far it was watched.
@@ -23,6 +25,7 @@ pub struct Run {
     pub end: Time,
     /// Whether its commands are known to be carried out: those of a run that was stored may be from another version.
     pub(crate) is_sound: bool,
+    pub(in crate::session) engine: RecordedBy,
 }
 
 impl Run {
@@ -35,6 +38,7 @@ impl Run {
             given: session.given(),
             end: session.end(),
             is_sound: true,
+            engine: RecordedBy::ThisEngine,
         })
     }
 
@@ -51,7 +55,22 @@ impl Run {
     /// Whether a session stands where one left this run.
     pub(crate) fn is_at_hand_in(&self, session: &Session) -> bool {
         let is_alike = self.scenario == *session.scenario() && self.seed == session.seed();
-        is_alike && self.commands == session.commands() && self.given == session.given()
+        let run = self.as_replayed_in(session);
+        is_alike && run.commands == session.commands() && run.given == session.given()
+    }
+
+    /// The run without the commands that were skipped when `session` was opened from it.
+    pub(in crate::session) fn as_replayed_in(&self, session: &Session) -> Cow<'_, Self> {
+        let skipped = &session.recording.skipped;
+        if self.engine == RecordedBy::ThisEngine || skipped.is_empty() {
+            return Cow::Borrowed(self);
+        }
+        let kept = self.commands.iter().enumerate().filter(|(index, _)| skipped.binary_search(index).is_err());
+        Cow::Owned(Self {
+            commands: kept.map(|(_, timed)| timed.clone()).collect(),
+            given: self.given - skipped.partition_point(|index| *index < self.given),
+            ..self.clone()
+        })
     }
 }
 

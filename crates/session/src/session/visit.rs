@@ -27,6 +27,7 @@ impl Session {
         let from = nearest.map_or_else(|| self.to_save(), |(_, saved)| saved.clone());
         let Saved { world, observer, live_chaos, commands, planned, refused, events: _ } = from;
         let there = Self {
+            recording: self.recording.clone(),
             scenario: Arc::clone(&self.scenario),
             seed: self.seed,
             plan: Arc::clone(&self.plan),

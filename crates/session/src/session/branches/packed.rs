@@ -9,10 +9,13 @@ use serde::{Deserialize, Serialize};
 use super::history::{Moment, Step};
 use super::{BRANCHES_LIMIT, Branch, BranchId, Fork};
 use crate::session::link::PackedScenario;
+use crate::session::recording::RecordedBy;
 use crate::session::{Run, StoredError};
 
 /// The version of the format.
-const VERSION: u8 = 2;
+const VERSION: u8 = 3;
+/// Version 2 has the same content, but without the engines of the runs at its end.
+const VERSION_2: u8 = 2;
 
 /// Branches, with what was done to them.
 #[derive(Serialize, Deserialize)]
@@ -24,6 +27,9 @@ pub(super) struct Packed {
     pub next: u32,
     done: Vec<PackedStep>,
     undone: Vec<PackedStep>,
+    /// For each run, the engine that recorded it. A run keeps its engine until this one has replayed it.
+    #[serde(skip_deserializing)]
+    engines: Vec<Option<String>>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -134,19 +140,29 @@ impl Packed {
         let (done, undone) = (packing.steps(done), packing.steps(undone));
         let runs = packing.runs();
         let scenarios = packing.scenarios.iter().map(|scenario| PackedScenario::of(scenario)).collect();
-        Self { version: VERSION, scenarios, runs, present, next, done, undone }
+        let engines = packing.runs.iter().map(|run| run.engine.name().map(str::to_owned)).collect();
+        Self { version: VERSION, scenarios, runs, present, next, done, undone, engines }
+    }
+
+    /// # Errors
+    /// If the bytes are damaged or of an unknown version.
+    pub fn decode(bytes: &[u8]) -> Result<Self, StoredError> {
+        let (packed, rest): (Self, &[u8]) = postcard::take_from_bytes(bytes).map_err(|_| StoredError::Damaged)?;
+        let engines: Vec<Option<String>> = match packed.version {
+            VERSION => postcard::from_bytes(rest).map_err(|_| StoredError::Damaged)?,
+            VERSION_2 => vec![None; packed.runs.len()],
+            _ => return Err(StoredError::Damaged),
+        };
+        if engines.len() == packed.runs.len() { Ok(Self { engines, ..packed }) } else { Err(StoredError::Damaged) }
     }
 
     /// # Errors
     /// If something does not fit together, or a scenario can't be read.
     pub fn unpack(self) -> Result<Unpacked, StoredError> {
-        if self.version != VERSION {
-            return Err(StoredError::Damaged);
-        }
         let scenarios: Vec<Arc<Scenario>> =
             self.scenarios.into_iter().map(PackedScenario::open).collect::<Result<_, _>>()?;
         let mut runs: Vec<Arc<Run>> = Vec::new();
-        for packed in self.runs {
+        for (packed, engine) in self.runs.into_iter().zip(self.engines) {
             let before = runs.last().map_or(&[][..], |run| &run.commands);
             let mut commands = before.get(..packed.shared as usize).ok_or(StoredError::Damaged)?.to_vec();
             commands.extend(packed.commands);
@@ -162,6 +178,7 @@ impl Packed {
                 given,
                 end: packed.end,
                 is_sound: false,
+                engine: RecordedBy::from_name(engine),
             }));
         }
         let moment = |packed: PackedMoment| packed.unpack(&runs, self.next);

@@ -86,5 +86,5 @@ fn unpacked(bytes: &[u8]) -> Result<Packed, StoredError> {
     if u32::from_le_bytes(*checksum) != crc32fast::hash(&unpacked) {
         return Err(StoredError::Damaged);
     }
-    postcard::from_bytes(&unpacked).map_err(|_| StoredError::Damaged)
+    Packed::decode(&unpacked)
 }

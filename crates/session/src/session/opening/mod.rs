@@ -92,9 +92,14 @@ impl Opening {
     /// # Errors
     /// If the link is damaged, names what doesn't exist, or exceeds a limit.
     pub fn of_link(link: &str) -> Result<Self, LinkError> {
-        let UnpackedLink { scenario, seed, now, commands } = UnpackedLink::read(link)?;
-        let script =
-            Script { origin: Origin::Link(now), commands: commands.into_iter(), until: Some(now), then: Then::Stay };
+        let UnpackedLink { scenario, seed, now, commands, engine } = UnpackedLink::read(link)?;
+        let script = Script {
+            origin: Origin::Link(now),
+            commands: commands.into_iter(),
+            until: Some(now),
+            then: Then::Stay,
+            engine,
+        };
         Ok(Self { script, ..Self::new(&scenario, seed) })
     }
 
@@ -120,7 +125,8 @@ impl Opening {
     pub fn of_run(run: &Arc<Run>, at: Option<Time>) -> Self {
         let commands = if run.is_sound() { Vec::new() } else { run.commands.clone() };
         let then = Then::Follow(Arc::clone(run), at);
-        Self { script: Script { then, ..Script::of(commands, Origin::Stored) }, ..Self::new(&run.scenario, run.seed) }
+        let script = Script { then, engine: run.engine.clone(), ..Script::of(commands, Origin::Stored) };
+        Self { script, ..Self::new(&run.scenario, run.seed) }
     }
 
     /// A run of the same scenario and seed as `session`, at the moment at which it was left; what both have in common is
@@ -228,7 +234,7 @@ impl Session {
     ///
     /// # Errors
     /// If the link is damaged, names what doesn't exist, exceeds a limit, or has a command that can't be
-    /// carried out.
+    /// carried out. In a link of another engine such a command is skipped instead: see [`Self::engine_notice`].
     pub fn from_link(link: &str) -> Result<Self, LinkError> {
         Opening::of_link(link)?.finish::<LinkError>().map(|opened| opened.session)
     }

@@ -10,6 +10,7 @@ use replicarium_scenario::RUN_LIMIT;
 use super::leg::Leg;
 use super::{Opened, OpeningError};
 use crate::session::link::{PackedCommand, too_long, too_much};
+use crate::session::recording::{RecordedBy, Recording};
 use crate::session::{LinkError, Run, RunIsFull, Session, StoredError};
 
 /// Where the commands come from, and so what happens if one of them can't be carried out.
@@ -42,12 +43,20 @@ pub(super) struct Script {
     /// How far it goes after the last command.
     pub until: Option<Time>,
     pub then: Then,
+    /// Another engine may have accepted a command that this one refuses. Such a command is skipped, whatever the origin.
+    pub engine: RecordedBy,
 }
 
 impl Script {
     /// Nothing is to be done.
     pub fn empty() -> Self {
-        Self { origin: Origin::Other, commands: Vec::new().into_iter(), until: None, then: Then::Stay }
+        Self {
+            origin: Origin::Other,
+            commands: Vec::new().into_iter(),
+            until: None,
+            then: Then::Stay,
+            engine: RecordedBy::ThisEngine,
+        }
     }
 }
 
@@ -108,7 +117,10 @@ pub(super) struct Replay {
 }
 
 impl Replay {
-    pub fn new(session: Session, script: Script) -> Self {
+    pub fn new(mut session: Session, script: Script) -> Self {
+        if script.origin != Origin::Other {
+            session.recording = Recording { engine: script.engine.clone(), skipped: Vec::new() };
+        }
         let to = match &script.then {
             Then::Stay | Then::Beginning => None,
             Then::Follow(_, to) => *to,
@@ -173,6 +185,11 @@ impl Replay {
         }
         if let Some(command) = self.script.commands.next() {
             self.taken += 1;
+            // Another engine may have written the opening files sooner.
+            if self.script.engine != RecordedBy::ThisEngine && command.at < self.session.start {
+                self.skip();
+                return Ok(());
+            }
             self.leg = Some(Leg::to(self.time_of(command.at)?));
             self.due = Some(command);
             return Ok(());
@@ -225,9 +242,18 @@ impl Replay {
         let full = |full: RunIsFull| Failure { number: Some(self.taken), reason: Reason::Full(full) };
         self.session.check_room().map_err(full)?;
         let command = command.unpack().map_err(|reason| self.failure(reason))?;
-        self.session.apply(command).map_err(|error| self.failure(error.to_string()))?;
-        self.tally.0 += 1;
+        match self.session.apply(command) {
+            Ok(_) => self.tally.0 += 1,
+            Err(error) if self.script.engine == RecordedBy::ThisEngine => return Err(self.failure(error.to_string())),
+            Err(_) => self.skip(),
+        }
         Ok(())
+    }
+
+    /// Leaves out the command that was taken last.
+    fn skip(&mut self) {
+        self.session.recording.skipped.push(self.taken - 1);
+        self.tally.2 += 1;
     }
 
     /// All commands were given: goes where the script says.
@@ -245,6 +271,7 @@ impl Replay {
             }
             Then::Follow(run, to) => {
                 let session = &mut self.session;
+                let run = run.as_replayed_in(session);
                 let at = to.unwrap_or(session.start);
                 session.part(&run.commands, at, run.end);
                 self.leg = Some(Leg::to(session.approach(at)));

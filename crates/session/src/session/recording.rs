@@ -1,0 +1,60 @@
+//! Which engine recorded a run. Links and saved runs hold commands, not events, so another engine may replay them
+//! with another outcome.
+
+use replicarium_engine::text::shortened;
+
+/// Identifies the engine in links, saved runs and submissions: the package's version, then a digest of the golden
+/// traces. A test fails until the digest matches them.
+pub const ENGINE_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+0096f794");
+
+/// The engine that recorded a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) enum RecordedBy {
+    #[default]
+    ThisEngine,
+    /// An engine from before the formats named it.
+    Unnamed,
+    Other(String),
+}
+
+impl RecordedBy {
+    pub fn from_name(name: Option<String>) -> Self {
+        match name {
+            None => Self::Unnamed,
+            Some(name) if name == ENGINE_VERSION => Self::ThisEngine,
+            Some(name) => Self::Other(name),
+        }
+    }
+
+    pub fn name(&self) -> Option<&str> {
+        match self {
+            Self::ThisEngine => Some(ENGINE_VERSION),
+            Self::Unnamed => None,
+            Self::Other(name) => Some(name),
+        }
+    }
+}
+
+/// What a session knows of the link or saved run that it was opened from.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Recording {
+    pub engine: RecordedBy,
+    /// The indices, in ascending order, of the recorded commands that this engine refused.
+    pub skipped: Vec<usize>,
+}
+
+impl Recording {
+    pub fn notice(&self) -> Option<String> {
+        let engine = match &self.engine {
+            RecordedBy::ThisEngine => return None,
+            RecordedBy::Unnamed => "An earlier engine".to_owned(),
+            RecordedBy::Other(name) => format!("Another engine ({})", shortened(name)),
+        };
+        let skipped = match self.skipped.as_slice() {
+            [] => String::new(),
+            [index] => format!(" Its command {} can't be carried out here and was skipped.", index + 1),
+            all => format!(" {} of its commands can't be carried out here and were skipped.", all.len()),
+        };
+        Some(format!("{engine} recorded this run, so it may play differently now.{skipped}"))
+    }
+}
