@@ -35,8 +35,6 @@ async fn mounted() {
         }
         old.remove();
     }
-    // `index.html` has this script before the program begins.
-    js_sys::eval(include_str!("../static/later.js")).expect("the script runs");
     let root = document().create_element("div").expect("an element");
     root.set_id("app");
     document().body().expect("a body").append_child(&root).expect("the element is added");

@@ -25,24 +25,17 @@ const updated = (path) => {
   return path === "index.html" ? renamed(files(path)) : files(path);
 };
 
-/** What is kept are the files of those who do more than watch. */
-async function use(page) {
-  await within(page)("server-S1").waitFor();
-  await page.keyboard.press("Shift");
-}
-
 const isKept = (page) =>
   until(() => page.evaluate(async () => (await caches.keys()).length === 1 && navigator.serviceWorker.controller !== null), "the page is kept");
 
 /** The worker holds a lock while it stores and forgets. */
 const rests = (page) => until(() => page.evaluate(async () => (await navigator.locks.query()).held.length === 0), "the worker rests");
 
-test("it works without a network once it was used, and follows an update at once", async () => {
+test("it works without a network after a visit, and follows an update at once", async () => {
   let current = files;
   const site = await serve({ "/some/path/": (path) => current(path) });
   const address = `${site.origin}/some/path/`;
   const window = await visit(address, { allowed: /ERR_|Failed to load/ });
-  await use(window);
   await isKept(window);
 
   // The site is updated: the next visit shows the new version, and what comes from the old one is gone soon.
@@ -69,7 +62,6 @@ test("a page never gets a file of another version", async () => {
   const site = await serve({ "/": (path) => current(path) });
   const old = await visit(site.origin, { allowed: /ERR_|Failed to load/ });
   const keeps = (version) => old.evaluate(async (version) => (await caches.keys()).some((name) => name.endsWith(version)), version);
-  await use(old);
   await isKept(old);
   current = updated;
   const fresh = await visit(site.origin, { context: old.context(), allowed: /ERR_|Failed to load/ });
@@ -90,7 +82,6 @@ test("a site that is half updated does not replace the version that is kept", as
   let current = files;
   const site = await serve({ "/": (path) => current(path) });
   const window = await visit(site.origin, { allowed: /ERR_|Failed to load/ });
-  await use(window);
   await isKept(window);
   let isAsked = false;
   current = (path) => {

@@ -14,7 +14,6 @@ mod faults;
 mod first_steps;
 mod front;
 mod in_sight;
-mod later;
 mod measured;
 mod opening;
 mod policy;

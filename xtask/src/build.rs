@@ -1,5 +1,7 @@
 //! Building the static site.
 
+use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context as _, Result, bail};
@@ -14,6 +16,9 @@ use crate::setup::{self, Ready, Scope, TARGET, Toolchain};
 const SMALL: &str = "release-small";
 /// The profile of a page that changes from one minute to the next.
 const QUICK: &str = "quick";
+
+/// The placeholder that `Trunk.toml` leaves in the page for the size of the Wasm.
+const UNKNOWN_SIZE: &str = "unknown-size";
 
 /// Sets up for a build of the page, which is compiled as soon as that is possible.
 pub fn set_up(project: &Project, scope: Scope) -> Result<Ready> {
@@ -80,8 +85,23 @@ pub fn build(project: &Project, toolchain: Toolchain, how: How) -> Result<()> {
     if !dist.join("index.html").is_file() {
         bail!("the build left no index.html in dist");
     }
+    record_wasm_size(&dist)?;
     // It lists the files as they are to be served, so nothing may change them after it.
     offline::add(project)
+}
+
+/// Writes the size of the Wasm into the page for its progress bar. A host that compresses doesn't report that size.
+fn record_wasm_size(dist: &Path) -> Result<()> {
+    let mut files = fs::read_dir(dist).with_context(|| format!("{} can't be read", dist.display()))?.flatten();
+    let wasm = files.find(|file| file.path().extension().is_some_and(|extension| extension == "wasm"));
+    let bytes = wasm.context("the build left no Wasm in dist")?.metadata().context("the Wasm can't be read")?.len();
+    let index = dist.join("index.html");
+    let page = fs::read_to_string(&index).with_context(|| format!("{} can't be read", index.display()))?;
+    if page.matches(UNKNOWN_SIZE).count() != 1 {
+        bail!("the built page has no place for the size of the Wasm: {UNKNOWN_SIZE}");
+    }
+    fs::write(&index, page.replace(UNKNOWN_SIZE, &bytes.to_string()))
+        .with_context(|| format!("{} can't be written", index.display()))
 }
 
 /// Makes Trunk compile the standard library for size too, if the toolchain has its source.

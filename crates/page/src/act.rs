@@ -226,26 +226,6 @@ pub(crate) enum Act {
     Compare(compare::Move),
 }
 
-impl Act {
-    /// Whether it needs only what the page opens with, and is done at once.
-    pub(crate) fn is_quick(&self) -> bool {
-        matches!(
-            self,
-            Self::Frame(_)
-                | Self::ReadOn
-                | Self::Measure
-                | Self::TogglePlay
-                | Self::SetSpeed(_)
-                | Self::Faster
-                | Self::Slower
-                | Self::Opening(_)
-                | Self::Keep
-                | Self::DismissToast
-                | Self::Announce
-        )
-    }
-}
-
 /// What the policy editor and the panel for chaos ask for.
 pub(crate) enum PolicyAct {
     Open,

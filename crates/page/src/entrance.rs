@@ -8,7 +8,7 @@ use replicarium_engine::sim::Span;
 use replicarium_session::{Branches, Opening, StoredBranches};
 use yew::prelude::*;
 
-use crate::browser::{dom, later, tab};
+use crate::browser::{dom, tab};
 use crate::course::addressed;
 use crate::opening::{Pending, Slice, complaint};
 use crate::playground::{AS_IT_WAS, Entered, Playground, opening_run};
@@ -57,7 +57,7 @@ impl Component for Entrance {
         let mut entrance = Self {
             pending: None,
             source: Source::Scenario(None),
-            watched: later::is_there().then(tab::watched).flatten(),
+            watched: tab::watched(),
             entered: None,
         };
         match kept {

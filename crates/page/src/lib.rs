@@ -26,23 +26,18 @@ mod spacetime;
 mod stage;
 mod time;
 
-use browser::{crash, dom, later, shelf, tab, theme};
+use browser::{crash, dom, shelf, tab, theme};
 use entrance::Entrance;
 
 /// Mounts the page into the element `app`, and sees to it that a panic is told in plain words.
 pub fn mount() {
     crash::install();
-    later::prepare();
     theme::apply(theme::stored());
     let Some(root) = dom::document().and_then(|document| document.get_element_by_id("app")) else {
         return;
     };
     let kept = tab::own_run();
     wasm_bindgen_futures::spawn_local(async move {
-        // Where somebody has been before, anything can be needed at once.
-        if kept.is_some() || tab::was_watching() || !dom::fragment().is_empty() || later::is_kept().await {
-            later::arrived().await;
-        }
         let bytes = match &kept {
             Some(id) => match tab::runs() {
                 Some(bytes) => Some(bytes),

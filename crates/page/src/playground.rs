@@ -44,7 +44,6 @@ use crate::act::{Act, Dialog, Tab};
 use crate::broken::Broken;
 use crate::browser::crash;
 use crate::browser::history;
-use crate::browser::later;
 use crate::browser::size::Watched;
 use crate::browser::slice::Next;
 use crate::browser::theme;
@@ -221,10 +220,7 @@ impl Component for Playground {
         let runs = runs.take().unwrap_or_else(|| Branches::new(Session::new(scenario, OPENING.1), AS_IT_WAS));
         let session = runs.session();
         let scene = Scene::new(session);
-        // Before the rest of the program is there, this is the opening scenario, which needs no link.
-        if later::is_there() {
-            crash::remember(session.to_link());
-        }
+        crash::remember(session.to_link());
         let mut page = Self {
             timeline: Timeline::new(session),
             feed: Feed::default(),
@@ -306,7 +302,6 @@ impl Component for Playground {
         if crash::stopped() {
             return false;
         }
-        let Some(act) = self.once_there(act) else { return false };
         self.due = Due::default();
         self.frames.is_resting = false;
         let is_frame = matches!(act, Act::Frame(_));
@@ -472,12 +467,7 @@ impl Playground {
     }
 
     fn dialog(&self) -> Html {
-        self.dialog.as_ref().map_or_else(Html::default, |dialog| self.open_dialog(dialog))
-    }
-
-    // The page opens without it.
-    #[inline(never)]
-    fn open_dialog(&self, dialog: &Dialog) -> Html {
+        let Some(dialog) = &self.dialog else { return Html::default() };
         let act = &self.act;
         match dialog {
             Dialog::Help => dialogs::help::draw(act),

@@ -6,7 +6,6 @@ pub(crate) mod dom;
 pub(crate) mod files;
 pub(crate) mod folder;
 pub(crate) mod history;
-pub(crate) mod later;
 pub(crate) mod memory;
 pub(crate) mod outlet;
 pub(crate) mod picture;

@@ -34,11 +34,6 @@ pub(crate) fn runs() -> Option<Vec<u8>> {
     BASE64_STANDARD.decode(kept(RUNS)?).ok().filter(|bytes| !bytes.is_empty())
 }
 
-/// Whether it may know how far somebody watched a run in which nothing was done.
-pub(crate) fn was_watching() -> bool {
-    storage().and_then(|storage| storage.get_item(WATCHED).ok().flatten()).is_some()
-}
-
 /// How far somebody watched a run in which nothing was done, under the same condition.
 pub(crate) fn watched() -> Option<Span> {
     kept(WATCHED)?.parse().ok().map(Span::from_micros)

@@ -6,7 +6,6 @@ use replicarium_engine::sim::{FileId, ServerId, Span, Time};
 use replicarium_engine::world::{Command, OutcomeView, ServerStatus, ServerView, View};
 use replicarium_scenario::Scenario;
 use replicarium_session::{Begun, BranchError, Branches, Opening};
-use wasm_bindgen_futures::spawn_local;
 use yew::{Callback, MouseEvent};
 
 use super::opening::Way;
@@ -15,7 +14,6 @@ use crate::act::{Act, Dialog, Draft, ServerAct};
 use crate::browser::crash;
 use crate::browser::dom;
 use crate::browser::files;
-use crate::browser::later;
 use crate::browser::slice;
 use crate::browser::theme;
 use crate::dialogs::why::Question;
@@ -26,15 +24,14 @@ use crate::time::timeline::Timeline;
 use crate::time::turns::Due;
 
 impl Playground {
+    // One arm for each message reads better than several partial matches.
+    #[allow(clippy::too_many_lines)]
     pub(super) fn act(&mut self, act: Act) -> bool {
-        let is_alone = self.course.is_none() && self.comparing.is_none();
-        let act = if is_alone && act.is_quick() {
-            act
-        } else {
-            match self.elsewhere(act) {
-                Ok(render) => return render,
-                Err(act) => act,
-            }
+        let act = self.meant(act);
+        // What an exercise has locked is locked before anything else is done with it.
+        let act = match self.in_course(act).or_else(|act| self.in_comparison(act)) {
+            Ok(render) => return render,
+            Err(act) => act,
         };
         match act {
             Act::Frame(at_ms) => return self.frame(at_ms),
@@ -53,42 +50,9 @@ impl Playground {
             Act::DismissToast => self.toast = None,
             Act::Keep => self.keep(),
             Act::Announce => self.announce(),
-            act => return self.act_on(act),
-        }
-        true
-    }
-
-    /// An act where something else than the playground is open, or is to be.
-    // The page opens without it.
-    #[inline(never)]
-    fn elsewhere(&mut self, act: Act) -> Result<bool, Act> {
-        let act = self.meant(act);
-        // What an exercise has locked is locked before anything else is done with it.
-        self.in_course(act).or_else(|act| self.in_comparison(act))
-    }
-
-    /// An act that needs more than the page opens with.
-    // So it is no part of what opens.
-    #[inline(never)]
-    fn act_on(&mut self, act: Act) -> bool {
-        match act {
             Act::Select(None) | Act::StopWriting if self.writing.is_some() => self.stop_writing(),
             // Taken above.
-            Act::Compare(_)
-            | Act::Course(_)
-            | Act::ReadOn
-            | Act::WriteOn
-            | Act::StopWriting
-            | Act::Frame(_)
-            | Act::Opening(_)
-            | Act::Measure
-            | Act::TogglePlay
-            | Act::SetSpeed(_)
-            | Act::Faster
-            | Act::Slower
-            | Act::DismissToast
-            | Act::Keep
-            | Act::Announce => {}
+            Act::Compare(_) | Act::Course(_) | Act::ReadOn | Act::WriteOn | Act::StopWriting => {}
             Act::Select(None) if self.says_it_waits() => self.cancel_opening(),
             Act::Step | Act::StopAt(_) | Act::StepSlice | Act::StopStep => self.on_step(&act),
             Act::StepBack => {
@@ -255,20 +219,6 @@ impl Playground {
             let act = self.act.clone();
             self.frame = Some(request_animation_frame(move |at_ms| act.emit(Act::Frame(at_ms))));
         }
-    }
-
-    /// An act that needs more than the page opens with comes again once the rest is there.
-    pub(super) fn once_there(&self, act: Act) -> Option<Act> {
-        if act.is_quick() || later::is_there() {
-            return Some(act);
-        }
-        let again = self.act.clone();
-        spawn_local(async move {
-            if later::awaited().await {
-                again.emit(act);
-            }
-        });
-        None
     }
 
     /// The browser gets its turn between two slices.

@@ -94,14 +94,9 @@ impl Playground {
             }
             return;
         }
-        if !self.diagram.awaits_room {
-            self.draw_shown_space_time(now_ms);
+        if self.diagram.awaits_room {
+            return;
         }
-    }
-
-    // The page opens without it.
-    #[inline(never)]
-    fn draw_shown_space_time(&mut self, now_ms: f64) {
         if self.playing && now_ms - self.diagram.made_at_ms < DRAW_EVERY_MS && self.diagram.picture.is_some() {
             return;
         }

@@ -136,7 +136,7 @@ pub(crate) fn back_and_play(playing: bool, act: &Callback<Act>) -> Html {
         <>
             <button key="back" class="icon" aria-label="Back to the start" title="Back to the start (Home)" data-testid="back"
                 onclick={to_start}>{ icon("M4 3v10M13 3 6 8l7 5z") }</button>
-            <button key="play" class="icon play" data-quick="" aria-label={if playing { "Pause" } else { "Play" }} data-testid="play"
+            <button key="play" class="icon play" aria-label={if playing { "Pause" } else { "Play" }} data-testid="play"
                 title="Play or pause (Space)" data-playing={playing.to_string()} onclick={toggle}>
                 { icon(if playing { "M5.5 3.5v9M10.5 3.5v9" } else { "M5 3l8 5-8 5z" }) }
             </button>
@@ -196,7 +196,7 @@ pub(crate) fn speeds(present: usize, act: &Callback<Act>) -> Html {
         })
     };
     html! {
-        <select key="speed" class="speed" data-quick="" aria-label="Speed" data-testid="speed" {onchange}>
+        <select key="speed" class="speed" aria-label="Speed" data-testid="speed" {onchange}>
             { for (0..speed::SPEEDS.len()).map(|index| html! {
                 <option key={index} value={index.to_string()} selected={index == present}>{ speed::label(index) }</option>
             }) }

@@ -1,0 +1,117 @@
+// The progress bar while the program downloads, and the messages when it can't be loaded.
+
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { constants, gunzipSync, gzipSync } from "node:zlib";
+
+import { dist, folder, require, serve, until, visit, within } from "./browser.mjs";
+
+const files = folder(dist);
+const WASM = readdirSync(dist).find((name) => name.endsWith(".wasm"));
+const BINDINGS = WASM.replace("_bg.wasm", ".js");
+const wasm = files(WASM);
+const FAILED = "The simulator could not be loaded. Check your connection, then try again.";
+
+/** Serves the site, but sends only the first `sent` bytes of the Wasm's body until the test finishes or aborts it. */
+async function gatedSite(body, sent, headers = {}) {
+  let pending;
+  let isOpen = false;
+  const site = await serve({
+    [`/${WASM}`]: (_request, response) => {
+      response.writeHead(200, { "Content-Type": "application/wasm", "Content-Length": body.length, ...headers });
+      if (isOpen) {
+        response.end(body);
+      } else {
+        response.write(body.subarray(0, sent));
+        pending = response;
+      }
+    },
+    "/": files,
+  });
+  const release = (end) => () => {
+    isOpen = true;
+    end();
+  };
+  return { ...site, finish: release(() => pending.end(body.subarray(sent))), abort: release(() => pending.destroy()) };
+}
+
+const bar = (page) => page.getByRole("progressbar", { name: "Loading the simulator" });
+const reaches = (page, percent) =>
+  until(async () => (await bar(page).evaluate((element) => element.value)) === percent, `the bar shows ${percent} %`);
+
+async function assertAccessible(page) {
+  await page.evaluate(readFileSync(require.resolve("axe-core/axe.min.js"), "utf8"));
+  const { violations } = await page.evaluate(() => globalThis.axe.run({ runOnly: ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa"] }));
+  assert.deepEqual(violations.map(({ id }) => id), []);
+}
+
+const part = Math.ceil(wasm.length * 0.405);
+
+/** The Wasm as gzip, and the length of the prefix that decodes to `part` bytes. */
+function gzipped() {
+  const body = gzipSync(wasm, { level: 1 });
+  const decoded = (length) => gunzipSync(body.subarray(0, length), { finishFlush: constants.Z_SYNC_FLUSH }).length;
+  let [low, high] = [0, body.length];
+  while (high - low > 100) {
+    const middle = Math.floor((low + high) / 2);
+    [low, high] = decoded(middle) < part ? [middle, high] : [low, middle];
+  }
+  return [body, high];
+}
+
+for (const [name, open] of [
+  ["plain", () => gatedSite(wasm, part)],
+  ["gzip", () => gatedSite(...gzipped(), { "Content-Encoding": "gzip" })],
+]) {
+  test(`the bar shows how much of a ${name} download has arrived, and the page then starts`, async () => {
+    const site = await open();
+    const page = await visit(site.origin);
+    await reaches(page, 40);
+    assert.match(await within(page)("download-card").innerText(), /40 %/);
+    await assertAccessible(page);
+    site.finish();
+    await within(page)("server-S1").waitFor();
+    assert.equal(await bar(page).count(), 0);
+    assert.deepEqual(page.complaints, []);
+    await page.context().close();
+  });
+}
+
+test("a download that breaks off is reported, and can be tried again", async () => {
+  const site = await gatedSite(wasm, part);
+  const page = await visit(site.origin);
+  await reaches(page, 40);
+  site.abort();
+  assert.equal(await page.getByRole("alert").innerText(), FAILED);
+  assert.equal(await page.getByRole("progressbar").count(), 0);
+  await assertAccessible(page);
+  await page.getByRole("button", { name: "Try again" }).click();
+  await within(page)("server-S1").waitFor();
+  await page.context().close();
+});
+
+test("a missing file of the program is reported", async () => {
+  for (const missing of [WASM, BINDINGS]) {
+    const site = await serve({ "/": (path) => (path === missing ? null : files(path)) });
+    const page = await visit(site.origin);
+    assert.equal(await page.getByRole("alert").innerText(), FAILED, missing);
+    await page.context().close();
+  }
+});
+
+test("a sandboxed frame says which permission it lacks", async () => {
+  // Unlike `serve`'s own answers, these have no CORS header.
+  const site = await serve({
+    "/outer": () => '<iframe sandbox="allow-scripts" src="/index.html" width="1000" height="600"></iframe>',
+    "/": (request, response) => {
+      const type = request.url.endsWith(".html") ? "text/html" : "text/javascript";
+      response.writeHead(200, { "Content-Type": type }).end(files(request.url));
+    },
+  });
+  const page = await visit(`${site.origin}/outer`);
+  const frame = page.frameLocator("iframe");
+  assert.match(await frame.getByRole("alert").innerText(), /Give it sandbox="allow-scripts allow-same-origin"/);
+  assert.equal(await frame.getByRole("button").count(), 0);
+  await page.context().close();
+});
