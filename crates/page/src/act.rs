@@ -128,6 +128,14 @@ pub(crate) enum Kept {
     List(Vec<Entry>, String),
 }
 
+/// A saved run that can't be opened.
+#[derive(Clone)]
+pub(crate) struct UnreadableRun {
+    pub(crate) id: String,
+    pub(crate) bytes: Vec<u8>,
+    pub(crate) reason: String,
+}
+
 /// A message to the playground.
 pub(crate) enum Act {
     /// A frame is due; the time in milliseconds as the browser tells it.
@@ -300,5 +308,9 @@ pub(crate) enum ShelfAct {
     Open(String),
     Read(String, Result<Vec<u8>, String>),
     Forget(String),
+    /// Downloads the bytes of one that can't be read.
+    Download(String),
+    /// One can't be read; whether the browser keeps it.
+    Unreadable(UnreadableRun, bool),
     Fresh,
 }

@@ -8,9 +8,10 @@ use replicarium_engine::sim::Span;
 use replicarium_session::{Branches, Opening, StoredBranches};
 use yew::prelude::*;
 
+use crate::act::UnreadableRun;
 use crate::browser::{dom, tab};
 use crate::course::addressed;
-use crate::opening::{Pending, Slice, complaint};
+use crate::opening::{Pending, Slice, complaint, reason};
 use crate::playground::{AS_IT_WAS, Entered, Playground, opening_run};
 
 /// What this tab kept before a reload: under which name, and its bytes.
@@ -42,6 +43,8 @@ pub(crate) struct Entrance {
     source: Source,
     /// How far the run is to go on by itself: as far as somebody watched it before a reload.
     watched: Option<Span>,
+    /// The run of this tab, if it can't be opened.
+    unreadable: Option<UnreadableRun>,
     entered: Option<Entered>,
 }
 
@@ -50,18 +53,16 @@ impl Component for Entrance {
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let kept = ctx.props().kept.as_ref().and_then(|(id, bytes)| {
-            // What can't be read any more is on the shelf still, whose list says so.
-            StoredBranches::read(bytes).ok().map(|stored| (id.clone(), stored))
-        });
         let mut entrance = Self {
             pending: None,
             source: Source::Scenario(None),
             watched: tab::watched(),
+            unreadable: None,
             entered: None,
         };
-        match kept {
-            Some((id, stored)) => {
+        match ctx.props().kept.as_ref().map(|(id, bytes)| (id.clone(), StoredBranches::read(bytes))) {
+            Some((_, Err(error))) => entrance.skip_unreadable(ctx, error.to_string()),
+            Some((id, Ok(stored))) => {
                 entrance.pending = Some(Pending::new("where you were before the reload".to_owned(), stored.opening()));
                 entrance.source = Source::Kept(id, stored);
             }
@@ -144,6 +145,12 @@ impl Entrance {
         }
     }
 
+    /// Begins without the run of this tab, which the playground then keeps and offers for download.
+    fn skip_unreadable(&mut self, ctx: &Context<Self>, reason: String) {
+        self.unreadable = ctx.props().kept.clone().map(|(id, bytes)| UnreadableRun { id, bytes, reason });
+        self.begin_anew();
+    }
+
     fn begin_scenario(&mut self, told: Option<(String, bool)>) {
         self.pending = Some(Pending::new("the opening scenario".to_owned(), opening_run()));
         self.source = Source::Scenario(told);
@@ -171,12 +178,14 @@ impl Entrance {
                     }
                     Source::Scenario(told) => (tab::new_id(), Branches::new(opened.session, AS_IT_WAS), told, false),
                 };
-                self.entered = Some(Entered { id, runs: Rc::new(RefCell::new(Some(runs))), told, is_restored });
+                let (runs, unreadable) = (Rc::new(RefCell::new(Some(runs))), self.unreadable.take());
+                self.entered = Some(Entered { id, runs, told, is_restored, unreadable });
                 true
             }
             Slice::Failed(error) => {
                 match self.source {
-                    Source::Kept(..) | Source::Watched => self.begin_anew(),
+                    Source::Kept(..) => self.skip_unreadable(ctx, reason(&error)),
+                    Source::Watched => self.begin_anew(),
                     Source::Link | Source::Scenario(_) => {
                         self.begin_scenario(Some((instead(&complaint(&error)), true)));
                     }

@@ -40,7 +40,7 @@ use self::policy::Rules;
 use self::shelf::Shelf;
 use self::steps::Search;
 use self::writing::Writing;
-use crate::act::{Act, Dialog, Tab};
+use crate::act::{Act, Dialog, Tab, UnreadableRun};
 use crate::broken::Broken;
 use crate::browser::crash;
 use crate::browser::history;
@@ -114,6 +114,8 @@ pub(crate) struct Entered {
     pub(crate) told: Option<(String, bool)>,
     /// Whether they are those from before a reload.
     pub(crate) is_restored: bool,
+    /// The run from before a reload, if it could not be opened.
+    pub(crate) unreadable: Option<UnreadableRun>,
 }
 
 impl PartialEq for Entered {
@@ -215,7 +217,7 @@ impl Component for Playground {
 
     fn create(ctx: &Context<Self>) -> Self {
         let act = ctx.link().callback(|act| act);
-        let Entered { id, runs, told, is_restored } = ctx.props().entered.clone();
+        let Entered { id, runs, told, is_restored, unreadable } = ctx.props().entered.clone();
         let scenario = Scenario::by_slug(OPENING.0).unwrap_or_else(|| &Scenario::all()[0]);
         let runs = runs.take().unwrap_or_else(|| Branches::new(Session::new(scenario, OPENING.1), AS_IT_WAS));
         let session = runs.session();
@@ -281,6 +283,9 @@ impl Component for Playground {
         };
         if let Some((text, is_error)) = told {
             page.tell(text, is_error);
+        }
+        if let Some(run) = unreadable {
+            page.keep_unreadable(run);
         }
         history::replace(page.runs.current());
         page.look_again();

@@ -66,6 +66,9 @@ pub(crate) enum CourseAct {
     MapCame(Box<(Source, Result<Course, String>)>),
     /// What came of fetching its text.
     TextCame(String, Result<String, String>),
+    /// Downloads the stored progress that can't be read, or deletes it.
+    DownloadUnreadable,
+    DeleteUnreadable,
     /// Back to the playground.
     Leave,
     /// Chooses an answer, or takes the present moment for one.

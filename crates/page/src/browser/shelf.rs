@@ -5,6 +5,7 @@
 
 use idb::{Database, DatabaseEvent as _, Factory, ObjectStoreParams, Query, TransactionMode};
 use js_sys::{Array, Uint8Array};
+use replicarium_session::StoredBranches;
 use wasm_bindgen::{JsCast, JsValue};
 
 /// The names of the database and of its two stores: what the list shows, and the bytes.
@@ -13,7 +14,8 @@ const ENTRIES: &str = "runs";
 const BYTES: &str = "bytes";
 const VERSION: u32 = 1;
 
-/// How many runs are kept: the one that was not looked at for longest goes first.
+/// How many runs are kept: the one that was not looked at for longest goes first. Unreadable ones don't count, and
+/// only the user deletes them.
 const MOST: usize = 30;
 
 /// One run as the list shows it.
@@ -24,15 +26,23 @@ pub(crate) struct Entry {
     pub(crate) branches: u32,
     /// When it was last looked at, in milliseconds since 1970.
     pub(crate) at_ms: f64,
+    /// Whether the page has failed to read it.
+    pub(crate) is_unreadable: bool,
 }
 
 impl Entry {
+    /// The entry of an unreadable run whose title is not known.
+    fn unreadable(id: String, at_ms: f64) -> Self {
+        Self { id, title: "Untitled run".to_owned(), branches: 0, at_ms, is_unreadable: true }
+    }
+
     fn to_js(&self) -> JsValue {
         let values = [
             JsValue::from_str(&self.title),
             JsValue::from_f64(f64::from(self.branches)),
             JsValue::from_f64(self.at_ms),
             JsValue::from_str(&self.id),
+            JsValue::from_bool(self.is_unreadable),
         ];
         values.into_iter().collect::<Array>().into()
     }
@@ -47,6 +57,7 @@ impl Entry {
             branches,
             at_ms: values.get(2).as_f64()?,
             id: values.get(3).as_string()?,
+            is_unreadable: values.get(4).is_truthy(),
         })
     }
 }
@@ -66,17 +77,39 @@ async fn open() -> Result<Database, idb::Error> {
 
 /// Keeps a run in the place of what was kept of it before.
 pub(crate) async fn keep(entry: &Entry, bytes: &[u8]) -> Result<(), idb::Error> {
+    put(entry, Some(bytes)).await?;
+    for old in list().await?.into_iter().filter(|entry| !entry.is_unreadable).skip(MOST) {
+        if load(&old.id).await?.is_some_and(|bytes| StoredBranches::read(&bytes).is_ok()) {
+            forget(&old.id).await?;
+        } else {
+            put(&Entry { is_unreadable: true, ..old }, None).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Keeps bytes that could not be read, and marks them in the list.
+pub(crate) async fn keep_unreadable(id: &str, bytes: &[u8]) -> Result<(), idb::Error> {
+    if load(id).await?.unwrap_or_default() == bytes
+        && let Some(entry) = list().await?.into_iter().find(|entry| entry.id == id)
+    {
+        return put(&Entry { is_unreadable: true, ..entry }, None).await;
+    }
+    // They came from the tab's own copy, and what the shelf has under this name may still be readable.
+    put(&Entry::unreadable(format!("{id}-unreadable"), js_sys::Date::now()), Some(bytes)).await
+}
+
+/// Writes an entry, and its bytes if they are given.
+async fn put(entry: &Entry, bytes: Option<&[u8]>) -> Result<(), idb::Error> {
     let database = open().await?;
     let transaction = database.transaction(&[ENTRIES, BYTES], TransactionMode::ReadWrite)?;
     let key = JsValue::from_str(&entry.id);
     transaction.object_store(ENTRIES)?.put(&entry.to_js(), Some(&key))?;
-    transaction.object_store(BYTES)?.put(&Uint8Array::from(bytes).into(), Some(&key))?;
+    if let Some(bytes) = bytes {
+        transaction.object_store(BYTES)?.put(&Uint8Array::from(bytes).into(), Some(&key))?;
+    }
     transaction.commit()?.await?;
     database.close();
-    let kept = list().await?;
-    for old in kept.iter().skip(MOST) {
-        forget(&old.id).await?;
-    }
     Ok(())
 }
 
@@ -84,10 +117,15 @@ pub(crate) async fn keep(entry: &Entry, bytes: &[u8]) -> Result<(), idb::Error> 
 pub(crate) async fn list() -> Result<Vec<Entry>, idb::Error> {
     let database = open().await?;
     let transaction = database.transaction(&[ENTRIES], TransactionMode::ReadOnly)?;
-    let values = transaction.object_store(ENTRIES)?.get_all(None, None)?.await?;
+    let store = transaction.object_store(ENTRIES)?;
+    let keys = store.get_all_keys(None, None)?.await?;
+    let values = store.get_all(None, None)?.await?;
     transaction.await?;
     database.close();
-    let mut entries: Vec<Entry> = values.iter().filter_map(Entry::from_js).collect();
+    let entry = |(key, value): (&JsValue, &JsValue)| {
+        Entry::from_js(value).or_else(|| Some(Entry::unreadable(key.as_string()?, 0.0)))
+    };
+    let mut entries: Vec<Entry> = keys.iter().zip(&values).filter_map(entry).collect();
     entries.sort_by(|one, other| other.at_ms.total_cmp(&one.at_ms));
     Ok(entries)
 }

@@ -8,9 +8,11 @@ pub(crate) mod load;
 mod locked;
 pub(crate) mod map;
 pub(crate) mod progress;
+pub(crate) mod progress_store;
 pub(crate) mod source;
 pub(crate) mod state;
 pub(crate) mod steps;
+pub(crate) mod unreadable;
 
 pub(crate) use crate::act::course::CourseAct;
 use crate::editor;

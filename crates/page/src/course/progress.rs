@@ -8,7 +8,6 @@ use replicarium_scenario::toml_string;
 use serde::Deserialize;
 
 use crate::act::course::Step;
-use crate::browser::{dom, outlet};
 
 /// With what its text begins.
 const BEGINNING: &str = "progress = 1\n";
@@ -49,6 +48,12 @@ pub(crate) struct Kept {
     pub(crate) attempt: String,
 }
 
+impl Kept {
+    pub(super) fn has_known_step(&self) -> bool {
+        Step::of(&self.step).is_some()
+    }
+}
+
 /// What was done in the course.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Progress {
@@ -70,29 +75,18 @@ struct ProgressForm {
 }
 
 impl Progress {
-    /// What an embedding page holds of it, or else what the browser has kept of a course under a name; nothing where that
-    /// can't be read.
-    pub(crate) fn stored(shelf: &str) -> Self {
-        let text = outlet::held(BEGINNING).or_else(|| storage()?.get_item(shelf).ok().flatten());
-        text.and_then(|text| Self::read(&text).ok()).unwrap_or_default()
-    }
-
-    /// Has it kept where it was found, and told.
-    pub(crate) fn store(&self, shelf: &str) {
-        let text = self.text();
-        if outlet::held(BEGINNING).is_some() {
-            outlet::hold(&text);
-        } else if let Some(storage) = storage() {
-            storage.set_item(shelf, &text).ok();
-        }
-        outlet::tell("replicarium-progress", &text);
-    }
-
     /// Reads the text of a file in which it was exported.
     ///
     /// # Errors
     /// If it is none; the sentence says what is wrong.
     pub(crate) fn read(text: &str) -> Result<Self, String> {
+        let mut progress = Self::read_all(text)?;
+        progress.kept.retain(|_, kept| kept.has_known_step());
+        Ok(progress)
+    }
+
+    /// The same, including the exercises at steps that this page doesn't know.
+    pub(super) fn read_all(text: &str) -> Result<Self, String> {
         if text.len() > SIZE_LIMIT_BYTES {
             return Err(format!("this file has more than {SIZE_LIMIT_BYTES} bytes"));
         }
@@ -101,8 +95,7 @@ impl Progress {
         if form.progress != 1 {
             return Err("this progress is of a version that this page doesn't know".to_owned());
         }
-        let known = form.exercise.into_iter().filter(|(_, kept)| Step::of(&kept.step).is_some());
-        Ok(Self { last: form.last, name: form.name, kept: known.collect() })
+        Ok(Self { last: form.last, name: form.name, kept: form.exercise })
     }
 
     /// All of it as text.
@@ -162,10 +155,6 @@ fn table(answers: &BTreeMap<String, String>) -> String {
     let entries =
         answers.iter().map(|(question, answer)| format!("{} = {}", toml_string(question), toml_string(answer)));
     format!("{{ {} }}", entries.collect::<Vec<_>>().join(", "))
-}
-
-fn storage() -> Option<web_sys::Storage> {
-    dom::window()?.local_storage().ok().flatten()
 }
 
 #[cfg(test)]

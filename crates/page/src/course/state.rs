@@ -12,6 +12,7 @@ use replicarium_session::{Branches, Session};
 
 pub(crate) use crate::act::course::Step;
 use crate::course::progress::{Kept, Progress};
+use crate::course::progress_store::ProgressStore;
 use crate::course::source::Source;
 use crate::labels::Shared;
 
@@ -349,6 +350,9 @@ pub(crate) struct CourseState {
     /// Why the map or an exercise could not be opened.
     pub(crate) failed: Option<String>,
     pub(crate) progress: Progress,
+    pub(crate) progress_store: ProgressStore,
+    /// How many unreadable texts were downloaded. They can be deleted once all of them were.
+    pub(crate) downloaded_unreadable: usize,
     pub(crate) opened: Option<Opened>,
     pub(crate) grading: Option<Grading>,
     /// What is known about the questions of the exercise that is open.
@@ -374,8 +378,11 @@ impl CourseState {
                 (Source::BuiltIn, Some(format!("Here is the course that comes with this page, since {error}.")))
             }
         };
+        let (progress_store, progress) = ProgressStore::open(source.shelf());
         Self {
-            progress: source.shelf().map(|shelf| Progress::stored(&shelf)).unwrap_or_default(),
+            progress,
+            progress_store,
+            downloaded_unreadable: 0,
             source,
             is_writing: false,
             map: None,
@@ -406,9 +413,7 @@ impl CourseState {
     }
 
     /// Has the browser keep the progress.
-    pub(crate) fn store(&self) {
-        if let Some(shelf) = self.source.shelf() {
-            self.progress.store(&shelf);
-        }
+    pub(crate) fn store(&mut self) {
+        self.progress_store.save(&self.progress);
     }
 }

@@ -49,13 +49,21 @@ fn row(entry: &Entry, is_own: bool, act: &Callback<Act>) -> Html {
         let (act, id) = (act.clone(), entry.id.clone());
         Callback::from(move |_: MouseEvent| act.emit(Act::Shelf(ShelfAct::Forget(id.clone()))))
     };
+    let download = {
+        let id = entry.id.clone();
+        act.reform(move |_: MouseEvent| Act::Shelf(ShelfAct::Download(id.clone())))
+    };
+    let about = if entry.is_unreadable { "This run can’t be read.".to_owned() } else { format!("{branches} · {at}") };
     html! {
         <li key={entry.id.clone()}>
-            <span class="kept-title"><b dir="auto">{ &entry.title }</b><small>{ format!("{branches} · {at}") }</small></span>
+            <span class="kept-title"><b dir="auto">{ &entry.title }</b><small>{ about }</small></span>
             if is_own {
                 <span class="note">{ "open here" }</span>
             } else {
                 <button onclick={open} aria-label={format!("Open {}", entry.title)}>{ "Open" }</button>
+                if entry.is_unreadable {
+                    <button data-testid="run-download" onclick={download} aria-label={format!("Download {}", entry.title)}>{ "Download" }</button>
+                }
                 <button class="quiet" onclick={forget} aria-label={format!("Delete {}", entry.title)}>{ "Delete" }</button>
             }
         </li>

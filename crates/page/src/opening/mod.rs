@@ -84,3 +84,11 @@ pub(crate) fn complaint(error: &OpeningError) -> String {
         OpeningError::Stored(error) => format!("This run can't be opened: {error}."),
     }
 }
+
+/// Why a run was not opened, as a clause.
+pub(crate) fn reason(error: &OpeningError) -> String {
+    match error {
+        OpeningError::Link(error) => error.to_string(),
+        OpeningError::Stored(error) => error.to_string(),
+    }
+}

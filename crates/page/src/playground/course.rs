@@ -120,6 +120,21 @@ impl Playground {
                 let text = self.course.as_ref().map(|course| course.progress.text()).unwrap_or_default();
                 files::download("replicarium-progress.toml", &Content::new(text.as_bytes()));
             }
+            CourseAct::DownloadUnreadable => self.with_course(|course| {
+                for (number, text) in (1..).zip(course.progress_store.unreadable()) {
+                    let name = format!("replicarium-progress-unreadable-{number}.toml");
+                    files::download(&name, &Content::new(text.as_bytes()));
+                }
+                course.downloaded_unreadable = course.progress_store.unreadable().len();
+            }),
+            CourseAct::DeleteUnreadable => {
+                self.with_course(|course| {
+                    course.progress_store.delete_unreadable(&course.progress);
+                    course.downloaded_unreadable = 0;
+                });
+                self.speak_of("The unreadable progress is deleted.");
+                dom::focus_later("main h1".to_owned());
+            }
             CourseAct::Import(list) => self.take(list, |_, read| Act::Course(CourseAct::Imported(read))),
             CourseAct::Imported(read) => self.imported(read),
             CourseAct::OpenFiles(folder, list) => self.open_files(folder, list),
@@ -206,6 +221,8 @@ impl Playground {
             | CourseAct::EndCounterexample
             | CourseAct::Variant
             | CourseAct::Export
+            | CourseAct::DownloadUnreadable
+            | CourseAct::DeleteUnreadable
             | CourseAct::Import(_)
             | CourseAct::Imported(_)
             | CourseAct::Erase(_)
@@ -403,13 +420,14 @@ fn is_for_map(act: &Act) -> bool {
             | Act::Open(Dialog::Help)
             | Act::CloseDialog
             | Act::DismissToast
+            | Act::Download(_)
             | Act::Announce
             | Act::DragOver(_)
             | Act::ChooseScenario
             | Act::ScenarioChosen(_)
             | Act::ScenarioLoaded(..)
             | Act::BadSeed
-            | Act::Shelf(ShelfAct::Failed(_))
+            | Act::Shelf(ShelfAct::Failed(_) | ShelfAct::Unreadable(..))
     )
 }
 

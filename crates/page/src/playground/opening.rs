@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use replicarium_scenario::Scenario;
-use replicarium_session::{Opened, Opening, Session};
+use replicarium_session::{Opened, Opening, OpeningError, Session};
 use yew::prelude::*;
 
 use super::Playground;
@@ -18,10 +18,14 @@ use crate::opening::{Pending, Slice, complaint};
 /// What is done with the run once it is open.
 type Then = Box<dyn FnOnce(&mut Playground, Opened)>;
 
+/// What is done if it can't be opened.
+type OnFailure = Box<dyn FnOnce(&mut Playground, &OpeningError)>;
+
 /// The run that is being opened, and what is to come of it.
 pub(super) struct Awaited {
     pending: Pending,
     then: Then,
+    on_failure: Option<OnFailure>,
     /// The dialog that was open when the page began to say that it waits; it comes back if nothing comes of it.
     dialog: Option<Dialog>,
     way: Way,
@@ -44,10 +48,21 @@ pub(super) enum Way {
 impl Playground {
     /// Opens a run; what is quickly opened is there at once. What was being opened before is given up.
     pub(super) fn open_run(&mut self, what: &str, opening: Opening, then: impl FnOnce(&mut Self, Opened) + 'static) {
+        self.open_run_or(what, opening, then, |page, error| page.tell(complaint(error), true));
+    }
+
+    /// The same, with what to do if it can't be opened.
+    pub(super) fn open_run_or(
+        &mut self,
+        what: &str,
+        opening: Opening,
+        then: impl FnOnce(&mut Self, Opened) + 'static,
+        on_failure: impl FnOnce(&mut Self, &OpeningError) + 'static,
+    ) {
         // What goes back if nothing comes of it is what was there before the first of them.
         let (dialog, way) = self.awaited.take().map_or_else(Default::default, |old| (old.dialog, old.way));
         let pending = Pending::new(what.to_owned(), opening);
-        self.awaited = Some(Awaited { pending, then: Box::new(then), dialog, way });
+        self.awaited = Some(Awaited { pending, then: Box::new(then), on_failure: Some(Box::new(on_failure)), dialog, way });
         self.slice_opening();
     }
 
@@ -130,8 +145,11 @@ impl Playground {
                 true
             }
             Slice::Failed(error) => {
+                let on_failure = awaited.on_failure.take();
                 self.put_back(awaited);
-                self.tell(complaint(&error), true);
+                if let Some(on_failure) = on_failure {
+                    on_failure(self, &error);
+                }
                 true
             }
         }

@@ -1,12 +1,14 @@
 //! Keeping the runs: what was done is kept by the browser a moment later, and comes back after a reload.
 
 use gloo::timers::callback::Timeout;
+use replicarium_engine::sim::Content;
 use replicarium_session::{Branches, StoredBranches};
 
 use super::Playground;
-use crate::act::{Act, Dialog, Kept, ShelfAct};
+use crate::act::{Act, Dialog, Kept, ShelfAct, Specimen, UnreadableRun};
 use crate::browser::shelf::{self, Entry};
 use crate::browser::{history, tab};
+use crate::opening::reason;
 
 /// How long after the last action a run is kept, in milliseconds.
 const KEEP_AFTER_MS: u32 = 150;
@@ -67,6 +69,16 @@ impl Playground {
                     act.emit(Act::Shelf(ShelfAct::Show));
                 });
             }
+            ShelfAct::Unreadable(run, is_kept) => self.offer_unreadable(run, is_kept),
+            ShelfAct::Download(id) => {
+                let act = self.act.clone();
+                wasm_bindgen_futures::spawn_local(async move {
+                    act.emit(match shelf::load(&id).await {
+                        Ok(bytes) => download(&id, &bytes.unwrap_or_default()),
+                        Err(error) => Act::Shelf(ShelfAct::Read(id, Err(error.to_string()))),
+                    });
+                });
+            }
             ShelfAct::Fresh => {
                 self.open_session("a fresh run", super::opening_run(), |page, session| {
                     page.bring(tab::new_id(), Branches::new(session, super::AS_IT_WAS));
@@ -99,6 +111,7 @@ impl Playground {
             title: self.session().scenario().title.clone(),
             branches,
             at_ms: js_sys::Date::now(),
+            is_unreadable: false,
         };
         let (act, bytes) = (self.act.clone(), self.runs.to_bytes());
         tab::remember(&entry.id);
@@ -112,13 +125,39 @@ impl Playground {
     }
 
     fn open_kept(&mut self, id: String, read: Result<Vec<u8>, String>) {
-        let stored = read.and_then(|bytes| StoredBranches::read(&bytes).map_err(|error| error.to_string()));
-        match stored {
-            Ok(stored) => self.open_session("a run that was kept", stored.opening(), |page, session| {
-                page.bring(id, stored.with(session));
-            }),
-            Err(error) => self.tell(format!("This run can't be opened: {error}."), true),
+        let bytes = match read {
+            Ok(bytes) => bytes,
+            Err(error) => return self.tell(format!("This run can't be opened: {error}."), true),
+        };
+        match StoredBranches::read(&bytes) {
+            Ok(stored) => {
+                let own_id = id.clone();
+                self.open_run_or(
+                    "a run that was kept",
+                    stored.opening(),
+                    |page, opened| page.bring(own_id, stored.with(opened.session)),
+                    |page, error| page.keep_unreadable(UnreadableRun { id, bytes, reason: reason(error) }),
+                );
+            }
+            Err(error) => self.keep_unreadable(UnreadableRun { id, bytes, reason: error.to_string() }),
         }
+    }
+
+    /// Keeps a saved run that can't be opened, says so, and offers it for download.
+    pub(super) fn keep_unreadable(&mut self, run: UnreadableRun) {
+        // The message would be behind the dialog.
+        self.dialog = None;
+        let act = self.act.clone();
+        wasm_bindgen_futures::spawn_local(async move {
+            let is_kept = shelf::keep_unreadable(&run.id, &run.bytes).await.is_ok();
+            act.emit(Act::Shelf(ShelfAct::Unreadable(run, is_kept)));
+        });
+    }
+
+    fn offer_unreadable(&mut self, UnreadableRun { id, bytes, reason }: UnreadableRun, is_kept: bool) {
+        let place = if is_kept { "It is kept under “Your runs”." } else { "This browser has no place to keep it." };
+        let text = format!("A saved run can't be opened: {reason}. {place}");
+        self.offer(text, true, "Download it", move || download(&id, &bytes));
     }
 
     /// Puts other runs in the place of those at hand, which stay on the shelf.
@@ -132,4 +171,10 @@ impl Playground {
         self.show_anew();
         history::push(self.runs.current());
     }
+}
+
+/// The message that downloads the bytes of a saved run.
+fn download(id: &str, bytes: &[u8]) -> Act {
+    let name = format!("replicarium-run-{id}.bin");
+    Act::Download(Specimen { name, origin: "a saved run".to_owned(), content: Content::new(bytes) })
 }

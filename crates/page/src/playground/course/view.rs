@@ -9,7 +9,7 @@ use crate::browser::theme;
 use crate::course::card::Card;
 use crate::course::source::Source;
 use crate::course::state::{CourseState, Step};
-use crate::course::{CourseAct, map, steps};
+use crate::course::{CourseAct, map, steps, unreadable};
 use crate::dialogs;
 use crate::editor::{Editor, Material};
 use crate::header::Header;
@@ -22,7 +22,10 @@ impl Playground {
         let act = &self.act;
         Some(html! {
             <div class="page on-map">
-                <Header key="header" scenario={self.session().scenario().clone()} seed={self.session().seed()} theme={theme::shown()} in_course=true act={act.clone()} />
+                <div key="header" class="top">
+                    <Header key="header" scenario={self.session().scenario().clone()} seed={self.session().seed()} theme={theme::shown()} in_course=true act={act.clone()} />
+                    { for unreadable::draw(course, act) }
+                </div>
                 if course.is_writing {
                     <Editor key="editor" material={self.material()} known={known(course)} act={act.clone()} />
                 } else {
@@ -47,6 +50,7 @@ impl Playground {
                 if let Some(origin) = course.source.origin() {
                     <p key="origin" class="origin" data-testid="origin">{ format!("This exercise doesn’t come with Replicarium. It is from {origin}.") }</p>
                 }
+                { for unreadable::draw(course, &self.act) }
             </>
         }
     }
