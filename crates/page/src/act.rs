@@ -225,6 +225,7 @@ pub(crate) enum Act {
     SpaceTime(SpaceTimeAct),
     HashChanged,
     DismissToast,
+    DismissEngineNotice,
     /// Has the browser keep the runs as they are now.
     Keep,
     Announce,

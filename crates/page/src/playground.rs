@@ -4,6 +4,7 @@ mod acts;
 mod branches;
 mod compare;
 mod course;
+mod engine_notice;
 mod export;
 mod flags;
 mod incoming;
@@ -34,6 +35,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use self::branches::Surveys;
+use self::engine_notice::EngineNotice;
 use self::opening::Awaited;
 use self::pace::Frames;
 use self::policy::Rules;
@@ -193,6 +195,7 @@ pub(crate) struct Playground {
     /// The operations that the person asked for: their outcomes are told, those of workloads stand in the log.
     asked: BTreeSet<OperationId>,
     toast: Option<Toast>,
+    engine_notice: EngineNotice,
     show_all: bool,
     dragging: bool,
     /// What a screen reader was told last, what it is to be told next, and the timer that keeps the two apart.
@@ -267,6 +270,7 @@ impl Component for Playground {
             question: None,
             asked: BTreeSet::new(),
             toast: None,
+            engine_notice: EngineNotice::default(),
             show_all: false,
             dragging: false,
             spoken: String::new(),
@@ -289,6 +293,7 @@ impl Component for Playground {
         }
         history::replace(page.runs.current());
         page.look_again();
+        page.refresh_engine_notice();
         if is_restored {
             page.changed();
             page.tell("You are where you were before the reload.".to_owned(), false);
@@ -358,6 +363,7 @@ impl Component for Playground {
                 <Header key="header" scenario={scenario.clone()} seed={self.session().seed()} theme={theme::shown()} in_course={self.course.is_some()}
                     undo={self.runs.undo_label().map(str::to_owned)} redo={self.runs.redo_label().map(str::to_owned)} act={act.clone()} />
                 { self.view_steps() }
+                { for self.view_engine_notice() }
                 </div>
                 <main key="main" class={self.locks()}>
                     if let Some(exercise) = self.view_exercise() {

@@ -53,7 +53,8 @@ fn row(entry: &Entry, is_own: bool, act: &Callback<Act>) -> Html {
         let id = entry.id.clone();
         act.reform(move |_: MouseEvent| Act::Shelf(ShelfAct::Download(id.clone())))
     };
-    let about = if entry.is_unreadable { "This run can’t be read.".to_owned() } else { format!("{branches} · {at}") };
+    let about =
+        if entry.is_unreadable { "This run can’t be read.".to_owned() } else { format!("{branches} · {at}") };
     html! {
         <li key={entry.id.clone()}>
             <span class="kept-title"><b dir="auto">{ &entry.title }</b><small>{ about }</small></span>

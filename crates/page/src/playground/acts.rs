@@ -48,6 +48,7 @@ impl Playground {
             Act::Faster => self.set_speed(self.speed.saturating_sub(1)),
             Act::Slower => self.set_speed(self.speed + 1),
             Act::DismissToast => self.toast = None,
+            Act::DismissEngineNotice => self.dismiss_engine_notice(),
             Act::Keep => self.keep(),
             Act::Announce => self.announce(),
             Act::Select(None) | Act::StopWriting if self.writing.is_some() => self.stop_writing(),

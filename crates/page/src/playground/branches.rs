@@ -271,6 +271,7 @@ impl Playground {
         self.inspected = None;
         self.asked.clear();
         self.toast = None;
+        self.refresh_engine_notice();
         let scenario = self.session().scenario();
         self.unspoken = vec![format!("{}. {}", scenario.title, scenario.invitation)];
         self.speak();

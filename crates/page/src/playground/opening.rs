@@ -62,7 +62,8 @@ impl Playground {
         // What goes back if nothing comes of it is what was there before the first of them.
         let (dialog, way) = self.awaited.take().map_or_else(Default::default, |old| (old.dialog, old.way));
         let pending = Pending::new(what.to_owned(), opening);
-        self.awaited = Some(Awaited { pending, then: Box::new(then), on_failure: Some(Box::new(on_failure)), dialog, way });
+        self.awaited =
+            Some(Awaited { pending, then: Box::new(then), on_failure: Some(Box::new(on_failure)), dialog, way });
         self.slice_opening();
     }
 
