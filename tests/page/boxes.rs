@@ -1,7 +1,10 @@
 //! Nothing overlaps and nothing is cut off: the boxes of all texts and controls, in every scenario and at every size.
+//!
+//! Scenarios that arrange the stage alike share one sweep of all sizes, unless `REPLICARIUM_ALL_LAYOUTS=1` is set.
 
-use std::time::Duration;
+use std::collections::BTreeSet;
 
+use replicarium::session::Scenario;
 use serde_json::{Value, json};
 
 use crate::browser::{DESKTOP, Page, with_page};
@@ -24,6 +27,16 @@ const SIZES: [(u32, u32); 12] = [
     (360, 500),
 ];
 
+/// The sizes at which texts have the least room, in one column and in three. Every scenario has texts of its own.
+const TIGHTEST: [(u32, u32); 2] = [(360, 640), (900, 700)];
+
+/// What the arrangement of the stage depends on: how many there are of each part.
+const ARRANGEMENT: &str = "const stage = document.querySelector('[data-testid=stage]');
+    return ['.server', '.zone-name', '.client', '.coordinator', '.capsule', '.duty']
+        .map(part => stage.querySelectorAll(part).length)
+        .concat(Math.max(0, ...[...stage.querySelectorAll('.server')].map(server => server.querySelectorAll('.copy').length)))
+        .join();";
+
 /// A cluster of so many servers with names that are long, wide, or written from right to left.
 fn names(servers: usize) -> String {
     let zones: Vec<String> = (0..servers).map(|at| format!("\"{}\"", ["A", "B", "C"][at % 3])).collect();
@@ -42,11 +55,14 @@ fn names(servers: usize) -> String {
 
 /// Measures the page at every size; returns what is wrong, with the size.
 async fn problems(page: &Page, what: &str) -> Vec<String> {
+    problems_at(page, what, &SIZES).await
+}
+
+async fn problems_at(page: &Page, what: &str, sizes: &[(u32, u32)]) -> Vec<String> {
     let measure = format!("return {};", include_str!("boxes.js").trim_start_matches(|letter| letter != '('));
     let mut found = Vec::new();
-    for (width, height) in SIZES {
+    for &(width, height) in sizes {
         page.resize(width, height).await;
-        tokio::time::sleep(Duration::from_millis(120)).await;
         if let Value::Array(problems) = page.script(&measure, Vec::new()).await {
             found.extend(problems.into_iter().map(|problem| format!("{what} at {width}×{height}: {problem}")));
         }
@@ -56,11 +72,13 @@ async fn problems(page: &Page, what: &str) -> Vec<String> {
 }
 
 /// Picks a built-in scenario from the list.
-async fn pick(page: &Page, scenario: Value) {
+async fn pick(page: &Page, slug: &str) {
     let choose = "const list = document.querySelector('[data-testid=scenario]'); list.value = arguments[0];\
                   list.dispatchEvent(new Event('change', { bubbles: true }));";
-    page.script(choose, vec![scenario]).await;
-    tokio::time::sleep(Duration::from_millis(300)).await;
+    page.script(choose, vec![json!(slug)]).await;
+    let title = json!(Scenario::by_slug(slug).expect("it is built in").title);
+    page.until(&format!("document.querySelector('.story h1').textContent === {title}"), slug).await;
+    page.settle().await;
 }
 
 /// Presses Escape until no dialog is open.
@@ -77,9 +95,14 @@ fn nothing_overlaps_in_any_scenario_at_any_size() {
             "return [...document.querySelectorAll('[data-testid=scenario] option')].map(option => option.value);";
         let Value::Array(scenarios) = page.script(list, Vec::new()).await else { panic!("a list of scenarios") };
         let mut found = Vec::new();
+        let is_full_sweep = std::env::var("REPLICARIUM_ALL_LAYOUTS").is_ok_and(|value| value == "1");
+        let mut arrangements = BTreeSet::new();
         for scenario in scenarios {
-            pick(&page, scenario.clone()).await;
-            found.extend(problems(&page, &json!(scenario).to_string()).await);
+            let slug = scenario.as_str().expect("a slug");
+            pick(&page, slug).await;
+            let is_new = arrangements.insert(page.script(ARRANGEMENT, Vec::new()).await.to_string());
+            let sizes: &[_] = if is_new || is_full_sweep { &SIZES } else { &TIGHTEST };
+            found.extend(problems_at(&page, slug, sizes).await);
         }
         assert!(found.is_empty(), "{}", found.join("\n"));
     });
@@ -92,11 +115,12 @@ fn what_was_tried_is_in_sight_and_covers_nothing() {
     with_page(DESKTOP, "", async |page| {
         let mut found = Vec::new();
         for scenario in ["paused-primary", "semi-sync", "lossy-links", "zone-outage-repair"] {
-            pick(&page, json!(scenario)).await;
+            pick(&page, scenario).await;
             page.resize(1280, 720).await;
             page.click("try-1").await;
             page.find("tree").await;
-            tokio::time::sleep(Duration::from_millis(300)).await;
+            page.after_timers(300).await;
+            page.settle().await;
             let is_seen = "const outcome = document.querySelector('.story [data-testid=outcome-1]').getBoundingClientRect();\
                            return outcome.bottom <= document.querySelector('.story > .hint').getBoundingClientRect().top + 1;";
             assert_eq!(page.script(is_seen, Vec::new()).await, json!(true), "the answer of {scenario}");
@@ -207,7 +231,6 @@ fn nothing_overlaps_with_long_wide_and_right_to_left_names_on_1_to_50_servers() 
             page.find(&format!("server-S{servers}")).await;
             // A scenario that is refused leaves the page as it was.
             page.find_css("[data-testid='scenario'] option[value='file:']:checked").await;
-            tokio::time::sleep(Duration::from_millis(300)).await;
             found.extend(problems(&page, &format!("{servers} servers")).await);
         }
         // A service that shares its servers with files is one capsule.

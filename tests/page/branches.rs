@@ -29,9 +29,8 @@ fn the_future_is_kept_undone_and_there_after_a_reload() {
                 page.click(step).await;
             }
             // What was done is kept a moment later.
-            tokio::time::sleep(std::time::Duration::from_millis(1_500)).await;
-            page.script("location.reload();", Vec::new()).await;
-            tokio::time::sleep(std::time::Duration::from_millis(500)).await;
+            page.until("sessionStorage['replicarium-look']?.includes('\\t')", "the arrangement is not kept").await;
+            page.client.refresh().await.expect("the page loads again");
             page.expect("server-S4", "data-status", "up").await;
             page.find("branch-0").await;
             // So is how one looked at it: the speed, and what was moved by hand.
@@ -53,7 +52,7 @@ fn a_run_that_was_only_watched_goes_on_after_a_reload() {
         while before < WATCHED_US {
             before = page.script(clock, Vec::new()).await.as_f64().expect("a number");
         }
-        page.script("location.reload();", Vec::new()).await;
+        page.client.refresh().await.expect("the page loads again");
         page.expect("server-S1", "data-role", "primary").await;
         let after = page.script(clock, Vec::new()).await.as_f64().expect("a number");
         assert!(after >= before, "it began again at {after} µs, after {before} µs");

@@ -1,19 +1,22 @@
 //! A real browser with the built page in it, and what a person does there.
 
-use std::time::{Duration, Instant};
+use std::path::PathBuf;
+use std::rc::Rc;
+use std::sync::atomic::{AtomicU32, Ordering};
 
 use fantoccini::elements::Element;
-use fantoccini::wd::WebDriverCompatibleCommand;
-use fantoccini::{Client, ClientBuilder, Locator};
-use hyper_util::client::legacy::connect::HttpConnector;
+use fantoccini::error::CmdError;
+use fantoccini::wd::{WebDriverCompatibleCommand, WindowHandle};
+use fantoccini::{Client, Locator};
 use replicarium::session::{Scenario, Session};
 use serde_json::{Value, json};
+use url::Url;
 
-/// How long anything on the page may take before the test gives up; the machines are shared.
-const PATIENCE: Duration = Duration::from_secs(30);
+use crate::pool::{Browser, environment};
+use crate::wait::{PATIENCE, POLL, eventually};
 
-/// How often a browser is started before the test gives up.
-const STARTS: usize = 3;
+/// How many pages the tests have opened.
+static OPENED: AtomicU32 = AtomicU32::new(0);
 
 /// The size of a screen and how it is drawn.
 #[derive(Clone, Copy, Debug)]
@@ -26,9 +29,12 @@ pub struct Screen {
 pub const DESKTOP: Screen = Screen { width: 1440, height: 900, dark: false };
 pub const PHONE: Screen = Screen { width: 390, height: 844, dark: false };
 
-/// The page in a browser of its own.
+/// The page in a tab and on an origin of its own, so that it shares no storage, worker or emulation with another test.
 pub struct Page {
     pub client: Client,
+    /// A temporary folder for what this test uploads and downloads.
+    pub folder: PathBuf,
+    address: Url,
 }
 
 /// A command that WebDriver's standard doesn't have.
@@ -39,57 +45,59 @@ struct Vendor {
 }
 
 impl WebDriverCompatibleCommand for Vendor {
-    fn endpoint(&self, base_url: &url::Url, session_id: Option<&str>) -> Result<url::Url, url::ParseError> {
+    fn endpoint(&self, base_url: &Url, session_id: Option<&str>) -> Result<Url, url::ParseError> {
         base_url.join(&format!("session/{}/{}", session_id.unwrap_or_default(), self.path))
     }
 
-    fn method_and_body(&self, _: &url::Url) -> (http::Method, Option<String>) {
+    fn method_and_body(&self, _: &Url) -> (http::Method, Option<String>) {
         (http::Method::POST, Some(self.body.to_string()))
     }
 }
 
-fn environment(name: &str) -> String {
-    std::env::var(name).unwrap_or_else(|_| panic!("{name} is not set: `cargo xtask test` runs these tests"))
-}
-
-/// Runs a test in a browser, and closes the browser whatever becomes of the test. The console must stay clean. Without a
+/// Runs a test in a browser, and closes its tab whatever becomes of the test. The console must stay clean. Without a
 /// fragment the page opens on three copies in which nothing happens by itself.
-pub fn with_page<F: Future<Output = ()>>(screen: Screen, fragment: &str, test: impl FnOnce(std::rc::Rc<Page>) -> F) {
+pub fn with_page<F: Future<Output = ()>>(screen: Screen, fragment: &str, test: impl FnOnce(Rc<Page>) -> F) {
     let quiet = || {
         let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
         format!("#{}", Session::new(scenario, 61).to_link())
     };
     let fragment = if fragment.is_empty() { quiet() } else { fragment.to_owned() };
-    in_browser(Page::open(screen, &fragment, false), test);
+    in_browser(screen, &fragment, false, test);
 }
 
 /// Runs a test on the page as it opens for somebody who comes without a link.
-pub fn with_front_page<F: Future<Output = ()>>(screen: Screen, test: impl FnOnce(std::rc::Rc<Page>) -> F) {
-    in_browser(Page::open(screen, "", false), test);
+pub fn with_front_page<F: Future<Output = ()>>(screen: Screen, test: impl FnOnce(Rc<Page>) -> F) {
+    in_browser(screen, "", false, test);
 }
 
 /// The same in a browser that keeps a trace of all that it does.
-pub fn with_traced_page<F: Future<Output = ()>>(
-    screen: Screen,
-    fragment: &str,
-    test: impl FnOnce(std::rc::Rc<Page>) -> F,
-) {
-    in_browser(Page::open(screen, fragment, true), test);
+pub fn with_traced_page<F: Future<Output = ()>>(screen: Screen, fragment: &str, test: impl FnOnce(Rc<Page>) -> F) {
+    in_browser(screen, fragment, true, test);
 }
 
-fn in_browser<F: Future<Output = ()>>(open: impl Future<Output = Page>, test: impl FnOnce(std::rc::Rc<Page>) -> F) {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
-    runtime.block_on(async {
-        let page = std::rc::Rc::new(open.await);
-        let result = futures_catch(test(std::rc::Rc::clone(&page))).await;
+fn in_browser<F: Future<Output = ()>>(
+    screen: Screen,
+    fragment: &str,
+    is_traced: bool,
+    test: impl FnOnce(Rc<Page>) -> F,
+) {
+    let browser = Browser::acquire(is_traced);
+    let page = Rc::new(Page::new(browser.client.clone()));
+    let result = browser.runtime.block_on(futures_catch(async {
+        let first_tab = page.open_tab().await.expect("a tab opens");
+        page.show(screen, fragment).await.expect("the page is shown");
+        test(Rc::clone(&page)).await;
         let complaints = page.console_complaints().await;
-        page.client.clone().close().await.expect("the browser closes");
-        if let Err(panic) = result {
-            eprintln!("the console says: {complaints:?}");
-            std::panic::resume_unwind(panic);
-        }
         assert!(complaints.is_empty(), "the console has complaints: {complaints:?}");
-    });
+        page.close_tab(first_tab).await;
+    }));
+    std::fs::remove_dir_all(&page.folder).ok();
+    let Err(panic) = result else { return browser.release() };
+    let report = async { eprintln!("the console says: {:?}", page.console_complaints().await) };
+    browser.runtime.block_on(futures_catch(report)).ok();
+    // A failed test may have left the browser in any state.
+    browser.close();
+    std::panic::resume_unwind(panic);
 }
 
 /// Awaits a future and catches its panic, so that the browser can be closed first.
@@ -107,44 +115,32 @@ async fn futures_catch<F: Future<Output = ()>>(future: F) -> Result<(), Box<dyn 
 }
 
 impl Page {
-    /// A browser on a machine that others use too doesn't start every time, so it is tried a few times; every start that
-    /// failed is told.
-    async fn open(screen: Screen, fragment: &str, traced: bool) -> Self {
-        for _ in 0..STARTS {
-            match Self::try_to_open(screen, fragment, traced).await {
-                Ok(page) => return page,
-                Err(failure) => eprintln!("the browser can't be used: {failure}"),
-            }
-            tokio::time::sleep(Duration::from_secs(1)).await;
-        }
-        panic!("the browser could not be used {STARTS} times in a row");
+    fn new(client: Client) -> Self {
+        let name = format!("replicarium-{}-{}", std::process::id(), OPENED.fetch_add(1, Ordering::Relaxed));
+        let folder = std::env::temp_dir().join(&name);
+        std::fs::create_dir_all(&folder).expect("a folder for the test");
+        let mut address = Url::parse(&environment("PLAYGROUND_URL")).expect("the address of the page");
+        // Chrome resolves every name below `localhost` to this machine by itself.
+        address.set_host(Some(&format!("{name}.localhost"))).expect("a host name");
+        Self { client, folder, address }
     }
 
-    async fn try_to_open(screen: Screen, fragment: &str, traced: bool) -> Result<Self, String> {
-        let settings = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/webdriver.json"));
-        let mut capabilities: serde_json::Map<String, Value> =
-            serde_json::from_str(&settings.expect("webdriver.json")).expect("webdriver.json is JSON");
-        capabilities["goog:chromeOptions"]["binary"] = json!(environment("CHROME_BINARY"));
-        let logs = if traced {
-            let only_the_trace =
-                json!({ "enableNetwork": false, "enablePage": false, "traceCategories": "devtools.timeline" });
-            capabilities["goog:chromeOptions"]["perfLoggingPrefs"] = only_the_trace;
-            json!({ "browser": "ALL", "performance": "ALL" })
-        } else {
-            json!({ "browser": "ALL" })
-        };
-        capabilities.insert("goog:loggingPrefs".to_owned(), logs);
-        // A browser that hangs while it opens the page would hold everything up for five minutes.
-        capabilities.insert("timeouts".to_owned(), json!({ "pageLoad": 60_000, "script": 60_000 }));
-        let mut builder = ClientBuilder::new(HttpConnector::new());
-        let client = builder.capabilities(capabilities).connect(&environment("WEBDRIVER_URL")).await;
-        let page = Self { client: client.map_err(|error| format!("the driver starts none: {error}"))? };
-        let shown = page.show(screen, fragment).await;
-        if shown.is_err() {
-            // It may be gone already.
-            let _ = page.client.clone().close().await;
-        }
-        shown.map(|()| page)
+    /// Switches to a new tab; returns the one that keeps the browser open between tests.
+    async fn open_tab(&self) -> Result<WindowHandle, CmdError> {
+        let first_tab = self.client.window().await?;
+        let tab = self.client.new_window(true).await?;
+        self.client.switch_to_window(tab.handle).await?;
+        Ok(first_tab)
+    }
+
+    /// Closes the tab, and frees what its origin has stored.
+    async fn close_tab(&self, first_tab: WindowHandle) {
+        self.client.close_window().await.expect("the tab closes");
+        self.client.switch_to_window(first_tab).await.expect("the first tab is still open");
+        let everything = json!({ "origin": self.address.origin().ascii_serialization(), "storageTypes": "all" });
+        self.devtools("Storage.clearDataForOrigin", everything).await.expect("the storage is cleared");
+        let complaints = self.console_complaints().await;
+        assert!(complaints.is_empty(), "the console has complaints as the page closes: {complaints:?}");
     }
 
     /// Gives the browser the size and the colours of a screen, and goes to the page.
@@ -154,17 +150,16 @@ impl Page {
         let scheme = if dark { "dark" } else { "light" };
         let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
         self.devtools("Emulation.setEmulatedMedia", media).await?;
-        let address = format!("{}{fragment}", environment("PLAYGROUND_URL"));
+        let downloads = json!({ "behavior": "allow", "downloadPath": self.folder.join("downloads") });
+        self.devtools("Browser.setDownloadBehavior", downloads).await?;
+        let address = format!("{}{fragment}", self.address);
         let opened = async {
             self.client.goto(&address).await?;
             // A page that begins with a link is there a moment after it was loaded.
             let there = Locator::Css("#app > :not(.shell), [data-testid='opening']");
-            self.client.wait().at_most(PATIENCE).for_element(there).await
+            self.client.wait().at_most(PATIENCE).every(POLL).for_element(there).await
         };
-        opened
-            .await
-            .map(|_| ())
-            .map_err(|error: fantoccini::error::CmdError| format!("the page does not open: {error}"))
+        opened.await.map(|_| ()).map_err(|error: CmdError| format!("the page does not open: {error}"))
     }
 
     /// Clicks on a button of the bar, which on a phone may stand behind the one with the three dots.
@@ -213,7 +208,7 @@ impl Page {
     }
 
     pub async fn find_css(&self, css: &str) -> Element {
-        let found = self.client.wait().at_most(PATIENCE).for_element(Locator::Css(css)).await;
+        let found = self.client.wait().at_most(PATIENCE).every(POLL).for_element(Locator::Css(css)).await;
         found.unwrap_or_else(|error| panic!("nothing matches {css}: {error}"))
     }
 
@@ -239,16 +234,11 @@ impl Page {
 
     /// Waits until an attribute has a value.
     pub async fn expect(&self, id: &str, name: &str, value: &str) {
-        let began = Instant::now();
-        let mut last = None;
-        while began.elapsed() < PATIENCE {
-            last = self.attribute(id, name).await;
-            if last.as_deref() == Some(value) {
-                return;
-            }
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-        panic!("{id} should have {name}={value}, but has {last:?}");
+        eventually(async || match self.attribute(id, name).await {
+            Some(found) if found == value => Ok(()),
+            other => Err(format!("{id} should have {name}={value}, but has {other:?}")),
+        })
+        .await;
     }
 
     pub async fn text(&self, id: &str) -> String {
@@ -291,6 +281,9 @@ impl Page {
     pub async fn resize(&self, width: u32, height: u32) {
         let metrics = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": false });
         self.devtools("Emulation.setDeviceMetricsOverride", metrics).await.expect("the window takes a size");
+        self.until(&format!("matchMedia('(width: {width}px) and (height: {height}px)').matches"), "the size stays")
+            .await;
+        self.settle().await;
     }
 
     /// Fails when the page is wider than the screen.

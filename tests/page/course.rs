@@ -1,16 +1,13 @@
 //! The course: a newcomer's path by mouse on the desk and by keyboard on a phone, and nothing is lost by a reload.
 
-use std::time::{Duration, Instant};
-
 use replicarium::exercise::{Course, Entry, Kind};
 use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
+use crate::wait::eventually;
 
 /// A small laptop, as many students have.
 const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
-/// How long an exercise may take to open or to go on to its next step.
-const PATIENCE: Duration = Duration::from_secs(30);
 
 /// The course, as it is served.
 pub fn course() -> Course {
@@ -19,36 +16,29 @@ pub fn course() -> Course {
     Course::read("course.toml", &text).expect("the course is well formed")
 }
 
-/// Waits until a condition on the page holds.
-async fn until(page: &Page, condition: &str, what: &str) {
-    let began = Instant::now();
-    while page.script(&format!("return Boolean({condition});"), vec![]).await != json!(true) {
-        assert!(began.elapsed() < PATIENCE, "{what}");
-        tokio::time::sleep(Duration::from_millis(30)).await;
-    }
-}
-
 /// Opens an exercise by its address.
 async fn open(page: &Page, entry: &Entry) {
     page.script(&format!("location.hash = '#/course/{}'", entry.id), vec![]).await;
     let title = json!(entry.title);
     let is_open = format!("document.querySelector('[data-testid=exercise] h1')?.textContent === {title}");
-    until(page, &is_open, &format!("{} does not open", entry.id)).await;
+    page.until(&is_open, &format!("{} does not open", entry.id)).await;
     page.check_nothing_is_cut_off().await;
 }
 
 /// Chooses the first answer of each question that is asked, and locks it in.
 pub async fn answer(page: &Page, from: &str, id: &str) {
-    let began = Instant::now();
     let at_step = format!("return document.querySelector('[data-testid=exercise]').dataset.step === '{from}';");
-    while page.script(&at_step, vec![]).await == json!(true) {
+    eventually(async || {
+        if page.script(&at_step, vec![]).await == json!(false) {
+            return Ok(());
+        }
         let choose = "const form = [...document.querySelectorAll('form.ask')].find(one => one.querySelector('[type=submit]'));
             const lock = form?.querySelector('[type=submit]');
             if (lock?.disabled) { form.querySelector('input[type=radio], [data-testid^=moment-]').click(); } else { lock?.click(); }";
         page.script(choose, vec![]).await;
-        assert!(began.elapsed() < PATIENCE, "{id} does not go on after {from}");
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
+        Err(format!("{id} does not go on after {from}"))
+    })
+    .await;
 }
 
 /// Goes on to the next step, as soon as the run stands.
@@ -233,7 +223,7 @@ fn a_folder_that_is_dropped_is_a_course() {
             let event = json!({ "type": kind, "x": 500, "y": 400, "data": data });
             page.devtools("Input.dispatchDragEvent", event).await.expect("the browser drags");
         }
-        until(&page, "document.querySelector('.path')?.textContent.includes('from exercises, on')", "it opens").await;
+        page.until("document.querySelector('.path')?.textContent.includes('from exercises, on')", "it opens").await;
         assert!(page.text("lesson-one-copy").await.contains("One copy"));
         assert_eq!(page.console_complaints().await, Vec::<String>::new());
     });

@@ -17,7 +17,7 @@ async fn write(page: &Page, id: &str, text: &str) {
 /// Waits until the engine has nothing more to find out about the draft.
 async fn at_rest(page: &Page) {
     // Whoever types is given a moment before the draft is read.
-    tokio::time::sleep(std::time::Duration::from_millis(500)).await;
+    page.after_timers(500).await;
     page.expect("editor", "data-working", "false").await;
 }
 
@@ -30,14 +30,9 @@ async fn saved(page: &Page, button: &str) -> (String, String) {
         HTMLAnchorElement.prototype.click = function () { window.named = this.download; click.call(this); };";
     page.script(catch, Vec::new()).await;
     page.click(button).await;
-    for _ in 0..200 {
-        let caught = page.script("return [window.named, window.caught];", Vec::new()).await;
-        if let (Some(name), Some(text)) = (caught[0].as_str(), caught[1].as_str()) {
-            return (name.to_owned(), text.to_owned());
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-    }
-    panic!("{button} saves nothing");
+    let file =
+        page.until("window.caught !== null && [window.named, window.caught]", &format!("{button} saves nothing")).await;
+    serde_json::from_value(file).expect("a name and a text")
 }
 
 /// Opens files as a course, as the field on the map does.
@@ -208,15 +203,8 @@ fn a_course_has_an_address_and_so_have_its_exercises() {
         ("index.html#/course", "this is not TOML"),
     ] {
         with_page(DESKTOP, &format!("?course={asked}"), async |page| {
-            let began = std::time::Instant::now();
-            loop {
-                let text = page.script("return document.querySelector('.course')?.textContent ?? ''", Vec::new()).await;
-                if text.as_str().is_some_and(|text| text.contains(said)) {
-                    break;
-                }
-                assert!(began.elapsed().as_secs() < 30, "{asked}: {text}");
-                tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-            }
+            let says = format!("document.querySelector('.course')?.textContent.includes({})", json!(said));
+            page.until(&says, &format!("{asked} does not say: {said}")).await;
             page.find("built-in").await;
         });
     }

@@ -1,8 +1,6 @@
 //! What a learner meets in an exercise: its run waits for her, its task is in sight, what is locked says so, and what she
 //! hands in can be opened again.
 
-use std::time::Duration;
-
 use serde_json::{Value, json};
 
 use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
@@ -11,7 +9,7 @@ use crate::scenario_file::{choose, drop};
 const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
 
 /// What a learner handed in who killed S1 in time.
-const SUBMISSION: &str = r#"submission = 1
+pub const SUBMISSION: &str = r#"submission = 1
 exercise = "lose-an-ok"
 revision = 1
 engine = "0.1.0"
@@ -31,11 +29,6 @@ time = "338 ms"
 kill = "S1"
 "#;
 
-/// The moment on the clock, in microseconds.
-async fn clock(page: &Page) -> u64 {
-    page.attribute("clock", "data-micros").await.and_then(|text| text.parse().ok()).expect("a time")
-}
-
 /// How far an element ends below what is seen above the player, in pixels.
 async fn below(page: &Page, selector: &str) -> f64 {
     let script = "return document.querySelector(arguments[0]).getBoundingClientRect().bottom
@@ -49,18 +42,18 @@ fn a_challenge_waits_to_be_begun_and_a_late_command_has_a_way_back() {
     with_page(DESKTOP, "#/course/serve-rot", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.expect("play", "data-playing", "false").await;
-        let began = clock(&page).await;
+        let began = page.clock().await;
         page.speed("60×").await;
         page.click("play").await;
         page.find("toast-way").await;
         page.expect("play", "data-playing", "false").await;
-        assert_eq!(clock(&page).await - began, 5_000_000, "the run ends where its scenario says");
+        assert_eq!(page.clock().await - began, 5_000_000, "the run ends where its scenario says");
         page.click("server-S1").await;
         page.click("action-kill").await;
         assert!(page.text("toast").await.contains("Too late"), "{}", page.text("toast").await);
         page.expect("server-S1", "data-status", "up").await;
         page.click("toast-way").await;
-        assert_eq!(clock(&page).await, began);
+        assert_eq!(page.clock().await, began);
         page.click("server-S1").await;
         page.click("action-kill").await;
         page.expect("server-S1", "data-status", "killed").await;
@@ -72,18 +65,18 @@ fn a_challenge_waits_to_be_begun_and_a_late_command_has_a_way_back() {
 fn a_run_stops_at_the_last_moment_for_a_command() {
     with_page(DESKTOP, "#/course/stop-all-writes", async |page| {
         page.expect("exercise", "data-step", "work").await;
-        let began = clock(&page).await;
+        let began = page.clock().await;
         page.speed("2×").await;
         page.click("play").await;
         page.find("toast").await;
         page.expect("play", "data-playing", "false").await;
-        assert_eq!(clock(&page).await - began, 1_000_000);
+        assert_eq!(page.clock().await - began, 1_000_000);
         page.click("play").await;
         page.find("toast-way").await;
         page.click("server-S1").await;
         page.click("action-kill").await;
         page.click("toast-way").await;
-        assert_eq!(clock(&page).await - began, 1_000_000, "the way back leads to the last moment");
+        assert_eq!(page.clock().await - began, 1_000_000, "the way back leads to the last moment");
     });
 }
 
@@ -158,12 +151,8 @@ fn a_name_is_remembered_and_part_of_the_submission() {
             HTMLAnchorElement.prototype.click = function () { window.saved.push(this.download); };";
         page.script(keep, vec![]).await;
         page.click("submission").await;
-        let saved = "return window.saved.length === 2 ? window.saved.join('\\n') : null;";
-        let saved = loop {
-            if let Value::String(text) = page.script(saved, vec![]).await {
-                break text;
-            }
-        };
+        let saved = page.until("window.saved.length === 2 && window.saved.join('\\n')", "nothing is saved").await;
+        let saved = saved.as_str().expect("a text");
         assert!(saved.contains("-zoë-lee.toml") && saved.contains("name = \"Zoë Lee\""), "{saved}");
         page.client.refresh().await.expect("the page loads again");
         page.click("hand-in").await;
@@ -213,13 +202,7 @@ fn a_solved_challenge_leads_on_and_its_result_is_in_sight() {
         let hidden = "const column = document.querySelector('[data-testid=exercise]').getBoundingClientRect();
             return document.querySelector('[data-testid=grade] li').getBoundingClientRect().bottom > column.bottom;";
         // The card scrolls there once it is drawn.
-        for _ in 0..20 {
-            if page.script(hidden, vec![]).await == json!(false) {
-                break;
-            }
-            tokio::time::sleep(Duration::from_millis(100)).await;
-        }
-        assert_eq!(page.script(hidden, vec![]).await, json!(false), "the first criterion is below the fold");
+        page.until(&format!("!(() => {{ {hidden} }})()"), "the first criterion is below the fold").await;
         page.click("onward").await;
         page.find_css("[data-testid=exercise][data-step=work]").await;
     });

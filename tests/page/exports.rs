@@ -22,14 +22,9 @@ async fn save(page: &Page, slug: &str) -> (String, String) {
     .await;
     page.click_in_bar("export").await;
     page.click(&format!("export-{slug}")).await;
-    for _ in 0..200 {
-        let caught = page.script("return [window.named, window.caught];", Vec::new()).await;
-        if let (Some(name), Some(text)) = (caught[0].as_str(), caught[1].as_str()) {
-            return (name.to_owned(), text.to_owned());
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-    }
-    panic!("{slug} was not saved");
+    let file =
+        page.until("window.caught !== null && [window.named, window.caught]", &format!("{slug} was not saved")).await;
+    serde_json::from_value(file).expect("a name and a text")
 }
 
 #[test]

@@ -14,14 +14,7 @@ async fn press(page: &Page, key: &str) {
 async fn close_dialog(page: &Page) {
     page.find_css("dialog[open]").await;
     page.keys("\u{e00c}").await;
-    let is_open = "return document.querySelectorAll('dialog[open]').length;";
-    for _ in 0..100 {
-        if page.script(is_open, Vec::new()).await == json!(0) {
-            return;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-    }
-    panic!("Escape closes no dialog");
+    page.until("!document.querySelector('dialog[open]')", "Escape closes no dialog").await;
 }
 
 async fn kill_the_primary(page: &Page) {

@@ -1,11 +1,11 @@
 //! The page as it opens: a cluster at work, in which an update ripples and its acks let the next one go.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, with_front_page};
+use crate::wait::eventually;
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
@@ -18,17 +18,14 @@ fn all_four_steps_of_an_update_are_seen_within_a_minute_without_writing_anything
                 "each says it has it",
                 "so the next update may go",
             ]);
-            for _ in 0..600 {
+            eventually(async || {
                 // On a phone only the step that is true now is there to be read.
                 let step = page.find_css("[data-testid='ripple'] [aria-current]").await;
                 let sentence = step.text().await.unwrap_or_default();
                 awaited.retain(|awaited| !sentence.contains(awaited));
-                if awaited.is_empty() {
-                    break;
-                }
-                tokio::time::sleep(Duration::from_millis(50)).await;
-            }
-            assert!(awaited.is_empty(), "never seen: {awaited:?}");
+                awaited.is_empty().then_some(()).ok_or(format!("never seen: {awaited:?}"))
+            })
+            .await;
             page.check_accessibility().await;
         });
     }

@@ -3,17 +3,15 @@
 use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
+use crate::wait::eventually;
 
 /// The text of a figure, as soon as it is one that will do.
 async fn figure(page: &Page, id: &str, will_do: impl Fn(&str) -> bool) -> String {
-    for _ in 0..200 {
+    eventually(async || {
         let text = page.text(id).await;
-        if will_do(&text) {
-            return text;
-        }
-        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-    }
-    panic!("{id} says {}", page.text(id).await)
+        if will_do(&text) { Ok(text) } else { Err(format!("{id} says {text}")) }
+    })
+    .await
 }
 
 fn is_number(text: &str) -> bool {

@@ -1,7 +1,6 @@
 //! Opening a run blocks nothing: what takes long says so, goes in slices, and can be ended.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use replicarium::session::{Scenario, Session};
 use replicarium::sim::{ClientId, Span};
@@ -38,19 +37,9 @@ async fn put_into_address(page: &Page, link: &str) {
     page.script(&format!("location.hash = '{link}';"), Vec::new()).await;
 }
 
-async fn number(page: &Page, script: &str) -> u64 {
-    page.script(script, Vec::new()).await.as_u64().expect("a number")
-}
-
 async fn is_said(page: &Page, text: &str) {
-    for _ in 0..100 {
-        let script = format!("return [...window.told].some(told => told.includes('{text}'));");
-        if page.script(&script, Vec::new()).await == true {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    panic!("a screen reader never hears: {text}");
+    let is_told = format!("[...window.told].some(told => told.includes('{text}'))");
+    page.until(&is_told, &format!("a screen reader never hears: {text}")).await;
 }
 
 #[test]
@@ -71,8 +60,7 @@ fn a_heavy_link_shows_how_far_it_is_and_can_be_cancelled_with_all_as_it_was() {
             page.expect("server-S2", "data-role", "primary").await;
             page.check_accessibility().await;
             page.check_nothing_is_cut_off().await;
-            let frames = number(&page, "return window.frames;").await;
-            assert!(frames > 20, "{frames} frames while it is opened");
+            page.until("window.frames > 20", "few frames are drawn while it is opened").await;
             let is_slow = "const bars = window.bars; return bars.at(-1) > bars[0] && bars.every((bar, at) => at === 0 || bar >= bars[at - 1]);";
             assert_eq!(page.script(is_slow, Vec::new()).await, true, "the bar goes on and never back");
             page.click("opening-cancel").await;
@@ -126,7 +114,7 @@ fn another_opening_takes_the_place_of_the_first_and_escape_ends_one() {
         list.select_by_value("split-brain").await.expect("the scenario is in the list");
         let title = &Scenario::by_slug("split-brain").expect("it is built in").title;
         page.find_css(&format!("[data-testid='undo'][aria-label='Undo: {title}']")).await;
-        tokio::time::sleep(Duration::from_millis(600)).await;
+        page.after_timers(600).await;
         let waits = page.script("return document.querySelector('[data-testid=opening]') !== null;", Vec::new()).await;
         assert_eq!(waits, false, "the first one was given up");
         put_into_address(&page, &link).await;

@@ -78,7 +78,8 @@ fn two_worlds_and_what_is_true_of_them_are_seen_at_once() {
         with_page(screen, "", async |page| {
             page.click("compare").await;
             page.find("world-b").await;
-            tokio::time::sleep(Duration::from_millis(300)).await;
+            page.find("compare-summary").await;
+            page.settle().await;
             assert_eq!(hidden(&page, parts, "footer").await, json!([]));
         });
     }
@@ -92,7 +93,7 @@ fn what_was_survived_is_told_within_the_stage() {
         page.click("chaos-open").await;
         page.click("chaos-start").await;
         page.find_css(".chaos-bar b:not(:empty)").await;
-        tokio::time::sleep(Duration::from_secs(3)).await;
+        page.run_for(Duration::from_secs(15)).await;
         for (width, height) in [(900, 700), (1024, 768)] {
             page.resize(width, height).await;
             let out = "const [bar, room] = ['.chaos-bar', '.stage-room'].map(part => document.querySelector(part).getBoundingClientRect());

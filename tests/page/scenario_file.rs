@@ -1,6 +1,7 @@
 //! Scenarios of somebody's own, opened from their files.
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
+use crate::wait::eventually;
 
 /// A scenario that is not built in.
 pub const OWN: &str = r#"version = 1
@@ -26,9 +27,7 @@ text = "Hello."
 
 /// Chooses a file in the field for scenarios.
 pub async fn choose(page: &Page, name: &str, text: &str) {
-    let folder = std::env::temp_dir().join(format!("replicarium-{}", std::process::id()));
-    std::fs::create_dir_all(&folder).expect("a folder for the file");
-    let file = folder.join(name);
+    let file = page.folder.join(name);
     std::fs::write(&file, text).expect("a file to choose");
     let input = page.find("scenario-file").await;
     input.send_keys(&file.to_string_lossy()).await.expect("a file can be chosen");
@@ -117,18 +116,17 @@ fn a_run_that_no_link_can_hold_is_told_plainly() {
         page.expect("server-S4", "data-role", "replica").await;
         write_too_much(&page).await;
         page.find("ledger-row-big.txt").await;
-        let mut said = String::new();
-        for _ in 0..60 {
+        let said = eventually(async || {
             page.click_in_bar("share").await;
-            let dialog = page.find_css("dialog[open]").await;
-            said = dialog.text().await.expect("a dialog has text");
+            let said = page.find_css("dialog[open]").await.text().await.expect("a dialog has text");
             if said.contains("No link for this run") {
-                break;
+                return Ok(said);
             }
             // Not all of it is written yet.
             page.keys("\u{e00c}").await;
-            tokio::time::sleep(std::time::Duration::from_millis(500)).await;
-        }
+            Err(said)
+        })
+        .await;
         assert!(said.contains("This run can't be put into a link"), "{said}");
         assert!(said.contains("send the file slow.toml and the seed"), "{said}");
         page.check_accessibility().await;

@@ -72,14 +72,7 @@ fn the_diagram_is_saved_as_a_drawing_that_needs_no_page() {
         )
         .await;
         page.click("spacetime-export").await;
-        let mut caught = json!(null);
-        for _ in 0..100 {
-            caught = page.script("return window.caught;", Vec::new()).await;
-            if !caught.is_null() {
-                break;
-            }
-            tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-        }
+        let caught = page.until("window.caught", "nothing is exported").await;
         let drawing = caught.as_str().expect("a drawing");
         assert!(drawing.starts_with("<svg") && drawing.contains("<style>") && !drawing.contains("var("), "{drawing}");
         let parsed = "return new DOMParser().parseFromString(arguments[0], 'image/svg+xml').querySelectorAll('parsererror').length;";

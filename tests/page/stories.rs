@@ -84,14 +84,7 @@ fn a_dropped_file_is_downloaded_byte_for_byte_after_the_primary_died() {
         )
         .await;
         page.click("download").await;
-        let mut caught = json!(null);
-        for _ in 0..100 {
-            caught = page.script("return window.caught;", Vec::new()).await;
-            if !caught.is_null() {
-                break;
-            }
-            tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-        }
+        let caught = page.until("window.caught", "nothing is downloaded").await;
         assert_eq!(caught, json!([300_000, sum]));
     });
     std::fs::remove_file(&file).ok();

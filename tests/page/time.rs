@@ -1,12 +1,13 @@
 //! What the page does while time runs: the log follows, the clock says when it is behind, and a full run says what to do.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 use crate::scenario_file::choose;
 use crate::speed::runs::{busy_cluster, full_run, run_with};
+use crate::wait::eventually;
 
 /// A cluster in which something happens all the time, and nothing too fast to be read.
 const LIVELY: &str = r#"version = 1
@@ -72,9 +73,9 @@ const FRAME_FULL_US: f64 = 16.0 * 500.0;
 /// Watches the log for a while: it is at its end, and in step with the clock.
 async fn check_log_follows(page: &Page, when: &str) {
     // Lines come again after what was just done.
-    tokio::time::sleep(Duration::from_millis(1_500)).await;
+    page.run_for(Duration::from_millis(1_500)).await;
     for _ in 0..8 {
-        tokio::time::sleep(Duration::from_millis(250)).await;
+        page.run_for(Duration::from_millis(250)).await;
         let stands = page.script(STANDS, Vec::new()).await;
         assert_eq!(stands[0], json!("true"), "{when} the log has stopped following: {stands}");
         assert!(
@@ -83,11 +84,6 @@ async fn check_log_follows(page: &Page, when: &str) {
         );
         assert!(stands[2].as_f64().is_some_and(|behind| behind <= IN_TIME), "{when} it has stopped: {stands}");
     }
-}
-
-async fn clock(page: &Page) -> f64 {
-    let micros = page.attribute("clock", "data-micros").await.expect("the clock tells the time");
-    micros.parse().expect("microseconds")
 }
 
 #[test]
@@ -112,10 +108,9 @@ fn the_log_follows_whatever_happens_until_somebody_scrolls_back() {
             page.script("document.querySelector('[data-testid=log]').scrollBy(0, -160);", Vec::new()).await;
             page.expect("log", "data-follows", "false").await;
             let lines = "return document.querySelector('[data-testid=log]').textContent;";
-            let (read, at) = (page.script(lines, Vec::new()).await, clock(&page).await);
-            tokio::time::sleep(Duration::from_millis(1_200)).await;
+            let read = page.script(lines, Vec::new()).await;
+            page.run_for(Duration::from_millis(1_200)).await;
             assert_eq!(page.script(lines, Vec::new()).await, read, "lines came while somebody read");
-            assert!(clock(&page).await > at + 300_000.0, "time went on");
             page.check_accessibility().await;
             page.click("log-newest").await;
             check_log_follows(&page, "after a click on Newest").await;
@@ -137,17 +132,15 @@ fn the_log_follows_two_primaries_at_the_pace_of_life() {
     with_page(DESKTOP, "", async |page| {
         page.find("scenario").await.select_by_value("split-brain").await.expect("the scenario is in the list");
         page.speed("1×").await;
-        let began = Instant::now();
-        let mut told = 0.0;
-        while told < 4.2 {
-            assert!(began.elapsed() < Duration::from_secs(60), "the log is stuck at {told} s");
-            tokio::time::sleep(Duration::from_millis(250)).await;
+        eventually(async || {
             let stands = page.script(STANDS, Vec::new()).await;
             assert_eq!(stands[0], json!("true"), "the log has stopped following: {stands}");
             assert!(stands[1].as_f64().is_some_and(|away| away <= AT_THE_END), "it is not at its end: {stands}");
             let last = "return parseFloat(document.querySelector('[data-testid=log] li:last-child time').textContent);";
-            told = page.script(last, Vec::new()).await.as_f64().unwrap_or(told);
-        }
+            let told = page.script(last, Vec::new()).await.as_f64().unwrap_or_default();
+            (told >= 4.2).then_some(()).ok_or(format!("the log is stuck at {told} s"))
+        })
+        .await;
     });
 }
 
@@ -189,27 +182,21 @@ fn a_full_run_stops_and_offers_two_ways_on() {
         page.expect("play", "data-playing", "false").await;
         page.check_accessibility().await;
         page.check_nothing_is_cut_off().await;
-        let full_at = clock(&page).await;
+        let full_at = page.clock().await;
 
         // Back to where something else can be done, and on again to where it is full.
         page.click("full-back").await;
-        let is_gone = async || {
-            let began = Instant::now();
-            while page.attribute("full", "role").await.is_some() {
-                assert!(began.elapsed() < Duration::from_secs(20), "the notice stays");
-                tokio::time::sleep(Duration::from_millis(50)).await;
-            }
-        };
+        let is_gone = async || page.until("!document.querySelector('[data-testid=full]')", "the notice stays").await;
         is_gone().await;
-        let back = clock(&page).await;
-        assert!((full_at - back - 1_000_000.0).abs() < 1.0, "from {full_at} to {back}");
+        let back = page.clock().await;
+        assert_eq!(full_at - back, 1_000_000, "from {full_at} to {back}");
         page.click("play").await;
         page.find("full").await;
-        assert!(clock(&page).await > back, "it went on before");
+        assert!(page.clock().await > back, "it went on before");
 
         page.click("full-again").await;
         is_gone().await;
-        assert!(clock(&page).await < full_at / 2.0, "it has begun again");
+        assert!(page.clock().await < full_at / 2, "it has begun again");
         page.expect("play", "data-playing", "true").await;
     });
 }

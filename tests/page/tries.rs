@@ -7,6 +7,8 @@ use crate::browser::{DESKTOP, PHONE, Page, with_page};
 async fn choose(page: &Page, slug: &str) {
     let list = page.find("scenario").await;
     list.select_by_value(slug).await.expect("the scenario is in the list");
+    let title = serde_json::json!(Scenario::by_slug(slug).expect("it is built in").title);
+    page.until(&format!("document.querySelector('.story h1').textContent === {title}"), slug).await;
 }
 
 /// Runs on until what was tried has come to its answer.
@@ -40,10 +42,10 @@ fn every_button_of_every_scenario_shows_what_it_promises() {
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_question_stays_and_the_way_back_to_the_story_is_there() {
     with_page(DESKTOP, "", async |page| {
-        page.speed("1×").await;
+        page.speed("5×").await;
         for slug in ["min-in-sync", "split-brain", "scrub", "lone-coordinator", "active-standby"] {
             choose(&page, slug).await;
-            tokio::time::sleep(core::time::Duration::from_millis(3_500)).await;
+            page.run_for(core::time::Duration::from_millis(3_500)).await;
             let question = Scenario::by_slug(slug).expect("it is built in").invitation.clone();
             assert_eq!(page.text("invitation").await, question, "{slug}");
             assert!(!page.text("hint").await.is_empty());

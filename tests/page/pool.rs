@@ -1,0 +1,86 @@
+//! The browsers of the tests. Each is started once, and serves one test at a time.
+//!
+//! They end with ChromeDriver, which `cargo xtask test` stops after the last test.
+
+use std::sync::Mutex;
+use std::time::Duration;
+
+use fantoccini::{Client, ClientBuilder};
+use hyper_util::client::legacy::connect::HttpConnector;
+use serde_json::{Value, json};
+use tokio::runtime::Runtime;
+
+/// How often a browser is started before the test gives up; on a busy machine a start can fail.
+const STARTS: usize = 3;
+
+/// The browsers that no test is using. There are never more browsers than test threads.
+static IDLE: Mutex<Vec<Browser>> = Mutex::new(Vec::new());
+
+/// A WebDriver session, and the runtime that drives its connection.
+pub struct Browser {
+    pub runtime: Runtime,
+    pub client: Client,
+    is_traced: bool,
+}
+
+pub fn environment(name: &str) -> String {
+    std::env::var(name).unwrap_or_else(|_| panic!("{name} is not set: `cargo xtask test` runs these tests"))
+}
+
+impl Browser {
+    /// An idle browser, or a new one. A traced browser is always new, so that its trace holds only one test.
+    pub fn acquire(is_traced: bool) -> Self {
+        let idle = if is_traced { None } else { IDLE.lock().expect("the pool is intact").pop() };
+        idle.unwrap_or_else(|| Self::start(is_traced))
+    }
+
+    /// Leaves the browser to the next test.
+    pub fn release(self) {
+        if self.is_traced {
+            self.close();
+        } else {
+            IDLE.lock().expect("the pool is intact").push(self);
+        }
+    }
+
+    /// Ends the browser.
+    pub fn close(self) {
+        if let Err(error) = self.runtime.block_on(self.client.close()) {
+            eprintln!("the browser does not close: {error}");
+        }
+    }
+
+    fn start(is_traced: bool) -> Self {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
+        let mut builder = ClientBuilder::new(HttpConnector::new());
+        builder.capabilities(capabilities(is_traced));
+        for _ in 0..STARTS {
+            match runtime.block_on(builder.connect(&environment("WEBDRIVER_URL"))) {
+                Ok(client) => return Self { runtime, client, is_traced },
+                Err(error) => eprintln!("the driver starts no browser: {error}"),
+            }
+            std::thread::sleep(Duration::from_secs(1));
+        }
+        panic!("the browser did not start {STARTS} times in a row");
+    }
+}
+
+fn capabilities(is_traced: bool) -> serde_json::Map<String, Value> {
+    let settings = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/webdriver.json"));
+    let mut capabilities: serde_json::Map<String, Value> =
+        serde_json::from_str(&settings.expect("webdriver.json")).expect("webdriver.json is JSON");
+    let options = &mut capabilities["goog:chromeOptions"];
+    options["binary"] = json!(environment("CHROME_BINARY"));
+    // The browser ends when this pipe closes, even if the driver is killed.
+    options["args"].as_array_mut().expect("a list of arguments").push(json!("--remote-debugging-pipe"));
+    let mut logs = json!({ "browser": "ALL" });
+    if is_traced {
+        options["perfLoggingPrefs"] =
+            json!({ "enableNetwork": false, "enablePage": false, "traceCategories": "devtools.timeline" });
+        logs["performance"] = json!("ALL");
+    }
+    capabilities.insert("goog:loggingPrefs".to_owned(), logs);
+    // A browser that hangs while it opens the page would hold everything up for five minutes.
+    capabilities.insert("timeouts".to_owned(), json!({ "pageLoad": 60_000, "script": 60_000 }));
+    capabilities
+}
