@@ -106,8 +106,10 @@ impl ProgressStore {
         }
     }
 
+    /// Progress that an embedding page holds has no backups: the next user of this browser must not find it.
     fn backup_key(&self, number: usize) -> Option<String> {
-        Some(format!("unreadable-{number}:{}", self.key.as_ref()?))
+        let key = self.key.as_ref().filter(|_| outlet::held(HELD_PREFIX).is_none())?;
+        Some(format!("unreadable-{number}:{key}"))
     }
 }
 
