@@ -83,8 +83,6 @@ impl World {
 
     /// What the protocol of a server tells of it, as labels and values; nothing if it keeps files of several groups.
     #[must_use]
-    // The page opens without it.
-    #[inline(never)]
     pub fn server_lines(&self, server: ServerId) -> Vec<(&'static str, String)> {
         let shown = self.servers.get(server).and_then(|server| self.shown_instance(server));
         shown.map(Instance::lines).unwrap_or_default()

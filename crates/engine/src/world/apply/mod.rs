@@ -165,8 +165,6 @@ impl World {
     }
 
     /// What operators do to the cluster, and what befalls it.
-    // The page opens without it.
-    #[inline(never)]
     fn operate(&mut self, command: Command) -> Result<(), CommandError> {
         match command {
             // Clients do these.
