@@ -1,7 +1,6 @@
 //! The README's first steps, one by one, on the page as it opens.
 
 use fantoccini::Locator;
-use serde_json::json;
 
 use crate::browser::{DESKTOP, Page, with_front_page};
 
