@@ -11,7 +11,7 @@ use replicarium::exercise::{Exercise, Submission};
 use replicarium::session::{Branches, Scenario, Session, command_from_line, command_text};
 use replicarium::sim::{ClientId, Span};
 
-use super::packed::{branches, link_opening, payload, payload_of_link};
+use super::packed::{link_opening, payload, payload_of_link, read_branches};
 
 /// Commands of every kind, as people type them.
 const COMMANDS: [&str; 10] = [
@@ -39,7 +39,7 @@ fn the_examples_get_past_the_checksums() {
     add_exercises(&mut examples);
     let inputs = |wanted| examples.iter().filter(move |(target, _)| *target == wanted).map(|(_, input)| input);
     assert!(inputs("link").all(|input| link_opening(input).is_some()));
-    assert!(inputs("branches").all(|input| branches(input).is_some()));
+    assert!(inputs("branches").all(|input| read_branches(input).is_some()));
 
     let Some(folder) = env::var_os("REPLICARIUM_FUZZ_EXAMPLES") else { return };
     for (number, (target, input)) in examples.iter().enumerate() {

@@ -1,9 +1,10 @@
 //! Whatever comes from outside is read or refused with a sentence, and what is read runs without breaking a promise.
 //!
-//! Each test replays its committed corpus in `__fuzz__/` and then tries some random inputs; docs/testing.md says how to let
-//! a fuzzer look for more.
+//! Each target replays its crashes in `__fuzz__/` and then tries some random inputs, and `corpus` replays its archive.
+//! docs/testing.md says how to let a fuzzer look for more.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod corpus;
 mod examples;
 mod judge;
 mod packed;

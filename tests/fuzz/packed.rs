@@ -34,35 +34,39 @@ pub fn link_opening(payload: &[u8]) -> Option<Opening> {
 }
 
 /// The stored branches that have this payload.
-pub fn branches(payload: &[u8]) -> Option<StoredBranches> {
+pub fn read_branches(payload: &[u8]) -> Option<StoredBranches> {
     accepted(StoredBranches::read(&pack(payload)))
 }
 
 #[test]
 fn a_link() {
-    check!(name = "link").for_each(|input: &[u8]| {
-        accepted(Opening::of_link(&String::from_utf8_lossy(input)));
-        let Some(mut session) = link_opening(input).and_then(open) else { return };
-        advance(&mut session, Span::from_millis(300));
-        judge(&session);
-    });
+    check!(name = "link").for_each(link);
+}
+
+pub fn link(input: &[u8]) {
+    accepted(Opening::of_link(&String::from_utf8_lossy(input)));
+    let Some(mut session) = link_opening(input).and_then(open) else { return };
+    advance(&mut session, Span::from_millis(300));
+    judge(&session);
 }
 
 #[test]
 fn stored_branches() {
-    check!(name = "branches").for_each(|input: &[u8]| {
-        accepted(StoredBranches::read(input));
-        let Some(stored) = branches(input) else { return };
-        let Some(session) = open(stored.opening()) else { return };
-        let mut branches = stored.with(session);
-        let first = branches.family()[0].id;
-        for turn in [Turn::Undo, Turn::Redo, Turn::To(first)] {
-            let Some(opening) = accepted(branches.opening_for(turn)) else { continue };
-            let opened = opening.map(open);
-            if !matches!(opened, Some(None)) {
-                accepted(branches.turn(turn, opened.flatten()));
-            }
+    check!(name = "branches").for_each(branches);
+}
+
+pub fn branches(input: &[u8]) {
+    accepted(StoredBranches::read(input));
+    let Some(stored) = read_branches(input) else { return };
+    let Some(session) = open(stored.opening()) else { return };
+    let mut branches = stored.with(session);
+    let first = branches.family()[0].id;
+    for turn in [Turn::Undo, Turn::Redo, Turn::To(first)] {
+        let Some(opening) = accepted(branches.opening_for(turn)) else { continue };
+        let opened = opening.map(open);
+        if !matches!(opened, Some(None)) {
+            accepted(branches.turn(turn, opened.flatten()));
         }
-        judge(branches.session());
-    });
+    }
+    judge(branches.session());
 }

@@ -17,19 +17,21 @@ const PATIENCE: Span = Span::from_millis(20_000);
 #[test]
 fn every_invariant_holds_whatever_is_done() {
     // Here a test is to do the same each time; only a fuzzer goes on from the corpus.
-    check!(name = "transitions").with_iterations(0).for_each(|input: &[u8]| {
-        let Some((first, transitions)) = input.split_first() else { return };
-        let mut session = Session::new(scenario(*first), 1);
-        for transition in transitions.chunks_exact(3).take(COMMANDS_LIMIT) {
-            // What can't be done as things stand is refused.
-            let _ = session.apply(command(transition[0], transition[1]));
-            session.advance(session.now() + Span::from_millis(u64::from(transition[2]) * 4));
-        }
-        judge(&session);
-        heal(&mut session);
-        comes_to_rest(&mut session);
-        judge(&session);
-    });
+    check!(name = "transitions").with_iterations(0).for_each(transitions);
+}
+
+pub fn transitions(input: &[u8]) {
+    let Some((first, transitions)) = input.split_first() else { return };
+    let mut session = Session::new(scenario(*first), 1);
+    for transition in transitions.chunks_exact(3).take(COMMANDS_LIMIT) {
+        // What can't be done as things stand is refused.
+        let _ = session.apply(command(transition[0], transition[1]));
+        session.advance(session.now() + Span::from_millis(u64::from(transition[2]) * 4));
+    }
+    judge(&session);
+    heal(&mut session);
+    comes_to_rest(&mut session);
+    judge(&session);
 }
 
 /// Ends every fault. The session refuses to end what has not begun.

@@ -11,9 +11,9 @@ use anyhow::{Context as _, Result};
 
 use crate::bench::host_triple;
 use crate::headings::under;
-use crate::native;
 use crate::process::{command, output, run};
 use crate::project::Project;
+use crate::{corpus, native};
 
 /// Has the compiler count which code runs. None of it needs a nightly one. Comparisons are not traced: the engine
 /// makes too many, and the dictionary has the words that the readers compare with.
@@ -56,30 +56,38 @@ impl Target {
         command
     }
 
-    /// Looks for new inputs for so many seconds. The corpus is then as few of the old and the new ones as reach all that
-    /// they reach together.
+    /// Unpacks the corpus, looks for new inputs for so many seconds, and packs the fewest inputs that reach the same
+    /// code as all of them. After a crash the archive is left as it was.
     fn run(&self, project: &Project, words: &Path, seconds: u32) -> Result<()> {
         let folder = Path::new(&self.folder);
         let name = folder.file_name().context("a target has a folder")?;
-        let [examples, found, fewest] =
-            ["examples", "found", "fewest"].map(|made| project.target().join("fuzz").join(made).join(name));
-        let (corpus, crashes) = (folder.join("corpus"), folder.join("crashes"));
-        if fewest.exists() {
-            fs::remove_dir_all(&fewest)?;
+        let [examples, known, found, minimized] =
+            ["examples", "known", "found", "minimized"].map(|made| project.target().join("fuzz").join(made).join(name));
+        let (archive, crashes) = (folder.join("corpus.zip"), folder.join("crashes"));
+        for folder in [&known, &minimized].into_iter().filter(|folder| folder.exists()) {
+            fs::remove_dir_all(folder).with_context(|| format!("{} can't be emptied", folder.display()))?;
         }
-        for folder in [&examples, &found, &fewest, &corpus, &crashes] {
-            fs::create_dir_all(folder)?;
+        for folder in [&examples, &known, &found, &minimized, &crashes] {
+            fs::create_dir_all(folder).with_context(|| format!("{} can't be created", folder.display()))?;
         }
-        let (examples, words) = (examples.display(), words.display());
+        // A new target has no archive yet.
+        if archive.exists() {
+            corpus::unpack(&archive, &known)?;
+        }
+        let before = fs::read_dir(&known)?.count();
+        // libFuzzer saves new inputs in the first folder.
+        let inputs = format!("{} {} {}", found.display(), known.display(), examples.display());
+        let artifacts = format!("-artifact_prefix={}/", crashes.display());
+        // To libFuzzer, a time of 0 means no limit.
+        let duration = if seconds == 0 { "-runs=0".to_owned() } else { format!("-max_total_time={seconds}") };
         // The entropic schedule searches a list for each place that an input reaches, and a run reaches thousands.
-        let limits = format!("-entropic=0 -max_total_time={seconds} -max_len={LENGTH_LIMIT} -timeout=10 -dict={words}");
-        let [known, new, crashes] = [&corpus, &found, &crashes].map(|folder| folder.display());
-        run(&mut self.fuzzer(project, &format!("{new} {known} {examples} {limits} -artifact_prefix={crashes}/")))?;
+        let search = format!("-entropic=0 {duration} -max_len={LENGTH_LIMIT} -timeout=10 -dict={}", words.display());
+        run(&mut self.fuzzer(project, &format!("{inputs} {search} {artifacts}")))?;
         // How often an input comes to a place guides the search, but would make the corpus several times as big.
-        let merge = format!("-set_cover_merge=1 -use_counters=0 {} {known} {new} {examples}", fewest.display());
+        let merge = format!("-set_cover_merge=1 -use_counters=0 {artifacts} {} {inputs}", minimized.display());
         run(&mut self.fuzzer(project, &merge))?;
-        fs::remove_dir_all(&corpus)?;
-        fs::rename(&fewest, &corpus)?;
+        let after = corpus::pack(&minimized, &archive)?;
+        println!("{}: {before} inputs before, {after} now", archive.display());
         Ok(())
     }
 }
@@ -104,7 +112,7 @@ pub fn fuzz(project: &Project, filter: &str, seconds: u32) -> Result<bool> {
         .args(["--config", OPTIMIZED])
         .args(["--no-default-features", "--test", "fuzz", "--target", &host, "--target-dir"])
         .arg(project.target().join("fuzz"))
-        .args(["--", "--nocapture", "--test-threads", "1"])
+        .args(["--", "--nocapture", "--test-threads", "1", "--skip", "corpus::"])
         .env("RUSTFLAGS", FLAGS)
         .env("REPLICARIUM_FUZZ_EXAMPLES", project.target().join("fuzz/examples"))
         .env("CARGO_BOLERO_SELECT", "all");

@@ -10,6 +10,7 @@ mod browser;
 mod build;
 mod check;
 mod content_type;
+mod corpus;
 mod embed;
 mod fuzz;
 mod headings;
@@ -115,7 +116,7 @@ enum Task {
         /// Only the targets with this in their name.
         #[arg(default_value = "")]
         filter: String,
-        /// How long for each target.
+        /// How long for each target; 0 only minimizes its corpus.
         #[arg(long, default_value_t = 60)]
         seconds: u32,
     },
