@@ -81,7 +81,7 @@ enum Task {
         #[arg(long, conflicts_with = "smallest")]
         quick: bool,
     },
-    /// Build the npm package into `dist-npm/` and print its sizes.
+    /// Build the site, and the npm package with it into `dist-npm/` and print its sizes.
     Npm {
         /// Test it too, packed and installed.
         #[arg(long)]
@@ -177,7 +177,8 @@ fn run(task: Task) -> Result<ExitCode> {
             true
         }
         Task::Npm { test } => {
-            let ready = setup::setup(&project, if test { Scope::Everything } else { Scope::Build })?;
+            let ready = build::set_up(&project, if test { Scope::Everything } else { Scope::Build })?;
+            build::build(&project, ready.toolchain, How::Small)?;
             let package = npm::build(&project, ready.toolchain)?;
             sizes::print(&package)?;
             !test || npm::test::test(&project, &package)?.failed == 0

@@ -1,4 +1,5 @@
-//! The npm package: one file of Wasm, a way in for Node and one for browsers, and the types.
+//! The npm package: one file of Wasm, a way in for Node and one for browsers, the types, and the built site
+//! with the commands that serve it.
 
 mod pack;
 pub mod test;
@@ -11,9 +12,11 @@ use anyhow::{Context as _, Result, bail};
 use crate::headings::under;
 use crate::process::{command, run};
 use crate::project::Project;
-use crate::setup::{TARGET, Toolchain};
+use crate::setup::{self, TARGET, Toolchain};
 
-/// Builds the package, and gives back its folder.
+const PROFILE: &str = "release";
+
+/// Builds the package with the site that is in `dist/`, and gives back its folder.
 pub fn build(project: &Project, toolchain: Toolchain) -> Result<PathBuf> {
     let wasm = under("build the engine for npm", || compile(project, toolchain)).0?;
     under("make the npm package", || make(project, &wasm)).0
@@ -24,11 +27,11 @@ fn compile(project: &Project, toolchain: Toolchain) -> Result<PathBuf> {
     let mut cargo = command("cargo");
     cargo
         .current_dir(project.root())
-        .args(["rustc", "--lib", "--crate-type", "cdylib", "--target", TARGET, "--profile", "release-fast"])
+        .args(["rustc", "--lib", "--crate-type", "cdylib", "--target", TARGET, "--profile", PROFILE])
         .args(["--no-default-features", "--features", "api"]);
     toolchain.choose_for(&mut cargo, project);
     run(&mut cargo).context("the engine can't be built")?;
-    Ok(toolchain.target(project).join(TARGET).join("release-fast").join("replicarium.wasm"))
+    Ok(toolchain.target(project).join(TARGET).join(PROFILE).join("replicarium.wasm"))
 }
 
 fn make(project: &Project, wasm: &Path) -> Result<PathBuf> {
@@ -49,10 +52,13 @@ fn make(project: &Project, wasm: &Path) -> Result<PathBuf> {
     if read(&one)? != read(&work.join("web").join("replicarium_bg.wasm"))? {
         bail!("wasm-bindgen made another file of Wasm for Node than for browsers, so they can't share one");
     }
-    let mut optimize = command("wasm-opt");
-    // Which features of Wasm it may use stands in the file; more than those not every Node and browser knows.
-    run(optimize.arg("-O2").arg(&one).arg("-o").arg(package.join("replicarium_bg.wasm")))
-        .context("the Wasm can't be optimized")?;
+    let packaged = package.join("replicarium_bg.wasm");
+    if setup::has_wasm_opt() {
+        // No feature is enabled beyond those that the file lists, since not every Node and browser has more.
+        run(command("wasm-opt").arg("-O2").arg(&one).arg("-o").arg(packaged)).context("the Wasm can't be optimized")?;
+    } else {
+        fs::copy(&one, packaged).with_context(|| format!("{} can't be copied", one.display()))?;
+    }
     pack::assemble(project, &work, &package)?;
     Ok(package)
 }

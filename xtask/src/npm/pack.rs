@@ -34,6 +34,11 @@ pub fn assemble(project: &Project, work: &Path, package: &Path) -> Result<()> {
     for (from, to) in COPIES {
         copy(&project.root().join(from), &package.join(to))?;
     }
+    copy_folder(&project.root().join("npm/cli"), &package.join("cli"))?;
+    if !project.dist().join("index.html").is_file() {
+        bail!("{} has no built site: run `cargo xtask build`", project.dist().display());
+    }
+    copy_folder(&project.dist(), &package.join("site"))?;
     for (from, to) in GLUE {
         copy(&work.join(from), &package.join(to))?;
     }
@@ -57,10 +62,21 @@ fn copy(from: &Path, to: &Path) -> Result<()> {
     fs::copy(from, to).map(|_| ()).with_context(|| format!("{} can't be copied", from.display()))
 }
 
-/// The version of the crate, which is the package's too.
+fn copy_folder(from: &Path, to: &Path) -> Result<()> {
+    fs::create_dir_all(to).with_context(|| format!("{} can't be created", to.display()))?;
+    let unreadable = || format!("{} can't be read", from.display());
+    for entry in fs::read_dir(from).with_context(unreadable)? {
+        let entry = entry.with_context(unreadable)?;
+        let (from, to) = (entry.path(), to.join(entry.file_name()));
+        if from.is_dir() { copy_folder(&from, &to) } else { copy(&from, &to) }?;
+    }
+    Ok(())
+}
+
+/// The version of the workspace, which is the package's too.
 fn version(cargo_toml: &str) -> Result<String> {
     let manifest: toml::Table = cargo_toml.parse().context("Cargo.toml is not valid TOML")?;
-    let version = manifest.get("package").and_then(|package| package.get("version")?.as_str());
+    let version = manifest.get("workspace").and_then(|workspace| workspace.get("package")?.get("version")?.as_str());
     version.map(str::to_owned).context("Cargo.toml names no version")
 }
 
@@ -78,8 +94,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_version_is_that_of_the_crate() {
-        assert_eq!(version("[package]\nname = \"a\"\nversion = \"1.2.3\"\n").unwrap(), "1.2.3");
+    fn the_version_is_that_of_the_workspace() {
+        assert_eq!(version("[workspace.package]\nversion = \"1.2.3\"\n").unwrap(), "1.2.3");
         assert!(version("[workspace]\n").is_err());
     }
 

@@ -11,15 +11,21 @@ use crate::tally::Tally;
 use crate::{native, setup};
 
 /// The tests that Node runs, each in a process of its own.
-const TESTS: [&str; 4] = ["import.test.mjs", "require.test.cjs", "web.test.mjs", "broken.test.mjs"];
+const TESTS: &[&str] = &[
+    "cli.test.mjs",
+    "serve.test.mjs",
+    "site.test.mjs",
+    "import.test.mjs",
+    "require.test.cjs",
+    "web.test.mjs",
+    "broken.test.mjs",
+];
 
 /// Installs the package as a user would, and tests what was installed.
 pub fn test(project: &Project, package: &Path) -> Result<Tally> {
-    let folder = project.target().join("npm-test");
-    if folder.exists() {
-        fs::remove_dir_all(&folder).with_context(|| format!("{} can't be emptied", folder.display()))?;
-    }
-    fs::create_dir_all(&folder).with_context(|| format!("{} can't be created", folder.display()))?;
+    // Outside the checkout, so that nothing works only because the sources are near.
+    let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
+    let folder = temporary.path().to_owned();
     let tarball = pack(package, &folder)?;
     write(&folder.join("package.json"), "{ \"name\": \"user\", \"private\": true, \"type\": \"module\" }\n")?;
     let mut npm = command("npm");
@@ -27,14 +33,16 @@ pub fn test(project: &Project, package: &Path) -> Result<Tally> {
     stream(&mut npm, None)?;
 
     let native = folder.join("native.json");
-    write(&native, &native_runs(project)?)?;
-    for name in TESTS.iter().chain(&["types.ts", "tsconfig.json"]) {
+    let program = native::command_line(project)?;
+    write(&native, &native_runs(project, &program)?)?;
+    for name in TESTS.iter().chain(&["cli.mjs", "types.ts", "tsconfig.json"]) {
         let from = project.root().join("npm").join("tests").join(name);
         fs::copy(&from, folder.join(name)).with_context(|| format!("{} can't be copied", from.display()))?;
     }
     let mut tally = Tally::default();
     let mut node = command("node");
     node.current_dir(&folder).args(["--test", "--test-reporter=tap"]).args(TESTS).env("REPLICARIUM_NATIVE", &native);
+    node.env("REPLICARIUM_PROGRAM", &program).env("REPLICARIUM_SITE", project.dist());
     let status = tee(&mut node, |line| {
         if let Some(more) = Tally::of_node_line(line) {
             tally.add(more);
@@ -56,11 +64,10 @@ fn pack(package: &Path, folder: &Path) -> Result<PathBuf> {
 }
 
 /// What each built-in scenario comes to natively, as a JSON array of the command line's reports.
-fn native_runs(project: &Project) -> Result<String> {
-    let program = native::command_line(project)?;
+fn native_runs(project: &Project, program: &Path) -> Result<String> {
     let replicarium = |arguments: &[&str]| {
         let what = || format!("`replicarium {}` failed", arguments.join(" "));
-        let output = command(&program).current_dir(project.root()).args(arguments).output().with_context(what)?;
+        let output = command(program).current_dir(project.root()).args(arguments).output().with_context(what)?;
         // With 1 it tells what a failed expectation comes to, which is compared like anything else.
         if !matches!(output.status.code(), Some(0 | 1)) || output.stdout.is_empty() {
             bail!("{}: {}", what(), String::from_utf8_lossy(&output.stderr).trim());

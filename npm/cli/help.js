@@ -1,0 +1,37 @@
+import { DEFAULT_PORT } from "./serve.js";
+
+/** The commands that only the Rust program has. */
+export const RUST_COMMANDS = [
+  "run",
+  "sweep",
+  "audit",
+  "why",
+  "compare",
+  "grade",
+  "lint",
+  "package",
+  "scenarios",
+  "schema",
+];
+
+export const RUST_INSTALLATION =
+  "Install Rust from https://rustup.rs, then run `cargo install --git URL replicarium`, where URL is the address of the repository.";
+
+export const HELP = `Replicarium: a playground and a course about replication.
+
+Usage:
+  replicarium serve [--port PORT] [--no-open]
+  replicarium site DIR
+
+Commands:
+  serve          Serve the playground and the course on this computer, and open them in the browser
+  site DIR       Write the static site into DIR, or update the one there. Your other files are kept
+
+Options:
+  --port PORT    The port to serve on; 0 picks any free one [default: ${DEFAULT_PORT}, or the next free one]
+  --no-open      Don't open the browser
+  -h, --help     Print this help
+  -V, --version  Print the version
+
+The Rust program has these commands: ${RUST_COMMANDS.join(", ")}.
+${RUST_INSTALLATION}`;

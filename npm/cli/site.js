@@ -1,0 +1,129 @@
+// Writes the static site into a folder that may also hold the user's own files.
+import {
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  rmdirSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join, posix } from "node:path";
+import { UserError, errorCode } from "./errors.js";
+import { listFiles } from "./files.js";
+import { MANIFEST, checksum, manifestText, readManifest } from "./manifest.js";
+
+/**
+ * Replaces or removes only files that an earlier call wrote and that are unchanged since. If any other file is in the
+ * way, nothing is written.
+ * @param {string} site
+ * @param {string} directory
+ * @returns {{ written: number, removed: string[], kept: string[] }}
+ */
+export function writeSite(site, directory) {
+  const files = new Map(
+    listFiles(site)
+      .sort()
+      .map((file) => [file, readFileSync(join(site, file))]),
+  );
+  try {
+    return update(directory, files);
+  } catch (error) {
+    if (error instanceof Error && errorCode(error)) {
+      throw new UserError(
+        `the site can't be written to ${directory} (${error.message}). Choose a folder that you can write to.`,
+      );
+    }
+    throw error;
+  }
+}
+
+/**
+ * @param {string} directory
+ * @param {Map<string, Buffer>} files
+ */
+function update(directory, files) {
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === false) {
+    throw new UserError(`${directory} is a file. Name a folder; it is created if it doesn't exist.`);
+  }
+  const previous = readManifest(directory);
+  const next = new Map([...files].map(([file, bytes]) => [file, checksum(bytes)]));
+  // A file with the new content is no conflict, so an interrupted update can be repeated.
+  const conflicts = new Set(
+    [...next].flatMap(([file, sum]) => conflict(directory, file, [sum, previous.get(file)]) ?? []),
+  );
+  if (conflicts.size > 0) {
+    throw new UserError(
+      `the site would overwrite files in ${directory} that you created or changed: ${[...conflicts].join(", ")}.\n` +
+        "Nothing was written. Move them away, or choose another folder.",
+    );
+  }
+  // The page comes last, so it never refers to a file that is not there yet.
+  for (const [file, bytes] of [...files].sort(([a], [b]) => Number(a === "index.html") - Number(b === "index.html"))) {
+    replace(join(directory, file), bytes);
+  }
+  const obsolete = [...previous.keys()].filter((file) => !next.has(file));
+  const kept = obsolete.filter((file) => conflict(directory, file, [previous.get(file)]) !== undefined);
+  const removed = obsolete.filter((file) => !kept.includes(file) && remove(directory, file));
+  replace(join(directory, MANIFEST), manifestText(next));
+  return { written: files.size, removed, kept };
+}
+
+/**
+ * The user's entry that is in the way of `file`: a file with other content, a symbolic link, or a file for a folder.
+ * @param {string} directory
+ * @param {string} file
+ * @param {(string | undefined)[]} replaceable the checksums of content that may be replaced
+ * @returns {string | undefined}
+ */
+function conflict(directory, file, replaceable) {
+  let path = "";
+  for (const part of file.split("/")) {
+    path = posix.join(path, part);
+    const entry = lstatSync(join(directory, path), { throwIfNoEntry: false });
+    if (!entry) {
+      return undefined;
+    }
+    if (path === file ? !entry.isFile() : !entry.isDirectory()) {
+      return path;
+    }
+  }
+  return replaceable.includes(checksum(readFileSync(join(directory, file)))) ? undefined : file;
+}
+
+/**
+ * Writes a file atomically.
+ * @param {string} path
+ * @param {Buffer | string} content
+ */
+function replace(path, content) {
+  mkdirSync(dirname(path), { recursive: true });
+  const temporary = `${path}.replicarium-${process.pid}`;
+  try {
+    writeFileSync(temporary, content);
+    renameSync(temporary, path);
+  } finally {
+    rmSync(temporary, { force: true });
+  }
+}
+
+/**
+ * Removes a file, and the folders that become empty.
+ * @param {string} directory
+ * @param {string} file
+ * @returns {boolean} whether the file existed
+ */
+function remove(directory, file) {
+  if (!lstatSync(join(directory, file), { throwIfNoEntry: false })) {
+    return false;
+  }
+  rmSync(join(directory, file));
+  let folder = posix.dirname(file);
+  while (folder !== "." && readdirSync(join(directory, folder)).length === 0) {
+    rmdirSync(join(directory, folder));
+    folder = posix.dirname(folder);
+  }
+  return true;
+}
