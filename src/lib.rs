@@ -25,7 +25,12 @@
 //! there is only the engine, and no browser crate. The layers live in the crates `replicarium-*`; only the paths of
 //! this crate are promised to stay.
 
+pub mod check;
+pub mod replication;
+#[cfg(feature = "report")]
+pub mod report;
 pub mod session;
+pub mod world;
 
 #[cfg(feature = "api")]
 #[doc(inline)]
@@ -33,13 +38,10 @@ pub use replicarium_api as api;
 #[doc(inline)]
 pub use replicarium_course::{self as exercise, glossary};
 #[doc(inline)]
-pub use replicarium_engine::{check, client, event, notation, replication, sim, text, world};
+pub use replicarium_engine::{client, event, notation, sim, text};
 #[cfg(feature = "app")]
 #[doc(inline)]
 pub use replicarium_page as app;
-#[cfg(feature = "report")]
-#[doc(inline)]
-pub use replicarium_report as report;
 
 #[cfg(test)]
 mod tests {

@@ -13,4 +13,8 @@ pub use replicarium_scenario::{
     shown_span, toml_string,
 };
 pub use replicarium_session::analysis::*;
+// The names of earlier releases.
+pub use replicarium_session::analysis::{
+    AuditFindings as AuditReport, RemediesFound as RemedyReport, RemedyChange as Change,
+};
 pub use replicarium_session::*;

@@ -1,6 +1,6 @@
 //! Events, each with its sentence and with what it is made of.
 
-use replicarium_engine::world::Event;
+use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::Session;
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -47,6 +47,10 @@ impl EventReport {
             let (name, own) = taken_apart(own);
             data.extend(fields(own));
             (kind, protocol) = (name, Some(owner));
+        }
+        if let EventKind::OperationFound { corrupt, .. } = event.kind {
+            // The earlier name of the field.
+            data.insert("damaged".to_owned(), corrupt.into());
         }
         debug_assert!(!kind.is_empty(), "every kind of event has a name");
         Self {

@@ -157,3 +157,9 @@ labels!(
     /// A client was refused, or got no answer.
     "failed" => Failed = Trouble::Failed,
 );
+
+#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
+impl TroubleLabel {
+    /// The earlier name of [`Self::Corrupt`].
+    pub const Damaged: Self = Self::Corrupt;
+}

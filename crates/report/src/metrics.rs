@@ -25,6 +25,8 @@ pub struct MetricsReport {
     pub stale_reads: u64,
     /// Reads that got corrupt bytes.
     pub corrupt_reads: u64,
+    /// The earlier name of `corruptReads`.
+    pub damaged_reads: u64,
     /// How far each replica of each group is and was behind its primary.
     pub lags: Vec<LagReport>,
     /// The last failovers, oldest first.
@@ -148,6 +150,8 @@ pub struct FailoverReport {
     pub server: String,
     /// When the new primary knew that it is, in milliseconds since the world began.
     pub leads_ms: f64,
+    /// The earlier name of `leadsMs`.
+    pub reigns_ms: f64,
     /// From the fault to the new primary, in milliseconds; from the beginning of the search if there was no fault.
     pub until_primary_ms: f64,
     /// Of it, from the suspicion on.
@@ -214,6 +218,7 @@ impl MetricsReport {
             calls: OperationsReport::from(&metrics.calls),
             stale_reads: metrics.stale_reads,
             corrupt_reads: metrics.corrupt_reads,
+            damaged_reads: metrics.corrupt_reads,
             lags: metrics.lags.iter().map(LagReport::from).collect(),
             failovers: metrics.failovers.iter().map(FailoverReport::from).collect(),
             failover_count: metrics.failover_count,
@@ -286,6 +291,7 @@ impl From<&FailoverTimes> for FailoverReport {
             epoch: failover.epoch.0,
             server: failover.server.to_string(),
             leads_ms: milliseconds(failover.leads),
+            reigns_ms: milliseconds(failover.leads),
             until_primary_ms: span_milliseconds(failover.until_primary()),
             from_suspicion_ms: span_milliseconds(failover.from_suspicion()),
             until_acknowledged_ms: failover.until_acknowledged().map(span_milliseconds),

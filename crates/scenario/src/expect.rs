@@ -180,6 +180,12 @@ pub enum Counted {
     StoredBytes,
 }
 
+#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
+impl Counted {
+    /// The earlier name of [`Self::CorruptReads`].
+    pub const DamagedReads: Self = Self::CorruptReads;
+}
+
 impl Counted {
     /// What it counts, as in the format.
     #[must_use]

@@ -25,6 +25,14 @@ pub enum RemedyChange {
     OneMoreServer,
 }
 
+#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
+impl RemedyChange {
+    /// The earlier name of the rule [`ControlRemedy::Checksums`].
+    pub const Checksums: Self = Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums));
+    /// The earlier name of the rule [`ControlRemedy::AutomaticFailover`].
+    pub const AutomaticFailover: Self = Self::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover));
+}
+
 impl RemedyChange {
     /// The changes that would alter a run in which these rules held, from the cheapest to the dearest.
     pub(super) fn candidates(scenario: &Scenario, policy: &Policy, copies: FileCopies) -> Vec<Self> {

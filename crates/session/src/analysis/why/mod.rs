@@ -49,6 +49,12 @@ pub enum Trouble {
     Failed,
 }
 
+#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
+impl Trouble {
+    /// The earlier name of [`Self::Corrupt`].
+    pub const Damaged: Self = Self::Corrupt;
+}
+
 /// One event of the run that matters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Step {
