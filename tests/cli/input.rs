@@ -6,7 +6,7 @@ use crate::{replicarium, replicarium_reading, scratch};
 
 /// A server with the only copy of a file is killed.
 pub const KILLED: &str = r#"
-version = 1
+version = 2
 title = "Killed"
 teaches = "A file with one copy is lost with its server."
 story = "S1 has the only copy."

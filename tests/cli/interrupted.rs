@@ -11,7 +11,7 @@ use crate::{Ended, ended, program};
 
 /// A server with the only copy of a file is killed, and everything goes on for an hour.
 const LONG: &str = r#"
-version = 1
+version = 2
 title = "Long"
 teaches = "t"
 story = "s"

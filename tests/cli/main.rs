@@ -8,6 +8,7 @@ mod grade;
 mod input;
 #[cfg(unix)]
 mod interrupted;
+mod links;
 #[cfg(unix)]
 mod lost;
 #[cfg(unix)]

@@ -15,7 +15,7 @@ fn nasty() -> String {
     let told = text.replace("\\u202E", "");
     format!(
         r#"
-version = 1
+version = 2
 title = "{told}"
 teaches = "{told}"
 story = "{told}"

@@ -3,11 +3,12 @@
 use anyhow::{Result, bail};
 use clap::Args;
 use replicarium::report::{AuditReport, FaultReport};
-use replicarium::session::{Audit, AuditSettings, Progress, Session};
+use replicarium::session::{Audit, AuditSettings, Progress};
 use replicarium::sim::Span;
 use serde::Serialize;
 
-use crate::course::{self, Course};
+use crate::course::Course;
+use crate::input::Ran;
 use crate::interruption::Interruption;
 use crate::lines::Lines;
 use crate::load::Choice;
@@ -19,12 +20,13 @@ use crate::{Ending, progress, value};
 pub struct Arguments {
     #[command(flatten)]
     choice: Choice,
-    /// The seed of all randomness; by default the scenario's own.
+    /// The seed of all randomness; by default the link's or the scenario's own.
     #[arg(long, value_name = "S", value_parser = value::seed)]
     seed: Option<u64>,
-    /// The moment from which each fault is tried, counted from when the opening files are written.
-    #[arg(long, value_name = "TIME", value_parser = value::span, default_value = "0 s")]
-    at: Span,
+    /// The moment from which each fault is tried, counted from when the opening files are written; by default the
+    /// beginning, or the moment at which the link was made.
+    #[arg(long, value_name = "TIME", value_parser = value::span)]
+    at: Option<Span>,
     /// Also try pairs of faults, after the single ones.
     #[arg(long)]
     pairs: bool,
@@ -53,12 +55,12 @@ struct Audited {
 /// Tries every single fault, and tells the smallest sets that do harm.
 pub fn audit(arguments: &Arguments) -> Result<Ending> {
     let target = Target::Output;
-    let scenario = arguments.choice.load()?;
+    let input = arguments.choice.load()?;
     let interruption = Interruption::watch()?;
-    let mut session = Session::new(&scenario, arguments.seed.unwrap_or(scenario.seed));
-    let at = session.start() + arguments.at;
-    if let Course::Full(full) = course::run_to(&mut session, at, interruption) {
-        bail!("the audit can't begin at {}: {full}", value::shown(arguments.at));
+    let at = arguments.at.or(input.link_moment()).unwrap_or(Span::ZERO);
+    let Ran { session, course, .. } = input.run(arguments.seed.unwrap_or(input.seed()), &[], at, interruption)?;
+    if let Course::Full(full) = course {
+        bail!("the audit can't begin at {}: {full}", value::shown(at));
     }
     let mut audit = Audit::new(&session, AuditSettings { pairs: arguments.pairs, ..AuditSettings::default() });
     let bar = progress::bar(audit.progress().total as u64, "faults");
@@ -68,12 +70,11 @@ pub fn audit(arguments: &Arguments) -> Result<Ending> {
     bar.finish_and_clear();
     let Progress { done, total } = audit.progress();
     let report = AuditReport::from(&audit.finish());
-    let audited =
-        Audited { from: arguments.at, interrupted: !report.is_complete, report, cases_tried: done, cases: total };
+    let audited = Audited { from: at, interrupted: !report.is_complete, report, cases_tried: done, cases: total };
     if arguments.json {
         target.json(&audited)?;
     } else {
-        target.lines(&audited.lines(scenario.title()))?;
+        target.lines(&audited.lines(input.scenario.title()))?;
     }
     Ok(if audited.interrupted { Ending::Interrupted } else { Ending::Well })
 }

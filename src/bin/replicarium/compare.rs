@@ -1,19 +1,18 @@
 //! `replicarium compare`: two runs side by side under the same seed, faults and operations.
 
-use std::sync::Arc;
-
 use anyhow::{Result, bail};
 use clap::Args;
 use replicarium::report::{ComparisonReport, ContrastReport, DifferenceReport, OutcomeReport, WorldReport};
-use replicarium::session::{Comparison, Contender, Scenario, Session};
-use replicarium::sim::Span;
+use replicarium::session::{Comparison, Contender, Scenario};
+use replicarium::sim::{Span, Time};
 use serde::Serialize;
 
+use crate::input::Input;
 use crate::interruption::Interruption;
 use crate::lines::Lines;
 use crate::load::{Choice, varied};
-use crate::output::Target;
-use crate::{Ending, progress, table, value};
+use crate::output::{self, Target};
+use crate::{Ending, link, progress, table, value};
 
 /// How many later differences people are told; JSON has more.
 const DIFFERENCES_TOLD: usize = 12;
@@ -21,8 +20,8 @@ const DIFFERENCES_TOLD: usize = 12;
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
 pub struct Arguments {
-    /// The scenario of A: a built-in one (`replicarium scenarios` lists them), a file in TOML, or `-` for the standard
-    /// input.
+    /// The scenario of A: a built-in one (`replicarium scenarios` lists them), a file in TOML, a link from the page, or
+    /// `-` for the standard input.
     #[arg(value_name = "A")]
     first: String,
     /// The scenario of B; by default that of A.
@@ -37,11 +36,11 @@ pub struct Arguments {
     /// Run in B what its scenario's invitation asks for: the number of one of its variations, or how its title begins.
     #[arg(long = "try", value_name = "WHICH")]
     variation: Option<String>,
-    /// The seed of both; by default that of A's scenario.
+    /// The seed of both; by default that of A's link or scenario.
     #[arg(long, value_name = "S", value_parser = value::seed)]
     seed: Option<u64>,
     /// How long both run, such as "3 s", counted from when the opening files are written; by default the longer of
-    /// the two scenarios' own times.
+    /// the two own times.
     #[arg(long, value_name = "TIME", value_parser = value::span)]
     until: Option<Span>,
     /// Write JSON.
@@ -64,10 +63,13 @@ pub fn compare(arguments: &Arguments) -> Result<Ending> {
     let target = Target::Output;
     let (a, b) = load(arguments)?;
     let interruption = Interruption::watch()?;
-    let seed = arguments.seed.unwrap_or(a.seed);
-    let contender = |scenario: &Arc<Scenario>| Contender::new(&name(scenario), Session::new(scenario, seed));
-    let length = arguments.until.unwrap_or(a.until.max(b.until));
-    let mut comparison = Comparison::new(contender(&a), contender(&b), length);
+    let seed = arguments.seed.unwrap_or(a.seed());
+    if let Some(own) = b.link_seed().filter(|own| *own != seed && arguments.seed.is_none()) {
+        output::note(&format!("both run under the seed of A, {seed}; the link of B has the seed {own}"));
+    }
+    let length = arguments.until.unwrap_or(a.length().max(b.length()));
+    let contender = |input| contender(input, seed, length, interruption);
+    let mut comparison = Comparison::new(contender(&a)?, contender(&b)?, length);
     let bar = progress::bar(comparison.progress().total as u64, "ms");
     let mut interrupted = interruption.has_come();
     while let Some(progress) = if interrupted { None } else { comparison.step() } {
@@ -89,7 +91,14 @@ pub fn compare(arguments: &Arguments) -> Result<Ending> {
     })
 }
 
-fn load(arguments: &Arguments) -> Result<(Arc<Scenario>, Arc<Scenario>)> {
+/// A run that has been given the commands of its link, which the comparison then replays.
+fn contender(input: &Input, seed: u64, length: Span, interruption: Interruption) -> Result<Contender> {
+    let last = input.commands().last().map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
+    let ran = input.run(seed, &[], length.min(last), interruption)?;
+    Ok(Contender::new(&name(&input.scenario), ran.session))
+}
+
+fn load(arguments: &Arguments) -> Result<(Input, Input)> {
     let Arguments { first, second, set_a, set_b, variation, .. } = arguments;
     if second.is_none() && set_a.is_empty() && set_b.is_empty() && variation.is_none() {
         bail!(
@@ -100,14 +109,11 @@ fn load(arguments: &Arguments) -> Result<(Arc<Scenario>, Arc<Scenario>)> {
     if second.as_deref() == Some("-") && first == "-" {
         bail!("only one scenario can come from the standard input");
     }
-    let vary = |scenario: Arc<Scenario>| match variation {
-        None => Ok(scenario),
-        Some(wanted) => varied(&scenario, wanted),
-    };
+    let vary = |input| varied(input, variation.as_deref());
     let choice =
         |scenario: &str, set: &[String]| Choice { scenario: scenario.to_owned(), set: set.to_vec(), variation: None };
-    if second.is_none() && first == "-" {
-        // It can be read but once.
+    if second.is_none() && (first == "-" || link::in_argument(first)?.is_some()) {
+        // The standard input can be read only once, and opening a link takes a whole run.
         let read = choice(first, &[]).load()?;
         let changed = |set: &[String]| choice(first, set).change(&read);
         return Ok((changed(set_a)?, vary(changed(set_b)?)?));

@@ -8,17 +8,20 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result, bail};
 use clap::Args;
-use replicarium::session::{OVERRIDES_LIMIT, Override, SCENARIO_SIZE_LIMIT_BYTES, Scenario, override_from_line};
+use replicarium::session::{
+    LINK_LIMIT_CHARACTERS, OVERRIDES_LIMIT, Override, SCENARIO_SIZE_LIMIT_BYTES, Scenario, override_from_line,
+};
 use replicarium::text;
 
+use crate::input::Input;
 use crate::length::Length;
-use crate::output;
-use crate::suggest;
+use crate::{link, output, suggest};
 
 /// Which scenario is meant, and how it is to be changed.
 #[derive(Args)]
 pub struct Choice {
-    /// A built-in scenario (`replicarium scenarios` lists them), a file in TOML, or `-` for the standard input.
+    /// A built-in scenario (`replicarium scenarios` lists them), a file in TOML, a link from the page, or `-` for the
+    /// standard input.
     pub scenario: String,
     /// Change a setting of the scenario, as in `protocol.acks=none`, `acks=1` or "fencing off"; may be given several times.
     #[arg(long, value_name = "KEY=VALUE")]
@@ -30,38 +33,37 @@ pub struct Choice {
 }
 
 impl Choice {
-    /// The scenario.
-    pub fn load(&self) -> Result<Arc<Scenario>> {
-        let scenario = self.unvaried()?;
-        match &self.variation {
-            None => Ok(scenario),
-            Some(wanted) => varied(&scenario, wanted),
+    /// What is to be run.
+    pub fn load(&self) -> Result<Input> {
+        let input = self.unvaried()?;
+        if let Some(notice) = &input.engine_notice {
+            output::note(notice);
         }
+        varied(input, self.variation.as_deref())
     }
 
-    fn unvaried(&self) -> Result<Arc<Scenario>> {
+    fn unvaried(&self) -> Result<Input> {
         let overrides = self.overrides()?;
-        let built_in = Scenario::by_slug(&self.scenario);
-        if let (Some(scenario), true) = (built_in, overrides.is_empty()) {
-            return Ok(Arc::clone(scenario));
+        if let Some(scenario) = Scenario::by_slug(&self.scenario) {
+            return Input::from_scenario(Arc::clone(scenario)).with(&overrides);
         }
-        let scenario = match built_in {
-            Some(scenario) => Scenario::parse_with(&scenario.file_name(), &scenario.source, &overrides)?,
-            None => Scenario::parse_with(&self.file_name(), &self.read()?, &overrides)?,
-        };
+        if let Some(link) = link::in_argument(&self.scenario)? {
+            return Input::from_link(link)?.with(&overrides);
+        }
+        let source = self.read()?;
+        if let Some(link) = link::in_text(&source) {
+            return Input::from_link(link).with_context(|| self.source())?.with(&overrides);
+        }
+        let scenario = Scenario::parse_with(&self.file_name(), &source, &overrides)?;
         if let Some(advice) = scenario.advice() {
             output::note(&format!("{}: {advice}", text::shortened(&self.file_name())));
         }
-        Ok(Arc::new(scenario))
+        Ok(Input::from_scenario(Arc::new(scenario)))
     }
 
-    /// A scenario that was read already, with the settings of this choice.
-    pub fn change(&self, read: &Arc<Scenario>) -> Result<Arc<Scenario>> {
-        let overrides = self.overrides()?;
-        if overrides.is_empty() {
-            return Ok(Arc::clone(read));
-        }
-        Ok(Arc::new(Scenario::parse_with(&self.file_name(), &read.source, &overrides)?))
+    /// An input that was read already, with the settings of this choice.
+    pub fn change(&self, read: &Input) -> Result<Input> {
+        read.clone().with(&self.overrides()?)
     }
 
     fn overrides(&self) -> Result<Vec<Override>> {
@@ -105,8 +107,8 @@ impl Choice {
     }
 
     fn read(&self) -> Result<String> {
-        // One byte more than a scenario may have is enough to refuse it.
-        let limit = SCENARIO_SIZE_LIMIT_BYTES as u64 + 1;
+        // Enough for the longest link with its address, and for refusing a scenario, which must be shorter.
+        let limit = (LINK_LIMIT_CHARACTERS + SCENARIO_SIZE_LIMIT_BYTES) as u64;
         let mut bytes = Vec::new();
         if self.is_standard_input() {
             let read = std::io::stdin().take(limit).read_to_end(&mut bytes);
@@ -119,7 +121,7 @@ impl Choice {
             let read = file.and_then(|file| file.take(limit).read_to_end(&mut bytes));
             read.with_context(|| format!("{} can't be read", self.source()))?;
         }
-        if bytes.len() > SCENARIO_SIZE_LIMIT_BYTES {
+        if bytes.len() > SCENARIO_SIZE_LIMIT_BYTES && str::from_utf8(&bytes).ok().and_then(link::in_text).is_none() {
             bail!(
                 "{} has more than {SCENARIO_SIZE_LIMIT_BYTES} bytes, which is the most a scenario may have",
                 self.source()
@@ -144,10 +146,13 @@ fn parse_override(setting: &str) -> Result<Override> {
     override_from_line(setting).with_context(expected)
 }
 
-/// A scenario with the variation on that a person names.
-pub fn varied(scenario: &Scenario, wanted: &str) -> Result<Arc<Scenario>> {
-    let number = find_try(scenario, wanted)?;
-    Ok(Arc::new(scenario.varied(Some(number))?))
+/// An input with the variation on that a person names, if any.
+pub fn varied(mut input: Input, wanted: Option<&str>) -> Result<Input> {
+    if let Some(wanted) = wanted {
+        let number = find_try(&input.scenario, wanted)?;
+        input.scenario = Arc::new(input.scenario.varied(Some(number))?);
+    }
+    Ok(input)
 }
 
 /// The number of the variation that a person names by its number or by the beginning of its title.

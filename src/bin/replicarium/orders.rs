@@ -2,7 +2,7 @@
 
 use anyhow::{Result, anyhow};
 use replicarium::client::Workload;
-use replicarium::session::{Session, command_from_line, parse_span};
+use replicarium::session::{Session, TimedCommand, command_from_line, command_label, parse_span};
 use replicarium::sim::{ClientId, Span, Time};
 use replicarium::text::quoted;
 
@@ -24,22 +24,55 @@ pub fn order(text: &str) -> Result<Order, String> {
     Ok(Order { at, line: line.trim().to_owned() })
 }
 
-/// Lets the session go on until then, and gives it the commands on the way, in the order of their times.
-pub fn run(session: &mut Session, orders: &[Order], until: Time, interruption: Interruption) -> Result<Course> {
+/// A command and its number, from 1, among those of its kind.
+enum Due<'a> {
+    Link(usize, &'a TimedCommand),
+    Typed(u64, &'a Order),
+}
+
+/// Lets the session go on until then, and gives it the commands of a link and the orders in the order of their times.
+///
+/// An order that can't be carried out is an error. A link's command may not fit another seed or setting, so it is only
+/// named in `skipped`.
+pub fn run(
+    session: &mut Session,
+    link: &[TimedCommand],
+    orders: &[Order],
+    until: Time,
+    interruption: Interruption,
+    skipped: &mut Vec<String>,
+) -> Result<Course> {
+    let start = session.start();
     let mut orders: Vec<&Order> = orders.iter().collect();
     orders.sort_by_key(|order| order.at);
-    for (number, order) in (1..).zip(orders) {
-        let at = session.start() + order.at;
-        let told = |reason: String| anyhow!("--do {}: {reason}", quoted(&order.line));
-        if at > until {
-            return Err(told("its time is after the end of the run".to_owned()));
+    let of_link = (1..).zip(link).map(|(number, timed)| (start + timed.at.since(Time::ZERO), Due::Link(number, timed)));
+    let typed = (1..).zip(orders).map(|(number, order)| (start + order.at, Due::Typed(number, order)));
+    let mut all: Vec<(Time, Due<'_>)> = of_link.filter(|(at, _)| *at <= until).chain(typed).collect();
+    all.sort_by_key(|(at, _)| *at);
+    let refusal = |order: &Order, reason: &str| anyhow!("--do {}: {reason}", quoted(&order.line));
+    for (at, due) in all {
+        if let Due::Typed(_, order) = due
+            && at > until
+        {
+            return Err(refusal(order, "its time is after the end of the run"));
         }
         let course = course::run_to(session, at, interruption);
         if course != Course::Whole {
             return Ok(course);
         }
-        let command = command_from_line(&order.line, number, busy(session)).map_err(told)?;
-        session.apply(command).map_err(|error| told(error.to_string()))?;
+        match due {
+            Due::Link(number, TimedCommand { at, command }) => {
+                if let Err(error) = session.apply(command.clone()) {
+                    let label = command_label(command);
+                    skipped.push(format!("command {number} of the link ({label} at {at}) was skipped: {error}"));
+                }
+            }
+            Due::Typed(number, order) => {
+                let command = command_from_line(&order.line, number, busy(session));
+                let command = command.map_err(|reason| refusal(order, &reason))?;
+                session.apply(command).map_err(|error| refusal(order, &error.to_string()))?;
+            }
+        }
     }
     Ok(course::run_to(session, until, interruption))
 }

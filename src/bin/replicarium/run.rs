@@ -13,6 +13,7 @@ use replicarium::sim::Span;
 use serde::Serialize;
 
 use crate::course::Course;
+use crate::input::Ran;
 use crate::interruption::Interruption;
 use crate::length::Length;
 use crate::lines::Lines;
@@ -27,7 +28,7 @@ use crate::{Ending, table, value};
 pub struct Arguments {
     #[command(flatten)]
     choice: Choice,
-    /// The seed of all randomness; by default the scenario's own.
+    /// The seed of all randomness; by default the link's or the scenario's own.
     #[arg(long, value_name = "S", value_parser = value::seed)]
     seed: Option<u64>,
     #[command(flatten)]
@@ -70,6 +71,10 @@ pub struct RunReport {
     pub events: usize,
     /// How many of the scenario's planned commands could not be carried out.
     refused_commands: usize,
+    /// For each command of a link that could not be carried out, a sentence that says why.
+    skipped_commands: Vec<String>,
+    /// The warning that another engine recorded the link, or that the scenario was written for an earlier one.
+    engine_notice: Option<String>,
     trace_hash: String,
     pub ledger: LedgerReport,
     pub metrics: MetricsReport,
@@ -99,6 +104,8 @@ impl RunReport {
             full: if let Course::Full(full) = course { Some(full.to_string()) } else { None },
             events: session.events().len(),
             refused_commands: session.refused(),
+            skipped_commands: Vec::new(),
+            engine_notice: None,
             trace_hash: session.trace_hash(),
             ledger: LedgerReport::from(&session.ledger()),
             metrics: MetricsReport::new(session),
@@ -180,18 +187,21 @@ impl RunReport {
 pub fn run(arguments: &Arguments) -> Result<Ending> {
     let takes_output = arguments.trace.as_deref().is_some_and(trace::is_standard_output);
     let target = if takes_output { Target::Error } else { Target::Output };
-    let scenario = arguments.choice.load()?;
+    let input = arguments.choice.load()?;
     let trace = arguments.trace.as_deref().map(|path| Trace::open(path, arguments.choice.path())).transpose()?;
     let figures = arguments.csv.as_deref().map(|path| FiguresFile::open(path, &arguments.choice)).transpose()?;
     let interruption = Interruption::watch()?;
-    let length = arguments.length.of(&scenario);
-    let mut session = Session::new(&scenario, arguments.seed.unwrap_or(scenario.seed));
-    let until = session.start() + length;
-    let course = orders::run(&mut session, &arguments.orders, until, interruption)?;
+    let length = arguments.length.of(&input);
+    let seed = arguments.seed.unwrap_or(input.seed());
+    let Ran { session, course, skipped } = input.run(seed, &arguments.orders, length, interruption)?;
     // A trace that can't be written does not take the report with it.
     let traced = trace.map_or(Ok(()), |trace| trace.write(&session));
     let traced = traced.and(figures.map_or(Ok(()), |figures| figures.write(&session)));
-    let report = RunReport::new(&session, length, course);
+    let report = RunReport {
+        engine_notice: input.engine_notice,
+        skipped_commands: skipped,
+        ..RunReport::new(&session, length, course)
+    };
     if arguments.json {
         target.json(&report)?;
     } else {

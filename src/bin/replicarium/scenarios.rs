@@ -6,14 +6,14 @@ use replicarium::report::ScenarioReport;
 use replicarium::session::Scenario;
 use replicarium::text::quoted;
 
-use crate::Ending;
+use crate::input::Input;
 use crate::lines::Lines;
-use crate::output::Target;
-use crate::suggest;
+use crate::output::{self, Target};
+use crate::{Ending, link, suggest};
 
 #[derive(Args)]
 pub struct Arguments {
-    /// Write the text of this built-in scenario, in TOML, to change it and run that.
+    /// Write the text of this built-in scenario, or of the scenario of a link, in TOML, to change it and run that.
     #[arg(value_name = "SCENARIO")]
     slug: Option<String>,
     /// Write JSON.
@@ -25,6 +25,11 @@ pub struct Arguments {
 pub fn list(arguments: &Arguments) -> Result<Ending> {
     let target = Target::Output;
     if let Some(slug) = &arguments.slug {
+        if let Some(link) = link::in_argument(slug)? {
+            target.write(&Input::from_link(link)?.scenario.to_toml())?;
+            output::note("this is the link's scenario, without the link's seed and commands");
+            return Ok(Ending::Well);
+        }
         let Some(scenario) = Scenario::by_slug(slug) else {
             let meant = suggest::nearest(slug, Scenario::all().iter().map(|one| one.slug()));
             let meant = meant.map(|meant| format!("; did you mean {meant}?")).unwrap_or_default();

@@ -2,8 +2,6 @@
 
 mod summary;
 
-use std::sync::Arc;
-
 use anyhow::{Context as _, Result};
 use clap::Args;
 use indicatif::ParallelProgressIterator as _;
@@ -11,15 +9,15 @@ use rayon::ThreadPoolBuilder;
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use replicarium::check::Verdict;
 use replicarium::report::{MetricsReport, OperationsReport, TimesReport};
-use replicarium::session::{Scenario, Session};
 use replicarium::sim::Span;
 
 use self::summary::{MEASURED, SeedReport, SweepReport};
-use crate::course::{self, Course};
+use crate::course::Course;
+use crate::input::{Input, Ran};
 use crate::interruption::Interruption;
 use crate::length::Length;
 use crate::load::Choice;
-use crate::output::Target;
+use crate::output::{self, Target};
 use crate::run::RunReport;
 use crate::{Ending, progress, value};
 
@@ -47,10 +45,17 @@ pub struct Arguments {
 /// Runs a scenario under many seeds and tells how often it went wrong.
 pub fn sweep(arguments: &Arguments) -> Result<Ending> {
     let target = Target::Output;
-    let scenario = arguments.choice.load()?;
+    let input = arguments.choice.load()?;
     let last_seed = arguments.first_seed.checked_add(arguments.seeds - 1);
     let last_seed = last_seed.context("the last of the seeds is beyond what a seed can be")?;
-    let length = arguments.length.of(&scenario);
+    let length = arguments.length.of(&input);
+    if let Some(own) = input.link_seed() {
+        let first = arguments.first_seed;
+        output::note(&format!(
+            "the link's run is repeated under the seeds {first} to {last_seed}; its own seed is {own}"
+        ));
+    }
+    input.note_late_commands(length);
     let threads = usize::try_from(arguments.threads.unwrap_or(0))?;
     let pool = ThreadPoolBuilder::new().num_threads(threads).build().context("the threads can't be started")?;
     let interruption = Interruption::watch()?;
@@ -58,12 +63,21 @@ pub fn sweep(arguments: &Arguments) -> Result<Ending> {
     // Seeds are handed out one by one, so that a sweep that is interrupted has run the first ones, all but a few. None is
     // begun after that.
     let seeds = (arguments.first_seed..=last_seed).take_while(|_| !interruption.has_come()).par_bridge();
-    let run = |seed| one_run(&scenario, seed, length, interruption);
-    let mut runs: Vec<SeedReport> = pool.install(|| seeds.progress_with(bar.clone()).filter_map(run).collect());
+    let run = |seed| one_run(&input, seed, length, interruption).transpose();
+    let runs: Result<Vec<SeedReport>> = pool.install(|| seeds.progress_with(bar.clone()).filter_map(run).collect());
+    let mut runs = runs?;
     runs.sort_unstable_by_key(|run| run.seed);
     bar.finish_and_clear();
+    let mut skipping = runs.iter().filter(|run| run.skips_commands).map(|run| run.seed);
+    if let Some(first) = skipping.next() {
+        output::note(&format!(
+            "commands of the link were skipped under {} of {} seeds; `replicarium run` with --seed {first} names some",
+            1 + skipping.count(),
+            runs.len()
+        ));
+    }
 
-    let report = SweepReport::new(&arguments.choice.repeat(arguments.length), &scenario, arguments.seeds, &runs);
+    let report = SweepReport::new(&arguments.choice.repeat(arguments.length), &input.scenario, arguments.seeds, &runs);
     if arguments.json {
         target.json(&report)?;
     } else {
@@ -73,19 +87,17 @@ pub fn sweep(arguments: &Arguments) -> Result<Ending> {
 }
 
 /// Runs one seed; none if it is interrupted, since half a run tells nothing about a whole one.
-fn one_run(scenario: &Arc<Scenario>, seed: u64, length: Span, interruption: Interruption) -> Option<SeedReport> {
-    let mut session = Session::new(scenario, seed);
-    let until = session.start() + length;
-    let course = course::run_to(&mut session, until, interruption);
+fn one_run(input: &Input, seed: u64, length: Span, interruption: Interruption) -> Result<Option<SeedReport>> {
+    let Ran { session, course, skipped } = input.run_quietly(seed, &[], length, interruption)?;
     let full = match course {
-        Course::Interrupted => return None,
+        Course::Interrupted => return Ok(None),
         Course::Full(full) => Some(full),
         Course::Whole => None,
     };
     let report = RunReport::new(&session, length, course);
     let lost = report.ledger.count(Verdict::LostAcknowledged);
     let unavailable = report.ledger.count(Verdict::Unavailable);
-    Some(SeedReport {
+    Ok(Some(SeedReport {
         seed,
         full,
         events: report.events,
@@ -93,7 +105,8 @@ fn one_run(scenario: &Arc<Scenario>, seed: u64, length: Span, interruption: Inte
         unavailable_files: unavailable,
         measured: measured(&report.metrics),
         failures: report.failures(),
-    })
+        skips_commands: !skipped.is_empty(),
+    }))
 }
 
 /// What is told of a run's metrics, in the order of [`MEASURED`].

@@ -8,7 +8,8 @@ use replicarium::sim::{Span, Time};
 use replicarium::text;
 use serde::Serialize;
 
-use crate::course::{self, Course};
+use crate::course::Course;
+use crate::input::Ran;
 use crate::interruption::Interruption;
 use crate::lines::Lines;
 use crate::load::{Choice, quoted};
@@ -22,7 +23,7 @@ pub struct Arguments {
     choice: Choice,
     /// The name of the file.
     file: String,
-    /// The seed of all randomness; by default the scenario's own.
+    /// The seed of all randomness; by default the link's or the scenario's own.
     #[arg(long, value_name = "S", value_parser = value::seed)]
     seed: Option<u64>,
     /// The moment, counted from when the opening files are written; by default the end of the run.
@@ -39,12 +40,11 @@ pub fn why(arguments: &Arguments) -> Result<Ending> {
     if arguments.file.trim().is_empty() {
         bail!("the name of the file is empty; expected one such as notes.txt");
     }
-    let scenario = arguments.choice.load()?;
+    let input = arguments.choice.load()?;
     let interruption = Interruption::watch()?;
-    let mut session = Session::new(&scenario, arguments.seed.unwrap_or(scenario.seed));
-    let length = arguments.at.unwrap_or(scenario.until);
-    let until = session.start() + length;
-    match course::run_to(&mut session, until, interruption) {
+    let length = arguments.at.unwrap_or(input.length());
+    let Ran { session, course, .. } = input.run(arguments.seed.unwrap_or(input.seed()), &[], length, interruption)?;
+    match course {
         Course::Whole => {}
         Course::Full(full) => bail!("there is nothing to explain at {}: {full}", value::shown(length)),
         Course::Interrupted => return tell_interrupted(arguments, target),

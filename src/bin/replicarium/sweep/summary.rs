@@ -33,6 +33,8 @@ pub struct SeedReport {
     pub measured: [Option<f64>; MEASURED.len()],
     /// What failed, as sentences.
     pub failures: Vec<String>,
+    /// Whether a command of the link could not be carried out.
+    pub skips_commands: bool,
 }
 
 /// What all seeds came to.
@@ -195,6 +197,7 @@ mod tests {
     #[test]
     fn a_spread_is_over_the_runs_in_which_it_happened() {
         let run = |value| SeedReport {
+            skips_commands: false,
             seed: 1,
             full: None,
             events: 1,

@@ -1,0 +1,122 @@
+//! What a command runs: a scenario, with the seed, the commands and the length of its link if it came from one.
+
+use std::sync::Arc;
+
+use anyhow::Result;
+use replicarium::session::{Override, Scenario, Session, TimedCommand};
+use replicarium::sim::{Span, Time};
+
+use crate::course::Course;
+use crate::interruption::Interruption;
+use crate::orders::{self, Order};
+use crate::{output, value};
+
+/// A scenario and how it runs unless options say otherwise.
+#[derive(Clone)]
+pub struct Input {
+    pub scenario: Arc<Scenario>,
+    pub engine_notice: Option<String>,
+    link: Option<LinkRun>,
+}
+
+/// What a link adds to its scenario.
+#[derive(Clone)]
+struct LinkRun {
+    seed: u64,
+    /// When the link was made. All times count from when the opening files are written.
+    moment: Span,
+    commands: Vec<TimedCommand>,
+}
+
+/// A run of an input.
+pub struct Ran {
+    pub session: Session,
+    pub course: Course,
+    /// For each command of the link that could not be carried out, a sentence that says why.
+    pub skipped: Vec<String>,
+}
+
+impl Input {
+    pub fn from_scenario(scenario: Arc<Scenario>) -> Self {
+        Self { engine_notice: scenario.engine_notice(), scenario, link: None }
+    }
+
+    pub fn from_link(link: &str) -> Result<Self> {
+        let session = Session::from_link(link)?;
+        let moment = session.now().since(session.start());
+        Ok(Self {
+            scenario: Arc::clone(session.scenario()),
+            engine_notice: session.engine_notice(),
+            link: Some(LinkRun { seed: session.seed(), moment, commands: session.commands_since_entry() }),
+        })
+    }
+
+    /// The same input with these settings over those that it has.
+    pub fn with(mut self, overrides: &[Override]) -> Result<Self> {
+        if overrides.is_empty() {
+            return Ok(self);
+        }
+        let all = [&self.scenario.overrides, overrides].concat();
+        self.scenario = Arc::new(Scenario::parse_with(&self.scenario.file_name(), &self.scenario.source, &all)?);
+        // A link's seed and moment take precedence over its scenario's, but not over these settings.
+        let is_set = |key: &str| overrides.iter().any(|one| one.key == key);
+        if let Some(link) = &mut self.link {
+            if is_set("seed") {
+                link.seed = self.scenario.seed;
+            }
+            if is_set("until") {
+                link.moment = self.scenario.until;
+            }
+        }
+        Ok(self)
+    }
+
+    pub fn seed(&self) -> u64 {
+        self.link_seed().unwrap_or(self.scenario.seed)
+    }
+
+    pub fn link_seed(&self) -> Option<u64> {
+        self.link.as_ref().map(|link| link.seed)
+    }
+
+    pub fn link_moment(&self) -> Option<Span> {
+        self.link.as_ref().map(|link| link.moment)
+    }
+
+    /// How long it runs. A link that was made at the very start only sets a run up, so it runs for its scenario's time.
+    pub fn length(&self) -> Span {
+        self.link_moment().filter(|moment| *moment > Span::ZERO).unwrap_or(self.scenario.until)
+    }
+
+    pub fn commands(&self) -> &[TimedCommand] {
+        self.link.as_ref().map_or(&[], |link| &link.commands)
+    }
+
+    /// Says so if a run of this length ends before some commands of the link.
+    pub fn note_late_commands(&self, length: Span) {
+        let late = self.commands().iter().filter(|timed| timed.at > Time::ZERO + length).count();
+        if late > 0 {
+            let (end, all) = (value::shown(length), self.commands().len());
+            output::note(&format!("the run ends at {end}, before {late} of the link's {all} commands"));
+        }
+    }
+
+    /// Runs it without a word on the standard error.
+    pub fn run_quietly(&self, seed: u64, orders: &[Order], length: Span, interruption: Interruption) -> Result<Ran> {
+        let mut session = Session::new(&self.scenario, seed);
+        let mut skipped = Vec::new();
+        let until = session.start() + length;
+        let course = orders::run(&mut session, self.commands(), orders, until, interruption, &mut skipped)?;
+        Ok(Ran { session, course, skipped })
+    }
+
+    /// Runs it, and names the commands of the link that were not given.
+    pub fn run(&self, seed: u64, orders: &[Order], length: Span, interruption: Interruption) -> Result<Ran> {
+        self.note_late_commands(length);
+        let ran = self.run_quietly(seed, orders, length, interruption)?;
+        for sentence in &ran.skipped {
+            output::note(sentence);
+        }
+        Ok(ran)
+    }
+}

@@ -1,0 +1,46 @@
+//! Links, which the command line takes wherever it takes a scenario.
+
+use std::path::Path;
+
+use anyhow::{Result, bail};
+use replicarium::text::quoted;
+
+/// The link in an argument: a whole address, `#r3.…` or `r3.…`. A file of that name takes precedence.
+pub fn in_argument(argument: &str) -> Result<Option<&str>> {
+    if Path::new(argument).exists() {
+        return Ok(None);
+    }
+    let link = in_text(argument);
+    if link.is_none() && (argument.starts_with("http://") || argument.starts_with("https://")) {
+        bail!(
+            "the address {} has no link to a run, which begins with #r3. or #r2.; copy one with Share on the page, or \
+             download the scenario and name its file",
+            quoted(argument)
+        );
+    }
+    Ok(link)
+}
+
+/// The link in a text that has nothing but a link or its address.
+pub fn in_text(text: &str) -> Option<&str> {
+    let text = text.trim();
+    let link = text.rsplit('#').next()?;
+    let (version, content) = link.strip_prefix('r')?.split_once('.')?;
+    let is_version = !version.is_empty() && version.bytes().all(|byte| byte.is_ascii_digit());
+    (is_version && content != "toml" && !text.contains('\n')).then_some(link)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_link_is_told_from_a_name_and_from_a_scenario() {
+        for text in ["r2.abc", "#r2.abc", "https://example.org/a?b=c#r2.abc", " r2.abc\r\n"] {
+            assert_eq!(in_text(text), Some("r2.abc"), "{text}");
+        }
+        for text in ["rot-caught", "r2.toml", "r.abc", "ring.abc", "version = 2\n#r2.abc", "a#/course", ""] {
+            assert_eq!(in_text(text), None, "{text}");
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! A link in the place of a scenario.
+
+use std::sync::Arc;
+
+use replicarium::session::{Scenario, Session};
+use replicarium::sim::{Content, ServerId, Span};
+use replicarium::world::{Command, Placement};
+use serde_json::Value;
+
+use crate::{replicarium, replicarium_reading};
+
+/// A run in which the only copy of a file is killed, with one setting.
+fn session(seed: u64, settings: &[(&str, &str)]) -> Session {
+    let mut scenario = Scenario::by_slug("three-copies").expect("it is built in").set("protocol.window", "3");
+    for (key, value) in settings {
+        scenario = scenario.and_then(|scenario| scenario.set(key, value));
+    }
+    let mut session = Session::new(&Arc::new(scenario.expect("the settings exist")), seed);
+    let placement = Placement::OneServer(ServerId(3));
+    let write = Command::Write { file: "alone.txt".to_owned(), content: Content::new(b"One copy."), placement };
+    for command in [write, Command::Kill { server: ServerId(3) }] {
+        session.advance(session.now() + Span::from_millis(300));
+        session.apply(command).expect("it can be carried out");
+    }
+    session.advance(session.now() + Span::from_millis(300));
+    session
+}
+
+fn link() -> String {
+    session(7, &[]).to_link()
+}
+
+fn hash(arguments: &[&str]) -> Value {
+    replicarium(&[&["run", "--json"], arguments].concat()).json()["traceHash"].clone()
+}
+
+#[test]
+fn every_form_of_a_link_replays_its_run_to_its_moment() {
+    let (link, expected) = (link(), session(7, &[]).trace_hash());
+    for form in [link.clone(), format!("#{link}"), format!("https://example.org/lab/?theme=dark#{link}")] {
+        let ended = replicarium(&["run", &form, "--json"]);
+        let report = ended.json();
+        assert_eq!((&report["traceHash"], &report["seed"]), (&expected.as_str().into(), &7.into()));
+        assert_eq!((&report["ranMs"], &report["engineNotice"], ended.err.as_str()), (&900.0.into(), &Value::Null, ""));
+    }
+    assert_eq!(replicarium_reading(&["run", "-", "--json"], &format!("{link}\n")).json()["traceHash"], expected);
+}
+
+#[test]
+fn a_link_from_the_very_start_runs_for_the_time_of_its_scenario() {
+    let link = Session::new(Scenario::by_slug("ack-one").expect("it is built in"), 9).to_link();
+    assert_eq!(hash(&[&link]), hash(&["ack-one", "--seed", "9"]));
+}
+
+#[test]
+fn another_seed_or_setting_keeps_the_commands_and_the_links_own_settings() {
+    assert_eq!(hash(&[&link(), "--seed", "8"]), session(8, &[]).trace_hash());
+    assert_eq!(hash(&[&link(), "--set", "seed=8"]), session(8, &[]).trace_hash());
+    assert_eq!(hash(&[&link(), "--set", "acks=1"]), session(7, &[("protocol.acks", "1")]).trace_hash());
+    let shorter = replicarium(&["run", &link(), "--set", "until=4 s", "--json"]).json();
+    assert_eq!(shorter["ranMs"], 4_000.0);
+}
+
+#[test]
+fn commands_that_are_not_given_are_named() {
+    let early = replicarium(&["run", &link(), "--until", "500 ms"]);
+    assert_eq!(early.err, "note: the run ends at 0.500 s, before 1 of the link's 2 commands\n");
+
+    let refused = replicarium(&["run", &link(), "--do", "550 ms: kill S3", "--json"]);
+    let sentence = "command 2 of the link (kill S3 at 0.600 s) was skipped: S3 is already down";
+    assert_eq!(refused.err, format!("note: {sentence}\n"));
+    assert_eq!(refused.json()["skippedCommands"], Value::from(vec![sentence]));
+}
+
+#[test]
+fn a_sweep_gives_the_commands_under_every_seed() {
+    let ended = replicarium(&["sweep", &link(), "--seeds", "3", "--json"]);
+    assert_eq!(ended.json()["lostAcknowledged"]["count"], 3);
+    assert_eq!(ended.err, "note: the link's run is repeated under the seeds 1 to 3; its own seed is 7\n");
+
+    let killed_before = "at=[{time=\"550 ms\", kill=\"S3\"}]";
+    let skipping = replicarium(&["sweep", &link(), "--seeds", "3", "--set", killed_before]);
+    assert!(skipping.err.contains("commands of the link were skipped under 3 of 3 seeds"), "{}", skipping.err);
+}
+
+#[test]
+fn why_and_audit_look_at_the_moment_of_the_link() {
+    let why = replicarium(&["why", &link(), "alone.txt", "--json"]).json();
+    assert_eq!(why["trouble"], "lost after it was acknowledged");
+    let audit = replicarium(&["audit", &link()]).out;
+    assert!(audit.contains("from 0.900 s on") && audit.contains("Harmed already"), "{audit}");
+}
+
+#[test]
+fn each_side_of_a_comparison_gets_the_commands_of_its_link() {
+    let loses = |report: &Value, side: &str| report[side]["situation"].to_string().contains("alone.txt");
+    let varied = replicarium(&["compare", &link(), "--set", "acks=1", "--json"]).json();
+    assert!(loses(&varied, "a") && loses(&varied, "b"), "{varied}");
+    assert_eq!((&varied["b"]["seed"], &varied["lengthMs"]), (&7.into(), &900.0.into()));
+
+    let ended = replicarium(&["compare", "three-copies", &link(), "--json"]);
+    assert!(!loses(&ended.json(), "a") && loses(&ended.json(), "b"), "{}", ended.out);
+    assert_eq!(ended.err, "note: both run under the seed of A, 61; the link of B has the seed 7\n");
+}
+
+#[test]
+fn the_scenario_of_a_link_can_be_written_out() {
+    let ended = replicarium(&["scenarios", &link()]);
+    assert_eq!(ended.out, session(7, &[]).scenario().to_toml());
+    assert!(ended.err.contains("without the link's seed and commands"), "{}", ended.err);
+}
+
+#[test]
+fn a_damaged_link_and_an_address_without_one_are_refused() {
+    let link = link();
+    assert!(replicarium(&["run", &link[..link.len() / 2]]).refusal().starts_with("the link is damaged"));
+    assert!(replicarium(&["run", "r9.AAAA"]).refusal().contains("comes from another version"));
+    assert!(replicarium(&["run", "https://example.org/#/course"]).refusal().contains("has no link to a run"));
+    assert!(replicarium(&["run", "r2.toml"]).refusal().starts_with("there is no scenario"));
+}
