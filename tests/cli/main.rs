@@ -14,6 +14,7 @@ mod lost;
 #[cfg(unix)]
 mod outside;
 mod package;
+mod released;
 mod run;
 mod sweep;
 
