@@ -37,6 +37,11 @@ const ARRANGEMENT: &str = "const stage = document.querySelector('[data-testid=st
         .concat(Math.max(0, ...[...stage.querySelectorAll('.server')].map(server => server.querySelectorAll('.copy').length)))
         .join();";
 
+/// Pauses the run; returns whether it was playing.
+const PAUSE: &str = "const play = document.querySelector('[data-testid=play][data-playing=true]');
+    play?.click();
+    return play !== null;";
+
 /// A cluster of so many servers with names that are long, wide, or written from right to left.
 fn names(servers: usize) -> String {
     let zones: Vec<String> = (0..servers).map(|at| format!("\"{}\"", ["A", "B", "C"][at % 3])).collect();
@@ -60,6 +65,8 @@ async fn problems(page: &Page, what: &str) -> Vec<String> {
 
 async fn problems_at(page: &Page, what: &str, sizes: &[(u32, u32)]) -> Vec<String> {
     let measure = format!("return {};", include_str!("boxes.js").trim_start_matches(|letter| letter != '('));
+    // Painting a running cluster at each size takes longer than measuring it.
+    let was_playing = page.script(PAUSE, Vec::new()).await == true;
     let mut found = Vec::new();
     for &(width, height) in sizes {
         page.resize(width, height).await;
@@ -68,6 +75,9 @@ async fn problems_at(page: &Page, what: &str, sizes: &[(u32, u32)]) -> Vec<Strin
         }
     }
     page.resize(DESKTOP.width, DESKTOP.height).await;
+    if was_playing {
+        page.script("document.querySelector('[data-testid=play]').click();", Vec::new()).await;
+    }
     found
 }
 

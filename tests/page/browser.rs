@@ -18,6 +18,35 @@ use crate::wait::{PATIENCE, POLL, eventually};
 /// How many pages the tests have opened.
 static OPENED: AtomicU32 = AtomicU32::new(0);
 
+/// Runs axe-core, and lists its findings.
+///
+/// Which control is half behind a phone's sticky footer depends on the font and the scroll position, so the size of such
+/// a control is judged after scrolling to it.
+const FIND_VIOLATIONS: &str = "const done = arguments[0];
+    const footer = document.querySelector('.page > footer');
+    const isBehindFooter = element => footer && getComputedStyle(footer).position === 'sticky' && !footer.contains(element)
+        && element.getBoundingClientRect().bottom > footer.getBoundingClientRect().top;
+    const isTooSmallInView = async element => {
+        const top = scrollY;
+        element.scrollIntoView({ block: 'center' });
+        const { violations } = await axe.run(element, { runOnly: ['target-size'] });
+        scrollTo({ top });
+        return violations.length > 0;
+    };
+    (async () => {
+        const runOnly = ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa'];
+        const { violations } = await axe.run(document, { runOnly, resultTypes: ['violations'], elementRef: true });
+        const found = [];
+        for (const { id, help, nodes } of violations) {
+            for (const { element, target } of nodes) {
+                if (id !== 'target-size' || !isBehindFooter(element) || await isTooSmallInView(element)) {
+                    found.push(`${id}: ${help}: ${target.join(' ')}`);
+                }
+            }
+        }
+        return found;
+    })().then(done, error => done([String(error)]));";
+
 /// The size of a screen and how it is drawn.
 #[derive(Clone, Copy, Debug)]
 pub struct Screen {
@@ -266,14 +295,11 @@ impl Page {
 
     /// Fails when axe-core finds a violation of WCAG 2 A or AA.
     pub async fn check_accessibility(&self) {
-        let axe = std::fs::read_to_string(environment("AXE_CORE")).expect("axe-core is readable");
-        self.script(&axe, Vec::new()).await;
-        let run = "const done = arguments[arguments.length - 1];
-            axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa'] }).then(
-                result => done(result.violations.map(found => found.id + ': ' + found.help + ' ' +
-                    found.nodes.map(node => node.target.join(' ')).slice(0, 4).join(' | '))),
-                error => done([String(error)]));";
-        let found = self.client.execute_async(run, Vec::new()).await.expect("axe-core runs");
+        if self.script("return 'axe' in window;", Vec::new()).await == false {
+            let axe = std::fs::read_to_string(environment("AXE_CORE")).expect("axe-core is readable");
+            self.script(&axe, Vec::new()).await;
+        }
+        let found = self.client.execute_async(FIND_VIOLATIONS, Vec::new()).await.expect("axe-core runs");
         assert_eq!(found, json!([]), "axe-core found violations");
     }
 
