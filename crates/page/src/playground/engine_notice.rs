@@ -21,7 +21,7 @@ impl Playground {
     }
 
     pub(super) fn dismiss_engine_notice(&mut self) {
-        self.engine_notice.dismissed = self.engine_notice.current.clone();
+        self.engine_notice.dismissed.clone_from(&self.engine_notice.current);
     }
 
     pub(super) fn view_engine_notice(&self) -> Option<Html> {
