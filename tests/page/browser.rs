@@ -179,6 +179,8 @@ impl Page {
         let scheme = if dark { "dark" } else { "light" };
         let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
         self.devtools("Emulation.setEmulatedMedia", media).await?;
+        // A new tab has its focus in the address bar, and its page would get no focus events.
+        self.devtools("Emulation.setFocusEmulationEnabled", json!({ "enabled": true })).await?;
         let downloads = json!({ "behavior": "allow", "downloadPath": self.folder.join("downloads") });
         self.devtools("Browser.setDownloadBehavior", downloads).await?;
         let address = format!("{}{fragment}", self.address);
