@@ -31,7 +31,8 @@ const FIND_VIOLATIONS: &str = "const done = arguments[0];
         element.scrollIntoView({ block: 'center' });
         const { violations } = await axe.run(element, { runOnly: ['target-size'] });
         scrollTo({ top });
-        return violations.length > 0;
+        const { width, height } = element.getBoundingClientRect();
+        return violations.length > 0 || Math.min(width, height) < 24;
     };
     (async () => {
         const runOnly = ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa'];
