@@ -22,7 +22,6 @@ pub const EXEMPT: &[&str] = &[
     "static/embed/replicarium.js",
     "static/embed/scorm.js",
     "static/embed/xapi.js",
-    "static/later.js",
     "static/offline.js",
     "tests/embed/browser.mjs",
     "tests/embed/notebook.test.mjs",
