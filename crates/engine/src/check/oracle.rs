@@ -1,6 +1,8 @@
 //! What the checks ask of a world: the truth, which no server and no client can see as a whole.
 
-use crate::replication::{Contract, ControlPolicy, Copy, Epoch, GroupSpec, Held, Membership, Revision, Version};
+use crate::replication::{
+    Contract, ControlPolicy, Copy, Epoch, GroupSpec, Held, Membership, Promises, Revision, Version,
+};
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
 
 /// The bytes that a world has counted.
@@ -21,6 +23,11 @@ pub trait Oracle {
 
     /// What a group is held to.
     fn contract(&self, group: GroupId) -> Contract;
+
+    /// The promises in a group's contract.
+    fn promises(&self, group: GroupId) -> Promises {
+        self.contract(group).promises
+    }
 
     /// Every group.
     fn groups(&self) -> Vec<GroupId>;

@@ -49,6 +49,12 @@ pub enum Refusal {
     Corrupt,
 }
 
+#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
+impl Refusal {
+    /// The earlier name of [`Self::Corrupt`].
+    pub const Damaged: Self = Self::Corrupt;
+}
+
 /// What a client learned in the end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {

@@ -95,6 +95,14 @@ pub enum Mutation {
     AnswerDirty,
 }
 
+#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
+impl Mutation {
+    /// The earlier name of [`Self::ServeCorrupt`].
+    pub const ServeRotten: Self = Self::ServeCorrupt;
+    /// The earlier name of [`Self::SendCorrupt`].
+    pub const SendRotten: Self = Self::SendCorrupt;
+}
+
 impl Mutation {
     /// All of them.
     pub const ALL: [Self; 43] = [

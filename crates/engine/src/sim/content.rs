@@ -40,6 +40,12 @@ impl Content {
         self.corrupt
     }
 
+    /// The earlier name of [`Self::is_corrupt`].
+    #[must_use]
+    pub fn is_damaged(&self) -> bool {
+        self.is_corrupt()
+    }
+
     /// Whether the bytes still have the checksum that was taken when the content was made.
     #[must_use]
     pub fn is_sound(&self) -> bool {

@@ -52,6 +52,12 @@ pub enum Invariant {
     SafeCanBeRead,
 }
 
+#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
+impl Invariant {
+    /// The earlier name of [`Self::CorruptIsNotServed`].
+    pub const DamageIsNotServed: Self = Self::CorruptIsNotServed;
+}
+
 impl Invariant {
     /// All of them.
     pub const ALL: [Self; 11] = [

@@ -27,6 +27,8 @@ pub struct FailoverTimes {
     pub election: Time,
     /// When the new primary knew that it is.
     pub leads: Time,
+    /// The earlier name of `leads`.
+    pub reigns: Time,
     /// When the first client was told ok for a change after that.
     pub first_acknowledged: Option<Time>,
 }
@@ -141,6 +143,7 @@ impl Failovers {
             suspected,
             election: began,
             leads: now,
+            reigns: now,
             first_acknowledged: None,
         });
     }

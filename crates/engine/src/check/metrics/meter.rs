@@ -81,6 +81,7 @@ impl Meter {
             calls: self.calls.operations(self.from, now),
             stale_reads: self.stale_reads,
             corrupt_reads: self.corrupt_reads,
+            damaged_reads: self.corrupt_reads,
             lags: self.lags.iter().flat_map(|(group, lag)| lag.lags(world, *group)).collect(),
             failovers: self.failovers.last(),
             failover_count: self.failovers.count,

@@ -39,6 +39,8 @@ pub struct Metrics {
     pub stale_reads: u64,
     /// Reads that got bytes with a wrong checksum.
     pub corrupt_reads: u64,
+    /// The earlier name of `corrupt_reads`.
+    pub damaged_reads: u64,
     /// How far each replica of each group that was written to is and was behind its primary.
     pub lags: Vec<ReplicaLag>,
     /// The last failovers of data and services, at most [`FAILOVERS_LIMIT`], oldest first.

@@ -36,6 +36,13 @@ fn remember(recent: &mut VecDeque<(WriteId, Version)>, update: &Update) {
     }
 }
 
+impl OneCopyDisk {
+    /// [`Stored::rot`], for callers that don't import the trait.
+    pub fn rot(&mut self, file: FileId, bit: u64) -> bool {
+        Stored::rot(self, file, bit)
+    }
+}
+
 impl Stored for OneCopyDisk {
     fn files(&self) -> Option<&Files> {
         Some(&self.files)

@@ -55,6 +55,18 @@ pub struct Service {
 }
 
 impl Service {
+    /// The same instance in another mode.
+    #[must_use]
+    pub fn in_mode(self, mode: ServiceMode) -> Self {
+        Self { mode, ..self }
+    }
+
+    /// The membership that this instance knows.
+    #[must_use]
+    pub fn membership(&self) -> &Membership {
+        &self.membership
+    }
+
     /// Whether this instance is the one that the coordinator named.
     #[must_use]
     pub fn is_primary(&self) -> bool {

@@ -206,6 +206,12 @@ impl World {
         self.contents.ran_out_at()
     }
 
+    /// Whether something could not be written for lack of room.
+    #[must_use]
+    pub fn is_out_of_room(&self) -> bool {
+        self.out_of_room_at().is_some()
+    }
+
     /// Something that should have been written could not be: the world goes on otherwise than it should.
     pub fn run_out_of_room(&mut self) {
         self.contents.run_out(self.now);

@@ -244,6 +244,33 @@ macro_rules! policies {
 
 with_protocols!(policies);
 
+/// What the settings of primary–replica replication imply.
+impl Policy {
+    /// How many acks a write needs while this many replicas are in sync.
+    #[must_use]
+    pub fn acks_needed(&self, in_sync_replicas: usize) -> usize {
+        self.primary_replica.acks.needed(in_sync_replicas)
+    }
+
+    /// Whether a server that stops answering may leave the in-sync set.
+    #[must_use]
+    pub fn silent_servers_leave(&self) -> bool {
+        self.primary_replica.acks.let_silent_servers_leave()
+    }
+
+    /// How many of these servers a failover must reach so that one of them has every acknowledged write.
+    #[must_use]
+    pub fn promises_needed(&self, servers: usize) -> usize {
+        self.primary_replica.acks.promises_needed(servers)
+    }
+
+    /// How many lost disks a write with this many acks survives; none if the settings promise nothing.
+    #[must_use]
+    pub fn disk_losses_survived(&self, acks: usize) -> Option<usize> {
+        self.primary_replica.ack_terms().disk_losses_survived(acks)
+    }
+}
+
 impl Default for ProtocolKind {
     fn default() -> Self {
         Self::PrimaryReplica(())
