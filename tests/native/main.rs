@@ -7,4 +7,5 @@ mod chains;
 mod chaos;
 mod layers;
 mod policy;
+mod released;
 mod why;

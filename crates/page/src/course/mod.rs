@@ -9,6 +9,8 @@ mod locked;
 pub(crate) mod map;
 pub(crate) mod progress;
 pub(crate) mod progress_store;
+#[cfg(test)]
+mod released_progress;
 pub(crate) mod source;
 pub(crate) mod state;
 pub(crate) mod steps;

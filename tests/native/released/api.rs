@@ -1,0 +1,64 @@
+//! The public Rust interface of each release. Each line of a fixture uses one path, field, variant or signature, so a
+//! break is a compiler error on that line.
+
+use replicarium::check::Invariant;
+use replicarium::replication::{Acks, Policy};
+use replicarium::report::{MetricsReport, TroubleWord};
+use replicarium::session::{Counted, Scenario, Session, Trouble};
+
+macro_rules! release {
+    ($name:ident, $file:literal) => {
+        #[allow(unused, irrefutable_let_patterns, clippy::all, clippy::pedantic, reason = "it is only compiled")]
+        mod $name {
+            use replicarium::*;
+            include!($file);
+        }
+    };
+}
+
+release!(f00cbcb, "../../fixtures/released/f00cbcb/api.rs");
+release!(fa610d4f, "../../fixtures/released/fa610d4f/api.rs");
+
+// The fixtures were recorded without the features that these need.
+#[cfg(feature = "app")]
+const _: fn() = replicarium::app::mount;
+#[cfg(feature = "solution")]
+const _: Option<(replicarium::replication::student::Student, replicarium::replication::solution::Solution)> = None;
+
+fn run(slug: &str) -> Session {
+    let scenario = Scenario::by_slug(slug).expect("it is built in");
+    let mut session = Session::new(scenario, scenario.seed);
+    session.advance(session.start() + scenario.until);
+    session
+}
+
+#[test]
+fn earlier_names_of_variants_mean_the_renamed_ones() {
+    assert_eq!(Invariant::DamageIsNotServed, Invariant::CorruptIsNotServed);
+    assert_eq!(Counted::DamagedReads, Counted::CorruptReads);
+    assert_eq!(TroubleWord::from(&Trouble::Corrupt), TroubleWord::Damaged);
+    assert!(matches!(Trouble::Corrupt, Trouble::Damaged));
+}
+
+#[test]
+fn earlier_names_of_fields_have_the_values_of_the_renamed_ones() {
+    let rot = run("rot-unseen");
+    let metrics = rot.metrics();
+    assert!(metrics.corrupt_reads > 0);
+    assert_eq!(metrics.damaged_reads, metrics.corrupt_reads);
+    assert_eq!(MetricsReport::new(&rot).damaged_reads, metrics.corrupt_reads);
+
+    let failover = run("paused-primary").metrics().failovers[0];
+    assert_eq!(failover.reigns, failover.leads);
+}
+
+#[test]
+fn the_policy_still_answers_for_primary_and_replicas() {
+    let mut policy = Policy::default();
+    assert_eq!((policy.acks_needed(4), policy.promises_needed(5), policy.silent_servers_leave()), (4, 1, true));
+    assert_eq!(policy.disk_losses_survived(2), Some(2));
+    policy.primary_replica.acks = Acks::Count(2);
+    policy.primary_replica.fencing = false;
+    assert_eq!((policy.acks_needed(4), policy.promises_needed(5), policy.silent_servers_leave()), (2, 3, false));
+    assert_eq!(policy.disk_losses_survived(2), None);
+}

@@ -1,0 +1,43 @@
+//! What earlier releases stored still opens with the same meaning, and their Rust interface still compiles.
+//! `docs/compatibility.md` states the promises.
+
+#[cfg(all(feature = "api", feature = "cli"))]
+mod api;
+mod links;
+mod other_engine;
+mod runs;
+mod saved_runs;
+mod scenarios;
+mod submissions;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use replicarium::session::TimedCommand;
+use replicarium::sim::Time;
+use replicarium::world::Command;
+
+/// The engine that recorded the fixtures in `formats/`.
+const ENGINE_OF_FORMATS: &str = "0.1.0+0096f794";
+
+const EARLIER_ENGINE: &str = "An earlier engine recorded this run, so it may play differently now.";
+
+/// When the opening files were written in every recorded run.
+const START_MS: u64 = 400;
+
+fn fixture(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/released").join(name)
+}
+
+fn text(name: &str) -> String {
+    fs::read_to_string(fixture(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
+}
+
+/// A moment of a recorded run, this long after its start.
+fn moment(milliseconds: u64) -> Time {
+    Time::from_millis(START_MS + milliseconds)
+}
+
+fn timed(milliseconds: u64, command: Command) -> TimedCommand {
+    TimedCommand { at: moment(milliseconds), command }
+}

@@ -1,0 +1,18 @@
+//! What was done in the runs of the frozen links. The releases recorded the links from these very lists.
+
+pub mod f00cbcb;
+pub mod fa610d4f;
+
+use replicarium::world::Command;
+
+/// The time from the start of a run to its first command, between two commands, and from the last one to its end.
+pub const STEP_MS: u64 = 100;
+
+/// A run of a built-in scenario.
+pub struct RecordedRun {
+    /// The name of the fixture.
+    pub name: &'static str,
+    pub scenario: &'static str,
+    pub seed: u64,
+    pub commands: Vec<Command>,
+}

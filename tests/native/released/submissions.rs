@@ -1,0 +1,48 @@
+//! Frozen exercises, each with a submission that solved it.
+
+use replicarium::exercise::{ENGINE_VERSION, Exercise, Submission, grade};
+use replicarium::sim::{ServerId, Time};
+use replicarium::world::Command;
+
+use super::text;
+
+fn open(id: &str) -> (Exercise, Submission) {
+    let file = format!("{id}.toml");
+    let exercise = Exercise::parse(&file, &text(&format!("fa610d4f/exercises/{file}"))).expect("the exercise opens");
+    let submission = Submission::read(&file, &text(&format!("fa610d4f/submissions/{file}"))).expect("it opens");
+    (exercise, submission)
+}
+
+#[test]
+fn submissions_get_the_same_points_and_a_notice() {
+    for (id, points) in [("lose-an-ok", 3), ("survive-any-server", 5), ("whose-ack-is-late", 3)] {
+        let (exercise, submission) = open(id);
+        let graded = grade(&exercise, &submission).expect("it is graded");
+        assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
+        assert_eq!((graded.name.as_deref(), graded.seed), (Some("Ada \"L.\" Müller"), 61), "{id}");
+        let notice = submission.engine_notice().expect("an earlier engine made it");
+        assert!(notice.contains("version 0.1.0 of the engine") && notice.contains(ENGINE_VERSION), "{notice}");
+        assert_eq!(graded.notes, [notice], "{id}");
+    }
+}
+
+#[test]
+fn submissions_keep_their_commands_settings_and_answers() {
+    let commands = open("lose-an-ok").1.commands;
+    let times: Vec<Time> = commands.iter().map(|timed| timed.at).collect();
+    assert_eq!(times, [300, 305, 338].map(Time::from_millis));
+    assert_eq!(commands[2].command, Command::Kill { server: ServerId(1) });
+
+    let settings: Vec<String> = open("survive-any-server").1.overrides.iter().map(ToString::to_string).collect();
+    assert_eq!(settings, ["files[2].copies=every server", "policy.failover=automatic", "protocol.acks=1"]);
+
+    let answers = open("whose-ack-is-late").1.answers;
+    assert_eq!((answers.len(), answers["late"].as_str(), answers["wait"].as_str()), (2, "s4", "ack2"));
+}
+
+#[test]
+fn a_new_submission_names_this_engine_and_has_no_notice() {
+    let text = Submission::new(&open("lose-an-ok").0).text().expect("it has a text");
+    let submission = Submission::read("new.toml", &text).expect("it opens");
+    assert_eq!((submission.engine.as_str(), submission.engine_notice()), (ENGINE_VERSION, None));
+}
