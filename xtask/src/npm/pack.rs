@@ -62,7 +62,7 @@ fn copy(from: &Path, to: &Path) -> Result<()> {
     fs::copy(from, to).map(|_| ()).with_context(|| format!("{} can't be copied", from.display()))
 }
 
-fn copy_folder(from: &Path, to: &Path) -> Result<()> {
+pub(super) fn copy_folder(from: &Path, to: &Path) -> Result<()> {
     fs::create_dir_all(to).with_context(|| format!("{} can't be created", to.display()))?;
     let unreadable = || format!("{} can't be read", from.display());
     for entry in fs::read_dir(from).with_context(unreadable)? {

@@ -19,6 +19,7 @@ const TESTS: &[&str] = &[
     "require.test.cjs",
     "web.test.mjs",
     "broken.test.mjs",
+    "released.test.mjs",
 ];
 
 /// Installs the package as a user would, and tests what was installed.
@@ -35,10 +36,11 @@ pub fn test(project: &Project, package: &Path) -> Result<Tally> {
     let native = folder.join("native.json");
     let program = native::command_line(project)?;
     write(&native, &native_runs(project, &program)?)?;
-    for name in TESTS.iter().chain(&["cli.mjs", "types.ts", "tsconfig.json"]) {
+    for name in TESTS.iter().chain(&["cli.mjs", "types.ts", "released.ts", "tsconfig.json"]) {
         let from = project.root().join("npm").join("tests").join(name);
         fs::copy(&from, folder.join(name)).with_context(|| format!("{} can't be copied", from.display()))?;
     }
+    super::pack::copy_folder(&project.root().join("tests/fixtures/released"), &folder.join("released"))?;
     let mut tally = Tally::default();
     let mut node = command("node");
     node.current_dir(&folder).args(["--test", "--test-reporter=tap"]).args(TESTS).env("REPLICARIUM_NATIVE", &native);

@@ -1,0 +1,69 @@
+// What earlier releases exported and stored still works in the installed package.
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync } from "node:fs";
+import { createRequire } from "node:module";
+import { test } from "node:test";
+import * as imported from "replicarium";
+import * as web from "replicarium/web";
+
+const { Session, grade } = imported;
+const required = createRequire(import.meta.url)("replicarium");
+const fixture = (name) => readFileSync(`released/${name}`, "utf8");
+const names = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name);
+
+for (const release of ["f00cbcb", "fa610d4f"]) {
+  test(`every export and member of ${release} is there`, () => {
+    const types = fixture(`${release}/replicarium.d.ts`);
+    const exported = names(types, /^export (?:class|function) (\w+)/gm);
+    assert.ok(exported.includes("Session") && exported.includes("version"));
+    for (const module of [imported, required, web]) {
+      assert.deepEqual(exported.filter((name) => typeof module[name] !== "function"), []);
+    }
+    const [body] = types.match(/^export class Session \{$.*?^\}$/ms);
+    const members = names(body, /^ {4}(?:static |readonly )?(\w+)[(:]/gm);
+    assert.ok(members.includes("fromLink") && members.includes("now"));
+    assert.deepEqual(members.filter((name) => !(name in Session.prototype || name in Session)), []);
+  });
+
+  test(`every link of ${release} opens with a notice`, () => {
+    for (const file of readdirSync(`released/${release}/links`)) {
+      const session = Session.fromLink(fixture(`${release}/links/${file}`).trim());
+      assert.equal(session.engineNotice, "An earlier engine recorded this run, so it may play differently now.", file);
+      assert.equal(Session.fromLink(session.link()).traceHash(), session.traceHash(), file);
+    }
+    const session = Session.fromLink(fixture(`${release}/links/servers.txt`).trim());
+    assert.deepEqual([session.seed, session.now - session.start], [12, 1500]);
+    assert.equal(session.events().find(({ kind }) => kind === "ServerKilled").data.server, "S1");
+  });
+}
+
+test("a run of this engine has no notice, and a scenario of version 1 has one", () => {
+  assert.equal(Session.fromLink(new Session("three-copies").link()).engineNotice, undefined);
+  assert.match(new Session(fixture("f00cbcb/scenarios/split-brain.toml")).engineNotice, /earlier engine/);
+});
+
+test("earlier names of fields and settings work", () => {
+  const rot = new Session("rot-unseen");
+  rot.advance(5000);
+  assert.ok(rot.metrics().damagedReads > 0);
+  assert.equal(rot.metrics().damagedReads, rot.metrics().corruptReads);
+  assert.ok(rot.events().some(({ data }) => data.damaged === true));
+
+  const [whole, one] = [{ policy: "{acks=1}" }, { "protocol.acks": 1 }].map((settings) => {
+    const session = new Session("three-copies", 61, settings);
+    session.apply({ kill: "S1" });
+    session.advance(1000);
+    return session;
+  });
+  assert.equal(whole.traceHash(), one.traceHash());
+  const [failover] = whole.metrics().failovers;
+  assert.ok(failover.reignsMs > 0);
+  assert.equal(failover.reignsMs, failover.leadsMs);
+});
+
+test("a submission of an earlier engine gets its points and a notice", () => {
+  const [exercise, submission] = ["exercises", "submissions"].map((kind) => fixture(`fa610d4f/${kind}/lose-an-ok.toml`));
+  const { score, notes } = grade(exercise, "lose-an-ok", submission);
+  assert.equal(score, 3);
+  assert.match(notes[0], /may play differently/);
+});

@@ -1,0 +1,70 @@
+// The types of earlier releases still hold. A failure names the types or members that changed.
+import type * as Current from "replicarium";
+import type * as f00cbcb from "./released/f00cbcb/types.js";
+import type * as fa610d4f from "./released/fa610d4f/types.js";
+
+type None<Names extends never> = Names;
+
+/** Any string in the place of a union of labels, since those may grow. */
+type Widened<T> = T extends string ? string : T extends object ? { [Key in keyof T]: Widened<T[Key]> } : T;
+
+/** The reports that lost a field, or changed the type of one. */
+type ChangedReports<Pairs> = {
+  [Name in keyof Pairs]: Pairs[Name] extends [infer Old, infer New] ? ([New] extends [Widened<Old>] ? never : Name) : Name;
+}[keyof Pairs];
+
+/** The labels and inputs that lost a value. Commands may grow, so they are compared one by one. */
+type NarrowedValues<Pairs> = {
+  [Name in keyof Pairs]: Pairs[Name] extends [infer Old, infer New]
+    ? [Old] extends [Name extends "Commands" ? Partial<New> : New]
+      ? never
+      : Name
+    : Name;
+}[keyof Pairs];
+
+/** A session among the arguments is one of today's, whichever release the caller was written for. */
+type Arguments<Old extends unknown[]> = { [Index in keyof Old]: Old[Index] extends { free(): void } ? Current.Session : Old[Index] };
+
+type Keeps<Old, New> = Old extends (...old: infer OldArguments) => infer OldResult
+  ? New extends (...now: Arguments<OldArguments>) => (OldResult extends { free(): void } ? Current.Session : Widened<OldResult>)
+    ? true
+    : [OldResult] extends [void]
+      ? New extends (...now: Arguments<OldArguments>) => void
+        ? true
+        : false
+      : false
+  : [New] extends [Old]
+    ? true
+    : false;
+
+/** The functions and properties that are gone, or take less, or return less. */
+type ChangedMembers<Old, New> = {
+  [Name in keyof Old]: Name extends keyof New ? (Keeps<Old[Name], New[Name]> extends true ? never : Name) : Name;
+}[keyof Old];
+
+type ChangedExports<Old extends { Session: new (...old: never) => unknown }> =
+  | ChangedMembers<Omit<Old, "Session">, typeof Current>
+  | ChangedMembers<Omit<Old["Session"], "prototype">, typeof Current.Session>
+  | ChangedMembers<InstanceType<Old["Session"]>, Current.Session>
+  | (ConstructorParameters<Old["Session"]> extends ConstructorParameters<typeof Current.Session> ? never : "constructor");
+
+export type Checked = [
+  None<ChangedReports<f00cbcb.Reports>>,
+  None<NarrowedValues<f00cbcb.Values>>,
+  None<ChangedExports<f00cbcb.Module>>,
+  None<ChangedReports<fa610d4f.Reports>>,
+  None<NarrowedValues<fa610d4f.Values>>,
+  None<ChangedExports<fa610d4f.Module>>,
+];
+
+// Each comparison notices a break.
+export type Noticed = [
+  // @ts-expect-error: a field is gone
+  None<ChangedReports<{ Report: [{ a: { b: number }[] }, { a: { c: number }[] }] }>>,
+  // @ts-expect-error: a label is gone
+  None<NarrowedValues<{ Label: ["a" | "b", "a" | "c"] }>>,
+  // @ts-expect-error: an argument is new and required
+  None<ChangedMembers<{ call(a: number): void }, { call(a: number, b: number): void }>>,
+  // @ts-expect-error: a result has another type
+  None<ChangedMembers<{ call(): number }, { call(): string }>>,
+];
