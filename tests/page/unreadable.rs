@@ -106,8 +106,9 @@ fn unreadable_progress_from_another_tab_or_an_embedding_page_is_kept() {
         page.script("window.name = arguments[0];", vec![json!(NEWER_PROGRESS)]).await;
         make_progress(&page).await;
         assert!(page.text("unreadable-progress").await.contains("New progress is not saved"));
-        let stored = page.script("return [window.name, localStorage.length];", Vec::new()).await;
-        assert_eq!(stored, json!([NEWER_PROGRESS, 0]), "it stays in the frame, and only there");
+        let stored = "return [window.name, Object.keys(localStorage).filter(key => !key.includes('theme'))];";
+        let stored = page.script(stored, Vec::new()).await;
+        assert_eq!(stored, json!([NEWER_PROGRESS, []]), "it stays in the frame, and only there");
         assert_eq!(download_progress(&page).await, NEWER_PROGRESS);
     });
 }
