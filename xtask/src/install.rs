@@ -2,7 +2,7 @@
 
 use std::path::Path;
 use std::process::Command;
-use std::{env, fs, process};
+use std::{env, fs};
 
 use anyhow::{Context as _, Result, ensure};
 
@@ -13,10 +13,10 @@ use crate::tally::Tally;
 /// Packages every crate, and installs the last commit the way the README says, both outside the checkout.
 pub fn test(project: &Project) -> Result<Tally> {
     // A new folder each time: cargo keeps the crates that it packaged under the folder's name and their version.
-    let folder = env::temp_dir().join(format!("replicarium-install-{}", process::id()));
-    fs::create_dir_all(&folder).with_context(|| format!("{} can't be created", folder.display()))?;
+    let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
+    let folder = temporary.path();
     let mut tally = Tally::default();
-    for (name, result) in [("cargo package", package(project, &folder)), ("cargo install", install(project, &folder))] {
+    for (name, result) in [("cargo package", package(project, folder)), ("cargo install", install(project, folder))] {
         match result {
             Ok(()) => {
                 println!("ok {name}");
@@ -28,7 +28,6 @@ pub fn test(project: &Project) -> Result<Tally> {
             }
         }
     }
-    fs::remove_dir_all(&folder).with_context(|| format!("{} can't be removed", folder.display()))?;
     Ok(tally)
 }
 
@@ -56,8 +55,12 @@ fn install(project: &Project, folder: &Path) -> Result<()> {
     let installed: Vec<_> = fs::read_dir(&bin)?.map(|entry| Ok(entry?.file_name())).collect::<Result<_>>()?;
     ensure!(installed == [name.as_str()], "it installed {installed:?}");
 
-    // Between them they need the built-in scenarios, the built-in exercises and the glossary.
-    for (arguments, expected) in [(["run", "three-copies"], "notes.txt"), (["lint", "one-copy"], "one-copy")] {
+    // They need the built-in scenarios and the built-in exercises.
+    let submission = project.root().join("tests/fixtures/released/fa610d4f/submissions/lose-an-ok.toml");
+    fs::copy(&submission, folder.join("mine.toml"))
+        .with_context(|| format!("{} can't be copied", submission.display()))?;
+    let (run, grade) = (["run", "three-copies"], ["grade", "lose-an-ok", "mine.toml"]);
+    for (arguments, expected) in [(&run[..], "notes.txt"), (&grade[..], "mine.toml")] {
         let said = output(command(bin.join(&name)).current_dir(folder).args(arguments));
         let said = said.with_context(|| format!("`replicarium {}` failed", arguments.join(" ")))?;
         ensure!(said.contains(expected), "`replicarium {}` does not name {expected}:\n{said}", arguments.join(" "));

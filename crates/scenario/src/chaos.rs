@@ -4,7 +4,7 @@
 //! the commands that make the faults and end them again. It never looks at a running world: two designs under
 //! the same seed meet the same faults at the same moments, and what a fault does to each of them is the
 //! comparison. A command that finds nothing to do when its time comes (a server that is down can't crash) is
-//! refused, and counted by [`super::Session::refused`].
+//! refused, and counted by `Session::refused`.
 //!
 //! **Promises**: every kind of fault and every server, zone and node of the coordinator draws from a stream of
 //! its own, so that another rate for one kind leaves the times of all others as they are, and a further server
@@ -193,6 +193,7 @@ impl Chaos {
 
     /// The same faults, each as what begins it and, if it has an end, what ends it.
     #[doc(hidden)]
+    #[must_use]
     pub fn faults(
         &self,
         settings: &WorldSettings,

@@ -69,7 +69,10 @@ enum Step<'a> {
 impl<'a> Document<'a> {
     /// Reads a text and sets the overrides over it.
     ///
-    /// `placed` are the overrides as [`place`] makes them.
+    /// `placed` are the overrides as `place` makes them.
+    ///
+    /// # Errors
+    /// If the text is not TOML, or an override's key leads nowhere.
     pub fn parse(
         file: &'a str,
         source: &'a str,
@@ -99,11 +102,15 @@ impl<'a> Document<'a> {
     }
 
     /// The outermost table.
+    #[must_use]
     pub fn root(&self) -> &DeTable<'a> {
         self.root.get_ref()
     }
 
     /// Reads the document as a value.
+    ///
+    /// # Errors
+    /// If a field is unknown, missing or of the wrong form.
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, ScenarioError> {
         reader::read(&self.root).map_err(|fault| {
             let message = one_line(&fault.message);
@@ -118,6 +125,7 @@ impl<'a> Document<'a> {
     }
 
     /// Says where the field of a problem stands.
+    #[must_use]
     pub fn locate(&self, problem: Problem) -> ScenarioError {
         let Problem { field, message } = problem;
         let place = self.offset_of(&field).map_or(ScenarioPlace::Whole, |offset| self.place(&field, offset));

@@ -298,6 +298,9 @@ pub enum Condition {
 
 impl ExpectForm {
     /// The expectation that it describes; `end` is the end of the run.
+    ///
+    /// # Errors
+    /// If its fields make no condition, or its time is after the end.
     pub fn expectation(&self, field: &str, end: Span) -> Result<Expectation, Problem> {
         let at = self.time.map_or(end, |time| time.0);
         if at > end {

@@ -307,6 +307,9 @@ fn only_command(form: &AtForm, number: u64) -> Result<Command, String> {
 
 impl AtForm {
     /// The command with its time, counted from when the learner enters. `number` counts the entries from 1.
+    ///
+    /// # Errors
+    /// If the entry names no command, several, or one that is wrong.
     pub fn timed_command(&self, field: &str, number: u64) -> Result<TimedCommand, Problem> {
         if self.name.as_ref().is_some_and(|name| name.trim().is_empty() || name.chars().count() > NAME_LIMIT) {
             let message = format!("expected a name of 1 to {NAME_LIMIT} characters");
@@ -323,6 +326,7 @@ impl AtForm {
     }
 
     /// Whether it has this name.
+    #[must_use]
     pub fn is_named(&self, name: &str) -> bool {
         self.name.as_deref() == Some(name)
     }
