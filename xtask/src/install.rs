@@ -10,13 +10,31 @@ use crate::process::{command, output, run};
 use crate::project::Project;
 use crate::tally::Tally;
 
+/// Files that get into a package through a symbolic link.
+const LINKED_FILES: [(&str, &str); 3] = [
+    ("replicarium-scenario", "scenarios/three-copies.toml"),
+    ("replicarium-course", "exercises/one-copy.toml"),
+    ("replicarium-course", "glossary.md"),
+];
+
+/// How the packages are checked.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Packages {
+    /// By the files in them.
+    Listed,
+    /// By compiling each one alone as well, which takes minutes.
+    Compiled,
+}
+
 /// Packages every crate, and installs the last commit the way the README says, both outside the checkout.
-pub fn test(project: &Project) -> Result<Tally> {
+pub fn test(project: &Project, packages: Packages) -> Result<Tally> {
     // A new folder each time: cargo keeps the crates that it packaged under the folder's name and their version.
     let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
     let folder = temporary.path();
     let mut tally = Tally::default();
-    for (name, result) in [("cargo package", package(project, folder)), ("cargo install", install(project, folder))] {
+    for (name, result) in
+        [("cargo package", package(project, folder, packages)), ("cargo install", install(project, folder))]
+    {
         match result {
             Ok(()) => {
                 println!("ok {name}");
@@ -39,8 +57,18 @@ fn cargo(folder: &Path) -> Command {
     cargo
 }
 
-fn package(project: &Project, folder: &Path) -> Result<()> {
-    run(cargo(folder).current_dir(project.root()).args(["package", "--workspace", "--locked", "--allow-dirty"]))
+fn package(project: &Project, folder: &Path, packages: Packages) -> Result<()> {
+    let package = || {
+        let mut cargo = cargo(folder);
+        cargo.current_dir(project.root()).args(["package", "--locked", "--allow-dirty"]);
+        cargo
+    };
+    run(package().arg("--workspace").args((packages == Packages::Listed).then_some("--no-verify")))?;
+    for (name, file) in LINKED_FILES {
+        let list = output(package().args(["--list", "--package", name])).context("cargo lists no files")?;
+        ensure!(list.lines().any(|line| Path::new(line) == Path::new(file)), "the package {name} lacks {file}");
+    }
+    Ok(())
 }
 
 fn install(project: &Project, folder: &Path) -> Result<()> {
@@ -60,7 +88,7 @@ fn install(project: &Project, folder: &Path) -> Result<()> {
     fs::copy(&submission, folder.join("mine.toml"))
         .with_context(|| format!("{} can't be copied", submission.display()))?;
     let (run, grade) = (["run", "three-copies"], ["grade", "lose-an-ok", "mine.toml"]);
-    for (arguments, expected) in [(&run[..], "notes.txt"), (&grade[..], "mine.toml")] {
+    for (arguments, expected) in [(&run[..], "notes.txt"), (&grade[..], "3 of 3 points")] {
         let said = output(command(bin.join(&name)).current_dir(folder).args(arguments));
         let said = said.with_context(|| format!("`replicarium {}` failed", arguments.join(" ")))?;
         ensure!(said.contains(expected), "`replicarium {}` does not name {expected}:\n{said}", arguments.join(" "));

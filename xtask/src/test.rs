@@ -11,6 +11,7 @@ use clap::ValueEnum as _;
 use crate::browser::Browser;
 use crate::build::How;
 use crate::headings::{human, under};
+use crate::install::Packages;
 use crate::process::tee;
 use crate::project::Project;
 use crate::serve::Site;
@@ -122,14 +123,14 @@ fn run_suite(project: &Project, suite: Suite, filter: Option<&str>, ready: Optio
         }
         Suite::Platforms => embed::test(project, browser()?),
         Suite::Npm => npm::test::test(project, &npm::build(project, ready()?.toolchain)?),
-        Suite::Install => install::test(project),
+        Suite::Install => install::test(project, Packages::Listed),
     }
 }
 
 /// Runs the tests that are too long for CI; tells whether all passed.
 ///
-/// These are new random seeds for so many seconds, the search for a run that notices each broken rule, and the layout
-/// of every scenario at every size.
+/// These are new random seeds for so many seconds, the search for a run that notices each broken rule, the layout of
+/// every scenario at every size, and a build of each crate from its package.
 pub fn deep(project: &Project, seconds: u32) -> Result<bool> {
     let mut random = native::tests(project);
     random.args(["--test", "random", "--", "--include-ignored", "--nocapture"]);
@@ -139,6 +140,7 @@ pub fn deep(project: &Project, seconds: u32) -> Result<bool> {
     let browser = ready.browser.as_ref().context("there is no browser with its driver")?;
     let mut layouts = page_command(project, browser, &["boxes", "--ignored", PAGE_WORKERS])?;
     tally.add(cargo_test(layouts.command.env("REPLICARIUM_ALL_LAYOUTS", "1"))?);
+    tally.add(install::test(project, Packages::Compiled)?);
     println!("\n{} passed, {} failed", tally.passed, tally.failed);
     Ok(tally.failed == 0)
 }
