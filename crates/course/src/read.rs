@@ -440,8 +440,8 @@ pub(super) fn overrides(field: &str, lines: &[String]) -> Result<Vec<Override>, 
 
 /// The commands of a list of entries.
 pub(super) fn commands(field: &str, forms: &[AtForm]) -> Result<Vec<TimedCommand>, Problem> {
-    let one = |(number, form): (u64, &AtForm)| form.timed_command(&format!("{field}[{number}]"), number);
-    (1..).zip(forms).map(one).collect()
+    let one = |(number, form): (u64, &AtForm)| form.timed_commands(&format!("{field}[{number}]"), number);
+    Ok((1..).zip(forms).map(one).collect::<Result<Vec<_>, _>>()?.concat())
 }
 
 fn expectations(field: &str, forms: &[ExpectForm], until: Span) -> Result<Vec<Expectation>, Problem> {

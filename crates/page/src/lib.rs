@@ -24,6 +24,7 @@ mod playground;
 mod policy;
 mod spacetime;
 mod stage;
+mod text_file;
 mod time;
 
 use browser::{crash, dom, shelf, tab, theme};

@@ -22,7 +22,7 @@ fn demanding(policy: &Policy) -> String {
 
 /// Finds a group of servers that can never have as many replicas as the policy demands acknowledgements. Where the
 /// policy says what happens then, or servers are added, there is nothing wrong.
-pub(super) fn check(scenario: &Scenario) -> Result<(), Problem> {
+pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem> {
     let settings = &scenario.settings;
     let needed = settings.policy.replicas_needed();
     let servers = settings.servers.len();
@@ -56,11 +56,11 @@ pub(super) fn check(scenario: &Scenario) -> Result<(), Problem> {
         }
     }
     let mut known: BTreeSet<&str> = scenario.files.iter().map(|(name, _, _)| name.as_str()).collect();
-    for (number, timed) in (1..).zip(&scenario.plan) {
+    for (field, timed) in plan.iter().zip(&scenario.plan) {
         let Command::Write { file, placement, .. } = &timed.command else { continue };
         // The copies of a file are those that it has from the beginning.
         if let (true, Placement::Ring { factor }) = (known.insert(file), placement) {
-            ring(format!("at[{number}].write.copies"), *factor)?;
+            ring(format!("{field}.write.copies"), *factor)?;
         }
     }
     Ok(())

@@ -25,7 +25,7 @@ struct Known<'a> {
 /// `plan` are the names of the fields of the plan's entries, and `expect` is that of the expectations.
 pub(super) fn check(scenario: &Scenario, plan: &[String], expect: &str) -> Result<(), Problem> {
     check_opening(scenario)?;
-    acks::check(scenario)?;
+    acks::check(scenario, plan)?;
     let settings = &scenario.settings;
     let mut known = Known {
         scenario,

@@ -8,9 +8,10 @@ use serde::de::DeserializeOwned;
 use toml::Spanned;
 use toml::de::{DeArray, DeTable, DeValue};
 
+use super::encoding;
 use super::error::{Problem, ScenarioError, ScenarioPlace};
 use super::older::{modern_key, modernise, modernise_override};
-use super::reader;
+use super::reader::{self, one_line};
 
 /// A setting that is made over the file's own: a key such as `protocol.acks` and a value such as `none`.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -81,7 +82,9 @@ impl<'a> Document<'a> {
     ) -> Result<Self, ScenarioError> {
         let mut root = DeTable::parse(source).map_err(|error| {
             let place = error.span().map_or(ScenarioPlace::Whole, |span| line(source, span.start));
-            let message = format!("this is not TOML: {}", one_line(error.message()));
+            let text = if let ScenarioPlace::Line(number) = place { source.lines().nth(number - 1) } else { None };
+            let cause = text.and_then(encoding::typography).map(|cause| format!("; {cause}")).unwrap_or_default();
+            let message = format!("this is not TOML: {}{cause}", one_line(error.message()));
             ScenarioError { file: file.to_owned(), place, field: String::new(), message }
         })?;
         modernise(root.get_mut());
@@ -113,13 +116,13 @@ impl<'a> Document<'a> {
     /// If a field is unknown, missing or of the wrong form.
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, ScenarioError> {
         reader::read(&self.root).map_err(|fault| {
-            let message = one_line(&fault.message);
             // What has no place of its own is missing at the top.
             let Some(offset) = fault.offset else {
                 let (file, field) = (self.file.to_owned(), String::new());
-                return ScenarioError { file, place: ScenarioPlace::Whole, field, message };
+                return ScenarioError { file, place: ScenarioPlace::Whole, field, message: fault.explained("") };
             };
             let field = self.field_at(offset).unwrap_or_default();
+            let message = fault.explained(&field);
             ScenarioError { file: self.file.to_owned(), place: self.place(&field, offset), field, message }
         })
     }
@@ -200,7 +203,10 @@ pub(super) fn read_entry<T: DeserializeOwned>(text: &str) -> Result<T, String> {
             search_table(root.get_ref(), "", offset, &mut best);
         }
         let field = best.map(|(_, field)| field).filter(|field| field != "time");
-        field.map_or_else(|| one_line(&fault.message), |field| format!("{field}: {}", one_line(&fault.message)))
+        field.map_or_else(
+            || one_line(&fault.message),
+            |field| format!("{field}: {}", fault.explained(&format!("at.{field}"))),
+        )
     })
 }
 
@@ -223,12 +229,6 @@ fn shown(one: &Override) -> String {
 fn line(source: &str, offset: usize) -> ScenarioPlace {
     let before = source.bytes().take(offset).filter(|byte| *byte == b'\n').count();
     ScenarioPlace::Line(before + 1)
-}
-
-/// An error of the parser may have several lines; ours have one.
-fn one_line(message: &str) -> String {
-    let parts: Vec<&str> = message.lines().map(str::trim).filter(|part| !part.is_empty()).collect();
-    parts.join(", ")
 }
 
 fn search_table(table: &DeTable<'_>, outer: &str, offset: usize, best: &mut Option<(usize, String)>) {

@@ -38,14 +38,14 @@ struct ScenarioForm {
     /// The version of the format: 2. In version 1 the rules of the protocol stand in `[policy]`.
     #[expect(dead_code, reason = "reading it is what checks it")]
     version: Whole<u32, 1, { SCENARIO_VERSION as i64 }>,
-    /// Its title, of at most 80 characters.
-    title: String,
+    /// Its title, of at most 80 characters; by default the name of the file.
+    title: Option<String>,
     /// What it teaches, in one sentence.
-    teaches: String,
+    teaches: Option<String>,
     /// What it is about, in one to three sentences.
-    story: String,
+    story: Option<String>,
     /// A question that one action answers.
-    invitation: String,
+    invitation: Option<String>,
     /// The seed of a run that is given no other; usually 61.
     seed: Option<Natural>,
     /// How long a run lasts that nobody stops, counted from when the learner enters; usually "5 s".
@@ -235,10 +235,10 @@ impl ScenarioForm {
         let chaos = self.chaos.as_ref().map(|form| form.chaos(&settings, until)).transpose()?;
         Ok(Scenario {
             slug: slug(file.name),
-            title: self.title.clone(),
-            teaches: self.teaches.clone(),
-            story: self.story.clone(),
-            invitation: self.invitation.clone(),
+            title: self.title.clone().unwrap_or_else(|| slug(file.name)),
+            teaches: self.teaches.clone().unwrap_or_default(),
+            story: self.story.clone().unwrap_or_default(),
+            invitation: self.invitation.clone().unwrap_or_default(),
             seed: self.seed.map_or(SEED, |seed| u64::from(seed.0)),
             until,
             settings,
@@ -261,15 +261,18 @@ impl ScenarioForm {
             |at: &AtForm| varied.is_some_and(|(_, form)| form.without.iter().any(|name| at.is_named(name)));
         for (number, at) in (1..).zip(&self.at) {
             let field = format!("at[{number}]");
-            let timed = at.timed_command(&field, number)?;
+            let commands = at.timed_commands(&field, number)?;
             if !is_left_out(at) {
-                plan.push((field, timed));
+                plan.extend(commands.into_iter().map(|timed| (field.clone(), timed)));
             }
         }
         if let Some((number, form)) = varied {
             form.check_names(number, &self.at)?;
             plan.extend(form.added(number, self.at.len())?);
             plan.sort_by_key(|(_, timed)| timed.at);
+        }
+        if self.at.len() <= PLAN_LIMIT && varied.is_none() && plan.len() > PLAN_LIMIT {
+            return Err(Problem::new("at", format!("expected at most {PLAN_LIMIT} commands, not {}", plan.len())));
         }
         let mut written_bytes = 0;
         for (field, timed) in &plan {
@@ -292,7 +295,7 @@ impl ScenarioForm {
             ("invitation", &self.invitation, TEXT_LIMIT_CHARACTERS),
         ];
         for (field, text, limit) in texts {
-            texts::check(field, text, limit)?;
+            text.as_ref().map_or(Ok(()), |text| texts::check(field, text, limit))?;
         }
         Ok(())
     }

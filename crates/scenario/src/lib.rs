@@ -11,7 +11,9 @@ mod client;
 mod cluster;
 mod describe;
 mod document;
+mod encoding;
 mod error;
+mod examples;
 mod expect;
 mod fields;
 mod file;
@@ -23,6 +25,7 @@ mod plan;
 mod random;
 mod reader;
 mod recognise;
+mod shorthand;
 mod texts;
 mod timed_command;
 mod times;
@@ -35,6 +38,7 @@ use std::sync::Arc;
 
 pub use chaos::{CHAOS_COMMANDS_LIMIT, Chaos, ChaosError, FAULT_RATE_LIMIT_HUNDREDTHS, FaultRate};
 pub use document::Override;
+pub use encoding::Decoded;
 pub use error::{ScenarioError, ScenarioPlace};
 pub use expect::{Condition, Counted, Expectation};
 #[cfg(feature = "schema")]
@@ -76,13 +80,13 @@ pub const SCENARIO_VERSION: u32 = 2;
 pub struct Scenario {
     /// Its short name in links and on the command line: the name of its file without folder and ending.
     pub slug: String,
-    /// Its title.
+    /// Its title; the slug if the file has none.
     pub title: String,
-    /// What it teaches, in one sentence.
+    /// What it teaches, in one sentence; may be empty.
     pub teaches: String,
-    /// What it is about, in one to three sentences.
+    /// What it is about, in one to three sentences; may be empty.
     pub story: String,
-    /// A question that one action answers.
+    /// A question that one action answers; may be empty.
     pub invitation: String,
     /// The seed of a run for which no other is asked.
     pub seed: u64,

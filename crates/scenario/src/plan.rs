@@ -1,5 +1,7 @@
 //! The entries of `[[at]]`: what happens by itself, and when.
 
+mod short;
+
 use core::fmt;
 
 use replicarium_engine::notation::{
@@ -7,19 +9,23 @@ use replicarium_engine::notation::{
     server,
 };
 use replicarium_engine::replication::{PolicyChange, PolicyForm};
-use replicarium_engine::sim::{DRIFT_LIMIT_PPM, DiskCondition, LinkQuality, NodeId, Time};
+use replicarium_engine::sim::{DRIFT_LIMIT_PPM, DiskCondition, LinkQuality, NodeId, ServerId, Time};
 use replicarium_engine::world::{Command, Direction, Placement, ReadFrom, SLOW_FACTOR_LIMIT};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
+use self::short::Process;
 use super::cluster::{CopiesForm, content};
 use super::error::Problem;
 use super::limits::RATE_LIMIT_PER_SECOND;
+use super::shorthand::{OneOrMore, Short};
 use super::word::DirectionWord;
 use crate::TimedCommand;
 
 /// How many times as slow something is.
 type SlowFactor = Whole<u16, 1, { SLOW_FACTOR_LIMIT as i64 }>;
+/// A command for one server.
+type OnServer = fn(ServerId) -> Command;
 /// The most characters of an entry's name.
 const NAME_LIMIT: usize = 60;
 
@@ -33,29 +39,29 @@ pub struct AtForm {
     /// A name by which a variation leaves it out; several may have the same.
     name: Option<String>,
     /// Adds a server; by default in the zone with the fewest servers, the first of equals.
-    add_server: Option<AddServerForm>,
+    add_server: Option<Short<AddServerForm>>,
     /// Removes a server cleanly.
-    remove_server: Option<ServerName>,
+    remove_server: Option<OneOrMore<ServerName>>,
     /// A client writes a file.
     write: Option<WriteForm>,
     /// A client reads a file.
-    read: Option<ReadForm>,
+    read: Option<Short<ReadForm>>,
     /// A client deletes the file with this name.
-    delete: Option<String>,
+    delete: Option<Short<DeleteForm>>,
     /// A client calls the service with this name.
-    call: Option<String>,
-    /// This server stops at once; its disk is kept.
-    crash: Option<ServerName>,
+    call: Option<Short<CallForm>>,
+    /// This server or node of the coordinator stops at once; its disk is kept. A list stops several.
+    crash: Option<OneOrMore<Process>>,
     /// This server stops at once and its disk is lost.
-    kill: Option<ServerName>,
+    kill: Option<OneOrMore<ServerName>>,
     /// Starts a crashed server from its disk, or a killed one with an empty disk.
-    restart: Option<ServerName>,
+    restart: Option<OneOrMore<Process>>,
     /// This server does nothing for a while.
-    pause: Option<ServerName>,
+    pause: Option<OneOrMore<ServerName>>,
     /// This paused server resumes.
-    resume: Option<ServerName>,
+    resume: Option<OneOrMore<ServerName>>,
     /// The disk of this server is wiped.
-    wipe: Option<ServerName>,
+    wipe: Option<OneOrMore<ServerName>>,
     /// One bit of one copy on a disk flips, and nobody notices.
     rot: Option<RotForm>,
     /// A disk becomes slow, or full, or normal again.
@@ -65,13 +71,13 @@ pub struct AtForm {
     /// The link between these two nodes is cut, both ways.
     cut: Option<[NodeName; 2]>,
     /// One direction of a link is cut.
-    cut_one_way: Option<OneWayForm>,
+    cut_one_way: Option<Short<OneWayForm>>,
     /// The link between these two nodes is healed, both ways.
     heal: Option<[NodeName; 2]>,
     /// Every cut and every bad link is healed; always true.
     heal_all: Option<bool>,
     /// A set of nodes is cut off from all others.
-    partition: Option<PartitionForm>,
+    partition: Option<Short<PartitionForm>>,
     /// A link loses, duplicates, reorders or delays messages from now on, or stops doing so.
     link: Option<LinkForm>,
     /// This zone loses its power: all its servers crash.
@@ -136,6 +142,24 @@ struct ReadForm {
     file: String,
     /// Which server the client asks: the "primary" (the usual), the "nearest" member, "any", or a server such as "S2".
     from: Option<ReadFromForm>,
+}
+
+/// A deletion.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Delete"))]
+struct DeleteForm {
+    /// The name of the file.
+    file: String,
+}
+
+/// A call.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Call"))]
+struct CallForm {
+    /// The name of the service.
+    service: String,
 }
 
 /// How much faster or slower than the truth a clock runs, in parts per million.
@@ -306,23 +330,42 @@ fn only_command(form: &AtForm, number: u64) -> Result<Command, String> {
 }
 
 impl AtForm {
-    /// The command with its time, counted from when the learner enters. `number` counts the entries from 1.
+    /// The command with its time, counted from when the learner enters; one for each server of a list. `number` counts
+    /// the entries from 1.
     ///
     /// # Errors
     /// If the entry names no command, several, or one that is wrong.
-    pub fn timed_command(&self, field: &str, number: u64) -> Result<TimedCommand, Problem> {
+    pub fn timed_commands(&self, field: &str, number: u64) -> Result<Vec<TimedCommand>, Problem> {
         if self.name.as_ref().is_some_and(|name| name.trim().is_empty() || name.chars().count() > NAME_LIMIT) {
             let message = format!("expected a name of 1 to {NAME_LIMIT} characters");
             return Err(Problem::new(format!("{field}.name"), message));
         }
-        let mut commands = self.commands(field, number)?;
-        match (commands.pop(), commands.is_empty()) {
-            (Some(command), true) => Ok(TimedCommand { at: Time::ZERO + self.time.0, command }),
-            (None, _) => Err(Problem::new(field, "expected a command beside the time, such as kill = \"S1\"")),
-            (Some(_), false) => {
-                Err(Problem::new(field, "expected one command only; a second one needs its own [[at]]"))
-            }
+        let commands = self.commands(field, number)?;
+        if commands.is_empty() {
+            return Err(Problem::new(field, "expected a command beside the time, such as kill = \"S1\""));
         }
+        if commands.len() > self.longest_list() {
+            return Err(Problem::new(field, "expected one command only; a second one needs its own [[at]]"));
+        }
+        Ok(commands.into_iter().map(|command| TimedCommand { at: Time::ZERO + self.time.0, command }).collect())
+    }
+
+    /// How many commands one field of it stands for at most.
+    fn longest_list(&self) -> usize {
+        let servers = self.on_servers().into_iter().filter_map(|(list, _)| Some(list?.names.len()));
+        let processes = [&self.crash, &self.restart].into_iter().flatten().map(|list| list.names.len());
+        servers.chain(processes).max().unwrap_or(1)
+    }
+
+    /// The fields that take a list of servers, each with its command.
+    fn on_servers(&self) -> [(Option<&OneOrMore<ServerName>>, OnServer); 5] {
+        [
+            (self.remove_server.as_ref(), |server| Command::RemoveServer { server }),
+            (self.kill.as_ref(), |server| Command::Kill { server }),
+            (self.pause.as_ref(), |server| Command::Pause { server }),
+            (self.resume.as_ref(), |server| Command::Resume { server }),
+            (self.wipe.as_ref(), |server| Command::Wipe { server }),
+        ]
     }
 
     /// Whether it has this name.
@@ -334,30 +377,33 @@ impl AtForm {
     /// All commands that the entry names: there should be one.
     fn commands(&self, field: &str, number: u64) -> Result<Vec<Command>, Problem> {
         let mut commands = Vec::new();
-        commands.extend(self.add_server.as_ref().map(|form| Command::AddServer { zone: form.zone.map(|zone| zone.0) }));
-        let on_server = |name: Option<ServerName>, command: fn(replicarium_engine::sim::ServerId) -> Command| {
-            name.map(|ServerName(server)| command(server))
-        };
-        commands.extend(on_server(self.remove_server, |server| Command::RemoveServer { server }));
-        commands.extend(on_server(self.crash, |server| Command::Crash { server }));
-        commands.extend(on_server(self.kill, |server| Command::Kill { server }));
-        commands.extend(on_server(self.restart, |server| Command::Restart { server }));
-        commands.extend(on_server(self.pause, |server| Command::Pause { server }));
-        commands.extend(on_server(self.resume, |server| Command::Resume { server }));
-        commands.extend(on_server(self.wipe, |server| Command::Wipe { server }));
-        commands.extend(on_server(self.promote, |server| Command::Promote { server }));
+        commands.extend(
+            self.add_server.as_ref().map(|Short(form)| Command::AddServer { zone: form.zone.map(|zone| zone.0) }),
+        );
+        for (list, command) in self.on_servers() {
+            commands.extend(list.into_iter().flat_map(|list| &list.names).map(|name| command(name.0)));
+        }
+        commands.extend(self.crash.iter().flat_map(|list| &list.names).map(|process| match *process {
+            Process::Server(server) => Command::Crash { server },
+            Process::Coordinator(node) => Command::CrashCoordinator { node },
+        }));
+        commands.extend(self.restart.iter().flat_map(|list| &list.names).map(|process| match *process {
+            Process::Server(server) => Command::Restart { server },
+            Process::Coordinator(node) => Command::RestartCoordinator { node },
+        }));
+        commands.extend(self.promote.map(|ServerName(server)| Command::Promote { server }));
         if let Some(form) = &self.write {
             // Salted apart from the files of the opening, so that a write writes something else.
             let content = content(&format!("{field}.write"), form.text.as_deref(), form.size, 1_000_000 + number)?;
             let placement = form.copies.map_or(Placement::EveryServer, |copies| copies.0);
             commands.push(Command::Write { file: form.file.clone(), content, placement });
         }
-        commands.extend(self.read.as_ref().map(|form| Command::Read {
+        commands.extend(self.read.as_ref().map(|Short(form)| Command::Read {
             file: form.file.clone(),
             from: form.from.map_or(ReadFrom::Primary, |from| from.0),
         }));
-        commands.extend(self.delete.clone().map(|file| Command::Delete { file }));
-        commands.extend(self.call.clone().map(|service| Command::Call { service }));
+        commands.extend(self.delete.clone().map(|Short(form)| Command::Delete { file: form.file }));
+        commands.extend(self.call.clone().map(|Short(form)| Command::Call { service: form.service }));
         commands.extend(self.rot.as_ref().map(|form| Command::Rot {
             server: form.server.0,
             file: form.file.clone(),
@@ -373,14 +419,16 @@ impl AtForm {
             drift_ppm: form.drift_ppm.map_or(0, |drift| drift.0),
         }));
         commands.extend(self.cut.map(|[first, second]| Command::CutLink { first: first.0, second: second.0 }));
-        commands.extend(self.cut_one_way.as_ref().map(|form| Command::CutOneWay { from: form.from.0, to: form.to.0 }));
+        commands.extend(
+            self.cut_one_way.as_ref().map(|Short(form)| Command::CutOneWay { from: form.from.0, to: form.to.0 }),
+        );
         commands.extend(self.heal.map(|[first, second]| Command::HealLink { first: first.0, second: second.0 }));
         match self.heal_all {
             Some(true) => commands.push(Command::HealAll),
             Some(false) => return Err(Problem::new(format!("{field}.heal_all"), "expected true")),
             None => {}
         }
-        commands.extend(self.partition.as_ref().map(|form| Command::Partition {
+        commands.extend(self.partition.as_ref().map(|Short(form)| Command::Partition {
             side: form.side.iter().map(|node| node.0).collect::<Vec<NodeId>>(),
             direction: form.direction.map_or(Direction::Both, |word| word.0),
         }));
@@ -452,7 +500,7 @@ fn per_mille(field: &str, name: &str, percent: Option<Hundredths>) -> Result<u16
 
 #[cfg(test)]
 mod tests {
-    use replicarium_engine::sim::{ServerId, ZoneId};
+    use replicarium_engine::sim::ZoneId;
 
     use super::*;
 

@@ -15,19 +15,58 @@ use serde::forward_to_deserialize_any;
 use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue};
 
+use super::examples;
+
 /// What is wrong, and at which offset of the text.
 #[derive(Debug)]
 pub(super) struct Fault {
     pub message: String,
     pub offset: Option<usize>,
+    /// If the message shows no right form: the field below the offset that needs an example, or an empty name for the
+    /// one at it.
+    pub needs_example: Option<&'static str>,
 }
 
 impl Fault {
+    /// A value has the wrong form, and the message shows no right one.
+    fn of_form(message: impl fmt::Display) -> Self {
+        Self { needs_example: Some(""), ..Self::custom(message) }
+    }
+
+    /// Something was found in the place of what is expected.
+    fn mismatch(found: impl fmt::Display, expected: &dyn Expected) -> Self {
+        // These are serde's own words.
+        let expected = match expected.to_string().as_str() {
+            "a string" => "a text in quotation marks, such as \"notes.txt\"".to_owned(),
+            "a boolean" => "true or false".to_owned(),
+            "a sequence" => return Self::of_form(format_args!("{found}, expected a list")),
+            "an array of length 2" => return Self::of_form(format_args!("{found}, expected a list of two")),
+            other if !other.contains(|letter: char| letter == '"' || letter.is_ascii_digit()) => {
+                return Self::of_form(format_args!("{found}, expected {other}"));
+            }
+            other => other.to_owned(),
+        };
+        Self::custom(format_args!("{found}, expected {expected}"))
+    }
+
     /// The same at this offset, if it is not known yet more exactly.
     fn at(mut self, offset: usize) -> Self {
         self.offset.get_or_insert(offset);
         self
     }
+
+    /// The message in one line, with an example if it needs one. `field` is the path of what stands at its offset.
+    pub fn explained(&self, field: &str) -> String {
+        let example = self.needs_example.and_then(|name| examples::of([field, name].join(".").trim_matches('.')));
+        let message = one_line(&self.message);
+        example.map_or_else(|| message.clone(), |example| format!("{message}; write, for example, {example}"))
+    }
+}
+
+/// An error of the parser may have several lines; ours have one.
+pub(super) fn one_line(message: &str) -> String {
+    let parts: Vec<&str> = message.lines().map(str::trim).filter(|part| !part.is_empty()).collect();
+    parts.join(", ")
 }
 
 impl fmt::Display for Fault {
@@ -40,15 +79,23 @@ impl core::error::Error for Fault {}
 
 impl Error for Fault {
     fn custom<T: fmt::Display>(message: T) -> Self {
-        Self { message: message.to_string(), offset: None }
+        Self { message: message.to_string(), offset: None, needs_example: None }
     }
 
     fn invalid_type(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
-        Self::custom(format_args!("invalid type: {}, expected {expected}", Found(found)))
+        Self::mismatch(format_args!("invalid type: {}", Found(found)), expected)
     }
 
     fn invalid_value(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
-        Self::custom(format_args!("invalid value: {}, expected {expected}", Found(found)))
+        Self::mismatch(format_args!("invalid value: {}", Found(found)), expected)
+    }
+
+    fn invalid_length(length: usize, expected: &dyn Expected) -> Self {
+        Self::mismatch(format_args!("invalid length {length}"), expected)
+    }
+
+    fn missing_field(name: &'static str) -> Self {
+        Self { needs_example: Some(name), ..Self::custom(format_args!("missing field `{name}`")) }
     }
 
     fn unknown_variant(name: &str, expected: &'static [&'static str]) -> Self {
@@ -115,7 +162,19 @@ impl Item<'_, '_> {
                 Err(_) => Err(Fault::invalid_value(Unexpected::Other("a number that is too big"), &visitor)),
             },
             DeValue::Datetime(_) => Err(Fault::invalid_type(Unexpected::Other("date or time"), &visitor)),
-            DeValue::Array(array) => visitor.visit_seq(Entries(array.iter())),
+            DeValue::Array(array) => {
+                let mut entries = Entries(array.iter());
+                let value = visitor.visit_seq(&mut entries)?;
+                // A pair does not ask for a third entry, which would be dropped in silence.
+                match entries.0.len() {
+                    0 => Ok(value),
+                    left => Err(Fault::of_form(format_args!(
+                        "expected {} entries, not {}",
+                        array.len() - left,
+                        array.len()
+                    ))),
+                }
+            }
             DeValue::Table(table) => visitor.visit_map(Table::of(table)),
         }
     }
@@ -126,8 +185,8 @@ impl Item<'_, '_> {
             DeValue::Table(table) if table.len() == 1 => {
                 visitor.visit_enum(MapAccessDeserializer::new(Table::of(table)))
             }
-            DeValue::Table(table) => Err(Fault::custom(format_args!("expected one entry, not {}", table.len()))),
-            other => Err(Fault::custom(format_args!("expected a text or a table, not {}", kind(other)))),
+            DeValue::Table(table) => Err(Fault::of_form(format_args!("expected one entry, not {}", table.len()))),
+            other => Err(Fault::of_form(format_args!("expected a text or a table, not {}", kind(other)))),
         }
     }
 }
@@ -165,7 +224,7 @@ impl<'de> Deserializer<'de> for Item<'_, '_> {
     ) -> Result<V::Value, Fault> {
         let read = match self.0.get_ref() {
             DeValue::Table(table) => visitor.visit_map(Table::of(table)),
-            other => Err(Fault::custom(format_args!("expected a table, not {}", kind(other)))),
+            other => Err(Fault::of_form(format_args!("expected a table, not {}", kind(other)))),
         };
         read.map_err(|fault| fault.at(self.start()))
     }

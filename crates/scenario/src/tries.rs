@@ -137,12 +137,13 @@ impl TryForm {
 
     /// The commands that it adds, each with the name of its field.
     pub fn added(&self, number: usize, planned: usize) -> Result<Vec<(String, TimedCommand)>, Problem> {
-        let entries = (1..).zip(&self.at).map(|(index, at)| {
+        let mut added = Vec::new();
+        for (index, at) in (1..).zip(&self.at) {
             let field = format!("try[{number}].at[{index}]");
-            let timed = at.timed_command(&field, (planned + index) as u64)?;
-            Ok((field, timed))
-        });
-        entries.collect()
+            let commands = at.timed_commands(&field, (planned + index) as u64)?;
+            added.extend(commands.into_iter().map(|timed| (field.clone(), timed)));
+        }
+        Ok(added)
     }
 
     /// What should hold; `end` is the end of the run.

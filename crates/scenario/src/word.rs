@@ -38,7 +38,7 @@ read_labels!(
     /// It exists, but no client can reach it now.
     "unavailable" => Unavailable,
     /// What the client was told is kept is gone.
-    "lost after it was acknowledged" => LostAcknowledged,
+    "lost after it was acknowledged" | "lost" => LostAcknowledged,
     /// The client was never told ok, and no copy is left.
     "lost, never acknowledged" => LostUnacknowledged,
     /// A write is under way and nothing was acknowledged yet.

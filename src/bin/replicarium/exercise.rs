@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use replicarium::exercise::{BUILT_IN, Exercise, text_of};
 use replicarium::text::quoted;
 
-use crate::suggest;
+use crate::{suggest, text_file};
 
 /// The exercise with this short name, or in this file.
 pub fn load(name: &str) -> Result<Exercise> {
@@ -38,7 +38,7 @@ pub fn read(path: &Path, limit_bytes: usize) -> Result<String> {
     if bytes.len() > limit_bytes {
         bail!("{} has more than {limit_bytes} bytes, which is as many as one may have", name());
     }
-    String::from_utf8(bytes).with_context(|| format!("{} is no text", name()))
+    text_file::decode(&bytes, &name())
 }
 
 /// The files that are named, and all files in TOML of the folders that are, in the order of their names.

@@ -127,7 +127,7 @@ impl Choice {
                 self.source()
             );
         }
-        String::from_utf8(bytes).with_context(|| format!("{} is not text", self.source()))
+        crate::text_file::decode(&bytes, &self.source())
     }
 
     /// The command that repeats a run but for its seed.

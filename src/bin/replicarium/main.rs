@@ -23,6 +23,7 @@ mod schema;
 mod suggest;
 mod sweep;
 mod table;
+mod text_file;
 mod trace;
 mod usage;
 mod value;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::Result;
 use clap::Args;
 use replicarium::report::{
-    ExpectationReport, LedgerReport, MetricsReport, MetricsRow, TryReport, ViolationReport, milliseconds,
+    EventReport, ExpectationReport, LedgerReport, MetricsReport, MetricsRow, TryReport, ViolationReport, milliseconds,
     span_milliseconds,
 };
 use replicarium::session::Session;
@@ -22,6 +22,9 @@ use crate::orders::{self, Order};
 use crate::output::Target;
 use crate::trace::{self, FiguresFile, Trace};
 use crate::{Ending, table, value};
+
+/// How many refused commands the text lists; JSON has them all.
+const REFUSALS_SHOWN: usize = 20;
 
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
@@ -75,6 +78,10 @@ pub struct RunReport {
     skipped_commands: Vec<String>,
     /// The warning that another engine recorded the link, or that the scenario was written for an earlier one.
     engine_notice: Option<String>,
+    /// Each of them, with its reason.
+    refusals: Vec<EventReport>,
+    /// Set if the scenario has chaos, but no fault of it began in this run.
+    pub chaos_notice: Option<String>,
     trace_hash: String,
     pub ledger: LedgerReport,
     pub metrics: MetricsReport,
@@ -106,6 +113,8 @@ impl RunReport {
             refused_commands: session.refused(),
             skipped_commands: Vec::new(),
             engine_notice: None,
+            refusals: session.refusals().iter().map(|event| EventReport::new(session, event)).collect(),
+            chaos_notice: session.chaos_notice(session.now().since(session.start())),
             trace_hash: session.trace_hash(),
             ledger: LedgerReport::from(&session.ledger()),
             metrics: MetricsReport::new(session),
@@ -149,6 +158,9 @@ impl RunReport {
         if let Some(full) = &self.full {
             lines.add(format_args!("Incomplete: {full}."));
         }
+        if let Some(notice) = &self.chaos_notice {
+            lines.add(notice);
+        }
         lines.leave_one_out();
         lines.append(&table::pairs([
             ("Ran for".to_owned(), seconds(self.ran_ms)),
@@ -160,6 +172,14 @@ impl RunReport {
         lines.add(format_args!("{} {}", self.ledger.headline, self.ledger.detail));
         lines.leave_one_out();
         lines.append(&table::ledger(&self.ledger));
+        if !self.refusals.is_empty() {
+            lines.head("Refused commands");
+            let shown = self.refusals.iter().take(REFUSALS_SHOWN);
+            lines.append(&table::pairs(shown.map(|event| (seconds(event.at_ms), event.sentence.clone()))));
+            if let more @ 1.. = self.refusals.len().saturating_sub(REFUSALS_SHOWN) {
+                lines.add(format_args!("And {more} more; --json lists them all."));
+            }
+        }
         lines.head("Metrics");
         let with_unit =
             |row: &MetricsRow| (row.label.clone(), format!("{} {}", row.value, row.unit).trim_end().to_owned());

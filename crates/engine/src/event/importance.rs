@@ -66,6 +66,7 @@ impl Event {
             | EventKind::PolicyChanged { .. }
             | EventKind::WorkloadChanged { .. }
             | EventKind::ChaosBegan { .. }
+            | EventKind::CommandRefused { .. }
             | EventKind::ChaosEnded
             | EventKind::CoordinatorRestarted { .. }
             | EventKind::OperationStarted { .. }

@@ -377,4 +377,10 @@ pub enum EventKind {
         group: GroupId,
         fact: ProtocolFact,
     },
+    /// A planned command could not be carried out, and changed nothing.
+    CommandRefused {
+        /// The command, as a scenario writes it.
+        command: String,
+        reason: String,
+    },
 }

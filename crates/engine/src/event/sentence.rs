@@ -144,6 +144,9 @@ texts! { names:
             let kinds: Vec<&str> = kinds.iter().map(|kind| kind.names().1).collect();
             format!("Chaos begins and lasts {} s: {}.", span.as_micros() / 1_000_000, kinds.join(", "))
         };
+    EventKind::CommandRefused { command, reason } =>
+        "command refused".to_owned(),
+        format!("The planned command {command} was refused: {reason}.");
     EventKind::ChaosEnded =>
         "chaos ends".to_owned(),
         "Chaos ends: no more random faults begin.".to_owned();

@@ -1,11 +1,17 @@
 //! Times, sizes, shares and names as people write them.
 
 use core::fmt;
+use std::borrow::Cow;
 
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
 use crate::sim::{ClientId, CoordinatorId, NodeId, ServerId, Span, ZoneId};
+
+/// The text with ordinary spaces: word processors put a no-break space between a number and its unit.
+pub(super) fn plain_spaces(text: &str) -> Cow<'_, str> {
+    if text.is_ascii() { text.into() } else { text.replace(['\u{a0}', '\u{2007}', '\u{202f}'], " ").into() }
+}
 
 /// A value that is written as a text of its own form.
 macro_rules! text {
@@ -26,7 +32,7 @@ macro_rules! text {
                     }
 
                     fn visit_str<E: Error>(self, text: &str) -> Result<$name, E> {
-                        let parsed = $parse(text).map($name);
+                        let parsed = $parse(&*plain_spaces(text)).map($name);
                         parsed.ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))
                     }
                 }
@@ -56,7 +62,7 @@ text!(
 );
 text!(
     /// A length of time, or the word that says that there is none.
-    DurationOrNever(Option<Span>), |text| if text == "never" { Some(None) } else { span(text).map(Some) },
+    DurationOrNever(Option<Span>), |text: &str| if text == "never" { Some(None) } else { span(text).map(Some) },
     "a time such as \"150 ms\", or \"never\"",
     r"^(never|[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min))$"
 );
@@ -88,7 +94,7 @@ text!(
     /// A server, a node of the coordinator or a client.
     NodeName(NodeId), node,
     "a node such as \"S1\", \"coordinator\", \"coordinator 2\" or \"client 1\"",
-    "^(S[1-9][0-9]*|coordinator( [1-9][0-9]*)?|client [1-9][0-9]*)$"
+    "^(S[1-9][0-9]*|coordinator( [1-9][0-9]*)?|(client |C)[1-9][0-9]*)$"
 );
 
 /// A number of bytes: a whole number, or a text with a unit.
@@ -112,7 +118,7 @@ impl<'de> Deserialize<'de> for Bytes {
             }
 
             fn visit_str<E: Error>(self, text: &str) -> Result<Bytes, E> {
-                bytes(text).map(Bytes).ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))
+                bytes(&plain_spaces(text)).map(Bytes).ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))
             }
         }
 
@@ -288,7 +294,7 @@ fn coordinator(text: &str) -> Option<CoordinatorId> {
 }
 
 fn node(text: &str) -> Option<NodeId> {
-    if let Some(digits) = text.strip_prefix("client ") {
+    if let Some(digits) = text.strip_prefix("client ").or_else(|| text.strip_prefix('C')) {
         return number(digits).map(|client| NodeId::Client(ClientId(client)));
     }
     server(text).map(NodeId::Server).or_else(|| coordinator(text).map(NodeId::Coordinator))

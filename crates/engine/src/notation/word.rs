@@ -100,7 +100,7 @@ macro_rules! labels {
 #[doc(hidden)]
 #[macro_export]
 macro_rules! read_labels {
-    ($(#[$doc:meta])* $name:ident($inner:ident): $($(#[$word_doc:meta])* $word:literal => $variant:ident),+ $(,)?) => {
+    ($(#[$doc:meta])* $name:ident($inner:ident): $($(#[$word_doc:meta])* $word:literal $(| $alias:literal)* => $variant:ident),+ $(,)?) => {
         $crate::labels!(
             $(#[$doc])*
             $name($inner): $($(#[$word_doc])* $word => $variant = $inner::$variant),+
@@ -117,14 +117,14 @@ macro_rules! read_labels {
         impl<'de> serde::Deserialize<'de> for $name {
             fn deserialize<D: serde::de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
                 let label = |word: &str| match word {
-                    $($word => Some(Self::$variant),)+
+                    $($word $(| $alias)* => Some(Self::$variant),)+
                     _ => None,
                 };
                 $crate::notation::word(deserializer, &[$($word),+], label)
             }
         }
 
-        $crate::schema_of_words!($name: $($word),+);
+        $crate::schema_of_words!($name: $($word $(, $alias)*),+);
     };
 }
 
@@ -138,7 +138,7 @@ pub fn word<'de, D: Deserializer<'de>, T>(
     value: impl Fn(&str) -> Option<T>,
 ) -> Result<T, D::Error> {
     let text = String::deserialize(deserializer)?;
-    value(&text).ok_or_else(|| {
+    value(&super::quantity::plain_spaces(&text)).ok_or_else(|| {
         let quoted: Vec<String> = words.iter().map(|word| format!("\"{word}\"")).collect();
         D::Error::invalid_value(Unexpected::Str(&text), &quoted.join(" or ").as_str())
     })

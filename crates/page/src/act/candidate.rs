@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::Content;
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Decoded, Scenario};
 
 /// A file that may become the running scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -12,6 +12,8 @@ pub(crate) struct Candidate {
     pub(crate) content: Content,
     /// The scenario, or the sentence that says in which line and field something is wrong.
     pub(crate) read: Result<Arc<Scenario>, String>,
+    /// What was unusual about its encoding, as a sentence.
+    pub(crate) note: Option<String>,
     /// Whether it came as any file does, so that it may be stored instead.
     pub(crate) may_be_stored: bool,
 }
@@ -19,23 +21,20 @@ pub(crate) struct Candidate {
 impl Candidate {
     /// A file that was chosen as a scenario.
     pub(crate) fn chosen(name: String, bytes: &[u8]) -> Self {
-        let read = parse(&name, bytes);
-        Self { name, content: Content::new(bytes), read, may_be_stored: false }
+        let decoded = Decoded::from_bytes(bytes);
+        let note = decoded.as_ref().and_then(|decoded| decoded.note(&name)).map(|note| format!("{note}."));
+        let read = match decoded {
+            Some(decoded) => Scenario::parse(&name, &decoded.text).map(Arc::new).map_err(|error| format!("{error}.")),
+            None => Err(format!("{name} is not text. Save it as plain text.")),
+        };
+        Self { name, content: Content::new(bytes), read, note, may_be_stored: false }
     }
 
     /// A file that was dropped, if somebody meant it as a scenario.
     pub(crate) fn dropped(name: &str, bytes: &[u8]) -> Option<Self> {
-        let is_meant = std::str::from_utf8(bytes).is_ok_and(|text| Scenario::is_meant(name, text));
+        let is_meant = Decoded::from_bytes(bytes).is_some_and(|decoded| Scenario::is_meant(name, &decoded.text));
         is_meant.then(|| Self { may_be_stored: true, ..Self::chosen(name.to_owned(), bytes) })
     }
-}
-
-fn parse(name: &str, bytes: &[u8]) -> Result<Arc<Scenario>, String> {
-    let text = std::str::from_utf8(bytes).map_err(|error| {
-        let line = bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
-        format!("{name}, line {line}: expected text in UTF-8.")
-    })?;
-    Scenario::parse(name, text).map(Arc::new).map_err(|error| format!("{error}."))
 }
 
 #[cfg(test)]
@@ -43,11 +42,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_no_text_is_told_with_its_line() {
-        assert_eq!(
-            Candidate::chosen("slow.toml".to_owned(), b"version = 1\ntitle = \"\xff\"").read,
-            Err("slow.toml, line 2: expected text in UTF-8.".to_owned())
-        );
+    fn another_encoding_is_read_with_a_note_and_what_is_no_text_is_refused() {
+        let candidate =
+            Candidate::dropped("slow.toml", b"version = 2\ntitle = \"\xc9t\xe9\"").expect("it is a scenario");
+        assert_eq!(candidate.read.map(|scenario| scenario.title.clone()), Ok("Été".to_owned()));
+        assert_eq!(candidate.note.as_deref(), Some("slow.toml is saved as Windows-1252; it was read as plain text."));
+        let picture = Candidate::chosen("slow.toml".to_owned(), b"\x89PNG\r\n\x1a\n");
+        assert_eq!(picture.read, Err("slow.toml is not text. Save it as plain text.".to_owned()));
     }
 
     #[test]

@@ -47,8 +47,10 @@ impl Component for Story {
             <section class="story" aria-label="Story">
                 <p key="kicker" class="kicker" data-testid="kicker">{ kicker(scenario) }</p>
                 <h1 key="title">{ scenario.title() }</h1>
-                <p key="story">{ explained(scenario.story(), 4) }</p>
-                <div key="card" class="card">{ asked(props) }</div>
+                <p key="story" hidden={scenario.story().is_empty()}>{ explained(scenario.story(), 4) }</p>
+                if asks(scenario) {
+                    <div key="card" class="card">{ asked(props) }</div>
+                }
                 <div key="hint" class="hint">{ hinted(props) }</div>
             </section>
         }
@@ -64,6 +66,11 @@ fn kicker(scenario: &Scenario) -> String {
         (true, false, None) => "Scenario, with other settings".to_owned(),
         (false, ..) => format!("Scenario from {}", scenario.file_name()),
     }
+}
+
+/// Whether there is a question, or something to try.
+fn asks(scenario: &Scenario) -> bool {
+    !scenario.invitation().is_empty() || !scenario.tries.is_empty()
 }
 
 /// The question, with what there is to try for its answer.
@@ -108,7 +115,9 @@ impl Component for Nudge {
     fn view(&self, ctx: &Context<Self>) -> Html {
         html! {
             <div class="nudge">
-                <div key="card">{ asked(ctx.props()) }</div>
+                if asks(&ctx.props().scenario) {
+                    <div key="card">{ asked(ctx.props()) }</div>
+                }
                 <div key="hint" class="hint">{ hinted(ctx.props()) }</div>
             </div>
         }

@@ -63,5 +63,5 @@ async fn read(file: &str, answer: &Response) -> Result<String, String> {
             return Err(format!("{file}: expected at most {EXERCISE_SIZE_LIMIT_BYTES} bytes"));
         }
     }
-    String::from_utf8(bytes).map_err(|_| format!("{file} is no text"))
+    crate::text_file::plain_text(file, &bytes)
 }

@@ -25,6 +25,9 @@ fn offer(candidate: &Candidate, scenario: &Arc<Scenario>, act: &Callback<Act>) -
     html! {
         <Modal key="scenario-file" title={format!("{} is a scenario", candidate.name)} act={act.clone()}>
             <p data-testid="scenario-offer"><b>{ scenario.title() }</b><br />{ &scenario.teaches }</p>
+            if let Some(note) = &candidate.note {
+                <p class="note">{ note }</p>
+            }
             <p class="note">{ "If you open it, it replaces the run that you see. Or store it in the cluster as a file like any other." }</p>
             <div class="modal-actions">
                 { store(candidate, act) }

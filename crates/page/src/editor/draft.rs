@@ -77,8 +77,8 @@ impl Draft {
     }
 
     /// Reads the text of an exercise's file, to go on with it.
-    pub(super) fn open(file: &str, bytes: Vec<u8>) -> Result<Self, String> {
-        let source = String::from_utf8(bytes).map_err(|_| format!("{file} is no text"))?;
+    pub(super) fn open(file: &str, bytes: &[u8]) -> Result<Self, String> {
+        let source = crate::text_file::plain_text(file, bytes)?;
         let manuscript = Manuscript::read(file, &source).map_err(|error| error.to_string())?;
         if manuscript.said("kind").is_empty() {
             return Err(format!("{file} is no exercise: it names no kind"));

@@ -160,7 +160,7 @@ impl Component for Editor {
             Msg::Take => self.take(ctx),
             Msg::Fresh => self.replace(ctx, Draft::new(), "A new exercise begins.".to_owned()),
             Msg::Chosen(list) => self.open(ctx, list),
-            Msg::Read(file, bytes) => match bytes.and_then(|bytes| Draft::open(&file, bytes)) {
+            Msg::Read(file, bytes) => match bytes.and_then(|bytes| Draft::open(&file, &bytes)) {
                 Ok(draft) => self.replace(ctx, draft, format!("{file} is open.")),
                 Err(error) => self.told = Some((format!("{error}. Your draft is as it was."), true)),
             },

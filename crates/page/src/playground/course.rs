@@ -14,7 +14,7 @@ mod view;
 
 use replicarium_course::Exercise;
 use replicarium_engine::sim::Content;
-use replicarium_scenario::exact_span;
+use replicarium_scenario::{Decoded, exact_span};
 use replicarium_session::BranchId;
 
 use self::begin::Beginning;
@@ -341,7 +341,8 @@ impl Playground {
     }
 
     fn imported(&mut self, read: Result<Vec<u8>, String>) {
-        let text = read.and_then(|bytes| String::from_utf8(bytes).map_err(|_| "this file is no text".to_owned()));
+        let text = read.and_then(|bytes| Decoded::from_bytes(&bytes).ok_or_else(|| "this file is no text".to_owned()));
+        let text = text.map(|decoded| decoded.text);
         if text.as_ref().is_ok_and(|text| self.open_submission("submission.toml", text)) {
             return;
         }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::{Command, Placement};
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Decoded, Scenario};
 use replicarium_session::Opening;
 
 use super::Playground;
@@ -50,25 +50,30 @@ impl Playground {
         }
         let candidate = Candidate::chosen(name, &bytes);
         match candidate.read {
-            Ok(scenario) => self.run(&scenario),
+            Ok(scenario) => self.run_with_note(&scenario, candidate.note),
             Err(_) => self.present(candidate),
         }
     }
 
     /// Opens a file if it is a submission of the course; tells whether it is one.
     fn is_submission(&mut self, name: &str, bytes: &[u8]) -> bool {
-        std::str::from_utf8(bytes).is_ok_and(|text| self.open_submission(name, text))
+        Decoded::from_bytes(bytes).is_some_and(|decoded| self.open_submission(name, &decoded.text))
     }
 
     /// Runs a scenario from its beginning, with the seed that it asks for.
     pub(super) fn run(&mut self, scenario: &Arc<Scenario>) {
+        self.run_with_note(scenario, None);
+    }
+
+    fn run_with_note(&mut self, scenario: &Arc<Scenario>, note: Option<String>) {
         let advice =
             scenario.advice().map(|advice| format!(" It is written in an older form: {advice}.")).unwrap_or_default();
         let told = format!("The scenario of {} runs now.{advice}", scenario.file_name());
         self.open_session(scenario.title(), Opening::new(scenario, scenario.seed), |page, session| {
             page.dialog = None;
+            let chaos = session.chaos_notice(session.scenario().until);
             page.start(session);
-            page.tell(told, false);
+            page.tell([Some(told), note, chaos].into_iter().flatten().collect::<Vec<_>>().join(" "), false);
         });
     }
 

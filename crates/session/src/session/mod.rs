@@ -9,6 +9,7 @@ mod live_chaos;
 mod observer;
 mod opening;
 pub(crate) mod patience;
+mod plan;
 mod readable;
 mod recording;
 mod retrace;
@@ -101,6 +102,7 @@ impl Session {
             timed.at = start + timed.at.since(Time::ZERO);
         }
         plan.sort_by_key(|timed| timed.at);
+        let saved = SavedWorlds::for_cluster(scenario.settings.servers.len());
         let mut session = Self {
             scenario,
             seed,
@@ -113,7 +115,7 @@ impl Session {
             world,
             observer,
             events,
-            saved: SavedWorlds::default(),
+            saved,
             start,
             end: start,
             recording: Recording::default(),
@@ -350,6 +352,9 @@ impl Session {
             let carried_out = self.world.apply(command.clone());
             if source != CommandSource::Chaos && carried_out.is_ok() {
                 self.live_chaos = live_chaos;
+            }
+            if let (CommandSource::Plan, Err(reason)) = (source, &carried_out) {
+                self.world.record_refusal(plan::text_of(&command), reason);
             }
             self.observer.observe(&self.world);
             match source {

@@ -16,6 +16,11 @@ const FIRST_DISTANCE: Distance = Distance { events: 8_000, span: Span::from_mill
 /// How many are kept. A world of some servers under load has about half a megabyte of its own, and with so many a seek in the
 /// longest run still has to run no more than twice as much again as in a short one.
 const MOST: usize = 128;
+/// How many servers all saved worlds may have together, which is what their memory depends on. A large cluster has
+/// fewer saved worlds, and longer seeks.
+const SERVERS_SAVED: usize = 6_400;
+/// How many are kept however large the cluster is.
+const FEWEST: usize = 4;
 
 /// A world as it was at some time, with the numbers of events and commands until then.
 #[derive(Clone)]
@@ -49,15 +54,17 @@ pub(super) struct SavedWorlds {
     worlds: BTreeMap<Time, Arc<Saved>>,
     /// How far apart they are: the further, the longer the run is.
     distance: Distance,
-}
-
-impl Default for SavedWorlds {
-    fn default() -> Self {
-        Self { worlds: BTreeMap::new(), distance: FIRST_DISTANCE }
-    }
+    /// How many are kept.
+    most: usize,
 }
 
 impl SavedWorlds {
+    /// None yet, of a cluster of so many servers.
+    pub fn for_cluster(servers: usize) -> Self {
+        let most = (SERVERS_SAVED / servers.max(1)).clamp(FEWEST, MOST);
+        Self { worlds: BTreeMap::new(), distance: FIRST_DISTANCE, most }
+    }
+
     /// The last one that is not after `to`.
     pub fn last_until(&self, to: Time) -> Option<(Time, &Saved)> {
         self.worlds.range(..=to).next_back().map(|(at, saved)| (*at, &**saved))
@@ -71,7 +78,7 @@ impl SavedWorlds {
     /// Keeps a world; if there are too many, every other one goes, and those to come are as far apart as the others then are.
     pub fn add(&mut self, at: Time, saved: Saved) {
         self.worlds.entry(at).or_insert_with(|| Arc::new(saved));
-        if self.worlds.len() <= MOST {
+        if self.worlds.len() <= self.most {
             return;
         }
         let Distance { events, span } = self.distance;
@@ -147,9 +154,23 @@ mod tests {
     }
 
     #[test]
+    fn a_large_cluster_keeps_few_worlds_and_seeks_all_the_same() {
+        let scenario = Scenario::parse("large.toml", "version = 2\n[cluster]\nservers = 400\n").expect("it is sound");
+        let mut session = Session::new(&Arc::new(scenario), 7);
+        let middle = session.start() + Span::from_millis(700);
+        session.advance(middle);
+        let hash = session.trace_hash();
+        session.advance(session.start() + Span::from_millis(4_000));
+        assert!(session.events().len() > 16 * FIRST_DISTANCE.events, "{}", session.events().len());
+        assert!(session.saved.worlds.len() <= 16, "{}", session.saved.worlds.len());
+        session.seek(middle);
+        assert_eq!(session.trace_hash(), hash);
+    }
+
+    #[test]
     fn no_more_worlds_are_kept_than_there_is_memory_for_and_they_stay_spread() {
         let session = session();
-        let mut worlds = SavedWorlds::default();
+        let mut worlds = SavedWorlds::for_cluster(3);
         let of =
             |events| Saved { events, ..Saved::clone(session.saved.worlds.values().next().expect("the first one")) };
         // A run of two million events, in looks that are a thousand events apart.

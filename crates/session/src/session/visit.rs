@@ -39,7 +39,7 @@ impl Session {
             world,
             observer,
             events: Events::default(),
-            saved: SavedWorlds::default(),
+            saved: SavedWorlds::for_cluster(self.scenario.settings.servers.len()),
             start: self.start,
             end: self.end,
         };

@@ -29,6 +29,8 @@ pub struct SeedReport {
     pub events: usize,
     pub lost_files: usize,
     pub unavailable_files: usize,
+    /// Whether the scenario has chaos, but no fault of it began.
+    pub drew_no_fault: bool,
     /// What was measured, for each of [`MEASURED`] where it happened.
     pub measured: [Option<f64>; MEASURED.len()],
     /// What failed, as sentences.
@@ -56,6 +58,8 @@ pub struct SweepReport {
     lost_acknowledged: Share,
     /// Of the same, those at whose end a file could not be reached.
     unavailable: Share,
+    /// In how many runs the scenario's chaos drew no fault.
+    runs_without_faults: usize,
     /// How what was measured spreads over them.
     metrics: Vec<Spread>,
     /// The seeds under which something failed, in runs that did not come to their end too.
@@ -111,6 +115,7 @@ impl SweepReport {
             passed: share(&|run| run.failures.is_empty()),
             lost_acknowledged: share(&|run| run.lost_files > 0),
             unavailable: share(&|run| run.unavailable_files > 0),
+            runs_without_faults: runs.iter().filter(|run| run.drew_no_fault).count(),
             metrics: (0..MEASURED.len()).filter_map(|measure| Spread::new(measure, &whole)).collect(),
             failures: failed.map(|run| notable(run, run.failures.clone())).collect(),
             full: runs.iter().filter_map(|run| Some(notable(run, vec![run.full?.to_string()]))).collect(),
@@ -144,6 +149,10 @@ impl SweepReport {
         if !self.full.is_empty() {
             let count = format!("{} of {}; the shares leave them out", self.full.len(), self.seeds);
             rows.push(("Full before the end".to_owned(), count));
+        }
+        if self.runs_without_faults > 0 {
+            let count = format!("{} of {}; these runs tested nothing", self.runs_without_faults, self.seeds);
+            rows.push(("Chaos drew no fault".to_owned(), count));
         }
         lines.append(&table::pairs(rows));
         if !self.metrics.is_empty() {
@@ -203,6 +212,7 @@ mod tests {
             events: 1,
             lost_files: 0,
             unavailable_files: 0,
+            drew_no_fault: false,
             measured: [value, None, None, None, None, None, None],
             failures: Vec::new(),
         };

@@ -217,6 +217,12 @@ impl World {
         self.contents.run_out(self.now);
     }
 
+    /// Records that a planned command was refused. Nobody is there to be told, so the events are the only place.
+    pub fn record_refusal(&mut self, command: String, reason: &CommandError) {
+        self.log.set_cause(None);
+        self.emit(EventKind::CommandRefused { command, reason: reason.to_string() });
+    }
+
     /// Counts a content that is about to be made, if there is room for it.
     pub(super) fn make_room(&mut self, size_bytes: u64) -> Result<(), CommandError> {
         if self.contents.spend(size_bytes) { Ok(()) } else { Err(CommandError::TooManyBytes) }

@@ -82,14 +82,14 @@ impl Playground {
             for file in list {
                 let name = file.name();
                 let text = gloo::file::futures::read_as_bytes(&gloo::file::Blob::from(file)).await;
-                let text = text.ok().and_then(|bytes| String::from_utf8(bytes).ok());
+                let text = text.map_err(|error| format!("{name} could not be read: {error}"));
+                let text = text.and_then(|bytes| crate::text_file::plain_text(&name, &bytes));
                 read = match (read, text) {
-                    (Ok(mut texts), Some(text)) => {
+                    (Ok(mut texts), Ok(text)) => {
                         texts.push((name, text));
                         Ok(texts)
                     }
-                    (Ok(_), None) => Err(format!("{name} is no text")),
-                    (Err(error), _) => Err(error),
+                    (Err(error), _) | (_, Err(error)) => Err(error),
                 };
             }
             act.emit(Act::Course(CourseAct::FilesRead(folder, read)));

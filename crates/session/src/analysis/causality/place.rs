@@ -78,6 +78,7 @@ pub(super) fn place(known: Known<'_>, leaders: &Leaders, event: &Event) -> Optio
         | EventKind::Partitioned { .. }
         | EventKind::PolicyChanged { .. }
         | EventKind::ChaosBegan { .. }
+        | EventKind::CommandRefused { .. }
         | EventKind::ChaosEnded
         | EventKind::AllHealed => None,
     }

@@ -72,6 +72,7 @@ pub(super) fn sort(kind: &EventKind) -> Sort {
         | EventKind::Partitioned { .. }
         | EventKind::AllHealed
         | EventKind::ChaosBegan { .. }
+        | EventKind::CommandRefused { .. }
         | EventKind::ChaosEnded
         | EventKind::PolicyChanged { .. }
         | EventKind::WorkloadChanged { .. }

@@ -109,6 +109,7 @@ impl Names {
             | EventKind::PolicyChanged { .. }
             | EventKind::WorkloadChanged { .. }
             | EventKind::ChaosBegan { .. }
+            | EventKind::CommandRefused { .. }
             | EventKind::ChaosEnded => {}
         }
     }

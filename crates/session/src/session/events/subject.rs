@@ -150,6 +150,7 @@ impl Names {
             | EventKind::PolicyChanged { .. }
             | EventKind::WorkloadChanged { .. }
             | EventKind::ChaosBegan { .. }
+            | EventKind::CommandRefused { .. }
             | EventKind::ChaosEnded => Self::incident(Self::default()),
         }
     }

@@ -1,0 +1,37 @@
+//! What became of a scenario's plan and of its chaos.
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::text::shortened;
+use replicarium_engine::world::{Command, Event, EventKind};
+use replicarium_scenario::command_text;
+
+use super::{Session, command_label};
+
+/// A command as a scenario writes it, cut if it is long.
+pub(super) fn text_of(command: &Command) -> String {
+    command_text(command).map_or_else(|| command_label(command), |text| shortened(&text).to_string())
+}
+
+impl Session {
+    /// The planned commands that were refused up to now: events of the kind [`EventKind::CommandRefused`].
+    #[must_use]
+    pub fn refusals(&self) -> Vec<Event> {
+        let is_refusal = |event: &&Event| matches!(event.kind, EventKind::CommandRefused { .. });
+        self.events().incidents().iter().filter(is_refusal).cloned().collect()
+    }
+
+    /// A one-line notice if the scenario has chaos, but none of its faults begins in a run of this length. Such a run
+    /// passes without having tested anything.
+    #[must_use]
+    pub fn chaos_notice(&self, length: Span) -> Option<String> {
+        self.scenario.chaos.as_ref()?;
+        let written = self.scenario.plan.iter().filter(|timed| timed.at <= Time::ZERO + length).count();
+        let planned = self.plan.iter().filter(|timed| timed.at <= self.start + length).count();
+        (planned == written).then(|| {
+            format!(
+                "Chaos drew no fault with seed {}. Raise per_minute, run for longer, or try another seed.",
+                self.seed
+            )
+        })
+    }
+}

@@ -1,0 +1,15 @@
+//! Text files as people save them.
+
+use anyhow::{Context as _, Result};
+use replicarium::session::Decoded;
+
+use crate::output;
+
+/// The text of a file, however its editor saved it; says on the standard error what was unusual about it.
+pub fn decode(bytes: &[u8], name: &str) -> Result<String> {
+    let decoded = Decoded::from_bytes(bytes).with_context(|| format!("{name} is not text; save it as plain text"))?;
+    if let Some(note) = decoded.note(name) {
+        output::note(&note);
+    }
+    Ok(decoded.text)
+}

@@ -1,0 +1,69 @@
+//! Files as people save them, and what a report says about a plan or a chaos that did nothing.
+
+use std::fs;
+
+use crate::{replicarium, replicarium_reading, scratch};
+
+/// The same text as editors and word processors save it, each with what the note says of it.
+fn saved_otherwise(text: &str) -> [(Vec<u8>, &'static str); 4] {
+    let mut is_open = false;
+    let curly = |letter| {
+        is_open ^= letter == '"';
+        if letter != '"' {
+            letter
+        } else if is_open {
+            '“'
+        } else {
+            '”'
+        }
+    };
+    [
+        (format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect(), "is saved as UTF-16"),
+        (text.chars().map(|letter| u8::try_from(letter).unwrap()).collect(), "is saved as Windows-1252"),
+        (text.chars().map(curly).collect::<String>().into_bytes(), "has curly quotes"),
+        (text.replace(" =", "\u{a0}=").into_bytes(), "has no-break spaces"),
+    ]
+}
+
+#[test]
+fn a_scenario_and_a_submission_mean_the_same_however_they_are_saved() {
+    let scenario = "version = 2\ntitle = \"Été\"\nuntil = \"1 s\"\n[[at]]\ntime = \"300 ms\"\nkill = \"S1\"\n";
+    let submission = "submission = 1\nexercise = \"lose-an-ok\"\nrevision = 1\nengine = \"0.1.0\"\nseed = 61\n\
+                      name = \"Étudiant 1\"\n[[at]]\ntime = \"338 ms\"\nkill = \"S1\"\n";
+    let path = scratch("saved-otherwise.toml");
+    let file = path.to_str().unwrap();
+    let (run, grade) = (["run", file, "--json"], ["grade", "lose-an-ok", file, "--format", "json"]);
+    for (text, arguments, name) in [(scenario, &run[..], "Été"), (submission, &grade[..], "Étudiant 1")] {
+        fs::write(&path, text).unwrap();
+        let clean = replicarium(arguments);
+        assert!(clean.out.contains(name), "{}{}", clean.out, clean.err);
+        for (bytes, said) in saved_otherwise(text) {
+            fs::write(&path, bytes).unwrap();
+            let ended = replicarium(arguments);
+            assert_eq!((ended.code, &ended.out), (clean.code, &clean.out), "{said}: {}", ended.err);
+            assert!(ended.err.lines().any(|line| line.starts_with("note: ") && line.contains(said)), "{}", ended.err);
+        }
+    }
+}
+
+#[test]
+fn a_refused_command_has_its_reason_in_the_report_the_json_and_the_trace() {
+    let text = "version = 2\n[[at]]\ntime = \"1 s\"\nrestart = \"S2\"\n";
+    let report = replicarium_reading(&["run", "-", "--json"], text).json();
+    let refusal = &report["refusals"][0];
+    assert_eq!((&report["refusedCommands"], &refusal["data"]["command"]), (&1.into(), &"restart = \"S2\"".into()));
+    let reason = refusal["data"]["reason"].as_str().unwrap();
+    assert!(reason.starts_with("S2 "), "{reason}");
+    let ended = replicarium_reading(&["run", "-", "--trace", "-"], text);
+    assert!(ended.out.lines().any(|line| line.contains("\"CommandRefused\"") && line.contains(reason)));
+    assert!(ended.err.contains(&format!("restart = \"S2\" was refused: {reason}")), "{}", ended.err);
+}
+
+#[test]
+fn a_run_and_a_sweep_say_when_chaos_drew_no_fault() {
+    let text = "version = 2\nuntil = \"1 s\"\n[chaos]\ncrash = { per_minute = 0.01, lasts = \"1 s\" }\n";
+    assert!(replicarium_reading(&["run", "-"], text).out.contains("Chaos drew no fault with seed 61."));
+    assert_eq!(replicarium_reading(&["sweep", "-", "--seeds", "3", "--json"], text).json()["runsWithoutFaults"], 3);
+    let busy = replicarium_reading(&["run", "-", "--json"], &text.replace("0.01", "300")).json();
+    assert!(busy["chaosNotice"].is_null(), "{busy}");
+}
