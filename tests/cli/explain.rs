@@ -103,6 +103,26 @@ fn why_tells_a_refusal_as_what_it_is() {
 }
 
 #[test]
+fn why_names_the_faults_that_a_loss_needs_and_how_the_remedy_was_confirmed() {
+    let scenario = crate::scratch("cut-off.toml");
+    let cuts = ["S2", "S3"].map(|replica| format!("cut = [\"S1\", \"{replica}\"]"));
+    let text = PARTITIONED
+        .replace("partition = { side = [\"S1\", \"client 1\"] }", &cuts.join("\n[[at]]\ntime = \"100 ms\"\n"));
+    std::fs::write(&scenario, text).unwrap();
+    let path = scenario.to_str().unwrap();
+    let report = replicarium(&["why", path, "a", "--json"]).json();
+    let causes = &report["causes"];
+    assert_eq!((&causes["faults"], &causes["tested"], &causes["isComplete"]), (&3.into(), &3.into(), &true.into()));
+    let necessary = causes["necessary"].as_array().unwrap();
+    let steps = report["steps"].as_array().unwrap().iter().filter(|step| necessary.contains(&step["event"]));
+    assert_eq!(steps.count(), 3);
+    assert_eq!(report["remedy"]["confirmation"], "It also works under 7 other seeds.");
+    let text = replicarium(&["why", path, "a"]).out;
+    assert!(text.contains("\nThe loss needs each of the 3 faults in this list."), "{text}");
+    assert!(text.contains("\n  It also works under 7 other seeds.\n  --set protocol.when_short=wait\n"), "{text}");
+}
+
+#[test]
 fn why_tells_that_nothing_is_wrong() {
     let ended = replicarium(&["why", "three-copies", "notes.txt"]);
     assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));

@@ -128,9 +128,11 @@ fn a_lost_file_is_explained_and_a_remedy_is_found_by_running_again() {
         page.click("why-draft.txt").await;
         let steps = page.text("why-steps").await;
         assert!(steps.contains("S1 was killed"), "{steps}");
+        let causes = page.text("why-causes").await;
+        assert!(causes.starts_with("The loss does not happen"), "{causes}");
         page.click("seek-remedy").await;
         let remedy = page.text("remedy").await;
-        assert!(remedy.contains("cop"), "more copies would have saved it: {remedy}");
+        assert!(remedy.contains("Keep 2 copies"), "a second copy would have saved it: {remedy}");
         page.check_accessibility().await;
     });
 }

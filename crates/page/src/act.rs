@@ -171,7 +171,7 @@ pub(crate) enum Act {
     Audit,
     AuditSlice,
     StopAudit,
-    /// Asks why a file is in trouble; looks for what would have saved it, a slice at a time.
+    /// Asks why a file is in trouble; looks for the causes and for what would have saved it, a slice at a time.
     Why(String),
     SeekRemedy,
     RemedySlice,

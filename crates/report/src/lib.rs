@@ -44,7 +44,7 @@ pub use view::{
     ServerGroupReport, ServerReport, ViewReport,
 };
 pub use violation::ViolationReport;
-pub use why::{AlternativeReport, RemedyReport, StepReport, ToldReport, WhyReport};
+pub use why::{AlternativeReport, CausesReport, RemedyReport, StepReport, ToldReport, WhyReport};
 
 /// A moment in milliseconds since the world began.
 #[must_use]

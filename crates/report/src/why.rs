@@ -1,7 +1,7 @@
 //! Why something is wrong with a file, and what would have saved it.
 
 use replicarium_engine::replication::Version;
-use replicarium_session::analysis::{Evidence, Explanation, RemediesFound, Remedy, Step};
+use replicarium_session::analysis::{Causes, Evidence, Explanation, RemediesFound, Remedy, Step};
 use serde::Serialize;
 
 use super::{TroubleLabel, milliseconds};
@@ -19,8 +19,30 @@ pub struct WhyReport {
     pub summary: String,
     /// The events that led to it, in the order in which they happened.
     pub steps: Vec<StepReport>,
+    /// Which faults caused a loss; left out for other troubles.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub causes: Option<CausesReport>,
     /// What would have saved it.
     pub remedy: RemedyReport,
+}
+
+/// What repeating the run without each of its faults has shown about a loss.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "api", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub struct CausesReport {
+    /// The result in a few sentences.
+    pub sentence: String,
+    /// The faults without which the loss does not happen, as the `event` of their steps.
+    pub necessary: Vec<u64>,
+    /// Faults that cause the loss together with the necessary ones, but that other faults of the run can replace.
+    pub contributing: Vec<u64>,
+    /// How many faults occurred until the loss.
+    pub faults: usize,
+    /// How many of them were tested, starting with the last.
+    pub tested: usize,
+    /// False if the search stopped at its limit.
+    pub is_complete: bool,
 }
 
 /// One event that matters.
@@ -51,6 +73,9 @@ pub struct RemedyReport {
     /// What became of the file with them; left out if none were found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub evidence: Option<String>,
+    /// Which other runs confirmed them; left out if none were found.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub confirmation: Option<String>,
     /// What clients were told about the file, in the run as it was and with the changes; left out if none were found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub told: Option<ToldReport>,
@@ -79,6 +104,8 @@ pub struct AlternativeReport {
     pub settings: Vec<String>,
     /// What became of the file with them.
     pub evidence: String,
+    /// Which other runs confirmed them.
+    pub confirmation: String,
     /// What clients were told about the file, in the run as it was and with the changes.
     pub told: ToldReport,
 }
@@ -109,7 +136,21 @@ impl WhyReport {
             trouble: TroubleLabel::from(&explanation.trouble),
             summary: explanation.summary.clone(),
             steps: explanation.steps.iter().map(StepReport::from).collect(),
+            causes: explanation.causes.as_ref().map(CausesReport::from),
             remedy: RemedyReport::from(found),
+        }
+    }
+}
+
+impl From<&Causes> for CausesReport {
+    fn from(causes: &Causes) -> Self {
+        Self {
+            sentence: causes.sentence.clone(),
+            necessary: causes.necessary.iter().map(|event| event.0).collect(),
+            contributing: causes.contributing.iter().map(|event| event.0).collect(),
+            faults: causes.faults,
+            tested: causes.tested,
+            is_complete: causes.is_complete,
         }
     }
 }
@@ -128,6 +169,7 @@ impl From<&RemediesFound> for RemedyReport {
             changes: remedy.map(changes).unwrap_or_default(),
             settings: remedy.map(settings).unwrap_or_default(),
             evidence: remedy.map(|remedy| remedy.evidence.sentence.clone()),
+            confirmation: remedy.map(|remedy| remedy.confirmation.clone()),
             told: remedy.map(|remedy| ToldReport::from(&remedy.evidence)),
             withholds: remedy.is_some_and(|remedy| remedy.withholds),
             alternative: found.alternative.as_ref().map(AlternativeReport::from),
@@ -144,6 +186,7 @@ impl From<&Remedy> for AlternativeReport {
             changes: changes(remedy),
             settings: settings(remedy),
             evidence: remedy.evidence.sentence.clone(),
+            confirmation: remedy.confirmation.clone(),
             told: ToldReport::from(&remedy.evidence),
         }
     }

@@ -3,7 +3,7 @@
 use anyhow::{Result, bail};
 use clap::Args;
 use replicarium::report::{StepReport, TroubleLabel, WhyReport, milliseconds};
-use replicarium::session::{Remedies, Session, WhyError};
+use replicarium::session::{CauseSearch, Remedies, Session, WhyError};
 use replicarium::sim::{Span, Time};
 use replicarium::text;
 use serde::Serialize;
@@ -49,18 +49,19 @@ pub fn why(arguments: &Arguments) -> Result<Ending> {
         Course::Full(full) => bail!("there is nothing to explain at {}: {full}", value::shown(length)),
         Course::Interrupted => return tell_interrupted(arguments, target),
     }
-    let explanation = match session.why(&arguments.file) {
-        Ok(explanation) => explanation,
+    let mut causes = match CauseSearch::new(&session, &arguments.file) {
+        Ok(causes) => causes,
         Err(well @ WhyError::NothingWrong(_)) => return tell_well(arguments, target, &well),
         Err(error) => bail!("{error}{}", suggestion(&session, &arguments.file)),
     };
+    while !interruption.has_come() && causes.go_on(|| !interruption.has_come()).is_some() {}
     let mut remedies = Remedies::new(&session, &arguments.file)?;
     let bar = progress::bar(remedies.progress().total as u64, "changes");
     while let Some(progress) = if interruption.has_come() { None } else { remedies.step() } {
         bar.set_position(progress.done as u64);
     }
     bar.finish_and_clear();
-    let report = WhyReport::new(&explanation, &remedies.finish());
+    let report = WhyReport::new(causes.explanation(), &remedies.finish());
     let explained = Explained { start: session.start(), interrupted: !report.remedy.is_complete, report };
     if arguments.json {
         target.json(&explained)?;
@@ -142,6 +143,10 @@ impl Explained {
         let steps = report.steps.iter().map(|step| (clock(step.at_ms), step.sentence.clone()));
         lines.append(&table::pairs(steps));
         lines.leave_one_out();
+        if let Some(causes) = &report.causes {
+            lines.add(&causes.sentence);
+            lines.leave_one_out();
+        }
         let remedy = &report.remedy;
         let runs = if remedy.runs == 1 { "1 run".to_owned() } else { format!("{} runs", remedy.runs) };
         if self.interrupted {
@@ -149,23 +154,27 @@ impl Explained {
         } else {
             lines.add(format_args!("What would have saved it, found in {runs} with other settings:"));
         }
-        match &remedy.evidence {
-            Some(evidence) => tell(&mut lines, &remedy.sentence, evidence, &remedy.settings),
-            None => lines.add(format_args!("  {}", remedy.sentence)),
+        match (&remedy.evidence, &remedy.confirmation) {
+            (Some(evidence), Some(confirmation)) => {
+                tell(&mut lines, [&remedy.sentence, evidence, confirmation], &remedy.settings);
+            }
+            _ => lines.add(format_args!("  {}", remedy.sentence)),
         }
         if let Some(alternative) = &remedy.alternative {
             lines.leave_one_out();
             lines.add("Or, cheaper, an honest no instead of a false ok:");
-            tell(&mut lines, &alternative.sentence, &alternative.evidence, &alternative.settings);
+            let sentences = [&alternative.sentence, &alternative.evidence, &alternative.confirmation];
+            tell(&mut lines, sentences, &alternative.settings);
         }
         lines
     }
 }
 
 /// Tells some changes, what comes of them, and how to run the scenario again with them.
-fn tell(lines: &mut Lines, sentence: &str, evidence: &str, settings: &[String]) {
-    lines.add(format_args!("  {sentence}"));
-    lines.add(format_args!("  {evidence}"));
+fn tell(lines: &mut Lines, sentences: [&String; 3], settings: &[String]) {
+    for sentence in sentences {
+        lines.add(format_args!("  {sentence}"));
+    }
     if settings.is_empty() {
         lines.add("  No setting alone does that: the run also needs a different command.");
     }

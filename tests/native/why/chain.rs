@@ -23,13 +23,13 @@ fn a_write_that_the_head_logged_and_the_tail_acknowledged_is_lost_with_all_disks
     assert_eq!(kinds(&session, &found), expected);
     assert_eq!(
         found.summary,
-        "a v2 is lost: when its client was told ok, S1, S2 and S3 had it on disk; then the disks of S1, S2 and S3 were \
+        "a v2 is lost: when it was acknowledged, S1, S2 and S3 had it on disk; then the disks of S1, S2 and S3 were \
          lost."
     );
     let losses = session.losses();
     assert_eq!(losses.len(), 1, "{losses:?}");
     assert_eq!(losses[0].certain, found.steps[4].event, "it is certain with the last disk");
-    assert_eq!(remedy_by_settings(&session, "a").changes, [RemedyChange::OneMoreServer]);
+    assert_eq!(remedy(&session, "a").remedy, None, "a fourth server would be killed with the others");
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! Why files are lost, stale or out of reach, and what would have saved them: many situations, each with the
 //! chain of events that led to it and the cheapest remedy, which is run again here to see that it saves the file.
 
+mod causes;
 mod chain;
+mod remedies;
 mod texts;
 
 use std::sync::Arc;
@@ -81,7 +83,8 @@ fn explained(session: &Session, file: &str) -> Explanation {
     for step in &found.steps {
         println!("   {} {} {}", step.event, step.at, step.sentence);
     }
-    assert!((2..=8).contains(&found.steps.len()), "{found:#?}");
+    let necessary = found.causes.as_ref().map_or(0, |causes| causes.necessary.len());
+    assert!((2..=8 + necessary).contains(&found.steps.len()), "{found:#?}");
     assert!(found.steps.windows(2).all(|pair| pair[0].event < pair[1].event && pair[0].at <= pair[1].at));
     for step in &found.steps {
         let event = session.events().find(step.event).expect("a step is a real event");
@@ -126,13 +129,12 @@ fn one_copy_killed() {
     assert_eq!(found.trouble, Trouble::Lost);
     assert_eq!(kinds(&session, &found), ["UpdateLogged", "OperationDone", "ServerKilled"]);
     assert!(found.steps[1].sentence.contains("only S1 had it on disk"), "{}", found.steps[1].sentence);
-    // Two copies on the ring happen to miss S1, which would be luck: with a copy on every server S1 is hit and missed.
     let report = remedy(&session, "draft.txt");
     assert_eq!(
         report.remedy.as_ref().map(|remedy| remedy.changes.as_slice()),
-        Some([RemedyChange::Copies { copies: 3 }].as_slice())
+        Some([RemedyChange::Copies { copies: 2 }].as_slice())
     );
-    assert!(report.sentence.starts_with("Keep 3 copies of the file. It costs"), "{}", report.sentence);
+    assert!(report.sentence.starts_with("Keep 2 copies of the file. It costs"), "{}", report.sentence);
     let mut saved = with_policy(Policy::default(), &[NOTES, ("draft.txt", Placement::EveryServer)]);
     give(&mut saved, Command::Kill { server: S1 });
     run(&mut saved, 900);
@@ -230,8 +232,11 @@ fn acks_of_what_is_in_memory_or_only_received_and_a_power_cut() {
     for when in [AckWhen::Received, AckWhen::InMemory] {
         let session = power_cut(when);
         let found = explained(&session, "notes.txt");
-        assert_eq!(kinds(&session, &found), ["UpdateAnswered", "OperationDone", "ZoneFailed", "Promoted"]);
-        assert!(found.steps[2].sentence.contains("in the memory of S1, S2 and S3, not on disk"));
+        assert_eq!(
+            kinds(&session, &found),
+            [["DiskChanged"; 3].as_slice(), &["UpdateAnswered", "OperationDone", "ZoneFailed", "Promoted"]].concat()
+        );
+        assert!(found.steps[5].sentence.contains("in the memory of S1, S2 and S3, not on disk"));
         assert_eq!(changes(&session, "notes.txt"), [own(Remedy::AckOnDisk)]);
     }
     assert_ne!(verdict(&power_cut(AckWhen::OnDisk), "notes.txt"), Verdict::LostAcknowledged);
@@ -266,8 +271,8 @@ fn rot_of_the_only_copy() {
     assert_eq!(kinds(&session, &found), ["UpdateLogged", "OperationDone", "CopyRotted"]);
     let report = remedy(&session, "draft.txt");
     let found = report.remedy.expect("more copies save it");
-    assert_eq!(found.changes, [RemedyChange::Copies { copies: 3 }]);
-    assert_eq!(found.evidence.commands_skipped, 0, "the rot hits one of the copies");
+    assert_eq!(found.changes, [RemedyChange::Copies { copies: 2 }]);
+    assert!(found.confirmation.contains("aimed at the copies on S2 and S3"), "{}", found.confirmation);
 }
 
 #[test]
@@ -292,10 +297,19 @@ fn a_promotion_by_hand_of_a_server_that_lacks_updates() {
     write(&mut session, "in the place of it");
     run(&mut session, 900);
     let found = explained(&session, "notes.txt");
-    let expected = ["UpdateAnswered", "OperationDone", "ServerCrashed", "PromotionAsked", "Promoted", "OperationDone"];
+    // The crash of S2 is no cause: with manual failover, S2 would not have become primary anyway.
+    let expected = [
+        "ServerCrashed",
+        "UpdateAnswered",
+        "OperationDone",
+        "ServerCrashed",
+        "PromotionAsked",
+        "Promoted",
+        "OperationDone",
+    ];
     assert_eq!(kinds(&session, &found), expected);
     let report = remedy(&session, "notes.txt");
-    let found = report.alternative.expect("to wait for S1 or S2 keeps the update, and refuses the one in its place");
+    let found = report.remedy.expect("to wait for S1 or S2 keeps the update, and refuses the one in its place");
     assert_eq!(
         (found.changes.as_slice(), found.evidence.commands_skipped),
         ([control(ControlRemedy::AutomaticFailover)].as_slice(), 1)
@@ -330,13 +344,9 @@ fn two_primaries_without_fencing() {
         found.steps.iter().any(|step| step.sentence.contains("without fencing, nobody refuses its updates")),
         "{found:#?}"
     );
-    // Fencing alone keeps the client from being told ok, since it can't ask the coordinator; of three nodes it can ask
-    // another one.
-    let found = remedy(&session, "notes.txt");
-    let alternative = found.alternative.expect("fencing alone helps, and withholds an ok");
-    assert!(alternative.withholds);
-    assert_eq!(alternative.changes, [own(Remedy::Fencing)]);
-    assert_eq!(found.remedy.expect("a remedy").changes, [own(Remedy::Fencing), RemedyChange::ThreeCoordinators]);
+    // The client is cut off from the coordinator, however many nodes that has, so it can't find the new primary.
+    let found = remedy(&session, "notes.txt").remedy.expect("fencing helps");
+    assert_eq!((found.changes.as_slice(), found.withholds), ([own(Remedy::Fencing)].as_slice(), true));
     assert_ne!(verdict(&two_primaries(true), "notes.txt"), Verdict::LostAcknowledged);
 }
 
@@ -350,7 +360,7 @@ fn all_in_sync_servers_killed() {
     let found = explained(&session, "notes.txt");
     assert!(found.summary.ends_with("then the disks of S1, S2 and S3 were lost."), "{}", found.summary);
     assert_eq!(found.steps.len(), 5);
-    assert_eq!(changes(&session, "notes.txt"), [RemedyChange::OneMoreServer]);
+    assert_eq!(changes(&session, "notes.txt"), [], "a fourth server would be killed with the others");
 }
 
 #[test]
@@ -417,11 +427,7 @@ fn the_in_sync_set_shrinks_to_the_primary_which_is_killed() {
         ["ServerCrashed", "ServerCrashed", "InSyncChanged", "UpdateAnswered", "OperationDone", "ServerKilled"]
     );
     let report = remedy(&session, "notes.txt");
-    assert_eq!(
-        report.remedy.map(|found| (found.changes, found.withholds)),
-        Some((vec![RemedyChange::OneMoreServer], false))
-    );
-    let found = report.alternative.expect("to refuse the write keeps what was acknowledged");
+    let found = report.remedy.expect("to refuse the write keeps what was acknowledged");
     assert_eq!(found.changes, [own(Remedy::MinInSync { servers: 2 })]);
     assert_eq!((found.evidence.before.acknowledged, found.evidence.with.acknowledged), (2, 1));
     assert_ne!(verdict(&last_in_sync(2), "notes.txt"), Verdict::LostAcknowledged);
@@ -451,13 +457,9 @@ fn semi_synchronous_replication_that_degraded() {
         kinds(&session, &found),
         ["LinkCut", "LinkCut", "WentAsync", "UpdateAnswered", "OperationDone", "ServerKilled", "Promoted"]
     );
-    // A fourth server is not cut off, and acknowledges. To wait costs less, and the client is then not told ok.
+    // A fourth server would be cut off like the other replicas.
     let report = remedy(&session, "notes.txt");
-    assert_eq!(
-        report.remedy.map(|found| (found.changes, found.withholds)),
-        Some((vec![RemedyChange::OneMoreServer], false))
-    );
-    let found = report.alternative.expect("to wait keeps what was acknowledged");
+    let found = report.remedy.expect("to wait keeps what was acknowledged");
     assert_eq!((found.changes.as_slice(), found.withholds), ([own(Remedy::WaitForAcks)].as_slice(), true));
     assert!(
         found
@@ -514,7 +516,7 @@ fn out_of_reach_while_all_are_down() {
     let session = crashed(Policy::default(), &[S1, S2, S3]);
     let found = explained(&session, "notes.txt");
     assert_eq!(kinds(&session, &found), ["OperationDone", "ServerCrashed", "ServerCrashed", "ServerCrashed"]);
-    assert_eq!(changes(&session, "notes.txt"), [RemedyChange::OneMoreServer]);
+    assert_eq!(changes(&session, "notes.txt"), [], "a fourth server would crash with the others");
 }
 
 #[test]
@@ -573,7 +575,10 @@ fn never_acknowledged_and_lost() {
     assert_eq!(verdict(&session, "new.txt"), Verdict::LostUnacknowledged);
     let found = explained(&session, "new.txt");
     assert_eq!(found.trouble, Trouble::LostUnacknowledged);
-    assert_eq!(kinds(&session, &found), ["LinkCut", "UpdateLogged", "Promoted", "OperationUnknown", "ServerKilled"]);
+    assert_eq!(
+        kinds(&session, &found),
+        ["LinkCut", "LinkCut", "UpdateLogged", "Promoted", "OperationUnknown", "ServerKilled"]
+    );
     assert!(found.summary.contains("was never acknowledged"), "{}", found.summary);
 }
 
@@ -648,7 +653,13 @@ fn random_runs_are_explained_by_real_events() {
                 Ok(found) => {
                     explanations += 1;
                     lost += usize::from(found.trouble == Trouble::Lost);
-                    assert!((1..=11).contains(&found.steps.len()), "seed {seed}: {found:#?}");
+                    let causes =
+                        found.causes.iter().flat_map(|causes| causes.necessary.iter().chain(&causes.contributing));
+                    let causes: Vec<_> = causes.collect();
+                    let others = found.steps.iter().filter(|step| !causes.contains(&&step.event)).count();
+                    assert_eq!(others + causes.len(), found.steps.len(), "seed {seed}: each cause is a step");
+                    assert!(found.causes.iter().all(|causes| causes.is_complete), "seed {seed}: {found:#?}");
+                    assert!((1..=11).contains(&others), "seed {seed}: {found:#?}");
                     assert!(found.steps.windows(2).all(|pair| pair[0].event < pair[1].event), "seed {seed}");
                     for step in &found.steps {
                         let event = session.events().find(step.event).expect("a real event");

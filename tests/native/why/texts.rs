@@ -86,7 +86,7 @@ fn a_cut_between_client_and_coordinator_is_the_cause_and_not_a_crash_elsewhere()
             "C1 could not ask the coordinator who is primary: the link between C1 and the coordinator is cut."
         )
     );
-    assert_eq!(lines(&remedy_by_settings(&session, "b")), ["cluster.coordinators=3"]);
+    assert_eq!(remedy(&session, "b").remedy, None, "the client would be cut off from more nodes, too");
 }
 
 #[test]
@@ -199,11 +199,11 @@ fn what_stays_under_way_is_not_saved() {
 }
 
 #[test]
-fn a_change_that_only_stops_the_ok_comes_after_all_that_keep_the_file() {
+fn a_server_in_a_new_zone_is_no_remedy_where_every_zone_fails() {
     let zones =
         |event: &str, time: &str| ["A", "B", "C"].map(|zone| at(time, &format!("{event} = \"{zone}\""))).concat();
     let text = [
-        "until = \"3 s\"\n[disk]\nsync_time = \"100 ms\"\n[policy]\nacks = \"none\"\nack_when = \"in memory\"\n",
+        "until = \"3 s\"\n[disk]\nsync_time = \"100 ms\"\n[policy]\nack_when = \"in memory\"\n",
         FILE,
         &write_a("200 ms"),
         &zones("zone_outage", "290 ms"),
@@ -212,13 +212,9 @@ fn a_change_that_only_stops_the_ok_comes_after_all_that_keep_the_file() {
     let session = run_text(&text.concat());
     assert_eq!(explained(&session, "a").trouble, Trouble::Lost);
     let found = remedy_by_settings(&session, "a");
-    assert_eq!((found.changes.as_slice(), found.withholds), ([RemedyChange::OneMoreServer].as_slice(), false));
-    assert_eq!(lines(&found), ["cluster.zones=[\"A\", \"B\", \"C\", \"D\"]"]);
-    // Acks of what is on disk cost less, but then the write is not acknowledged before the outage.
-    let found = remedy(&session, "a").alternative.expect("a refusal costs less");
+    // With acks from disk the write is not acknowledged before the outage.
     assert_eq!((found.changes.as_slice(), found.withholds), ([own(Own::AckOnDisk)].as_slice(), true));
     assert_eq!(lines(&found), ["protocol.ack_when=\"on disk\""]);
-    check_settings(&session, "a", &found);
 }
 
 #[test]
@@ -298,11 +294,7 @@ fn settings_give_what_the_evidence_claims() {
             [at("100 ms", "crash_coordinator = \"coordinator\""), at("200 ms", "kill = \"S1\"")].concat(),
             "cluster.coordinators=3",
         ),
-        (
-            "[cluster]\nservers = 2\n",
-            [at("500 ms", "crash = \"S1\""), at("500 ms", "crash = \"S2\"")].concat(),
-            "cluster.zones=[\"A\", \"B\", \"C\"] cluster.servers=3",
-        ),
+        ("[cluster]\nservers = 1\n", at("500 ms", "crash = \"S1\""), "cluster.zones=[\"A\", \"B\"] cluster.servers=2"),
     ];
     for (policy, plan, expected) in on_every_server {
         let session = run_text(&["until = \"4 s\"\n", policy, FILE, &plan].concat());
@@ -315,11 +307,11 @@ fn copies_are_set_where_they_are_chosen() {
     let kill = at("1 s", "kill = \"S1\"");
     let opening = format!("until = \"3 s\"\n{FILE}copies = \"one server S1\"\n{kill}");
     let found = remedy_by_settings(&run_text(&opening), "a");
-    assert_eq!(found.changes, [RemedyChange::Copies { copies: 3 }]);
-    assert_eq!(lines(&found), ["files[1].copies=\"every server\""]);
+    assert_eq!(found.changes, [RemedyChange::Copies { copies: 2 }]);
+    assert_eq!(lines(&found), ["files[1].copies=2"]);
     let write = at("100 ms", "write = { file = \"b\", text = \"x\", copies = \"one server S1\" }");
     let planned = format!("until = \"3 s\"\n{FILE}{write}{kill}");
-    assert_eq!(lines(&remedy_by_settings(&run_text(&planned), "b")), ["at[1].write.copies=\"every server\""]);
+    assert_eq!(lines(&remedy_by_settings(&run_text(&planned), "b")), ["at[1].write.copies=2"]);
 }
 
 #[test]
@@ -336,7 +328,7 @@ fn what_no_setting_does_has_no_setting() {
         &at("3500 ms", "write = { file = \"a\", text = \"in its place\" }"),
     ];
     let session = run_text(&text.concat());
-    let found = remedy(&session, "a").alternative.expect("no promotion by hand keeps it");
+    let found = remedy(&session, "a").remedy.expect("no promotion by hand keeps it");
     assert_eq!(found.changes, [control(ControlRemedy::AutomaticFailover)]);
     assert_eq!(found.settings, [], "the promotion that the scenario plans has to be left out too");
 }

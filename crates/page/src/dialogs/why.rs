@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use replicarium_engine::sim::Time;
 use replicarium_session::Session;
-use replicarium_session::analysis::{Explanation, Progress, Remedies, RemediesFound, Remedy};
+use replicarium_session::analysis::{CauseSearch, Explanation, Progress, Remedies, RemediesFound, Remedy};
 use yew::prelude::*;
 
 use crate::act::Act;
@@ -13,6 +13,7 @@ use crate::labels;
 
 /// The question why, and the search for what would have helped.
 pub(crate) struct Question {
+    causes: Option<CauseSearch>,
     remedies: Option<Remedies>,
     pub(crate) shown: Shown,
     /// Whether time ran before it was asked: it goes on afterwards.
@@ -27,6 +28,8 @@ pub(crate) struct Shown {
     start: Time,
     /// The explanation, or the sentence that says why there is none.
     explanation: Result<Rc<Explanation>, String>,
+    /// How far the search for the causes of a loss is, while it runs.
+    testing: Option<Progress>,
     /// How far the search for a remedy is, if it has begun.
     progress: Option<Progress>,
     report: Option<Rc<RemediesFound>>,
@@ -34,9 +37,18 @@ pub(crate) struct Shown {
 
 impl Question {
     pub(crate) fn new(session: &Session, file: &str, halted_time: bool) -> Self {
-        let explanation = session.why(file).map(Rc::new).map_err(|error| error.to_string());
-        let shown = Shown { file: file.to_owned(), start: session.start(), explanation, progress: None, report: None };
-        Self { remedies: None, shown, halted_time }
+        let causes = CauseSearch::new(session, file);
+        let explanation =
+            causes.as_ref().map(|causes| Rc::new(causes.explanation().clone())).map_err(ToString::to_string);
+        let shown = Shown {
+            file: file.to_owned(),
+            start: session.start(),
+            explanation,
+            testing: None,
+            progress: None,
+            report: None,
+        };
+        Self { causes: causes.ok(), remedies: None, shown, halted_time }
     }
 
     /// Begins to look for the cheapest change that would have saved the file.
@@ -47,8 +59,16 @@ impl Question {
         }
     }
 
-    /// Runs again with one change after the other for a slice of time; says whether there is more to try.
+    /// Searches for the causes, and then for a remedy, for a slice of time; says whether there is more to do.
     pub(crate) fn slice(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
+        if let Some(causes) = &mut self.causes {
+            self.shown.testing = causes.go_on(&mut has_time);
+            if self.shown.testing.is_none() {
+                self.shown.explanation = Ok(Rc::new(causes.explanation().clone()));
+                self.causes = None;
+            }
+            return self.causes.is_some() || self.remedies.is_some();
+        }
         let Some(remedies) = &mut self.remedies else { return false };
         while self.shown.report.is_none() {
             match remedies.go_on(&mut has_time) {
@@ -93,6 +113,11 @@ fn explained(explanation: &Explanation, shown: &Shown, act: &Callback<Act>) -> H
         <>
             <p class="why-summary" data-testid="why-summary">{ &explanation.summary }</p>
             <ol class="why-steps" data-testid="why-steps">{ for steps }</ol>
+            if let Some(causes) = &explanation.causes {
+                <p class="pane-note" data-testid="why-causes">{ &causes.sentence }</p>
+            } else if let Some(Progress { done, total }) = shown.testing {
+                <p class="pane-note" data-testid="why-testing">{ format!("Repeating the run without each fault: {done} of {total} tested.") }</p>
+            }
             <h3>{ "What would have saved it?" }</h3>
             <div class="remedies" tabindex="-1" data-testid="remedies">{ remedy(shown, act) }</div>
         </>
@@ -118,7 +143,7 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
         return html! {
             <label class="progress">
                 <progress max={total.to_string()} value={done.to_string()}></progress>
-                <span>{ format!("{done} of {total} runs") }</span>
+                <span>{ format!("{done} of {total} changes") }</span>
             </label>
         };
     }
@@ -126,7 +151,7 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::SeekRemedy));
     html! {
         <>
-            <p class="pane-note">{ "The page repeats the run with the same faults, and changes one setting after another." }</p>
+            <p class="pane-note">{ "The page repeats the run with the same faults, and changes one setting after another. A change must also work under other seeds." }</p>
             <button class="primary" data-testid="seek-remedy" {onclick}>{ "Find the cheapest change" }</button>
         </>
     }
@@ -141,7 +166,7 @@ fn proof(remedy: &Remedy, act: &Callback<Act>) -> Html {
     };
     html! {
         <>
-            <p class="pane-note">{ &remedy.evidence.sentence }</p>
+            <p class="pane-note">{ format!("{} {}", remedy.evidence.sentence, remedy.confirmation) }</p>
             if !settings.is_empty() {
                 <pre class="settings" title="Give this line as a command" data-testid="remedy-settings">{ settings.join("\n") }</pre>
                 <button class="primary" data-testid="run-remedy" {onclick}>{ "Run it with this" }</button>

@@ -186,7 +186,12 @@ impl Playground {
             Act::Why(file) => {
                 let halted_time = self.playing;
                 self.play(false);
-                self.question = Some(Question::new(self.session(), &file, halted_time));
+                let mut question = Question::new(self.session(), &file, halted_time);
+                // In a short run the causes are known before the dialog is first drawn.
+                if question.slice(slice::begin()) {
+                    self.later(Act::RemedySlice);
+                }
+                self.question = Some(question);
                 self.dialog = Some(Dialog::Why);
             }
             Act::SeekRemedy => {

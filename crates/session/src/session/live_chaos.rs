@@ -73,6 +73,8 @@ pub(super) struct LiveChaos {
     strikes: Arc<[ChaosCommand]>,
     /// How many of them are before now.
     done: usize,
+    /// The commands that were given before the first of `strikes`.
+    earlier: Arc<[TimedCommand]>,
     tally: ChaosTally,
     /// How many acknowledged files were lost when it was last counted.
     lost: usize,
@@ -84,6 +86,11 @@ impl LiveChaos {
     /// The next command, if it is due until then.
     pub fn next(&self, until: Time) -> Option<&TimedCommand> {
         self.strikes.get(self.done).map(|strike| &strike.timed).filter(|timed| timed.at <= until)
+    }
+
+    /// All commands that were given until now, in order.
+    pub fn given(&self) -> impl Iterator<Item = &TimedCommand> {
+        self.earlier.iter().chain(self.strikes[..self.done].iter().map(|strike| &strike.timed))
     }
 
     /// The next command is about to be given: what was lost until now, earlier faults have lost.
@@ -172,6 +179,7 @@ impl LiveChaos {
         let begun: Vec<usize> = past.iter().filter(|strike| strike.begins.is_some()).map(|one| one.fault).collect();
         let stays = |strike: &&ChaosCommand| strike.begins.is_none() && begun.contains(&strike.fault);
         let future: Vec<ChaosCommand> = future.iter().filter(stays).cloned().collect();
+        self.earlier = self.given().cloned().collect();
         self.strikes = Arc::from(future);
         self.done = 0;
         self.tally.until = self.tally.until.map(|until| until.min(now));

@@ -175,6 +175,15 @@ impl Session {
         &self.commands
     }
 
+    /// Every command until now, of the plan, of chaos and of a person, in the order in which they were given.
+    pub(crate) fn command_history(&self) -> Vec<TimedCommand> {
+        let planned = self.plan[..self.planned].iter();
+        let mut all: Vec<TimedCommand> =
+            planned.chain(self.live_chaos.given()).chain(&self.commands[..self.given]).cloned().collect();
+        all.sort_by_key(|timed| timed.at);
+        all
+    }
+
     /// Gives a command now. Given in the past, it replaces all that was to come. Returns the operation that a client began
     /// by it, if it asks a client for one.
     ///

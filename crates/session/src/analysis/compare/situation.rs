@@ -84,7 +84,7 @@ fn verdict(rows: &[LedgerRow]) -> String {
 fn lost(session: &Session, row: &LedgerRow) -> Situation {
     let verdict = verdict(core::slice::from_ref(row));
     let detail = row.reason.clone();
-    let Ok(explanation) = session.why(&row.name) else {
+    let Ok(explanation) = session.explain_from_events(&row.name) else {
         return Situation {
             mood: Mood::Bad,
             verdict,

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use replicarium_engine::sim::{EventId, ServerId};
 use replicarium_engine::world::Event;
 
+use super::attribution::Attribution;
 use super::{Explanation, Step, Trouble};
 use crate::session::Session;
 
@@ -43,6 +44,17 @@ impl<'a> ExplanationBuilder<'a> {
         }
     }
 
+    /// Adds the faults that caused a loss, and removes those that made no difference.
+    pub(super) fn attribute(&mut self, attribution: &Attribution) {
+        self.steps.retain(|event, _| !attribution.irrelevant.contains(event));
+        for event in &attribution.necessary {
+            self.tell_id(*event);
+        }
+        for event in &attribution.contributing {
+            self.add(*event, "Without this fault, other faults still cause the loss.");
+        }
+    }
+
     pub(super) fn end(self, file: &str, trouble: Trouble, summary: String) -> Explanation {
         let events = self.session.events();
         let step = |(event, sentence): (EventId, String)| {
@@ -50,7 +62,7 @@ impl<'a> ExplanationBuilder<'a> {
             Some(Step { event, at, sentence })
         };
         let steps = self.steps.into_iter().filter_map(step).collect();
-        Explanation { file: file.to_owned(), trouble, steps, summary }
+        Explanation { file: file.to_owned(), trouble, steps, summary, causes: None }
     }
 }
 

@@ -7,6 +7,11 @@ use replicarium_engine::sim::{ServerId, ZoneId};
 use replicarium_engine::world::{Command, Placement, ReadFrom, WorldSettings};
 use replicarium_scenario::Scenario;
 
+use super::Trouble;
+
+/// The most pairs of changes that are tried.
+const PAIRS_LIMIT: usize = 150;
+
 /// One change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RemedyChange {
@@ -53,19 +58,30 @@ impl RemedyChange {
         found
     }
 
-    fn price(self) -> Price {
+    /// The kind of cost, and how many disks or machines it takes.
+    fn price(self) -> (Price, u8) {
         match self {
-            Self::Rule(remedy) => remedy.price(),
-            Self::ReadFromPrimary => Price::Load,
-            Self::Copies { .. } => Price::Disks,
-            Self::ThreeCoordinators | Self::OneMoreServer => Price::Machines,
+            Self::Rule(remedy) => (remedy.price(), 0),
+            Self::ReadFromPrimary => (Price::Load, 0),
+            Self::Copies { copies } => (Price::Disks, copies),
+            Self::OneMoreServer => (Price::Machines, 1),
+            Self::ThreeCoordinators => (Price::Machines, 2),
         }
     }
 
-    /// Whether the other one is the same, perhaps with another number.
-    pub(super) fn is_like(self, other: Self) -> bool {
+    /// Whether it has anything to do with this trouble. If not, it could only help by shifting the timing.
+    pub(super) fn can_help(self, trouble: Trouble, has_rot: bool) -> bool {
+        match self {
+            Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums | ControlRemedy::Scrub)) => has_rot,
+            Self::Rule(PolicyRemedy::Control(ControlRemedy::ReadLease)) | Self::ReadFromPrimary => !trouble.is_loss(),
+            _ => true,
+        }
+    }
+
+    /// Whether both change the same setting.
+    fn is_like(self, other: Self) -> bool {
         match (self, other) {
-            (Self::Rule(one), Self::Rule(other)) => one.is_like(other),
+            (Self::Rule(one), Self::Rule(other)) => one.name() == other.name(),
             _ => core::mem::discriminant(&self) == core::mem::discriminant(&other),
         }
     }
@@ -140,9 +156,20 @@ impl RemedyChange {
             Self::ReadFromPrimary => "read from the primary only".to_owned(),
             Self::Copies { copies } => format!("keep {copies} copies of the file"),
             Self::ThreeCoordinators => "run the coordinator on three nodes".to_owned(),
-            Self::OneMoreServer => "add one server".to_owned(),
+            Self::OneMoreServer => "add one server in a new zone".to_owned(),
         }
     }
+}
+
+/// Each of these changes alone and all pairs of them, the cheapest first. `singles` are in the order of their prices.
+///
+/// A pair costs what its dearer change costs, and a little more: two settings are cheaper than a machine.
+pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
+    let pairs = (0..singles.len()).flat_map(|second| (0..second).map(move |first| [singles[first], singles[second]]));
+    let pairs = pairs.filter(|[first, second]| !first.is_like(*second)).take(PAIRS_LIMIT).map(Vec::from);
+    let mut sets: Vec<Vec<RemedyChange>> = singles.iter().map(|change| vec![*change]).chain(pairs).collect();
+    sets.sort_by_cached_key(|set| set.iter().rev().map(|change| change.price()).collect::<Vec<_>>());
+    sets
 }
 
 /// What a search for a remedy must know of the file and the run.
@@ -150,8 +177,6 @@ impl RemedyChange {
 pub(super) struct FileCopies {
     /// How many copies the file has by its placement, unless it is on every server.
     pub(super) now: Option<u8>,
-    /// Where its only copy is, if it has one only.
-    pub(super) home: Option<ServerId>,
     /// Whether somebody promoted a server by hand.
     pub(super) promoted_by_hand: bool,
 }
@@ -170,12 +195,8 @@ impl FileCopies {
             Some(Placement::Ring { factor }) => Some(factor),
             Some(Placement::EveryServer) | None => None,
         };
-        let home = match placement {
-            Some(Placement::OneServer(server)) => Some(server),
-            _ => None,
-        };
         let mut commands = commands;
-        Self { now, home, promoted_by_hand: commands.any(|command| matches!(command, Command::Promote { .. })) }
+        Self { now, promoted_by_hand: commands.any(|command| matches!(command, Command::Promote { .. })) }
     }
 }
 

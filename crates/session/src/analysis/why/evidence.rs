@@ -59,12 +59,9 @@ impl Told {
             failed_reads: session.events().about(Subject::Failure).filter(is_failed_read).count(),
         }
     }
-}
 
-impl Evidence {
-    /// What clients are no longer told, or not answered, with the change; none if they lose nothing by it.
-    pub(super) fn price(&self) -> Option<String> {
-        let (before, with) = (self.before, self.with);
+    /// What clients are no longer told, or not answered, with a change; none if they lose nothing by it.
+    pub(super) fn price(before: Self, with: Self) -> Option<String> {
         let (fewer, of) = (before.acknowledged.saturating_sub(with.acknowledged), before.acknowledged);
         if fewer > 0 {
             return Some(match of {
@@ -103,13 +100,9 @@ pub(super) struct Prospect {
 
 impl Prospect {
     /// Begins to look, if what becomes of the file decides whether it is free of the trouble.
-    pub(super) fn of(session: &Session, name: &str, trouble: Trouble) -> Option<Self> {
-        let row = session.world.ledger().rows.into_iter().find(|row| row.name == name)?;
-        let decides = match trouble {
-            Trouble::Lost | Trouble::LostUnacknowledged => row.acknowledged.is_some(),
-            Trouble::Unavailable => is_in_reach(&row),
-            Trouble::Stale | Trouble::Corrupt | Trouble::Failed => false,
-        };
+    pub(super) fn of(session: &Session, goal: &Goal) -> Option<Self> {
+        let row = goal.row(session)?;
+        let decides = row.acknowledged.is_some() && (goal.trouble.is_loss() || goal.trouble == Trouble::Unavailable);
         decides.then(|| {
             let mut world = session.world.clone();
             world.drop_events();
@@ -132,27 +125,60 @@ impl Prospect {
     }
 }
 
-/// What became of the file in a changed run, if it is free of the trouble. What is still under way is not saved. Where a
-/// [`Prospect`] decides, this is its outcome.
-pub(super) fn saved(
-    session: &Session,
-    name: &str,
-    trouble: Trouble,
-    by_read: bool,
-    outcome: Option<&Aftermath>,
-) -> Option<String> {
-    let row = session.world.ledger().rows.into_iter().find(|row| row.name == name)?;
-    let is_saved = match trouble {
-        Trouble::Lost | Trouble::LostUnacknowledged => outcome.is_some_and(|outcome| !outcome.lost.contains_key(name)),
-        Trouble::Unavailable => {
-            outcome.is_some_and(|outcome| !outcome.lost.contains_key(name) && !outcome.unreadable.contains_key(name))
+/// What a remedy has to achieve.
+#[derive(Clone, Debug)]
+pub(super) struct Goal {
+    pub(super) file: String,
+    pub(super) trouble: Trouble,
+    /// Whether a client was given stale or corrupt bytes. Then reads must go well; otherwise the copies must be good.
+    pub(super) by_read: bool,
+}
+
+impl Goal {
+    fn row(&self, session: &Session) -> Option<LedgerRow> {
+        let file = session.world.files().find(|file| session.file_name(*file) == self.file)?;
+        Some(session.world.ledger_row(file))
+    }
+
+    /// What became of the file in a changed run, if it is free of the trouble. Where a [`Prospect`] decides, `aftermath` is
+    /// its result.
+    pub(super) fn saved(&self, session: &Session, aftermath: Option<&Aftermath>) -> Option<String> {
+        let row = self.row(session);
+        if self.trouble == Trouble::Lost && row.as_ref().is_none_or(|row| row.acknowledged.is_none()) {
+            return Some(format!(
+                "With this change no write of {} is acknowledged, so no promise is broken.",
+                self.file
+            ));
         }
-        Trouble::Stale | Trouble::Corrupt if by_read => is_in_reach(&row) && !has_bad_read(session, row.file),
-        Trouble::Stale => is_in_reach(&row) && !has_copy(&row, CopyHealth::Stale),
-        Trouble::Corrupt => is_in_reach(&row) && !has_copy(&row, CopyHealth::Corrupt),
-        Trouble::Failed => is_in_reach(&row) && last_went_well(session, &row),
-    };
-    is_saved.then(|| format!("With this change {} is {}. {}", row.name, state(&row), row.reason))
+        let row = row?;
+        let is_saved =
+            self.is_met(session, &row, aftermath) && (self.trouble != Trouble::Unavailable || is_in_reach(&row));
+        is_saved.then(|| format!("With this change {} is {}. {}", row.name, state(&row), row.reason))
+    }
+
+    /// Whether the trouble comes back in a variation of the run. Under another seed, a workload may write the file later
+    /// or never, and a failover may end a little later.
+    pub(super) fn recurs(&self, session: &Session, aftermath: Option<&Aftermath>) -> bool {
+        match self.row(session) {
+            Some(row) if row.acknowledged.is_some() => !self.is_met(session, &row, aftermath),
+            Some(row) if self.trouble == Trouble::LostUnacknowledged => row.verdict == Verdict::LostUnacknowledged,
+            _ => self.trouble == Trouble::Failed && session.world.group_named(&self.file).is_some(),
+        }
+    }
+
+    fn is_met(&self, session: &Session, row: &LedgerRow, aftermath: Option<&Aftermath>) -> bool {
+        let is_kept = |aftermath: &Aftermath| !aftermath.lost.contains_key(&self.file);
+        match self.trouble {
+            Trouble::Lost | Trouble::LostUnacknowledged => aftermath.is_some_and(is_kept),
+            Trouble::Unavailable => {
+                aftermath.is_some_and(|aftermath| is_kept(aftermath) && !aftermath.unreadable.contains_key(&self.file))
+            }
+            Trouble::Stale | Trouble::Corrupt if self.by_read => is_in_reach(row) && !has_bad_read(session, row.file),
+            Trouble::Stale => is_in_reach(row) && !has_copy(row, CopyHealth::Stale),
+            Trouble::Corrupt => is_in_reach(row) && !has_copy(row, CopyHealth::Corrupt),
+            Trouble::Failed => is_in_reach(row) && last_went_well(session, row),
+        }
+    }
 }
 
 fn is_in_reach(row: &LedgerRow) -> bool {

@@ -4,6 +4,7 @@ use replicarium_engine::check::LedgerRow;
 use replicarium_engine::sim::{EventId, FileId, GroupId, OperationId, ServerId};
 use replicarium_engine::world::{Event, EventKind, MAIN_GROUP};
 
+use super::attribution::Attribution;
 use super::builder::{ExplanationBuilder, FAULTS_TOLD, list};
 use super::faults::Faults;
 use super::hindrance;
@@ -14,7 +15,7 @@ use super::{Explanation, Trouble};
 use crate::session::{Session, Subject};
 
 /// Why an acknowledged write is lost.
-pub(super) fn explain_loss(session: &Session, row: &LedgerRow) -> Option<Explanation> {
+pub(super) fn explain_loss(session: &Session, row: &LedgerRow, attribution: &Attribution) -> Option<Explanation> {
     let operation = lost_operation(session, row)?;
     let trace = Trace::of(session, row.file, operation)?;
     let mut builder = ExplanationBuilder::new(session);
@@ -28,15 +29,23 @@ pub(super) fn explain_loss(session: &Session, row: &LedgerRow) -> Option<Explana
         let holding = trace.holding();
         builder.add(done, &format!("At that moment {holding}."));
     }
-    let end = tell_end(&mut builder, session, &trace);
-    let version = trace.version;
-    let summary =
-        format!("{} {version} is lost: when its client was told ok, {}; then {end}.", row.name, trace.holding());
+    let end = tell_end(&mut builder, session, &trace, attribution);
+    builder.attribute(attribution);
+    let (name, holding) = (&row.name, trace.holding());
+    let summary = if trace.deletes {
+        format!("The deletion of {name} was undone. When it was acknowledged, {holding}. Then {end}.")
+    } else {
+        format!("{name} {} is lost: when it was acknowledged, {holding}; then {end}.", trace.version)
+    };
     Some(builder.end(&row.name, Trouble::Lost, summary))
 }
 
 /// Why a write is lost whose client was never told ok.
-pub(super) fn explain_unacknowledged(session: &Session, row: &LedgerRow) -> Option<Explanation> {
+pub(super) fn explain_unacknowledged(
+    session: &Session,
+    row: &LedgerRow,
+    attribution: &Attribution,
+) -> Option<Explanation> {
     let is_write = |event: Event| match &event.kind {
         EventKind::UpdateLogged { file, operation, .. } if *file == row.file => Some(*operation),
         _ => None,
@@ -57,7 +66,8 @@ pub(super) fn explain_unacknowledged(session: &Session, row: &LedgerRow) -> Opti
             _ => {}
         }
     }
-    let end = tell_end(&mut builder, session, &trace);
+    let end = tell_end(&mut builder, session, &trace, attribution);
+    builder.attribute(attribution);
     let summary = format!("{} was never acknowledged, so nothing was promised: {end}.", row.name);
     Some(builder.end(&row.name, Trouble::LostUnacknowledged, summary))
 }
@@ -117,11 +127,16 @@ fn tell_why_alone(builder: &mut ExplanationBuilder, session: &Session, trace: &T
 }
 
 /// Tells what took the write from all who had it, and returns it as a clause.
-fn tell_end(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace) -> String {
+fn tell_end(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace, attribution: &Attribution) -> String {
     let events = session.events();
-    let version = trace.version;
+    let version = trace.name();
+    let subject = if trace.deletes { "The deletion" } else { &version };
     let mut clauses = Vec::new();
-    let takings = trace.takings();
+    let mut takings = trace.takings();
+    let is_relevant = |event: &EventId| !attribution.irrelevant.contains(event);
+    if trace.promoted.is_some() || takings.keys().any(is_relevant) {
+        takings.retain(|event, _| is_relevant(event));
+    }
     let untold = takings.len().saturating_sub(FAULTS_TOLD);
     let (mut disks_lost, mut first_disk): (Vec<ServerId>, Option<EventId>) = (Vec::new(), None);
     for (index, (event, taken_from)) in takings.into_iter().enumerate() {
@@ -131,10 +146,10 @@ fn tell_end(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace) 
             EventKind::ServerKilled { .. } | EventKind::DiskWiped { .. } => {
                 first_disk.get_or_insert(event.id);
                 disks_lost.extend(&taken_from);
-                (Some(format!("{version} was on that disk.")), None)
+                (Some(format!("{subject} was on that disk.")), None)
             }
             EventKind::ServerCrashed { .. } | EventKind::ZoneFailed { .. } => (
-                Some(format!("{version} was in the memory of {servers}, not on disk.")),
+                Some(format!("{subject} was in the memory of {servers}, not on disk.")),
                 Some(format!("{servers} lost {version} from memory")),
             ),
             EventKind::CopyRotted { .. } => (None, Some(format!("the copy on {servers} rotted"))),
@@ -147,7 +162,7 @@ fn tell_end(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace) 
             ),
             _ => (None, Some(format!("{servers} dropped it"))),
         };
-        if index >= untold {
+        if index >= untold || attribution.is_cause(event.id) {
             builder.tell(&event);
             builder.add(event.id, &meaning.unwrap_or_default());
         }
@@ -166,7 +181,7 @@ fn tell_end(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace) 
         }
     }
     if let Some(replaced) = trace.replaced.and_then(|replaced| events.find(replaced)) {
-        builder.add(replaced.id, &format!("It took the place of the lost {version}."));
+        builder.add(replaced.id, &format!("It took the place of the lost {}.", trace.version));
     }
     clauses.sort_by_key(|(event, _)| *event);
     match clauses.as_slice() {
@@ -183,7 +198,7 @@ fn tell_end(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace) 
 fn tell_promotion(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace, promoted: &Event) {
     let events = session.events();
     let EventKind::Promoted { server, by_hand, .. } = promoted.kind else { return };
-    builder.add(promoted.id, &format!("{server} does not have {}.", trace.version));
+    builder.add(promoted.id, &format!("{server} does not have {}.", trace.name()));
     if by_hand {
         let asked = |event: &&Event| matches!(&event.kind, EventKind::PromotionAsked { server: of } if *of == server);
         if let Some(asked) = events.before(promoted.id).incidents().iter().rfind(asked) {

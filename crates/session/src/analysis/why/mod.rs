@@ -1,7 +1,9 @@
 //! Why something went wrong: the shortest chain of events, in sentences, from the acknowledgement to the
-//! verdict; and the cheapest change of settings with which the same run would have gone well.
+//! verdict; the faults that caused a loss; and the cheapest change of settings that removes the cause.
 
+mod attribution;
 mod builder;
+mod causes;
 mod change;
 mod evidence;
 mod faults;
@@ -10,12 +12,16 @@ mod loss;
 mod marks;
 mod policy;
 mod remedies;
+mod rerun;
 mod service;
 mod setting;
+mod targets;
 #[cfg(test)]
 mod tests;
 mod topology;
 mod trace;
+mod trial;
+mod variation;
 mod way;
 
 use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
@@ -25,6 +31,9 @@ use replicarium_engine::world::{Event, EventKind, OperationKind};
 use serde::Serialize;
 use thiserror::Error;
 
+use self::attribution::Attribution;
+pub use self::attribution::Causes;
+pub use self::causes::CauseSearch;
 pub use self::change::RemedyChange;
 pub use self::evidence::{Evidence, Told};
 pub use self::marks::Loss;
@@ -53,6 +62,10 @@ pub enum Trouble {
 impl Trouble {
     /// The earlier name of [`Self::Corrupt`].
     pub const Damaged: Self = Self::Corrupt;
+
+    fn is_loss(self) -> bool {
+        matches!(self, Self::Lost | Self::LostUnacknowledged)
+    }
 }
 
 /// One event of the run that matters.
@@ -77,6 +90,9 @@ pub struct Explanation {
     pub steps: Vec<Step>,
     /// All of it in one sentence.
     pub summary: String,
+    /// Which faults caused a loss; none for other troubles.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub causes: Option<Causes>,
 }
 
 /// Why nothing is explained.
@@ -96,9 +112,22 @@ pub enum WhyError {
 impl Session {
     /// Explains what is wrong with a file now: the worst first, and of operations that failed the last.
     ///
+    /// For a loss it repeats the run without each fault, up to a limit. [`CauseSearch`] does the same a slice at a time.
+    ///
     /// # Errors
     /// If there is no such file, or nothing is wrong with it.
     pub fn why(&self, file: &str) -> Result<Explanation, WhyError> {
+        let mut search = CauseSearch::new(self, file)?;
+        while search.go_on(|| true).is_some() {}
+        Ok(search.explanation().clone())
+    }
+
+    /// The explanation as far as the events show it, without repeating the run.
+    pub(crate) fn explain_from_events(&self, file: &str) -> Result<Explanation, WhyError> {
+        self.explain(file, &Attribution::default())
+    }
+
+    fn explain(&self, file: &str, attribution: &Attribution) -> Result<Explanation, WhyError> {
         let row = self.world.ledger().rows.into_iter().find(|row| row.name == file);
         let Some(row) = row else {
             // A file that no server has ever logged may still have been asked for.
@@ -108,8 +137,8 @@ impl Session {
             return failed.ok_or_else(|| WhyError::NoSuchFile(file.to_owned()));
         };
         let explained = match row.verdict {
-            Verdict::LostAcknowledged => loss::explain_loss(self, &row),
-            Verdict::LostUnacknowledged => loss::explain_unacknowledged(self, &row),
+            Verdict::LostAcknowledged => loss::explain_loss(self, &row, attribution),
+            Verdict::LostUnacknowledged => loss::explain_unacknowledged(self, &row, attribution),
             Verdict::Unavailable => Some(service::explain_unavailable(self, &row)),
             Verdict::Safe | Verdict::AtRisk | Verdict::Pending | Verdict::Deleted => self.why_by_operations(&row),
         };

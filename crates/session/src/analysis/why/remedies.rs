@@ -1,28 +1,26 @@
-//! The cheapest change of settings that would have saved a file, found by running the same scenario, seed and
-//! commands again with that change: no rule of thumb.
+//! The cheapest change of settings that would have saved a file. It is found by repeating the run with each change, and
+//! confirmed in variations of the run's failure.
 
 use std::sync::Arc;
 
-use replicarium_engine::sim::{EventId, ServerId, Time};
+use replicarium_engine::sim::{EventId, Span};
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
-use super::change::{FileCopies, RemedyChange};
-use super::evidence::{Evidence, Prospect, Told, saved};
+use super::change::{FileCopies, RemedyChange, by_cost};
+use super::evidence::{Evidence, Goal, Told};
 use super::policy::weakest_since;
 use super::setting::settings_for;
-use super::{Explanation, Trouble, WhyError};
+use super::trial::{Outcome, Trial};
+use super::variation::{Failure, Layout, Variation};
+use super::{Trouble, WhyError};
 use crate::analysis::Progress;
-use crate::analysis::audit::probe::Aftermath;
-use crate::session::{Opening, Session, Subject};
-
-/// The most runs that are made with two changes at once.
-const PAIRS_LIMIT: usize = 150;
+use crate::session::{Opening, Session};
 
 /// A change that would have saved the file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remedy {
-    /// One change, or two where none was enough.
+    /// One change, or two.
     pub changes: Vec<RemedyChange>,
     /// The settings over the scenario's text that make the changes; none if settings alone don't.
     pub settings: Vec<Override>,
@@ -33,6 +31,8 @@ pub struct Remedy {
     pub withholds: bool,
     /// What the same run looks like with it.
     pub evidence: Evidence,
+    /// Which other runs it was confirmed in: other seeds, and faults that hit what it adds.
+    pub confirmation: String,
 }
 
 /// The answer of a search for a remedy.
@@ -50,21 +50,23 @@ pub struct RemediesFound {
     pub sentence: String,
 }
 
-/// A run with some changes that is being made.
+/// A set of changes that is being tested.
 #[derive(Clone, Debug)]
-struct Attempt {
+struct Candidate {
     changes: Vec<RemedyChange>,
+    /// The scenario with the changes.
     tried: Arc<Scenario>,
-    /// How many commands have no place in it, or can't be carried out there.
-    skipped: usize,
-    stage: Stage,
+    /// None until the changes have saved the file in the original run.
+    confirming: Option<Confirming>,
 }
 
+/// A remedy that has yet to survive the variations of the failure.
 #[derive(Clone, Debug)]
-enum Stage {
-    Running(Box<Opening>),
-    /// It has run to the moment of the search. What will become of the file is being found out, if that matters.
-    Judging(Box<Session>, Option<Box<Prospect>>),
+struct Confirming {
+    remedy: Remedy,
+    layout: Layout,
+    /// The next one is last.
+    variations: Vec<Variation>,
 }
 
 /// A search under way. Each [`Remedies::step`] makes one run, [`Remedies::go_on`] a part of one; it can be dropped, or
@@ -73,25 +75,21 @@ enum Stage {
 pub struct Remedies {
     scenario: Arc<Scenario>,
     seed: u64,
-    /// The commands until the moment of the search.
+    /// A person's commands until the moment of the search. Times count from the start, since a changed run may need
+    /// longer for its opening.
     commands: Vec<TimedCommand>,
-    /// When the learner entered: a changed run may need longer for its opening, and all that follows is
-    /// counted from there.
-    start: Time,
-    until: Time,
-    file: String,
-    trouble: Trouble,
-    /// Whether it is about stale or corrupt bytes that a client was given: then it is reads that must go well, and else
-    /// copies that must be good.
-    by_read: bool,
-    /// Where the file's only copy was, if it had one only.
-    home: Option<ServerId>,
-    /// What clients were told about it.
+    until: Span,
+    goal: Goal,
+    failure: Failure,
+    /// What clients were told about the file.
     told: Told,
     /// The sets of changes still to be tried, the next one last.
     waiting: Vec<Vec<RemedyChange>>,
-    attempt: Option<Box<Attempt>>,
+    current: Option<(Box<Candidate>, Trial)>,
     total: usize,
+    runs: usize,
+    /// How many sets of changes saved the file in the original run, but not in a variation of it.
+    lucky: usize,
     remedy: Option<Remedy>,
     /// The cheapest remedy under which clients are told less. It is the remedy where there is no other.
     withholding: Option<Remedy>,
@@ -103,77 +101,62 @@ impl Remedies {
     /// # Errors
     /// If there is no such file, or nothing is wrong with it.
     pub fn new(session: &Session, file: &str) -> Result<Self, WhyError> {
-        let Explanation { trouble, steps, .. } = session.why(file)?;
+        let explanation = session.explain_from_events(file)?;
+        let trouble = explanation.trouble;
         let scenario = Arc::clone(session.scenario());
-        let commands = session.commands[..session.given].to_vec();
+        let commands = session.commands_since_entry();
         let planned = scenario.plan.iter().map(|timed| &timed.command);
         let copies = FileCopies::of(&scenario, commands.iter().map(|timed| &timed.command).chain(planned), file);
-        let since = steps.first().map_or(EventId(0), |step| step.event);
-        let singles = RemedyChange::candidates(&scenario, &weakest_since(session, file, since), copies);
-        let mut waiting: Vec<Vec<RemedyChange>> = singles.iter().map(|change| vec![*change]).collect();
-        waiting.extend(pairs(&singles));
-        let total = waiting.len();
+        let since = explanation.steps.first().map_or(EventId(0), |step| step.event);
+        let has_rot =
+            session.events().incidents().iter().any(|event| matches!(event.kind, EventKind::CopyRotted { .. }));
+        let mut singles = RemedyChange::candidates(&scenario, &weakest_since(session, file, since), copies);
+        singles.retain(|change| change.can_help(trouble, has_rot));
+        let mut waiting = by_cost(&singles);
         waiting.reverse();
         Ok(Self {
             seed: session.seed(),
-            start: session.start(),
-            until: session.now(),
-            file: file.to_owned(),
+            until: session.now().since(session.start()),
+            goal: Goal { file: file.to_owned(), trouble, by_read: session.is_about_read(file) },
+            failure: Failure::of(session, &explanation, copies.now),
             told: Told::of(session, file),
-            by_read: session.is_about_read(file),
-            home: copies.home,
             scenario,
             commands,
-            trouble,
+            total: waiting.len(),
             waiting,
-            attempt: None,
-            total,
+            current: None,
+            runs: 0,
+            lucky: 0,
             remedy: None,
             withholding: None,
         })
     }
 
-    /// Tries the next change; none once a remedy is found or all were tried.
+    /// Makes the next run; none once a remedy is found or all changes were tried.
     pub fn step(&mut self) -> Option<Progress> {
         self.go_on(|| true)
     }
 
-    /// Tries the next change for as long as there is time, but no more than one; none once a remedy is found or all were
-    /// tried.
-    pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
+    /// Continues the next run for as long as there is time, but makes no more than one; none once a remedy is found or all
+    /// changes were tried.
+    pub fn go_on(&mut self, has_time: impl FnMut() -> bool) -> Option<Progress> {
         if self.remedy.is_some() {
             return None;
         }
-        let mut attempt = match self.attempt.take() {
-            Some(attempt) => attempt,
-            None => Box::new(self.begin(self.waiting.last()?.clone())),
+        let (mut candidate, trial) = match self.current.take() {
+            Some(current) => current,
+            None => self.begin(self.waiting.last()?.clone()),
         };
-        loop {
-            match &mut attempt.stage {
-                Stage::Running(opening) => match opening.go_on(&mut has_time) {
-                    Ok(None) => {}
-                    Ok(Some(opened)) => {
-                        attempt.skipped += opened.needless + opened.refused;
-                        let prospect = Prospect::of(&opened.session, &self.file, self.trouble);
-                        attempt.stage = Stage::Judging(Box::new(opened.session), prospect.map(Box::new));
-                    }
-                    // Commands of another run are left out where they can't be carried out, so this does not come about.
-                    Err(_) => break drop(self.waiting.pop()),
-                },
-                Stage::Judging(session, prospect) => {
-                    let outcome = prospect.as_mut().map(|prospect| prospect.step());
-                    if outcome.as_ref().is_none_or(Option::is_some) {
-                        self.waiting.pop();
-                        let outcome = outcome.flatten();
-                        let (changes, tried) = (std::mem::take(&mut attempt.changes), &attempt.tried);
-                        break self.judge(changes, tried, session, attempt.skipped, outcome.as_ref());
-                    }
+        match trial.go_on(&self.goal, has_time) {
+            Trial::Ended(outcome) => {
+                self.runs += 1;
+                if outcome.is_some_and(|outcome| self.judge(&mut candidate, &outcome)) {
+                    self.continue_with(candidate);
+                } else {
+                    self.waiting.pop();
                 }
             }
-            if !has_time() {
-                self.attempt = Some(attempt);
-                break;
-            }
+            trial => self.current = Some((candidate, trial)),
         }
         if self.waiting.is_empty() && self.remedy.is_none() {
             self.remedy = self.withholding.take();
@@ -181,37 +164,79 @@ impl Remedies {
         Some(self.progress())
     }
 
-    /// Keeps some changes if the run with them has saved the file.
-    fn judge(
-        &mut self,
-        changes: Vec<RemedyChange>,
-        tried: &Scenario,
-        session: &Session,
-        commands_skipped: usize,
-        outcome: Option<&Aftermath>,
-    ) {
-        let is_hit = self.is_still_hit(&changes, session);
-        let saved = saved(session, &self.file, self.trouble, self.by_read, outcome);
-        let Some(sentence) = saved.filter(|_| is_hit) else { return };
-        let with = Told::of(session, &self.file);
-        let evidence = Evidence { sentence, before: self.told, with, commands_skipped };
-        let price = evidence.price();
-        // Who could not reach the file, or was not told ok, is not helped by being told ok of less.
-        if price.is_some() && matches!(self.trouble, Trouble::Unavailable | Trouble::Failed) {
-            return;
-        }
-        let withholds = price.is_some();
-        let sentence = [advice(&changes)].into_iter().chain(price).collect::<Vec<_>>().join(" ");
-        let settings = self.settings(&changes, tried);
-        let remedy = Remedy { changes, settings, sentence, withholds, evidence };
-        if withholds {
-            self.withholding.get_or_insert(remedy);
+    /// Takes in a run of the candidate. Returns whether it can still become a remedy.
+    fn judge(&mut self, candidate: &mut Candidate, outcome: &Outcome) -> bool {
+        if let Some(confirming) = &mut candidate.confirming {
+            if !self.survives_variation(confirming, outcome) {
+                return false;
+            }
         } else {
-            self.remedy = Some(remedy);
+            candidate.confirming = self.propose(candidate, outcome);
         }
+        // A client that could not reach the file is not helped by fewer acknowledgements.
+        let may_withhold =
+            self.withholding.is_none() && !matches!(self.goal.trouble, Trouble::Unavailable | Trouble::Failed);
+        candidate.confirming.as_ref().is_some_and(|confirming| may_withhold || !confirming.remedy.withholds)
     }
 
-    /// How far the search is. It ends sooner where a remedy is found.
+    /// The remedy and the variations to test it in, if the changes saved the file in the original run.
+    fn propose(&self, candidate: &Candidate, outcome: &Outcome) -> Option<Confirming> {
+        let Candidate { changes, tried, .. } = candidate;
+        let sentence = self.goal.saved(&outcome.session, outcome.aftermath.as_ref())?;
+        let with = Told::of(&outcome.session, &self.goal.file);
+        let dropped = self.commands.iter().filter(|timed| self.translate(changes, timed.command.clone()).is_none());
+        let commands_skipped = outcome.skipped + dropped.count();
+        let price = Told::price(self.told, with);
+        let layout = self.failure.layout(changes, &outcome.session, &self.goal.file);
+        let remedy = Remedy {
+            changes: changes.clone(),
+            settings: self.settings(changes, tried),
+            withholds: price.is_some(),
+            sentence: [advice(changes)].into_iter().chain(price).collect::<Vec<_>>().join(" "),
+            evidence: Evidence { sentence, before: self.told, with, commands_skipped },
+            confirmation: self.failure.confirmation(&layout),
+        };
+        let mut variations = self.failure.variations(&layout);
+        variations.reverse();
+        // A setting that refuses every write, even without a fault, is no remedy.
+        variations.extend((with.acknowledged == 0).then(|| self.failure.healthy()));
+        Some(Confirming { remedy, layout, variations })
+    }
+
+    fn survives_variation(&mut self, confirming: &mut Confirming, outcome: &Outcome) -> bool {
+        let Some(variation) = confirming.variations.pop() else { return true };
+        let told = || Told::of(&outcome.session, &self.goal.file);
+        if !variation.has_faults {
+            return told().acknowledged > 0;
+        }
+        if self.goal.recurs(&outcome.session, outcome.aftermath.as_ref()) {
+            self.lucky += 1;
+            return false;
+        }
+        // Under another seed a workload asks for other things, so the numbers can't be compared.
+        let remedy = &mut confirming.remedy;
+        if !remedy.withholds && variation.seed == self.seed && Told::price(self.told, told()).is_some() {
+            remedy.withholds = true;
+            remedy.sentence.push_str(" Some requests fail when the faults also hit the added servers or copies.");
+        }
+        true
+    }
+
+    /// Begins the candidate's next variation, or accepts it if none is left.
+    fn continue_with(&mut self, candidate: Box<Candidate>) {
+        let Some(Confirming { remedy, layout, variations }) = &candidate.confirming else { return };
+        let Some(variation) = variations.last() else {
+            self.waiting.pop();
+            *(if remedy.withholds { &mut self.withholding } else { &mut self.remedy }) = Some(remedy.clone());
+            return;
+        };
+        let plan = self.translate_all(&candidate.changes, &self.failure.commands(layout, *variation));
+        let scenario = Arc::new(Scenario { plan, chaos: None, ..Scenario::clone(&candidate.tried) });
+        let opening = Opening::like_until(&scenario, variation.seed, Vec::new(), self.until + variation.delay);
+        self.current = Some((candidate, Trial::Running(Box::new(opening))));
+    }
+
+    /// How far the search is, in sets of changes. It ends sooner where a remedy is found.
     #[must_use]
     pub fn progress(&self) -> Progress {
         Progress { done: self.total - self.waiting.len(), total: self.total }
@@ -220,46 +245,43 @@ impl Remedies {
     /// What was found until now.
     #[must_use]
     pub fn finish(&self) -> RemediesFound {
-        let runs = self.total - self.waiting.len();
         let is_complete = self.remedy.is_some() || self.waiting.is_empty();
-        let sentence = match (&self.remedy, is_complete) {
-            (Some(remedy), _) => remedy.sentence.clone(),
-            (None, true) => format!("None of the changes that were tried saves {}.", self.file),
-            (None, false) => format!("None of the {runs} changes tried so far saves {}.", self.file),
+        let file = &self.goal.file;
+        let sentence = match (&self.remedy, is_complete, self.lucky) {
+            (Some(remedy), ..) => remedy.sentence.clone(),
+            (None, true, 0) => format!("None of the changes that were tried saves {file}."),
+            (None, true, lucky) => format!(
+                "None of the changes that were tried reliably saves {file}. {lucky} of them helped in this run, but not \
+                 against the same kind of failure or under other seeds."
+            ),
+            (None, false, _) => format!("None of the {} changes tried so far saves {file}.", self.progress().done),
         };
         let alternative = self.withholding.clone().filter(|_| self.remedy.is_some());
-        RemediesFound { remedy: self.remedy.clone(), alternative, runs, is_complete, sentence }
-    }
-
-    /// The scenario with some changes.
-    fn changed(&self, changes: &[RemedyChange]) -> Scenario {
-        let mut scenario = Scenario::clone(&self.scenario);
-        let translate = |timed: &TimedCommand| {
-            Some(TimedCommand { at: timed.at, command: self.translate(changes, timed.command.clone())? })
-        };
-        scenario.plan = scenario.plan.iter().filter_map(translate).collect();
-        for change in changes {
-            change.apply(&mut scenario, &self.file);
-        }
-        scenario
+        RemediesFound { remedy: self.remedy.clone(), alternative, runs: self.runs, is_complete, sentence }
     }
 
     /// A command as it is given in the changed run; none if it has no place there.
     fn translate(&self, changes: &[RemedyChange], command: Command) -> Option<Command> {
-        changes.iter().try_fold(command, |command, change| change.translate(command, &self.file, &self.scenario))
+        changes.iter().try_fold(command, |command, change| change.translate(command, &self.goal.file, &self.scenario))
     }
 
-    /// Begins the same run anew with some changes.
-    fn begin(&self, changes: Vec<RemedyChange>) -> Attempt {
-        let tried = Arc::new(self.changed(&changes));
+    fn translate_all(&self, changes: &[RemedyChange], commands: &[TimedCommand]) -> Vec<TimedCommand> {
         let translate = |timed: &TimedCommand| {
-            let command = self.translate(&changes, timed.command.clone())?;
-            Some(TimedCommand { at: Time::ZERO + timed.at.since(self.start), command })
+            Some(TimedCommand { at: timed.at, command: self.translate(changes, timed.command.clone())? })
         };
-        let commands: Vec<TimedCommand> = self.commands.iter().filter_map(translate).collect();
-        let skipped = self.commands.len() - commands.len();
-        let opening = Opening::like_until(&tried, self.seed, commands, self.until.since(self.start));
-        Attempt { changes, tried, skipped, stage: Stage::Running(Box::new(opening)) }
+        commands.iter().filter_map(translate).collect()
+    }
+
+    /// Begins the original run anew with some changes.
+    fn begin(&self, changes: Vec<RemedyChange>) -> (Box<Candidate>, Trial) {
+        let plan = self.translate_all(&changes, &self.scenario.plan);
+        let mut scenario = Scenario { plan, ..Scenario::clone(&self.scenario) };
+        for change in &changes {
+            change.apply(&mut scenario, &self.goal.file);
+        }
+        let tried = Arc::new(scenario);
+        let opening = Opening::like_until(&tried, self.seed, self.translate_all(&changes, &self.commands), self.until);
+        (Box::new(Candidate { changes, tried, confirming: None }), Trial::Running(Box::new(opening)))
     }
 
     /// The settings that make the changes; none if a command that a person gave has to be another one too. Rules that were
@@ -270,37 +292,11 @@ impl Remedies {
                 || self.translate(changes, timed.command.clone()).as_ref() == Some(&timed.command)
         };
         if self.commands.iter().all(is_kept) {
-            settings_for(changes, &self.scenario, tried, &self.file)
+            settings_for(changes, &self.scenario, tried, &self.goal.file)
         } else {
             Vec::new()
         }
     }
-
-    /// Whether what happened to the file's only copy still happens to one of its copies: to have put them all
-    /// elsewhere would be luck and no remedy.
-    fn is_still_hit(&self, changes: &[RemedyChange], session: &Session) -> bool {
-        let Some(home) =
-            self.home.filter(|_| changes.iter().any(|change| matches!(change, RemedyChange::Copies { .. })))
-        else {
-            return true;
-        };
-        let row = session.world.ledger().rows.into_iter().find(|row| row.name == self.file);
-        row.is_some_and(|row| {
-            let mut of_it = session.events().about(Subject::File(row.file));
-            of_it.any(|event| matches!(event.kind, EventKind::UpdateOnDisk { server, .. } if server == home))
-        })
-    }
-}
-
-/// All pairs of changes of different kinds, the cheapest first: by the sum of their places in the order.
-fn pairs(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
-    let mut pairs: Vec<(usize, usize)> = (0..singles.len())
-        .flat_map(|second| (0..second).map(move |first| (first, second)))
-        .filter(|(first, second)| !singles[*first].is_like(singles[*second]))
-        .collect();
-    pairs.sort_by_key(|(first, second)| (first + second, *first));
-    pairs.truncate(PAIRS_LIMIT);
-    pairs.into_iter().map(|(first, second)| vec![singles[first], singles[second]]).collect()
 }
 
 fn advice(changes: &[RemedyChange]) -> String {

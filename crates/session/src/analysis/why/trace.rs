@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::replication::{Epoch, Version};
 use replicarium_engine::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId};
-use replicarium_engine::world::{Event, EventKind, MessageKind};
+use replicarium_engine::world::{Event, EventKind, MessageKind, OperationKind};
 
 use super::builder::list;
 use super::faults::root;
@@ -22,6 +22,8 @@ pub(super) struct Trace {
     pub file: FileId,
     pub operation: OperationId,
     pub version: Version,
+    /// Whether it is an acknowledged deletion.
+    pub deletes: bool,
     pub group: GroupId,
     pub epoch: Epoch,
     pub index: u64,
@@ -73,6 +75,7 @@ impl Trace {
             file,
             operation,
             version,
+            deletes: false,
             group,
             epoch,
             index,
@@ -158,7 +161,10 @@ impl Trace {
                 self.answering.get_or_insert(*server);
                 self.at_answer = self.holders.clone();
             }
-            EventKind::OperationDone { operation, .. } if *operation == self.operation => self.done = Some(event.id),
+            EventKind::OperationDone { operation, kind, .. } if *operation == self.operation => {
+                self.done = Some(event.id);
+                self.deletes = *kind == OperationKind::Delete;
+            }
             _ => {}
         }
     }
@@ -200,6 +206,11 @@ impl Trace {
             self.taken.insert(server, event);
             self.emptied = self.holders.is_empty().then_some(event);
         }
+    }
+
+    /// The write as a sentence names it.
+    pub fn name(&self) -> String {
+        if self.deletes { "the deletion".to_owned() } else { self.version.to_string() }
     }
 
     pub fn having(&self, held: Medium) -> Vec<ServerId> {

@@ -1,0 +1,104 @@
+//! Which commands are faults, and how to aim them at other nodes.
+
+use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
+use replicarium_engine::world::{Command, ReadFrom};
+
+/// Whether a command is one fault. Chaos is not one, but each command that it gives can be.
+pub(super) fn is_fault(command: &Command) -> bool {
+    match command {
+        Command::BeginChaos { .. } | Command::SkewClock { offset_us: 0, drift_ppm: 0, .. } => false,
+        Command::RemoveServer { .. } => true,
+        command => command.is_fault(),
+    }
+}
+
+/// Whether a command breaks or restores particular links.
+pub(super) fn is_about_links(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::CutLink { .. }
+            | Command::CutOneWay { .. }
+            | Command::HealLink { .. }
+            | Command::SetLink { .. }
+            | Command::Partition { .. }
+    )
+}
+
+/// The command with other servers, link ends and zones in the place of those that it names.
+pub(super) fn retarget(
+    command: &Command,
+    mut node: impl FnMut(NodeId) -> NodeId,
+    zone: impl FnOnce(ZoneId) -> ZoneId,
+) -> Command {
+    let mut command = command.clone();
+    match &mut command {
+        Command::Crash { server }
+        | Command::Kill { server }
+        | Command::Restart { server }
+        | Command::Pause { server }
+        | Command::Resume { server }
+        | Command::Wipe { server }
+        | Command::Rot { server, .. }
+        | Command::SetDisk { server, .. }
+        | Command::SkewClock { server, .. }
+        | Command::RemoveServer { server }
+        | Command::Promote { server }
+        | Command::Read { from: ReadFrom::Server(server), .. } => {
+            if let NodeId::Server(other) = node(NodeId::Server(*server)) {
+                *server = other;
+            }
+        }
+        Command::CutLink { first, second }
+        | Command::HealLink { first, second }
+        | Command::CutOneWay { from: first, to: second }
+        | Command::SetLink { from: first, to: second, .. } => (*first, *second) = (node(*first), node(*second)),
+        Command::Partition { side, .. } => {
+            for member in side {
+                *member = node(*member);
+            }
+        }
+        Command::ZoneOutage { zone: named } | Command::ZoneReturn { zone: named } => *named = zone(*named),
+        _ => {}
+    }
+    command
+}
+
+/// The servers that a fault hits, given the zone of each server. A partition hits both sides alike, so it has none.
+pub(super) fn servers_hit(command: &Command, zones: &[ZoneId]) -> Vec<ServerId> {
+    let mut servers = Vec::new();
+    match command {
+        Command::Partition { .. } => {}
+        Command::ZoneOutage { zone } => {
+            servers.extend((1..).map(ServerId).zip(zones).filter(|(_, of)| *of == zone).map(|(server, _)| server));
+        }
+        command => {
+            let note = |node| {
+                if let NodeId::Server(server) = node {
+                    servers.push(server);
+                }
+                node
+            };
+            retarget(command, note, |zone| zone);
+        }
+    }
+    servers
+}
+
+/// What it takes for the node `added` to suffer and recover together with the node `model`: one or two commands in the
+/// place of this one. `zones` are those of the model and of the added node, if they are to fail together.
+pub(super) fn mirror(command: Command, model: NodeId, added: NodeId, zones: Option<(ZoneId, ZoneId)>) -> Vec<Command> {
+    match command {
+        Command::Partition { mut side, direction } => {
+            let is_inside = side.contains(&model);
+            side.retain(|node| *node != added);
+            side.extend(is_inside.then_some(added));
+            vec![Command::Partition { side, direction }]
+        }
+        Command::Promote { .. } | Command::Read { .. } | Command::RemoveServer { .. } => vec![command],
+        command => {
+            let zone = |zone| zones.filter(|(of_model, _)| *of_model == zone).map_or(zone, |(_, of_added)| of_added);
+            let copy = retarget(&command, |node| if node == model { added } else { node }, zone);
+            if copy == command { vec![command] } else { vec![command, copy] }
+        }
+    }
+}

@@ -1,0 +1,269 @@
+//! Variations of a run's failure. A change that saves a file in one run is a remedy only if it survives all of them.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use replicarium_engine::sim::{CoordinatorId, FileId, NodeId, ServerId, Span, Time, ZoneId};
+use replicarium_engine::world::{Command, EventKind};
+use replicarium_scenario::TimedCommand;
+
+use super::builder::list;
+use super::change::RemedyChange;
+use super::targets::{is_about_links, is_fault, mirror, retarget, servers_hit};
+use super::{Explanation, Trouble};
+use crate::session::{Session, Subject};
+
+/// One entry for each further seed: how much later the commands come that followed the lost acknowledgement. A change
+/// that only moves the acknowledgement past the fault fails when the fault moves too.
+const DELAYS_MS: [u64; 7] = [0, 250, 0, 5, 0, 20, 80];
+/// A run with more events than this is repeated under fewer seeds.
+const LONG_RUN_EVENTS: usize = 250_000;
+const LONG_RUN_SEEDS: usize = 2;
+/// In how many ways the faults are aimed at the servers that hold the file.
+const ROTATIONS: usize = 3;
+/// How many of a file's first events are read to find the servers that hold it.
+const PLACEMENT_EVENTS: usize = 500;
+
+/// One more run with a change.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Variation {
+    pub(super) seed: u64,
+    pub(super) delay: Span,
+    /// False for the run that checks that the change acknowledges writes in a healthy cluster.
+    pub(super) has_faults: bool,
+    rotation: usize,
+}
+
+/// The failure of the original run.
+#[derive(Clone, Debug)]
+pub(super) struct Failure {
+    seed: u64,
+    /// All commands, with times that count from the start. Chaos is replaced by its commands, because it would draw other
+    /// faults for another seed or cluster.
+    commands: Vec<TimedCommand>,
+    /// When the lost write was acknowledged.
+    acknowledged: Option<Time>,
+    further_seeds: usize,
+    zones: Vec<ZoneId>,
+    /// How many faults hit each server that ever was in the cluster.
+    hits: BTreeMap<ServerId, usize>,
+    /// The servers that held the file at first, unless it is on every server.
+    holders: Vec<ServerId>,
+    trouble: Trouble,
+}
+
+/// How a change alters the cluster, and so where the faults have to go.
+#[derive(Clone, Debug)]
+pub(super) struct Layout {
+    adds_server: bool,
+    adds_coordinators: bool,
+    zones: Vec<ZoneId>,
+    /// The servers that hold the file with the change. Empty if the change can't move it.
+    holders: Vec<ServerId>,
+}
+
+impl Failure {
+    /// `copies` is how many copies the file has, unless it is on every server.
+    pub(super) fn of(session: &Session, explanation: &Explanation, copies: Option<u8>) -> Self {
+        let since_start = |at: Time| Time::ZERO + at.max(session.start()).since(session.start());
+        let mut commands = session.command_history();
+        commands.retain(|timed| !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos));
+        for timed in &mut commands {
+            timed.at = since_start(timed.at);
+        }
+        let zones = session.scenario().settings.servers.clone();
+        let added = commands.iter().filter(|timed| matches!(timed.command, Command::AddServer { .. })).count();
+        let mut hits: BTreeMap<ServerId, usize> = (1..).take(zones.len() + added).map(|id| (ServerId(id), 0)).collect();
+        let faults = commands.iter().filter(|timed| is_fault(&timed.command));
+        for server in faults.flat_map(|timed| servers_hit(&timed.command, &zones)) {
+            hits.entry(server).and_modify(|count| *count += 1);
+        }
+        let mut events = explanation.steps.iter().filter_map(|step| session.events().find(step.event));
+        let done = events.find(|event| matches!(event.kind, EventKind::OperationDone { .. }));
+        Self {
+            seed: session.seed(),
+            commands,
+            acknowledged: done.filter(|_| explanation.trouble == Trouble::Lost).map(|event| since_start(event.at)),
+            further_seeds: if session.events().len() > LONG_RUN_EVENTS { LONG_RUN_SEEDS } else { DELAYS_MS.len() },
+            zones,
+            hits,
+            holders: copies.map_or_else(Vec::new, |copies| holders(session, &explanation.file, usize::from(copies))),
+            trouble: explanation.trouble,
+        }
+    }
+
+    /// The layout of the cluster in `changed`, which is the original run with these changes.
+    pub(super) fn layout(&self, changes: &[RemedyChange], changed: &Session, file: &str) -> Layout {
+        let adds_server = changes.contains(&RemedyChange::OneMoreServer);
+        let copies = changes.iter().find_map(|change| match change {
+            RemedyChange::Copies { copies } => Some(usize::from(*copies)),
+            _ => None,
+        });
+        // Another server on the ring can move a file, too.
+        let copies = copies.unwrap_or(if adds_server { self.holders.len() } else { 0 });
+        Layout {
+            adds_server,
+            adds_coordinators: changes.contains(&RemedyChange::ThreeCoordinators),
+            zones: changed.scenario().settings.servers.clone(),
+            holders: holders(changed, file, copies),
+        }
+    }
+
+    /// The runs that a change with this layout has to survive: under the original seed first, then under others.
+    pub(super) fn variations(&self, layout: &Layout) -> Vec<Variation> {
+        let rotations = if layout.holders.len() > self.holders.len() { layout.holders.len().min(ROTATIONS) } else { 1 };
+        let is_altered = layout.adds_server || layout.adds_coordinators || !layout.holders.is_empty();
+        let original = Variation { seed: self.seed, delay: Span::ZERO, has_faults: true, rotation: 0 };
+        let retargeted = (0..rotations).filter(|_| is_altered).map(|rotation| Variation { rotation, ..original });
+        let reseeded = (1..).zip(DELAYS_MS).zip((0..rotations).cycle()).map(|((offset, delay), rotation)| Variation {
+            seed: self.seed.wrapping_add(offset),
+            delay: if self.acknowledged.is_some() { Span::from_millis(delay) } else { Span::ZERO },
+            rotation,
+            ..original
+        });
+        retargeted.chain(reseeded.take(self.further_seeds)).collect()
+    }
+
+    /// The original run without its faults.
+    pub(super) fn healthy(&self) -> Variation {
+        Variation { seed: self.seed, delay: Span::ZERO, has_faults: false, rotation: 0 }
+    }
+
+    /// The commands of a variation, with times that count from the start.
+    pub(super) fn commands(&self, layout: &Layout, variation: Variation) -> Vec<TimedCommand> {
+        let mut commands = self.commands.clone();
+        commands.retain(|timed| variation.has_faults || !is_fault(&timed.command));
+        for timed in commands.iter_mut().filter(|timed| self.acknowledged.is_some_and(|at| timed.at >= at)) {
+            timed.at = timed.at + variation.delay;
+        }
+        commands = self.extend_to_added_server(commands, layout);
+        if layout.adds_coordinators {
+            let node = |number| NodeId::Coordinator(CoordinatorId(number));
+            for added in [2, 3] {
+                commands = mirror_links(commands, node(1), node(added));
+            }
+        }
+        self.aim_at_holders(commands, layout, variation.rotation)
+    }
+
+    /// How a change with this layout was tested, as a sentence.
+    pub(super) fn confirmation(&self, layout: &Layout) -> String {
+        let mut sentences = vec![format!("It also works under {} other seeds.", self.further_seeds)];
+        if !layout.holders.is_empty() {
+            let mut holders = layout.holders.clone();
+            holders.sort_unstable();
+            sentences.push(format!("It still works when the faults are aimed at the copies on {}.", list(&holders)));
+        }
+        let is_hit = self.extend_to_added_server(self.commands.clone(), layout) != self.commands;
+        if let Some(model) = self.model_of_added_server(layout).filter(|_| is_hit) {
+            sentences.push(format!("It still works when the faults of {model} also hit the new server."));
+        }
+        sentences.join(" ")
+    }
+
+    /// An added server must not fare better than every other server, so it shares the faults of the least affected one.
+    /// The faults of a lone server say nothing about a second one.
+    fn model_of_added_server(&self, layout: &Layout) -> Option<ServerId> {
+        self.least_hit(self.hits.keys().copied()).filter(|_| layout.adds_server && self.hits.len() > 1)
+    }
+
+    fn extend_to_added_server(&self, commands: Vec<TimedCommand>, layout: &Layout) -> Vec<TimedCommand> {
+        let Some(model) = self.model_of_added_server(layout) else { return commands };
+        let added = self.hits.keys().next_back().map_or(model, |last| ServerId(last.0.saturating_add(1)));
+        let zones = zone_of(&self.zones, model).zip(layout.zones.last().copied());
+        // A second zone does cure the unavailability of a cluster in one zone. But an outage only loses writes that are
+        // not on disk, and another zone does not put them there.
+        let zones = zones.filter(|(zone, _)| self.trouble.is_loss() || self.zones.iter().any(|of| of != zone));
+        expand(commands, |command| mirror(command, model.into(), added.into(), zones))
+    }
+
+    fn least_hit(&self, servers: impl Iterator<Item = ServerId>) -> Option<ServerId> {
+        servers.min_by_key(|server| (self.hits.get(server), Reverse(*server)))
+    }
+
+    /// Moves the faults from the servers that held the file to those that hold it with the change.
+    fn aim_at_holders(&self, commands: Vec<TimedCommand>, layout: &Layout, rotation: usize) -> Vec<TimedCommand> {
+        if layout.holders.is_empty() {
+            return commands;
+        }
+        let mut targets = layout.holders.clone();
+        targets.rotate_left(rotation);
+        let moves = || self.holders.iter().copied().zip(targets.iter().copied());
+        let servers = permutation(moves().map(|(from, to)| (NodeId::Server(from), NodeId::Server(to))));
+        let zones =
+            permutation(moves().filter_map(|(from, to)| zone_of(&layout.zones, from).zip(zone_of(&layout.zones, to))));
+        let node = |node| servers.get(&node).copied().unwrap_or(node);
+        let zone = |zone| zones.get(&zone).copied().unwrap_or(zone);
+        let mut commands = expand(commands, |command| vec![retarget(&command, node, zone)]);
+        // A primary that was cut off from all its replicas is cut off from the added ones too.
+        if let Some(model) = self.least_hit(self.holders.iter().skip(1).copied()) {
+            for added in targets.iter().skip(self.holders.len()) {
+                commands = mirror_links(commands, node(model.into()), NodeId::Server(*added));
+            }
+        }
+        commands
+    }
+}
+
+fn expand(commands: Vec<TimedCommand>, replace: impl Fn(Command) -> Vec<Command>) -> Vec<TimedCommand> {
+    let replaced =
+        |TimedCommand { at, command }| replace(command).into_iter().map(move |command| TimedCommand { at, command });
+    commands.into_iter().flat_map(replaced).collect()
+}
+
+fn mirror_links(commands: Vec<TimedCommand>, model: NodeId, added: NodeId) -> Vec<TimedCommand> {
+    expand(
+        commands,
+        |command| if is_about_links(&command) { mirror(command, model, added, None) } else { vec![command] },
+    )
+}
+
+fn zone_of(zones: &[ZoneId], server: ServerId) -> Option<ZoneId> {
+    zones.get(usize::from(server.0).checked_sub(1)?).copied()
+}
+
+/// A permutation that makes these moves. What it doesn't list stays in place.
+fn permutation<T: Copy + Ord>(moves: impl Iterator<Item = (T, T)>) -> BTreeMap<T, T> {
+    let mut images: BTreeMap<T, T> = BTreeMap::new();
+    for (from, to) in moves {
+        let displaced = images.iter().find(|(_, image)| **image == to).map_or(to, |(source, _)| *source);
+        let freed = images.get(&from).copied().unwrap_or(from);
+        images.insert(displaced, freed);
+        images.insert(from, to);
+    }
+    images
+}
+
+/// The first `count` servers that held a file, starting with its primary.
+fn holders(session: &Session, name: &str, count: usize) -> Vec<ServerId> {
+    let is_named = |file: &FileId| session.file_name(*file) == name;
+    let Some(file) = session.world.files().find(is_named) else { return Vec::new() };
+    let events = session.events().about(Subject::File(file)).take(PLACEMENT_EVENTS);
+    let stored = events.filter_map(|event| match event.kind {
+        EventKind::UpdateLogged { server, .. } | EventKind::UpdateOnDisk { server, .. } => Some(server),
+        _ => None,
+    });
+    let members = session.world.ledger_row(file).copies.into_iter().map(|(server, _)| server);
+    let mut holders = Vec::new();
+    for server in stored.chain(members) {
+        if holders.len() == count {
+            break;
+        }
+        if !holders.contains(&server) {
+            holders.push(server);
+        }
+    }
+    holders
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_permutation_makes_its_moves_and_maps_no_two_servers_to_one() {
+        assert_eq!(permutation([(1, 2)].into_iter()), BTreeMap::from([(1, 2), (2, 1)]));
+        assert_eq!(permutation([(1, 2), (2, 3)].into_iter()), BTreeMap::from([(1, 2), (2, 3), (3, 1)]));
+        assert_eq!(permutation([(1, 1), (2, 3)].into_iter()), BTreeMap::from([(1, 1), (2, 3), (3, 2)]));
+    }
+}
