@@ -112,3 +112,38 @@ fn two_logs_agree_up_to_the_last_place_of_a_common_epoch() {
     assert_eq!(store.last_index_agreeing(Epoch(3), 3), Some(3));
     assert_eq!(store.last_index_agreeing(Epoch(0), 4), Some(0));
 }
+
+/// Two primaries that don't know of each other give the same version number to different writes.
+fn copy_of_another_write(index: u64) -> Copy {
+    Copy { write: WriteId { operation: OperationId(99), attempt: 0 }, ..update(2, index).copy() }
+}
+
+#[test]
+fn a_corrupt_copy_is_repaired_only_from_a_copy_of_the_same_write() {
+    let mut store = store(&[(1, 1)], 64);
+    assert!(store.rot(FileId(0), 5));
+    let corrupt = store.clone();
+    assert!(!store.repair(FileId(0), &copy_of_another_write(1)));
+    assert_eq!(store, corrupt);
+    assert!(store.repair(FileId(0), &update(1, 1).copy()));
+    assert_eq!(store.files()[&FileId(0)], update(1, 1).copy());
+}
+
+#[test]
+fn a_corrupt_copy_repairs_nothing() {
+    let (mut own, mut other) = (store(&[(1, 1)], 64), store(&[(1, 1)], 64));
+    assert!(own.rot(FileId(0), 5) && other.rot(FileId(0), 6));
+    let (before, mut shown) = (own.clone(), own.files().clone());
+    assert!(!mend(&mut own, &mut shown, FileId(0), &other.files()[&FileId(0)]));
+    assert_eq!((&own, &shown), (&before, before.files()));
+}
+
+#[test]
+fn a_repair_leaves_the_earlier_version_that_readers_still_see() {
+    let mut store = store(&[(1, 1)], 64);
+    let mut shown = store.files().clone();
+    store.append(update(1, 2), 64);
+    assert!(store.rot(FileId(0), 5));
+    assert!(mend(&mut store, &mut shown, FileId(0), &update(1, 2).copy()));
+    assert_eq!((&store.files()[&FileId(0)], &shown[&FileId(0)]), (&update(1, 2).copy(), &update(1, 1).copy()));
+}
