@@ -9,4 +9,5 @@ mod chaos;
 mod layers;
 mod policy;
 mod released;
+mod protocols;
 mod why;

@@ -89,7 +89,7 @@ pub const FAILED: [Failed; 111] = [
     (Family::Anything, 3_434_486_652, Some((Mutation::DenyUnderWay, "refused-means-not-done"))),
     (Family::Anything, 3_434_494_505, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Anything, 3_434_503_664, Some((Mutation::AnswerWithoutAcks, "ack-means-what-it-says"))),
-    (Family::Anything, 3_435_551_979, Some((Mutation::CountNewDisk, "acknowledged-is-kept"))),
+    (Family::Anything, 3_435_551_979, None),
     (Family::Anything, 3_436_363_183, Some((Mutation::PromoteStale, "acknowledged-is-kept"))),
     (Family::Anything, 3_437_219_646, Some((Mutation::ElectUnasked, "promoted-for-a-cause"))),
     (Family::Anything, 3_438_098_444, Some((Mutation::RepeatTwice, "a-key-is-done-once"))),

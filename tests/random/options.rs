@@ -161,7 +161,8 @@ impl Options {
         let factor = 1 + u8::try_from(stream.below(u64::from(server_count.min(4)))).expect("few copies");
         let placement = if one_in(stream, 3) { Placement::Ring { factor } } else { Placement::EveryServer };
         let least_copies = if let Placement::Ring { factor } = placement { usize::from(factor) } else { servers.len() };
-        let policy = policy(stream, family.base(), least_copies);
+        let mut policy = policy(stream, family.base(), least_copies);
+        policy.control.unclean_election = has_unclean_election(family, seed);
         let clients = vec![client(stream, None, placement), workload_client(stream, placement)];
         let service_time = if one_in(stream, 4) { Span::from_micros(100 + stream.below(1_500)) } else { Span::ZERO };
         let settings = WorldSettings {
@@ -228,6 +229,11 @@ impl Options {
         let (seed, family) = (self.seed, self.family.name());
         format!("REPLICARIUM_SEED={seed} cargo test --no-default-features --test random {family} -- --exact")
     }
+}
+
+/// In one run of three; a stream of its own leaves all other draws as they are.
+fn has_unclean_election(family: Family, seed: u64) -> bool {
+    one_in(&mut Streams::new(seed).stream(Purpose::Chaos, (u64::MAX - 29, family as u64)), 3)
 }
 
 /// In some runs disks are so small that they can be full; a stream of its own leaves all other draws as they are.

@@ -21,6 +21,7 @@ files![
     "slow-disk",
     "semi-sync",
     "min-in-sync",
+    "unclean-election",
     "ack-in-memory",
     "paused-primary",
     "split-brain",

@@ -15,12 +15,13 @@ const LIKENESS_MIN: f64 = 0.7;
 type Names = (&'static str, &'static str, &'static [&'static str]);
 
 /// The rules by which failures are handled, as far as they can change while a cluster runs.
-const CONTROL: [Names; 5] = [
+const CONTROL: [Names; 6] = [
     ("policy", "failover", &["failover"]),
     ("policy", "checksums", &["checksums", "checksum"]),
     ("policy", "detector", &["detector", "suspect after"]),
     ("policy", "scrub_every", &["scrub_every", "scrub every", "scrub"]),
     ("policy", "repair_after", &["repair_after", "repair after"]),
+    ("policy", "unclean_election", &["unclean_election", "unclean election"]),
 ];
 
 /// Settings that hold from the beginning of a run.
@@ -180,7 +181,7 @@ pub(super) fn nearest(
 fn written(setting: &Setting, value: &str) -> String {
     let plain = value.trim_matches('"');
     let choice = setting.offered.map(|offered| offered.choice);
-    let is_switch = setting.name == "checksums" || choice == Some(Choice::Switch);
+    let is_switch = ["checksums", "unclean_election"].contains(&setting.name) || choice == Some(Choice::Switch);
     let called = |(_, label): &&(&str, &str)| label.eq_ignore_ascii_case(plain);
     if let Some((value, _)) = choice.and_then(|choice| choice.values().iter().find(called)) {
         return (*value).to_owned();

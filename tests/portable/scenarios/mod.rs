@@ -158,7 +158,7 @@ fn a_setting_is_made_over_the_file_s_own_and_complaints_name_it() {
 }
 
 /// Each scenario with what its lesson rests on taken away: then something that it expects does not happen.
-const TAKEN_AWAY: [(&str, &[(&str, &str)]); 34] = [
+const TAKEN_AWAY: [(&str, &[(&str, &str)]); 35] = [
     ("three-copies", &[("cluster.servers", "1")]),
     ("at-work", &[("cluster.servers", "1")]),
     ("ack-none", &[("cluster.servers", "1")]),
@@ -168,6 +168,7 @@ const TAKEN_AWAY: [(&str, &[(&str, &str)]); 34] = [
     ("slow-disk", &[("protocol.acks", "1")]),
     ("semi-sync", &[("protocol.when_short", "wait")]),
     ("min-in-sync", &[("protocol.min_in_sync", "1")]),
+    ("unclean-election", &[("policy.unclean_election", "false")]),
     ("ack-in-memory", &[("protocol.ack_when", "on disk")]),
     ("paused-primary", &[("protocol.fencing", "false")]),
     ("split-brain", &[("protocol.fencing", "true")]),

@@ -85,6 +85,7 @@ fn control(policy: &ControlPolicy) -> Fields {
     fields.say_some("scrub_every", policy.scrub_every.map(span));
     fields.say_unusual("repair_after", policy.repair_after, usual.repair_after, span);
     fields.say_unusual("repairs_at_once", policy.repairs_at_once, usual.repairs_at_once, number);
+    fields.say_unusual("unclean_election", policy.unclean_election, usual.unclean_election, yes_or_no);
     fields
 }
 

@@ -43,6 +43,9 @@ pub struct Membership {
     /// Servers that could have acknowledged updates when they were taken out of the cluster, or when they lost their disk
     /// and were not to stay: they count as holders until the primary says that enough of the others have everything.
     pub departed: BTreeSet<ServerId>,
+    /// Servers that dropped out of the group because they were silent, each with the number of the disk that it had then.
+    /// They may have the only copies once every in-sync disk is lost.
+    pub absent: BTreeMap<ServerId, u32>,
     /// The disk and the start of each member that the decision was made for. A later leader of the coordinator
     /// knows by it who has forgotten something since, and a primary that has doesn't take it for its own.
     pub incarnations: BTreeMap<ServerId, Incarnation>,

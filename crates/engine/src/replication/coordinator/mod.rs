@@ -13,8 +13,9 @@
 //! unless the disks of all in-sync servers are known to be lost or an operator insists; with manual failover nobody but
 //! an operator names another primary than the one there was, except that one that is to go hands over; a server learns of a
 //! decision only once a majority of the nodes has it on disk, and so does who watches. When no in-sync disk is left,
-//! the most up-to-date of all that answer is named. **Does not promise** progress while too few
-//! in-sync servers, or no majority of its own nodes, answer.
+//! it waits for every server that may still have the group's data and names the most up-to-date; with `unclean_election` it
+//! names the most up-to-date of those that answer. **Does not promise** progress while too few of those servers, or no
+//! majority of its own nodes, answer.
 
 mod cluster;
 mod configuration;

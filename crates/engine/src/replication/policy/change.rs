@@ -23,6 +23,8 @@ pub enum ControlChange {
     ScrubEvery(Option<Span>),
     /// How long a server must be suspected until its copies are made anew.
     RepairAfter(Span),
+    /// Whether a server may be promoted while another that may have more of the data is away.
+    UncleanElection(bool),
 }
 
 impl Rule<ControlPolicy> for ControlChange {
@@ -33,6 +35,7 @@ impl Rule<ControlPolicy> for ControlChange {
             Self::Detector(detector) => policy.detector = detector,
             Self::ScrubEvery(every) => policy.scrub_every = every,
             Self::RepairAfter(after) => policy.repair_after = after,
+            Self::UncleanElection(is_on) => policy.unclean_election = is_on,
         }
     }
 
@@ -43,6 +46,7 @@ impl Rule<ControlPolicy> for ControlChange {
             Self::Detector(detector) => policy.detector == detector,
             Self::ScrubEvery(every) => policy.scrub_every == every,
             Self::RepairAfter(after) => policy.repair_after == after,
+            Self::UncleanElection(is_on) => policy.unclean_election == is_on,
         }
     }
 
@@ -53,14 +57,14 @@ impl Rule<ControlPolicy> for ControlChange {
                 threshold_tenths > 0 && is_time(deviation_min) && pause_accepted <= *SPANS.end()
             }
             Self::RepairAfter(after) => after <= *SPANS.end(),
-            Self::Failover(_) | Self::Checksums(_) | Self::ScrubEvery(None) => true,
+            Self::Failover(_) | Self::Checksums(_) | Self::ScrubEvery(None) | Self::UncleanElection(_) => true,
         }
     }
 
     fn changes_promises(self) -> bool {
         match self {
             Self::Failover(_) | Self::Checksums(_) => true,
-            Self::Detector(_) | Self::ScrubEvery(_) | Self::RepairAfter(_) => false,
+            Self::Detector(_) | Self::ScrubEvery(_) | Self::RepairAfter(_) | Self::UncleanElection(_) => false,
         }
     }
 
@@ -71,6 +75,7 @@ impl Rule<ControlPolicy> for ControlChange {
             Self::Detector(_) => "detector",
             Self::ScrubEvery(_) => "scrub_every",
             Self::RepairAfter(_) => "repair_after",
+            Self::UncleanElection(_) => "unclean_election",
         }
     }
 
@@ -86,6 +91,7 @@ impl Rule<ControlPolicy> for ControlChange {
             Self::ScrubEvery(None) => "scrubbing to off".to_owned(),
             Self::ScrubEvery(Some(every)) => format!("scrubbing to one copy every {}", time(every)),
             Self::RepairAfter(after) => format!("the wait before a repair to {}", time(after)),
+            Self::UncleanElection(is_on) => format!("unclean election to {}", if is_on { "on" } else { "off" }),
         }
     }
 }
@@ -100,6 +106,7 @@ impl ControlPolicy {
             "detector" => Some(ControlChange::Detector(self.detector)),
             "scrub_every" => Some(ControlChange::ScrubEvery(self.scrub_every)),
             "repair_after" => Some(ControlChange::RepairAfter(self.repair_after)),
+            "unclean_election" => Some(ControlChange::UncleanElection(self.unclean_election)),
             _ => None,
         }
     }

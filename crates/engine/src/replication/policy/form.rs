@@ -123,6 +123,10 @@ table!(ControlPolicy {
     repair_after: Delay,
     /// How many servers may be brought up to date at once for a repair, over all groups; usually 2.
     repairs_at_once: AtLeastOne,
+    /// What happens when no in-sync server has its disk any more. With false, the default, the coordinator waits for every
+    /// server that may still have the data. With true it promotes the best server that answers, even an empty one, and the
+    /// others discard their copies when they return.
+    unclean_election: bool,
 });
 
 /// The rules as they are written. With what the detector reckons depends on the heartbeats, which may be read after it.

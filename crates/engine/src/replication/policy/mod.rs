@@ -42,6 +42,10 @@ pub struct ControlPolicy {
     pub repair_after: Span,
     /// How many servers may be brought up to date at once for a repair, over all groups.
     pub repairs_at_once: usize,
+    /// Whether a group that has lost all its in-sync servers promotes the best server that answers, without waiting for the
+    /// others that may still have its data (Kafka's `unclean.leader.election.enable`).
+    #[serde(default)]
+    pub unclean_election: bool,
 }
 
 impl Default for ControlPolicy {
@@ -55,6 +59,7 @@ impl Default for ControlPolicy {
             scrub_every: None,
             repair_after: Span::from_millis(1_000),
             repairs_at_once: 2,
+            unclean_election: false,
         }
     }
 }
@@ -87,7 +92,8 @@ impl ControlPolicy {
         let lease = self.read_lease.map(|lease| ("Read lease", format!("{} ms", milliseconds(lease))));
         let checksums = (!self.checksums).then(|| ("Checksums", "not checked".to_owned()));
         let scrub = self.scrub_every.map(|every| ("Scrub", format!("a copy every {} ms", milliseconds(every))));
-        [lease, checksums, scrub].into_iter().flatten().collect()
+        let unclean = self.unclean_election.then(|| ("Unclean election", "allowed".to_owned()));
+        [lease, checksums, scrub, unclean].into_iter().flatten().collect()
     }
     /// Each rule as it is in the one of the two that promises less by it.
     #[must_use]
@@ -97,6 +103,7 @@ impl ControlPolicy {
             checksums: self.checksums && other.checksums,
             failover: either(|policy| policy.failover == Failover::Manual).failover,
             scrub_every: either(|policy| policy.scrub_every.is_none()).scrub_every,
+            unclean_election: self.unclean_election || other.unclean_election,
             ..self
         }
     }

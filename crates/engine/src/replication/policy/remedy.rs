@@ -20,6 +20,8 @@ pub enum ControlRemedy {
     Scrub,
     /// A primary answers reads only while the coordinator confirms it.
     ReadLease,
+    /// The coordinator waits for every server that may still have the data.
+    CleanElection,
 }
 
 impl ControlPolicy {
@@ -32,6 +34,7 @@ impl ControlPolicy {
             (is_manual, ControlRemedy::AutomaticFailover),
             (self.scrub_every.is_none(), ControlRemedy::Scrub),
             (self.read_lease.is_none(), ControlRemedy::ReadLease),
+            (self.unclean_election, ControlRemedy::CleanElection),
         ];
         offers.into_iter().filter(|(is_useful, _)| *is_useful).map(|(_, remedy)| remedy).collect()
     }
@@ -44,6 +47,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
             Self::AutomaticFailover => policy.failover = Failover::Automatic,
             Self::Scrub => policy.scrub_every = Some(SCRUB_EVERY),
             Self::ReadLease => policy.read_lease = Some(READ_LEASE),
+            Self::CleanElection => policy.unclean_election = false,
         }
     }
 
@@ -53,6 +57,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
             Self::AutomaticFailover => "failover",
             Self::Scrub => "scrub_every",
             Self::ReadLease => "read_lease",
+            Self::CleanElection => "unclean_election",
         }
     }
 
@@ -60,7 +65,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
         match self {
             Self::Checksums => Price::NextToNothing,
             Self::AutomaticFailover | Self::Scrub => Price::Trust,
-            Self::ReadLease => Price::Refusals,
+            Self::ReadLease | Self::CleanElection => Price::Refusals,
         }
     }
 
@@ -70,6 +75,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
             Self::AutomaticFailover => "an unneeded failover whenever the failure detector is wrong",
             Self::Scrub => "background reads",
             Self::ReadLease => "refused reads while the coordinator is out of reach",
+            Self::CleanElection => "an outage until the servers that may have the data return",
         }
     }
 
@@ -79,6 +85,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
             Self::AutomaticFailover => "let the coordinator name the new primary".to_owned(),
             Self::Scrub => format!("check a copy for rot every {} ms", SCRUB_EVERY.as_micros() / 1_000),
             Self::ReadLease => format!("give primaries a read lease of {} ms", READ_LEASE.as_micros() / 1_000),
+            Self::CleanElection => "turn unclean election off".to_owned(),
         }
     }
 }

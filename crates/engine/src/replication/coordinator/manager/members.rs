@@ -80,6 +80,9 @@ impl Manager {
     ) {
         let Some(state) = self.groups.get_mut(&group) else { return };
         let was_joining = state.membership.joining.remove(&server);
+        if was_joining {
+            state.mark_absent(cluster, server);
+        }
         let is_awaited =
             state.election.as_ref().is_some_and(|election| election.candidates() == Candidates::OldPrimary(server));
         let hands_over = state.election.as_ref().is_some_and(|election| election.awaits_hand_over_of(server));
@@ -103,6 +106,7 @@ impl Manager {
             // not: the one that has all acknowledged updates could be among them.
             let leaves = cluster.acks(group).let_silent_servers_leave() && state.membership.in_sync.remove(&server);
             if leaves {
+                state.mark_absent(cluster, server);
                 if state.membership.leaving.remove(&server) {
                     self.plan_due.insert(group);
                 }
@@ -117,6 +121,10 @@ impl Manager {
     pub fn on_new_start(&mut self, cluster: Cluster<'_>, server: ServerId, new_disk: bool, out: &mut CoordinatorOut) {
         if new_disk {
             self.forget_in_effect(server);
+        }
+        // Servers outside a group promise too, once none is in sync.
+        for election in self.groups.values_mut().filter_map(|state| state.election.as_mut()) {
+            election.forget(server);
         }
         for group in self.groups_of(server) {
             self.forget_in_group(cluster, group, server, new_disk, out);

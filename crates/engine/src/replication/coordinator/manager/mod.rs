@@ -50,6 +50,23 @@ impl ManagedGroup {
             hand_over_after: Time::ZERO,
         }
     }
+
+    /// A member drops out of the group, and keeps what is on its disk.
+    fn mark_absent(&mut self, cluster: Cluster<'_>, server: ServerId) {
+        self.membership.absent.insert(server, cluster.incarnation(server).disk);
+    }
+
+    /// If every in-sync disk is lost, the servers that may still have some of the group's data.
+    fn last_holders<'a>(&'a self, cluster: Cluster<'a>) -> impl Iterator<Item = ServerId> + 'a {
+        let membership = &self.membership;
+        // A new leader of the coordinator assumes the first disk until it hears the server.
+        let has_disk = move |(server, disk): &(&ServerId, &u32)| {
+            cluster.has(**server) && cluster.incarnation(**server).disk <= **disk
+        };
+        let absent = membership.absent.iter().filter(has_disk).map(|(server, _)| server);
+        let all = membership.in_sync.is_empty().then(|| membership.joining.iter().chain(absent).copied());
+        all.into_iter().flatten()
+    }
 }
 
 /// All groups that have a primary, and what their members are allowed.
@@ -218,6 +235,7 @@ impl Manager {
             let membership = &state.membership;
             let has_part = membership.has(server)
                 || membership.forgetful.contains(&server)
+                || state.last_holders(cluster).any(|holder| holder == server)
                 || cluster.wanted(**group).contains(&server);
             let in_vain = state.election.as_ref().is_some_and(Election::may_be_in_vain);
             **group == main || (has_part && (state.waits_for_operator || in_vain))
@@ -247,6 +265,9 @@ impl Manager {
         let membership = &mut state.membership;
         membership.number = self.last_number;
         let (in_sync, joining) = (&membership.in_sync, &membership.joining);
+        membership
+            .absent
+            .retain(|server, _| cluster.has(*server) && !in_sync.contains(server) && !joining.contains(server));
         debug_assert!(in_sync.is_disjoint(joining), "who is in sync does not catch up");
         debug_assert!(in_sync.is_disjoint(&membership.forgetful), "who has lost its disk is not in sync");
         debug_assert!(membership.leaving.is_subset(in_sync), "only who is in sync has to ask whether it may leave");

@@ -3,8 +3,8 @@
 use crate::replication::mutation::{Mutation, broken};
 use std::collections::BTreeSet;
 
-use super::Manager;
 use super::election::Candidates;
+use super::{ManagedGroup, Manager};
 use crate::replication::GroupPlacement;
 use crate::replication::coordinator::CoordinatorOut;
 use crate::replication::coordinator::cluster::Cluster;
@@ -174,7 +174,10 @@ impl Manager {
     /// Tells of servers that are to be taken out and that no group needs any more.
     fn report_drained(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) {
         for (server, _) in cluster.configuration.servers.iter().filter(|(_, place)| place.draining) {
-            let is_needed = self.groups.values().any(|state| state.membership.has(*server));
+            let needs = |state: &ManagedGroup| {
+                state.membership.has(*server) || state.last_holders(cluster).any(|holder| holder == *server)
+            };
+            let is_needed = self.groups.values().any(needs);
             if !is_needed && self.drained.insert(*server) {
                 out.tell(None, CoordinatorNote::Drained(*server));
             }

@@ -279,9 +279,13 @@ impl Manager {
         let promised: Vec<(ServerId, Position)> = election.promised().filter(counts).collect();
         let acks = cluster.acks(group);
         let needed = acks.promises_needed(membership.holders()).min(membership.in_sync.len().max(1));
-        let enough = only.is_some() || promised.len() >= needed;
+        // Whoever is promoted makes the others discard what it lacks, so all that may have the data must be heard (KIP-966).
+        let may_skip_holders = cluster.policy().unclean_election || !cluster.keeps_files(group);
+        let has_answered = |server: ServerId| election.has_promised(server) && cluster.is_heard(server);
+        let has_heard_holders = may_skip_holders || state.last_holders(cluster).all(has_answered);
+        let enough = only.is_some() || (promised.len() >= needed && has_heard_holders);
         let wanted: BTreeSet<ServerId> = cluster.wanted(group).into_iter().collect();
-        let all_have_all = acks == Acks::All;
+        let all_have_all = acks == Acks::All && !membership.in_sync.is_empty();
         let is_handed_over = match election.candidates() {
             Candidates::AfterHandOver(primary) => !election.awaits_hand_over_of(primary),
             Candidates::InSync | Candidates::Named(_) | Candidates::OldPrimary(_) => true,
@@ -335,7 +339,9 @@ impl Manager {
         let all_count = matches!(cluster.acks(group), Acks::Count(_)) || !keeps_data;
         // With a fixed number of acks every holder stays a member, since it may be needed again; else only
         // those stay in sync that have exactly what the new primary has.
-        membership.in_sync.retain(|other| all_count || (alive.contains(other) && as_far(other)));
+        let stays = |other: &ServerId| all_count || (alive.contains(other) && as_far(other));
+        let dropped: Vec<ServerId> = membership.in_sync.iter().copied().filter(|other| !stays(other)).collect();
+        membership.in_sync.retain(stays);
         membership.in_sync.insert(server);
         membership.forgetful.remove(&server);
         membership.leaving.clear();
@@ -345,6 +351,9 @@ impl Manager {
         membership.joining = wanted.iter().chain(&before).filter(may_join).copied().collect();
         membership.epoch = election.epoch();
         membership.primary = Some(server);
+        for other in dropped {
+            state.mark_absent(cluster, other);
+        }
         let by_hand = matches!(election.candidates(), Candidates::Named(_));
         out.tell(
             Some(group),

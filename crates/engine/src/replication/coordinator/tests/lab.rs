@@ -57,6 +57,8 @@ pub struct Lab {
     pub led: Option<ServerId>,
     /// Who has lost its disk, or was taken out, since the last decision.
     pub forgot: BTreeSet<ServerId>,
+    /// Each server that was ever a member by a decision, and the disk that it had in the last such decision.
+    pub had_part: BTreeMap<ServerId, u32>,
     /// Whom an operator has named since the last decision.
     pub named: Option<ServerId>,
     pub notes: Vec<(Time, CoordinatorNote)>,
@@ -127,6 +129,7 @@ impl Lab {
             searched: None,
             led: None,
             forgot: BTreeSet::new(),
+            had_part: BTreeMap::new(),
             named: None,
             notes: Vec::new(),
         };
@@ -146,6 +149,10 @@ impl Lab {
             laws::check(self, &before, after, cause);
             self.forgot.clear();
             self.named = None;
+        }
+        if let Some(membership) = self.node.membership(GROUP) {
+            self.had_part
+                .extend(membership.incarnations.iter().map(|(server, incarnation)| (*server, incarnation.disk)));
         }
         self.led = self.node.membership(GROUP).and_then(|membership| membership.primary).or(self.led);
         for effect in out.effects {

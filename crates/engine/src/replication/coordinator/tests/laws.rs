@@ -137,8 +137,13 @@ fn check_leadership(
             .collect();
         let needed = lab.acks().promises_needed(holders(before).len()).min(in_sync.len()).max(1);
         assert!(voters.len() >= needed, "{} promises are too few, of {needed}: {}", voters.len(), context());
+        if in_sync.is_empty() && lab.spec().keeps_files() && !lab.policy.control.unclean_election {
+            let kept_disk = |server: &&ServerId| lab.had_part.get(*server) == Some(&lab.known(**server).disk);
+            let skipped = lab.wanted().iter().filter(kept_disk).find(|server| promised(server).is_none()).copied();
+            assert_eq!(skipped, None, "a server that may have the data was not heard: {}", context());
+        }
         let stays = |server: &ServerId| lab.wanted().contains(server);
-        let all_have_all = lab.acks() == Acks::All;
+        let all_have_all = lab.acks() == Acks::All && !in_sync.is_empty();
         let rank = |(server, last): &(ServerId, Position)| (all_have_all && stays(server), *last, stays(server));
         let best = voters.iter().map(rank).max();
         assert!(best == Some(rank(&(primary, last))), "{primary} is not the best of {voters:?}: {}", context());

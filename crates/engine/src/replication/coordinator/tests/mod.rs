@@ -7,6 +7,7 @@ mod consensus;
 mod consensus_rules;
 mod drawn;
 mod lab;
+mod last_holders;
 mod laws;
 mod members;
 mod operator;

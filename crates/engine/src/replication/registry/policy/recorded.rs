@@ -25,6 +25,7 @@ pub(super) enum Recorded {
     ScrubEvery(Option<Span>),
     RepairAfter(Span),
     Own(OwnChange),
+    UncleanElection(bool),
 }
 
 impl From<PolicyChange> for Recorded {
@@ -36,6 +37,7 @@ impl From<PolicyChange> for Recorded {
                 ControlChange::Detector(detector) => Self::Detector(detector),
                 ControlChange::ScrubEvery(every) => Self::ScrubEvery(every),
                 ControlChange::RepairAfter(after) => Self::RepairAfter(after),
+                ControlChange::UncleanElection(is_on) => Self::UncleanElection(is_on),
             },
             Ok(OwnChange::PrimaryReplica(change)) => match change {
                 SettingChange::Acks(acks) => Self::Acks(acks),
@@ -66,6 +68,7 @@ impl From<Recorded> for PolicyChange {
             Recorded::ScrubEvery(every) => Self::Control(ControlChange::ScrubEvery(every)),
             Recorded::RepairAfter(after) => Self::Control(ControlChange::RepairAfter(after)),
             Recorded::Own(own) => own.change(),
+            Recorded::UncleanElection(is_on) => Self::Control(ControlChange::UncleanElection(is_on)),
         }
     }
 }
