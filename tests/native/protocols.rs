@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replicarium::replication::{ControlChange, PolicyChange};
 use replicarium::session::{Fulfilment, Scenario, Session};
-use replicarium::sim::Span;
+use replicarium::sim::{ServerId, Span};
 use replicarium::world::Command;
 
 const HEAD: &str = "version = 2\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\nuntil = \"6 s\"\n";
@@ -93,5 +93,42 @@ fn turning_unclean_election_on_ends_the_wait_and_a_link_replays_that() {
         assert!(!is_electing(&session));
         let replayed = Session::from_link(&session.to_link()).expect("the link opens");
         assert_eq!(replayed.trace_hash(), session.trace_hash());
+    }
+}
+
+const WRITER: &str = "[[clients]]\nworkload = { rate = 20, read_percent = 0, files = 1, until = \"3 s\" }\n";
+const NO_FAILED_OPERATION: [&str; 2] =
+    ["count = \"operations refused\"\nat_most = 0", "count = \"operations with an open outcome\"\nat_most = 0"];
+
+#[test]
+fn a_busy_primary_or_head_finishes_its_updates_and_hands_over() {
+    let expected = [&["in_sync = [\"S2\", \"S3\"]", NOTHING_LOST][..], &NO_FAILED_OPERATION].concat();
+    let manual = "[policy]\nfailover = \"manual\"\n";
+    for rules in [CHAIN, PRIMARY_REPLICA, "[protocol]\nacks = 1\n", "[protocol]\nacks = \"none\"\n", manual] {
+        assert_holds(&scenario(&format!("{rules}{WRITER}"), &[(1_000, "remove_server = \"S1\"")], &expected), 30);
+    }
+}
+
+#[test]
+fn a_primary_keeps_serving_if_the_coordinator_crashes_during_its_hand_over() {
+    let plan = [
+        (1_000, "remove_server = \"S1\""),
+        (1_001, "crash_coordinator = \"coordinator\""),
+        (2_500, "write = { file = \"a\", text = \"two\" }"),
+        (4_000, "restart_coordinator = \"coordinator\""),
+    ];
+    let expected = ["time = \"3.9 s\"\nfile = \"a\"\nacknowledged = 2", "in_sync = [\"S2\", \"S3\"]", NOTHING_LOST];
+    for protocol in [CHAIN, PRIMARY_REPLICA] {
+        assert_holds(&scenario(protocol, &plan, &expected), 5);
+    }
+}
+
+#[test]
+fn the_only_in_sync_server_cannot_be_removed() {
+    for protocol in [CHAIN, PRIMARY_REPLICA] {
+        let mut session = Session::new(&scenario(protocol, &LAST_DISK_LOST[..2], &[]), 1);
+        session.advance(session.start() + Span::from_millis(1_000));
+        let refusal = session.apply(Command::RemoveServer { server: ServerId(1) }).expect_err("nobody can take over");
+        assert!(refusal.to_string().contains("no other in-sync server has everything that S1 has"), "{refusal}");
     }
 }

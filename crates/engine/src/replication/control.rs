@@ -82,7 +82,8 @@ pub enum MemberReport {
         /// The replica.
         replica: ServerId,
     },
-    /// From a primary: all that was acknowledged is safe without this leaving server.
+    /// From a primary: all that was acknowledged is safe without this leaving server. If it names itself, it has no
+    /// update in flight and is ready to hand over.
     MayLeave {
         /// The primary's epoch.
         epoch: Epoch,

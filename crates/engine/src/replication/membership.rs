@@ -32,6 +32,8 @@ pub struct Membership {
     pub epoch: Epoch,
     /// The primary, if there is one.
     pub primary: Option<ServerId>,
+    /// Whether the primary is being removed, and is to finish its updates so that another server can take over.
+    pub hands_over: bool,
     /// The servers that have all acknowledged updates, the primary among them.
     pub in_sync: BTreeSet<ServerId>,
     /// Servers that are up and have to catch up.

@@ -15,6 +15,7 @@ mod detector;
 #[cfg(test)]
 mod elected;
 mod group;
+mod hand_over;
 mod held;
 pub mod log_disk;
 mod membership;

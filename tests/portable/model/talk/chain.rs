@@ -282,6 +282,7 @@ fn members_come_and_go() {
     assert_eq!(
         heard(&mut lab, 120),
         [
+            "S1 → the coordinator: Control",
             "S2 → S1: Control",
             "S1 → S4: Control",
             "S4 → S1: Ack 1",

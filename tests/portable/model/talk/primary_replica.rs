@@ -206,6 +206,7 @@ fn members_come_and_go() {
     assert_eq!(
         heard(&mut lab, 120),
         [
+            "S1 → the coordinator: Control",
             "S2 → S1: Control",
             "S2 → S4: Control",
             "S1 → S2: Ack 1",

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::{Chain, ChainOut, DROP_AFTER, Fact, Link, Message, Passed, Query, RESEND_AFTER, Route, Then};
+use crate::replication::hand_over::HandOver;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{
     Answer, Appointment, AskedChange, ChangeQueue, Epoch, Identity, Incarnation, MemberReport, Membership, Note,
@@ -44,6 +45,7 @@ pub(super) struct Head {
     asked: Time,
     /// The last update of which it has heard that all have it.
     heard_index: u64,
+    hand_over: HandOver,
 }
 
 impl Head {
@@ -86,7 +88,11 @@ impl Chain {
                 repeated: Vec::new(),
                 asked: now,
                 heard_index: 0,
+                hand_over: HandOver::default(),
             });
+        }
+        if let Some(head) = &mut self.head {
+            head.hand_over.on_membership(now, &self.membership);
         }
         let route_number = self.route.number;
         self.renew_route(now, out);
@@ -174,6 +180,8 @@ impl Chain {
         if let Some((index, version)) = known {
             out.note(Note::Repeated { file, operation });
             head.repeated.push(Repeated { client, operation, version, index });
+        } else if head.hand_over.is_under_way(now) {
+            out.answer(client, operation, Answer::NotPrimary);
         } else {
             head.queue.push(asked);
         }
@@ -196,6 +204,17 @@ impl Chain {
             !is_settled
         });
         while self.log_next(now, out) {}
+        self.offer_hand_over(now, out);
+    }
+
+    /// A head that is being removed is ready once the tail has acknowledged its whole log.
+    fn offer_hand_over(&mut self, now: Time, out: &mut ChainOut) {
+        let Some(head) = self.head.as_mut().filter(|head| head.hand_over.is_under_way(now)) else { return };
+        if self.settled_index >= self.store.last().index
+            && let Some(report) = head.hand_over.ready(&self.membership)
+        {
+            out.report(report);
+        }
     }
 
     /// Logs the next request that waits, if there is room on the way; says whether it did.
@@ -306,12 +325,14 @@ impl Chain {
 
     /// Asks again for what was not acknowledged, and tells the coordinator who came in and who may go.
     pub(super) fn watch_chain(&mut self, now: Time, out: &mut ChainOut) {
-        let Some(head) = &self.head else { return };
+        let Some(head) = &mut self.head else { return };
+        head.hand_over.on_tick();
         let is_open = self.settled_index < self.synced_index || head.learner.is_some() || head.entering.is_some();
         let is_due = now.since(head.asked) >= RESEND_AFTER;
         let learner = head.learner.filter(|_| now.since(head.learner_heard) >= DROP_AFTER + DROP_AFTER);
         let parts = !self.membership.leaving.is_empty() || !self.membership.departed.is_empty();
         self.report_entering(out);
+        self.offer_hand_over(now, out);
         // What is acknowledged all members have; but who goes may have the last good copy of what is corrupt here.
         if parts && self.mend_all(out).is_empty() {
             let (epoch, membership) = (self.epoch, self.membership.number);

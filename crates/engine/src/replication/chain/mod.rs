@@ -16,7 +16,8 @@
 //! **Changes of the chain.** Who goes is left out of the next route. A `Pass` without updates then asks along the chain whether
 //! the logs agree, and each server sends the next one what it lacks. Who comes is a learner first: it stands behind the tail,
 //! which sends it what it lacks. Then it enters at the end of the chain. Once it has everything from before, too, the head tells
-//! the coordinator, and when that has decided, it is the reader.
+//! the coordinator, and when that has decided, it is the reader. A head that is being removed sends new writes back to their
+//! clients, which retry, and tells the coordinator when the tail has acknowledged its whole log.
 //!
 //! **Apportioned reads** (Terrace and Freedman, *Object Storage on CRAQ*, USENIX ATC 2009): with them a member answers any client. If
 //! no update of the file is on its way, what it has is what all have; else it asks the reader for the version (`AskVersion` →

@@ -65,6 +65,11 @@ impl<'a> Cluster<'a> {
         self.detection.knows(server)
     }
 
+    /// Whether the server is to be taken out once no group needs it.
+    pub fn is_draining(self, server: ServerId) -> bool {
+        self.configuration.servers.get(&server).is_some_and(|place| place.draining)
+    }
+
     /// Whether the server is a part of the cluster and not suspected.
     pub fn is_heard(self, server: ServerId) -> bool {
         self.detection.is_heard(server)

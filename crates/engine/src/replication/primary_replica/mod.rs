@@ -20,6 +20,9 @@
 //! **Window**: at most `window` updates are in the primary's log and not yet acknowledged as the policy
 //! demands; later requests wait in memory. To each replica at most `window` updates go unacknowledged.
 //!
+//! **Hand-over**: a primary that is being removed sends new writes back to their clients, which retry, and tells the
+//! coordinator when its replicas have its whole log.
+//!
 //! **Promises**, if acks come from disks and fencing is on: with `Acks::All` an acknowledged update survives
 //! as long as one in-sync server keeps its disk; with `Acks::Count(k)` it survives any `k` lost disks; a server
 //! that promised an epoch takes nothing from an earlier primary; a copy whose checksum is wrong is not

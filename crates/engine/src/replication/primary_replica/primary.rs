@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::peer::{Peer, Standing};
 use super::{Fact, PrimaryReplica, RecordOut};
+use crate::replication::hand_over::HandOver;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{
     Answer, Appointment, AskedChange, ChangeQueue, Identity, MemberReport, Membership, Note, Position, Update,
@@ -35,6 +36,7 @@ pub(super) struct Leadership {
     pub(super) is_async: bool,
     /// The membership for which the coordinator was told that it may forget the servers that were taken out.
     pub(super) told_to_forget: Option<u64>,
+    pub(super) hand_over: HandOver,
 }
 
 impl PrimaryReplica {
@@ -57,6 +59,9 @@ impl PrimaryReplica {
             out.note(Note::BecamePrimary(self.epoch));
             self.begin_to_lead();
         }
+        if let Some(leadership) = &mut self.leadership {
+            leadership.hand_over.on_membership(now, &self.membership);
+        }
         self.update_peers(now, out);
         self.advance(now, out);
     }
@@ -78,6 +83,7 @@ impl PrimaryReplica {
             inherited_index: self.store.last().index,
             is_async: false,
             told_to_forget: None,
+            hand_over: HandOver::default(),
         });
     }
 
@@ -120,6 +126,10 @@ impl PrimaryReplica {
             if has_acks || broken(Mutation::AnswerRememberedEarly) {
                 out.answer(client, operation, Answer::Done { version });
             }
+            return;
+        }
+        if leadership.hand_over.is_under_way(now) {
+            out.answer(client, operation, Answer::NotPrimary);
             return;
         }
         if !self.has_enough_in_sync() {
@@ -179,6 +189,21 @@ impl PrimaryReplica {
             }
         }
         self.stream(now, out);
+        self.offer_hand_over(now, out);
+    }
+
+    /// A primary that is being removed is ready once its clients have their answers and its replicas have its whole log.
+    pub(super) fn offer_hand_over(&mut self, now: Time, out: &mut RecordOut) {
+        let Some(leadership) = self.leadership.as_mut().filter(|one| one.hand_over.is_under_way(now)) else { return };
+        let last_index = self.store.last().index;
+        let lags = |peer: &Peer| peer.standing.counts() && !peer.is_silent && peer.matched_index < last_index;
+        let is_idle = leadership.under_way.is_empty() && leadership.repeated.is_empty() && leadership.queue.is_empty();
+        if is_idle
+            && !leadership.peers.values().any(lags)
+            && let Some(report) = leadership.hand_over.ready(&self.membership)
+        {
+            out.report(report);
+        }
     }
 
     /// Logs the next request that waits, if the window lets it; says whether it did.

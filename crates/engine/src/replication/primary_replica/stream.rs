@@ -281,6 +281,7 @@ impl PrimaryReplica {
         let Some(leadership) = &mut self.leadership else { return };
         // The coordinator may not have heard who can go.
         leadership.told_to_forget = None;
+        leadership.hand_over.on_tick();
         let mut silent = Vec::new();
         // There is time for several, since one may be lost.
         let ping_after = Span::from_micros(settings.drop_after.as_micros() / 2);
@@ -313,5 +314,6 @@ impl PrimaryReplica {
             self.probe(now, server, out);
         }
         self.let_in(out);
+        self.offer_hand_over(now, out);
     }
 }

@@ -52,10 +52,12 @@ impl World {
             .flat_map(Coordinator::groups)
             .map(|(group, _)| group)
             .collect();
-        if groups.into_iter().any(|group| self.has_what_no_other_in_sync_has(server, group)) {
+        let is_running = status == ServerStatus::Up;
+        // A running server stays until the others have caught up, so updates in flight are no reason to refuse.
+        let can_hand_over = |group: GroupId| is_running && self.has_other_in_sync_up(server, group);
+        if groups.into_iter().any(|group| !can_hand_over(group) && self.has_what_no_other_in_sync_has(server, group)) {
             return Err(CommandError::OnlyInSync(server));
         }
-        let is_running = status == ServerStatus::Up;
         if is_running {
             self.emit_as_cause(EventKind::ServerLeaves { server });
             self.with_coordinators(|node, now, out| node.drain_server(now, server, out));
@@ -82,6 +84,11 @@ impl World {
         let instance = self.servers.instance(server, group);
         let copy = instance.and_then(|instance| instance.copy_on_disk(file));
         copy.is_some_and(|copy| copy.content.is_some())
+    }
+
+    fn has_other_in_sync_up(&self, server: ServerId, group: GroupId) -> bool {
+        let mut in_sync = self.membership(group).into_iter().flat_map(|membership| &membership.in_sync);
+        in_sync.any(|other| *other != server && self.servers.is_up(*other))
     }
 
     pub(super) fn has_what_no_other_in_sync_has(&self, server: ServerId, group: GroupId) -> bool {

@@ -190,6 +190,19 @@ fn who_is_to_go_may_leave_unless_it_may_have_the_last_good_copy() {
 }
 
 #[test]
+fn a_head_that_is_being_removed_finishes_its_updates_and_takes_no_new_ones_for_a_second() {
+    let (mut head, ready) = (head(1, &[]), "coordinator: S1 may leave");
+    head.is_told(Membership { hands_over: true, ..membership(2, &[S1, S2, S3], &[]) }, &[]);
+    head.is_asked(2, write(2), &["client of 2: NotPrimary"]);
+    head.is_acknowledged(1, 1, &[ready]);
+    head.is_acknowledged(1, 1, &[]);
+    head.ticks_at(50, &[ready]);
+    head.now = Time::from_millis(1_000);
+    head.is_asked(2, write(2), &[]);
+    head.syncs(&["S2: updates 2"]);
+}
+
+#[test]
 fn a_request_that_comes_again_is_done_once_and_answered_when_all_have_it() {
     let mut head = started(membership(1, &[S1, S2, S3], &[]), one_by_one);
     let done = "client of 1: v1 is done";

@@ -36,7 +36,7 @@ struct ManagedGroup {
     in_effect: BTreeSet<ServerId>,
     election: Option<Election>,
     waits_for_operator: bool,
-    /// The primary is not asked to hand over before this.
+    /// The next step of a hand-over is not taken before this.
     hand_over_after: Time,
 }
 
@@ -196,7 +196,11 @@ impl Manager {
                 if membership != current.number && !broken(Mutation::TakeOldLeave) {
                     return;
                 }
-                if current.departed.remove(&replica) {
+                if replica == from && current.hands_over {
+                    state.hand_over_after = cluster.now;
+                    self.plan_due.insert(group);
+                    self.plan(cluster, out);
+                } else if current.departed.remove(&replica) {
                     self.publish(cluster, group);
                 } else if current.leaving.remove(&replica) {
                     current.in_sync.remove(&replica);
@@ -264,6 +268,7 @@ impl Manager {
         self.last_number += 1;
         let membership = &mut state.membership;
         membership.number = self.last_number;
+        membership.hands_over &= membership.primary.is_some();
         let (in_sync, joining) = (&membership.in_sync, &membership.joining);
         membership
             .absent

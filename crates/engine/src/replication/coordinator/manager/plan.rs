@@ -9,6 +9,7 @@ use crate::replication::GroupPlacement;
 use crate::replication::coordinator::CoordinatorOut;
 use crate::replication::coordinator::cluster::Cluster;
 use crate::replication::coordinator::note::CoordinatorNote;
+use crate::replication::hand_over::HAND_OVER_TIMEOUT;
 use crate::sim::{GroupId, ServerId, Span};
 
 /// How long a primary that is to go is left alone after it was asked to hand over.
@@ -132,28 +133,15 @@ impl Manager {
         // Nobody goes before all that are to stay have everything.
         let settled = !wanted.is_empty() && wanted.iter().all(|server| membership.in_sync.contains(server));
         let unwanted: Vec<ServerId> = membership.in_sync.iter().copied().filter(|one| !wanted.contains(one)).collect();
-        if !settled && !membership.leaving.is_empty() {
+        if !settled && (!membership.leaving.is_empty() || membership.hands_over) {
             // One of those that stay has lost what it had, or is gone: who was to leave is needed again.
             membership.leaving.clear();
+            membership.hands_over = false;
             changed = true;
         }
         if !unwanted.is_empty() && (settled || broken(Mutation::TrimEarly)) {
             if let Some(primary) = membership.primary.filter(|primary| unwanted.contains(primary)) {
-                let is_manual = cluster.is_manual();
-                if is_manual && !cluster.is_heard(primary) {
-                    // The operator was told, and chooses.
-                    return;
-                }
-                let Some(state) = self.groups.get_mut(&group) else { return };
-                // The primary hands over before it goes. Under load another can be behind by an update or two
-                // and the old one be named again, so there is a pause between two attempts.
-                if cluster.now < state.hand_over_after {
-                    self.plan_due.insert(group);
-                    return;
-                }
-                state.hand_over_after = cluster.now + HAND_OVER_PAUSE;
-                let candidates = if is_manual { Candidates::AfterHandOver(primary) } else { Candidates::InSync };
-                self.start_election(cluster, group, candidates, out);
+                self.hand_over(cluster, group, primary, out);
                 return;
             }
             let keeps_data = cluster.keeps_files(group);
@@ -168,6 +156,29 @@ impl Manager {
         }
         if changed {
             self.publish(cluster, group);
+        }
+    }
+
+    /// Takes the next step towards replacing a primary that is to go.
+    fn hand_over(&mut self, cluster: Cluster<'_>, group: GroupId, primary: ServerId, out: &mut CoordinatorOut) {
+        let is_manual = cluster.is_manual();
+        if is_manual && !cluster.is_heard(primary) {
+            // The operator was told, and chooses.
+            return;
+        }
+        let Some(state) = self.groups.get_mut(&group) else { return };
+        if cluster.now < state.hand_over_after {
+            self.plan_due.insert(group);
+        } else if cluster.is_draining(primary) && cluster.keeps_files(group) && !state.membership.hands_over {
+            state.membership.hands_over = true;
+            state.hand_over_after = cluster.now + HAND_OVER_TIMEOUT;
+            self.plan_due.insert(group);
+            self.publish(cluster, group);
+        } else {
+            // If the others are behind, the old primary is named again, so there is a pause between two attempts.
+            state.hand_over_after = cluster.now + HAND_OVER_PAUSE;
+            let candidates = if is_manual { Candidates::AfterHandOver(primary) } else { Candidates::InSync };
+            self.start_election(cluster, group, candidates, out);
         }
     }
 

@@ -351,6 +351,7 @@ impl Manager {
         membership.joining = wanted.iter().chain(&before).filter(may_join).copied().collect();
         membership.epoch = election.epoch();
         membership.primary = Some(server);
+        membership.hands_over = false;
         for other in dropped {
             state.mark_absent(cluster, other);
         }

@@ -310,7 +310,8 @@ impl Lab {
             let Some(incarnation) = self.servers.get(&replica).map(|server| server.incarnation) else { continue };
             self.reports(primary, group, MemberReport::CaughtUp { epoch, membership: number, replica, incarnation });
         }
-        for replica in membership.leaving.union(&membership.departed).copied() {
+        let ready = membership.hands_over.then_some(primary);
+        for replica in membership.leaving.union(&membership.departed).copied().chain(ready) {
             self.reports(primary, group, MemberReport::MayLeave { epoch, membership: number, replica });
         }
     }

@@ -58,6 +58,25 @@ fn a_service_takes_in_and_lets_go_at_once() {
     assert_eq!(lab.membership().in_sync, set(&[S1, S2]));
 }
 
+#[test]
+fn a_primary_that_is_being_removed_has_a_second_to_finish_its_updates() {
+    let mut lab = Lab::new(with_acks(Acks::All), 3, everyone());
+    lab.drain(S1);
+    lab.run(975);
+    assert_eq!((lab.primary(), lab.membership().hands_over), (Some(S1), true));
+    lab.run(25);
+    assert_eq!((lab.primary(), lab.membership().hands_over), (Some(S2), false));
+}
+
+#[test]
+fn a_hand_over_is_called_off_when_a_server_that_stays_drops_out() {
+    let mut lab = Lab::new(with_acks(Acks::All), 3, everyone());
+    lab.drain(S1);
+    lab.server(S3).is_heard = false;
+    lab.run(2_000);
+    assert_eq!((lab.primary(), lab.membership().hands_over), (Some(S1), false));
+}
+
 /// A primary that is to go hands over first. If it alone has the last update it is named again, and asked again only
 /// after a while.
 #[test]
@@ -67,15 +86,19 @@ fn a_primary_that_is_to_go_is_asked_to_hand_over_once_a_second() {
     let searches = |lab: &Lab| lab.times_told(|news| matches!(news, CoordinatorNote::ElectionStarted { .. }));
     let begun = lab.now;
     lab.drain(S1);
+    lab.primary_reports(GROUP);
     assert_eq!((lab.primary(), searches(&lab)), (Some(S1), 1));
     lab.run(975);
+    lab.primary_reports(GROUP);
     assert_eq!(searches(&lab), 1);
     assert_eq!(lab.now, Time::from_micros(begun.as_micros() + 975_000));
     lab.run(25);
+    lab.primary_reports(GROUP);
     assert_eq!((lab.primary(), searches(&lab)), (Some(S1), 2));
     let last = lab.server(S1).last;
     lab.server(S2).last = last;
     lab.run(1_000);
+    lab.primary_reports(GROUP);
     assert_eq!(lab.primary(), Some(S2), "of equals one that is to stay");
     lab.run(25);
     assert_eq!(lab.membership().leaving, set(&[S1]));

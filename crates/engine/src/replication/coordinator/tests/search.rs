@@ -140,5 +140,6 @@ fn nobody_takes_the_place_of_a_primary_with_a_lease() {
 
     let mut lab = Lab::new(policy, 3, everyone());
     lab.drain(S1);
+    lab.primary_reports(GROUP);
     assert_eq!(lab.primary(), Some(S2), "S1 has promised to follow");
 }
