@@ -20,6 +20,23 @@ fn a_run_tells_the_ledger_and_ends_well() {
 }
 
 #[test]
+fn a_run_says_what_is_intact_and_reachable_and_that_a_loss_was_not_promised() {
+    let faults = ["--do", "0.1 s: kill S1", "--do", "0.1 s: cut C1 S2"];
+    let run = |more: &[&str]| replicarium(&[&["run", "three-copies", "--until", "1 s"], &faults[..], more].concat());
+    let out = run(&[]).out;
+    assert!(out.contains("Lost: draft.txt. Intact, but unavailable: notes.txt."), "{out}");
+    let row = out.lines().find(|line| line.starts_with("notes.txt")).unwrap();
+    assert_eq!(row.split_whitespace().take(4).collect::<Vec<_>>(), ["notes.txt", "unavailable", "yes", "no"]);
+    assert!(out.contains("Every invariant held, but this policy never promised to keep draft.txt"), "{out}");
+    let report = run(&["--json"]).json();
+    let rows = report["ledger"]["rows"].as_array().unwrap();
+    for (file, intact) in [("notes.txt", true), ("draft.txt", false)] {
+        let row = rows.iter().find(|row| row["file"] == file).unwrap();
+        assert_eq!((&row["intact"], &row["reachable"]), (&Value::Bool(intact), &Value::Bool(false)), "{file}");
+    }
+}
+
+#[test]
 fn the_same_run_through_the_library_has_the_same_trace() {
     let ended = replicarium(&["run", "ack-none", "--seed", "7", "--until", "2500 ms", "--json"]);
     let report = ended.json();

@@ -7,6 +7,7 @@ mod causality;
 mod chains;
 mod chaos;
 mod layers;
+mod ledger;
 mod policy;
 mod released;
 mod protocols;

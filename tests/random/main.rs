@@ -1,7 +1,8 @@
 //! Random faults against what the protocols promise: many seeds, every invariant after every event.
 //!
 //! A run is drawn from one seed ([`options`]). In its first phase faults and operations happen while a reference
-//! model ([`model`]) watches, and another that knows only what clients know ([`registers`]); in its second everything is
+//! model ([`model`]) watches, and another that knows only what clients know ([`registers`]). Now and then real clients test the ledger's
+//! verdicts on a copy of the world ([`verdicts`]). In its second phase everything is
 //! healed and must come right ([`settle`]). A failure
 //! prints its seed, is made small ([`shrink`]) and written as a scenario ([`scenario_file`]). docs/testing.md tells how
 //! to run it.
@@ -26,6 +27,7 @@ mod scenario_file;
 mod seeds;
 mod settle;
 mod shrink;
+mod verdicts;
 
 use options::Family;
 use seeds::{deep, for_each_seed, run};

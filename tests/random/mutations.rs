@@ -8,13 +8,14 @@ use super::directed;
 use super::failed::FAILED;
 use super::options::{Family, Options};
 use super::run::generate;
+use super::verdicts;
 
 const SEEDS_AT_MOST: u64 = 1_000;
 /// What only the state machine by itself shows: see `crates/engine/tests/protocol/`.
 pub const BY_THE_STATE_MACHINE: [Mutation; 2] = [Mutation::CountOldAcks, Mutation::KeepAcksOfLostDisk];
 
 /// What drawn runs notice, each with the check that is meant to; [`directed`] says it for the others.
-const DRAWN: [(Mutation, &str); 20] = [
+const DRAWN: [(Mutation, &str); 22] = [
     (Mutation::SkipFencing, "ack-means-what-it-says"),
     (Mutation::AckBeforeDisk, "ack-means-what-it-says"),
     (Mutation::PromoteStale, "acknowledged-is-kept"),
@@ -35,9 +36,11 @@ const DRAWN: [(Mutation, &str); 20] = [
     (Mutation::ForgetLeaving, "ack-means-what-it-says"),
     (Mutation::ElectUnasked, "promoted-for-a-cause"),
     (Mutation::FollowReplaced, A_DEBUG_ASSERTION),
+    (Mutation::LedgerIgnoresCuts, verdicts::CHECK),
+    (Mutation::LedgerIgnoresUndoneDeletions, verdicts::CHECK),
 ];
 /// What drawn runs of chains notice. That a new disk is refused only the state machine shows: see `chain/tests.rs`.
-const DRAWN_OF_CHAINS: [(Mutation, &str); 8] = [
+const DRAWN_OF_CHAINS: [(Mutation, &str); 9] = [
     (Mutation::SkipFencing, "acknowledged-is-kept"),
     (Mutation::AckBeforeDisk, "ack-means-what-it-says"),
     (Mutation::ForgetTruncation, "replicas-converge"),
@@ -46,6 +49,7 @@ const DRAWN_OF_CHAINS: [(Mutation, &str); 8] = [
     (Mutation::AnswerWithoutAcks, "ack-means-what-it-says"),
     (Mutation::SkipRepair, "replicas-converge"),
     (Mutation::AnswerDirty, "reads-never-go-back"),
+    (Mutation::LedgerIgnoresCuts, verdicts::CHECK),
 ];
 
 /// What a breakage runs into that contradicts the engine's own state.

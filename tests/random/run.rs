@@ -16,10 +16,13 @@ use super::model::{Failure, Model, failure, is_well};
 use super::options::{FIRST_CONTENT, Operator, Options, PHASE_ONE, pick};
 use super::promised::Given;
 use super::registers::{Asked, Registers, Told};
-use super::settle;
+use super::{settle, verdicts};
 
 /// The most commands of the first phase: a scenario file has room for [`PLAN_LIMIT`], and the second gives some more.
 const COMMANDS_LIMIT: usize = PLAN_LIMIT - 150;
+
+/// The time between two checks of the ledger's verdicts in the first phase.
+const CHECK_VERDICTS_EVERY: Span = Span::from_millis(1_000);
 
 /// A session and the model that watches it.
 pub struct Runner {
@@ -34,6 +37,8 @@ pub struct Runner {
     pub started: Option<OperationId>,
     heard: usize,
     given: Given,
+    /// When the verdicts are checked next. It depends on the seed alone, so that a replay checks the same moments.
+    next_check: Time,
 }
 
 /// What became of a run, and the commands that made it.
@@ -49,6 +54,8 @@ impl Runner {
     pub fn new(options: &Options) -> Result<Self, Failure> {
         let session = Session::new(&Arc::new(options.scenario()), options.seed);
         let model = Model::new(options);
+        let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 20, options.family as u64));
+        let next_check = session.start() + Span::from_micros(1 + stream.below(CHECK_VERDICTS_EVERY.as_micros()));
         let mut runner = Self {
             session,
             model,
@@ -58,6 +65,7 @@ impl Runner {
             started: None,
             heard: 0,
             given: Given::default(),
+            next_check,
         };
         runner.hear()?;
         // The scenario's own files were written before.
@@ -84,6 +92,12 @@ impl Runner {
 
     /// Lets time pass.
     pub fn go(&mut self, until: Time) -> Result<View, Failure> {
+        while self.next_check <= until.min(self.at(Time::ZERO + PHASE_ONE)) {
+            self.session.advance(self.next_check);
+            self.hear()?;
+            verdicts::check(&self.session)?;
+            self.next_check = self.next_check + CHECK_VERDICTS_EVERY;
+        }
         self.session.advance(until);
         self.hear()?;
         let view = self.session.view();

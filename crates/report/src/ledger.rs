@@ -30,6 +30,10 @@ pub struct LedgerRowReport {
     pub verdict: VerdictLabel,
     /// The verdict's reason in one sentence.
     pub reason: String,
+    /// Whether nothing of the file is lost.
+    pub intact: bool,
+    /// Whether some client that reads the file gets an answer.
+    pub reachable: bool,
     /// The last version that a client was told ok for; left out if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acknowledged: Option<u64>,
@@ -65,6 +69,8 @@ impl From<&LedgerRow> for LedgerRowReport {
             file: row.name.clone(),
             verdict: VerdictLabel::from(&row.verdict),
             reason: row.reason.clone(),
+            intact: row.verdict.is_intact(),
+            reachable: row.is_reachable,
             acknowledged: row.acknowledged.map(|version| version.0),
             copies: row.copies.iter().map(copy).collect(),
         }

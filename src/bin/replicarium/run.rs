@@ -84,6 +84,9 @@ pub struct RunReport {
     pub chaos_notice: Option<String>,
     trace_hash: String,
     pub ledger: LedgerReport,
+    /// Why every invariant can hold although acknowledged data was lost.
+    #[serde(skip)]
+    unpromised_loss: Option<String>,
     pub metrics: MetricsReport,
     expectations: Vec<ExpectationReport>,
     /// The invariants that did not hold.
@@ -98,6 +101,7 @@ impl RunReport {
         let scenario = session.scenario();
         let expectations = ExpectationReport::all(session);
         let violations = ViolationReport::all(session);
+        let ledger = session.ledger();
         let is_well = violations.is_empty() && !expectations.iter().any(ExpectationReport::has_failed);
         Self {
             scenario: scenario.slug().to_owned(),
@@ -116,7 +120,8 @@ impl RunReport {
             refusals: session.refusals().iter().map(|event| EventReport::new(session, event)).collect(),
             chaos_notice: session.chaos_notice(session.now().since(session.start())),
             trace_hash: session.trace_hash(),
-            ledger: LedgerReport::from(&session.ledger()),
+            ledger: LedgerReport::from(&ledger),
+            unpromised_loss: ledger.unpromised_loss(),
             metrics: MetricsReport::new(session),
             passed: course == Course::Whole && is_well,
             expectations,
@@ -191,7 +196,10 @@ impl RunReport {
         }
         if self.violations.is_empty() {
             lines.leave_one_out();
-            lines.add("Every invariant held.");
+            match &self.unpromised_loss {
+                Some(clause) => lines.add(format_args!("Every invariant held, but {clause}.")),
+                None => lines.add("Every invariant held."),
+            }
         } else {
             lines.head("Invariants that did not hold");
             let row = |violation: &ViolationReport| {

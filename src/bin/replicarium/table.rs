@@ -43,9 +43,11 @@ pub fn ledger(ledger: &LedgerReport) -> Lines {
         let copies: Vec<String> =
             row.copies.iter().map(|copy| format!("{} {}", copy.server, copy.health.as_str())).collect();
         let acknowledged = row.acknowledged.map_or_else(|| "none".to_owned(), |version| format!("v{version}"));
-        vec![row.file.clone(), row.verdict.as_str().to_owned(), acknowledged, copies.join(", "), row.reason.clone()]
+        let [intact, reachable] = [row.intact, row.reachable].map(|is| if is { "yes" } else { "no" }.to_owned());
+        let verdict = row.verdict.as_str().to_owned();
+        vec![row.file.clone(), verdict, intact, reachable, acknowledged, copies.join(", "), row.reason.clone()]
     });
-    table(&["file", "verdict", "acknowledged", "copies", "reason"], rows)
+    table(&["file", "verdict", "intact", "reachable", "acknowledged", "copies", "reason"], rows)
 }
 
 fn finish(mut table: Table) -> Lines {

@@ -63,7 +63,9 @@ fn a_read_that_the_head_can_t_hand_on_is_told_as_that() {
     assert!(found.summary.ends_with(clause), "{}", found.summary);
     // Updates go from S1 to S2 and from there to S3, so that the same cut holds up no write.
     let session = run_chain("3 s", "", &[cut, write_a("2 s")]);
-    assert!(session.why("a").is_err());
+    assert_eq!(session.ledger().rows[0].acknowledged.map(|version| version.0), Some(2));
+    let found = explained(&session, "a");
+    assert!(found.summary.ends_with("but S1 can't reach S3, which answers reads."), "{}", found.summary);
 }
 
 #[test]

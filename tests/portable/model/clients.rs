@@ -1,6 +1,5 @@
 //! Clients, leases, services, and commands that make no sense.
 
-use replicarium::check::Verdict;
 use replicarium::client::{ClientSettings, ReadTarget};
 use replicarium::replication::ProtocolKind;
 use replicarium::replication::service::ServiceMode;
@@ -90,7 +89,7 @@ fn a_skewed_clock_makes_a_lease_lie() {
             }
             if let Some(read) = lab.world.view().servers.first().filter(|_| written) {
                 // What the old primary would answer a client that still asks it for the last version.
-                stale |= read.role == Role::Primary && lab.verdict("a") == Verdict::Safe && lab.world.answers_reads(S1);
+                stale |= read.role == Role::Primary && lab.primary() == Some(S2) && lab.world.answers_reads(S1);
             }
         }
         assert!(written, "{}", lab.story());

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use super::reach::{Obstacle, Reach};
 use crate::replication::Version;
 use crate::sim::{FileId, ServerId};
 
@@ -22,13 +23,13 @@ pub enum CopyHealth {
 /// What became of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
-    /// At least two running servers have what was acknowledged.
+    /// A client can read it, and at least two running servers have what was acknowledged.
     Safe,
-    /// One more failure can lose it, or it is not yet on a second running server.
+    /// A client can read it, but one more failure can lose it or make it unreachable.
     AtRisk,
-    /// It exists, but no client can reach it now.
+    /// It is intact, but no client can read it now.
     Unavailable,
-    /// What the client was told is kept is gone.
+    /// An acknowledged write is gone, or an acknowledged deletion was undone.
     LostAcknowledged,
     /// The client was never told ok, and no copy is left.
     LostUnacknowledged,
@@ -36,6 +37,14 @@ pub enum Verdict {
     Pending,
     /// It was deleted, as a client had asked.
     Deleted,
+}
+
+impl Verdict {
+    /// Whether nothing is lost.
+    #[must_use]
+    pub const fn is_intact(self) -> bool {
+        !matches!(self, Self::LostAcknowledged | Self::LostUnacknowledged)
+    }
 }
 
 /// One file's line in the ledger.
@@ -53,6 +62,20 @@ pub struct LedgerRow {
     pub verdict: Verdict,
     /// The verdict's reason in one sentence.
     pub reason: String,
+    /// Whether some client that reads the file gets an answer. It can for a lost file, and may not for an intact one.
+    pub is_reachable: bool,
+    /// Why it is not reachable although the primary, or its only server, is running.
+    pub obstacle: Option<Obstacle>,
+    /// Whether the last acknowledged change deleted the file.
+    pub is_deletion: bool,
+}
+
+impl LedgerRow {
+    /// What the last acknowledged change is called in a sentence: the name of the file, or its deletion.
+    #[must_use]
+    pub fn subject(&self) -> String {
+        if self.is_deletion { format!("the deletion of {}", self.name) } else { self.name.clone() }
+    }
 }
 
 /// The survival ledger of a world.
@@ -66,25 +89,16 @@ impl Ledger {
     /// The worst that can be said of the acknowledged data, as a headline and a sentence below it.
     #[must_use]
     pub fn headline(&self) -> (Verdict, String, String) {
-        let names = |verdict: Verdict| {
-            let names: Vec<&str> =
-                self.rows.iter().filter(|row| row.verdict == verdict).map(|row| row.name.as_str()).collect();
-            names.join(", ")
-        };
+        let names = |verdict: Verdict| self.subjects(verdict).join(", ");
         let any = |verdict: Verdict| self.rows.iter().any(|row| row.verdict == verdict);
         let survives_one = "Each file survives losing one more server.".to_owned();
+        let unavailable = || format!("Intact, but unavailable: {}.", names(Verdict::Unavailable));
         if any(Verdict::LostAcknowledged) {
-            (
-                Verdict::LostAcknowledged,
-                "Acknowledged data was lost.".to_owned(),
-                format!("Lost: {}.", names(Verdict::LostAcknowledged)),
-            )
+            let lost = format!("Lost: {}.", names(Verdict::LostAcknowledged));
+            let detail = if any(Verdict::Unavailable) { format!("{lost} {}", unavailable()) } else { lost };
+            (Verdict::LostAcknowledged, "Acknowledged data was lost.".to_owned(), detail)
         } else if any(Verdict::Unavailable) {
-            (
-                Verdict::Unavailable,
-                "Some data can't be reached.".to_owned(),
-                format!("Unavailable: {}.", names(Verdict::Unavailable)),
-            )
+            (Verdict::Unavailable, "Some data can't be reached.".to_owned(), unavailable())
         } else if any(Verdict::AtRisk) {
             (
                 Verdict::AtRisk,
@@ -96,6 +110,22 @@ impl Ledger {
         } else {
             (Verdict::Safe, "No acknowledged data lost.".to_owned(), survives_one)
         }
+    }
+
+    /// Why invariants can hold although acknowledged data was lost, as a clause; none if nothing was lost. It is true
+    /// only while no invariant is broken.
+    #[must_use]
+    pub fn unpromised_loss(&self) -> Option<String> {
+        let what = match self.subjects(Verdict::LostAcknowledged).as_slice() {
+            [] => return None,
+            [one] => one.clone(),
+            several => format!("the {} lost files", several.len()),
+        };
+        Some(format!("this policy never promised to keep {what} through these faults"))
+    }
+
+    fn subjects(&self, verdict: Verdict) -> Vec<String> {
+        self.rows.iter().filter(|row| row.verdict == verdict).map(LedgerRow::subject).collect()
     }
 }
 
@@ -126,7 +156,7 @@ pub struct Holding {
     pub is_up: bool,
     /// How what is on its disk compares with what was acknowledged.
     pub health: CopyHealth,
-    /// What of it is left there.
+    /// What of it is left there; in its memory, if no running server has it on disk.
     pub share: Share,
 }
 
@@ -179,6 +209,15 @@ pub enum Deletion {
     Acknowledged,
     /// The primary has deleted the file since the last acknowledged change, and the client that asked for it was not told.
     Untold,
+    /// The last acknowledged change was a deletion, but an earlier version has taken its place.
+    Undone {
+        /// The primary, or without one a server that has the earlier version.
+        server: ServerId,
+        /// The earlier version.
+        version: Version,
+    },
+    /// The primary has a new version since the acknowledged deletion, and that write is not acknowledged.
+    Rewritten,
 }
 
 /// What the ledger must know of one file to judge it.
@@ -198,9 +237,9 @@ pub struct FileEvidence {
     pub paused: Vec<ServerId>,
     /// Who answers clients.
     pub served_by: ServedBy,
-    /// While no primary runs, the servers that give what was acknowledged to readers who ask any server.
+    /// While no primary can be read from, the servers that give what was acknowledged to readers who ask any server.
     pub readers: Vec<ServerId>,
-    /// Who answers readers in the place of the primary, if its copy is corrupt.
+    /// The server that answers readers, if its copy is corrupt.
     pub corrupt_reader: Option<ServerId>,
     /// Servers that have a later version than the primary has and clients were told ok for, while no change is under way.
     pub ahead: Vec<(ServerId, Version)>,
@@ -209,7 +248,36 @@ pub struct FileEvidence {
 }
 
 impl FileEvidence {
-    /// The verdict and its reason.
+    /// The verdict and its reason, given whether clients can read the file.
+    #[must_use]
+    pub fn judge_with(&self, reach: Reach) -> (Verdict, String) {
+        let (verdict, reason) = self.judge();
+        let (Some(version), Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable) = (self.acknowledged, verdict)
+        else {
+            return (verdict, reason);
+        };
+        let has_no_primary = self.served_by == ServedBy::Primary(None);
+        match reach {
+            Reach::Served => (verdict, reason),
+            Reach::FormerPrimary(server) => {
+                let reason = format!(
+                    "Clients still get {version} through {server}, which the coordinator no longer lists as primary."
+                );
+                (Verdict::AtRisk, reason)
+            }
+            Reach::Blocked(_) if verdict == Verdict::Unavailable || has_no_primary => (verdict, reason),
+            Reach::Blocked(obstacle) if !self.readers.is_empty() => (
+                Verdict::AtRisk,
+                format!("Readers still get {version} from {}, but {obstacle}.", Listed(&self.readers)),
+            ),
+            Reach::Blocked(obstacle) => {
+                let have = self.servers(|holding| holding.share != Share::Nothing);
+                (Verdict::Unavailable, format!("{version} is intact on {}, but {obstacle}.", Listed(&have)))
+            }
+        }
+    }
+
+    /// The verdict and its reason if clients can reach every running server.
     #[must_use]
     pub fn judge(&self) -> (Verdict, String) {
         let Some(version) = self.acknowledged else { return self.judge_unacknowledged() };
@@ -223,6 +291,16 @@ impl FileEvidence {
                 return (
                     Verdict::Deleted,
                     "It was deleted, but the client that asked for this was not told.".to_owned(),
+                );
+            }
+            Some(Deletion::Undone { server, version: earlier }) => {
+                let reason = format!("Its deletion was acknowledged and then undone; {server} still has {earlier}.");
+                return (Verdict::LostAcknowledged, reason);
+            }
+            Some(Deletion::Rewritten) => {
+                return (
+                    Verdict::Pending,
+                    "It was written again after its deletion, without an ack so far.".to_owned(),
                 );
             }
             None => {}
@@ -266,6 +344,11 @@ impl FileEvidence {
         }
         if self.served_by == ServedBy::OnlyServer {
             return (Verdict::AtRisk, format!("Its only copy is on {}.", Listed(&up)));
+        }
+        let is_in_memory = |holding: &Holding| holding.share == Share::All && holding.health != CopyHealth::Fresh;
+        let in_memory = self.servers(|holding| holding.is_up && is_in_memory(holding));
+        if in_memory == up && matches!(primary, Some((_, CopyHealth::Fresh | CopyHealth::Corrupt))) {
+            return (Verdict::AtRisk, format!("{what} is only in the memory of {}{others}.", Listed(&up)));
         }
         if let (Some((_, CopyHealth::Fresh)), Some(reader)) = (primary, self.corrupt_reader) {
             let reason =

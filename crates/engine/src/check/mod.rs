@@ -8,6 +8,7 @@ mod invariants;
 mod ledger;
 mod metrics;
 mod oracle;
+mod reach;
 
 pub use history::{Acknowledged, WriteHistory};
 pub use invariants::{Checker, Invariant, VIOLATIONS_LIMIT, Violation, check_converged};
@@ -17,3 +18,4 @@ pub use metrics::{
     Operations, Repairs, ReplicaLag, Row, Times,
 };
 pub use oracle::{ByteCounts, Oracle};
+pub use reach::{Obstacle, Reach};

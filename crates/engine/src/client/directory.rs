@@ -35,6 +35,10 @@ impl Directory {
         self.neighbours = servers;
     }
 
+    pub(super) fn knows_member(&self, group: GroupId, server: ServerId) -> bool {
+        self.groups.get(&group).is_some_and(|entry| entry.members.contains(&server))
+    }
+
     /// Whether any server is known that can be asked about a group.
     pub(super) fn knows_of(&self, group: GroupId) -> bool {
         self.groups.get(&group).is_some_and(|entry| entry.primary.is_some() || !entry.members.is_empty())

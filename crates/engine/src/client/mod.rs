@@ -131,6 +131,11 @@ impl Client {
         self.directory.taken_for_primary(group)
     }
 
+    /// Whether it takes a server for a member of a group.
+    pub(crate) fn knows_member(&self, group: GroupId, server: ServerId) -> bool {
+        self.directory.knows_member(group, server)
+    }
+
     /// The client is told which servers are in its own zone.
     pub(crate) fn set_neighbours(&mut self, servers: BTreeSet<ServerId>) {
         self.directory.set_neighbours(servers);

@@ -93,6 +93,10 @@ pub enum Mutation {
     DenyUnderWay,
     /// A member of a chain answers a read of a file that is being written without asking the tail for the version.
     AnswerDirty,
+    /// The ledger takes cut links for working ones.
+    LedgerIgnoresCuts,
+    /// The ledger calls a file deleted although its deletion was undone.
+    LedgerIgnoresUndoneDeletions,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -105,7 +109,7 @@ impl Mutation {
 
 impl Mutation {
     /// All of them.
-    pub const ALL: [Self; 43] = [
+    pub const ALL: [Self; 45] = [
         Self::SkipFencing,
         Self::AckBeforeDisk,
         Self::PromiseBeforeDisk,
@@ -149,6 +153,8 @@ impl Mutation {
         Self::DenyEarlierTry,
         Self::DenyUnderWay,
         Self::AnswerDirty,
+        Self::LedgerIgnoresCuts,
+        Self::LedgerIgnoresUndoneDeletions,
     ];
 }
 

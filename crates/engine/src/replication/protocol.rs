@@ -436,6 +436,16 @@ pub trait Observed: Protocol {
         None
     }
 
+    /// Whether a read of this file can't be answered here until another member has been heard.
+    fn holds_back(&self, _file: FileId) -> bool {
+        false
+    }
+
+    /// The member that it asks for the current version before it answers any reader, if it has to.
+    fn consults(&self, _file: FileId) -> Option<ServerId> {
+        None
+    }
+
     /// Whether it answers any reader with what is acknowledged, though it is not the primary.
     fn answers_anyone(&self) -> bool {
         false

@@ -46,6 +46,11 @@ impl Content {
         self.is_corrupt()
     }
 
+    /// Whether both were made from the same bytes, judged by size and checksum so that big files cost nothing.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        (self.checksum, self.bytes.len()) == (other.checksum, other.bytes.len())
+    }
+
     /// Whether the bytes still have the checksum that was taken when the content was made.
     #[must_use]
     pub fn is_sound(&self) -> bool {

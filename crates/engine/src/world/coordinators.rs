@@ -33,6 +33,10 @@ impl Coordinators {
         self.nodes.keys().copied()
     }
 
+    pub fn get(&self, id: CoordinatorId) -> Option<&Coordinator> {
+        self.nodes.get(&id).map(|node| &node.state)
+    }
+
     /// Whether there is such a node, and if so whether it runs.
     pub fn status(&self, id: CoordinatorId) -> Option<bool> {
         self.nodes.get(&id).map(|node| node.is_up)

@@ -4,11 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::command::Placement;
 use super::engine::World;
-use super::server::Server;
+use super::reach::ReadPaths;
 use super::view::ServerStatus;
-use crate::check::{CopyHealth, Deletion, FileEvidence, Holding, Ledger, LedgerRow, Oracle as _, ServedBy, Share};
+use crate::check::{
+    CopyHealth, Deletion, FileEvidence, Holding, Ledger, LedgerRow, Obstacle, Oracle as _, Reach, ServedBy, Share,
+    Verdict,
+};
 use crate::event::{MAIN_GROUP, OperationKind};
-use crate::replication::{GroupPlacement, Held, Instance, Revision};
+use crate::replication::mutation::{Mutation, broken};
+use crate::replication::{Copy, GroupPlacement, Held, Instance, Revision};
 use crate::sim::{Content, FileId, GroupId, ServerId};
 
 impl World {
@@ -22,9 +26,12 @@ impl World {
             }
         }
         let under_way: BTreeSet<FileId> = self.files_under_way().collect();
+        let mut paths: BTreeMap<GroupId, ReadPaths> = BTreeMap::new();
         let row = |file| {
-            let instances = instances.get(&self.group_of_row(file)).map_or(&[][..], Vec::as_slice);
-            self.row(file, instances, under_way.contains(&file))
+            let group = self.group_of_row(file);
+            let instances = instances.get(&group).map_or(&[][..], Vec::as_slice);
+            let paths = paths.entry(group).or_insert_with(|| self.paths_of(group, instances));
+            self.row(file, instances, paths, under_way.contains(&file))
         };
         Ledger { rows: self.history.files().map(row).collect() }
     }
@@ -39,7 +46,12 @@ impl World {
     pub fn ledger_row(&self, file: FileId) -> LedgerRow {
         let group = self.group_of_row(file);
         let instances: Vec<ServerId> = self.servers.instances_of(group).map(|(id, _)| id).collect();
-        self.row(file, &instances, self.files_under_way().any(|changed| changed == file))
+        let paths = self.paths_of(group, &instances);
+        self.row(file, &instances, &paths, self.files_under_way().any(|changed| changed == file))
+    }
+
+    fn paths_of(&self, group: GroupId, instances: &[ServerId]) -> ReadPaths {
+        self.read_paths(group, instances, self.current_primary(group).map(|(id, _)| id))
     }
 
     fn group_of_row(&self, file: FileId) -> GroupId {
@@ -47,7 +59,7 @@ impl World {
     }
 
     /// One file's line, given the servers with an instance of its group, and whether a change of it is under way.
-    fn row(&self, file: FileId, instances: &[ServerId], under_way: bool) -> LedgerRow {
+    fn row(&self, file: FileId, instances: &[ServerId], paths: &ReadPaths, under_way: bool) -> LedgerRow {
         let group = self.group_of_row(file);
         let placement = self.catalogue.entry(file).and_then(|entry| entry.placement);
         let holding = |id: ServerId| {
@@ -56,35 +68,38 @@ impl World {
             let (health, share) = self.share(file, held);
             Some(Holding { server: id, is_up: server.is_up(), health, share })
         };
-        let holdings: Vec<Holding> =
+        let mut holdings: Vec<Holding> =
             self.belonging(group, placement, instances).into_iter().filter_map(holding).collect();
         let is_paused =
             |id: &ServerId| self.servers.get(*id).is_some_and(|server| server.status() == ServerStatus::Paused);
         let paused = holdings.iter().map(|holding| holding.server).filter(is_paused).collect();
         let last = self.history.last_acknowledged(file);
         let primary = self.current_primary(group);
-        let is_deleted = primary.is_some_and(|(id, _)| {
-            let shown = self.copy_shown(id, group, file);
-            shown.is_some_and(|copy| copy.content.is_none() && self.health(file, shown) == CopyHealth::Fresh)
-        });
+        let primary_id = primary.map(|(id, _)| id);
+        self.count_memory(file, group, primary_id, &mut holdings);
+        let reach = self.reach(file, group, primary_id, paths);
         let held = primary.map(|(id, instance)| (id, instance.files().and_then(|files| files.get(&file))));
         let is_corrupt = |id: &ServerId| {
             let copy = self.servers.instance(*id, group).and_then(|instance| instance.files()?.get(&file));
-            self.health(file, copy) == CopyHealth::Corrupt
+            [copy, self.copy_shown(*id, group, file)]
+                .into_iter()
+                .flatten()
+                .any(|copy| copy.content.as_ref().is_some_and(Content::is_corrupt))
         };
         let newest = held.and_then(|(_, copy)| copy).map(|copy| copy.version);
         let ahead = |id: &ServerId| {
             let version = self.servers.instance(*id, group)?.copy_on_disk(file)?.version;
             newest.is_some_and(|newest| version > newest).then_some((*id, version))
         };
-        let stands_in = |id: &ServerId| primary.is_none() && self.answers_anyone(*id, group, file);
+        // Repairing a corrupt copy of an old version doesn't bring the acknowledged one back.
+        let health = |copy: Option<&Copy>| match self.health(file, copy) {
+            CopyHealth::Corrupt if !self.has_acknowledged(file, copy) => CopyHealth::Stale,
+            health => health,
+        };
         let evidence = FileEvidence {
             ahead: if under_way { Vec::new() } else { instances.iter().filter_map(ahead).collect() },
             acknowledged: last.map(|last| last.revision.version),
-            deletion: match last {
-                Some(last) if last.deletes => Some(Deletion::Acknowledged),
-                _ => is_deleted.then_some(Deletion::Untold),
-            },
+            deletion: self.deletion(file, group, primary_id, &holdings),
             writes: self.history.frontier(file).len(),
             under_way,
             holdings,
@@ -94,16 +109,90 @@ impl World {
                 (_, Some(kind)) if !kind.is_managed() => {
                     ServedBy::Members { needed: kind.members_needed(&self.settings.policy) }
                 }
-                _ => ServedBy::Primary(held.map(|(id, copy)| (id, self.health(file, copy)))),
+                _ => ServedBy::Primary(held.map(|(id, copy)| (id, health(copy)))),
             },
-            readers: instances.iter().copied().filter(stands_in).collect(),
-            corrupt_reader: primary.and_then(|(_, instance)| instance.reader()).filter(is_corrupt),
+            readers: if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) },
+            corrupt_reader: primary.map(|(id, instance)| instance.reader().unwrap_or(id)).filter(is_corrupt),
             lost_before: self.history.overwritten_by_loss(file).to_vec(),
         };
-        let (verdict, reason) = evidence.judge();
+        let (verdict, reason) = evidence.judge_with(reach);
+        let is_served = !matches!(reach, Reach::Blocked(_)) || !evidence.readers.is_empty();
+        let is_reachable = is_served && verdict != Verdict::Unavailable;
+        let obstacle = match reach {
+            Reach::Blocked(obstacle) if obstacle != Obstacle::NoServer && !is_reachable => Some(obstacle),
+            Reach::Blocked(_) | Reach::Served | Reach::FormerPrimary(_) => None,
+        };
+        let is_deletion = last.is_some_and(|last| last.deletes);
         let copies = evidence.holdings.iter().map(|holding| (holding.server, holding.health)).collect();
         let name = self.file_name(file).to_owned();
-        LedgerRow { file, name, acknowledged: evidence.acknowledged, copies, verdict, reason }
+        LedgerRow {
+            file,
+            name,
+            acknowledged: evidence.acknowledged,
+            copies,
+            verdict,
+            reason,
+            is_reachable,
+            obstacle,
+            is_deletion,
+        }
+    }
+
+    /// Counts the copies in memory if no running server has the file on disk: a policy may acknowledge before a sync.
+    fn count_memory(&self, file: FileId, group: GroupId, primary: Option<ServerId>, holdings: &mut [Holding]) {
+        let is_on_disk = holdings.iter().any(|holding| holding.is_up && holding.share != Share::Nothing);
+        if is_on_disk || self.membership(group).is_none() {
+            return;
+        }
+        for holding in holdings.iter_mut().filter(|holding| holding.share == Share::Nothing) {
+            let server = holding.server;
+            let shown = self.copy_shown(server, group, file).filter(|_| primary == Some(server));
+            let copies = [self.copy_in_memory(server, group, file), shown];
+            if copies.into_iter().any(|copy| self.health(file, copy) == CopyHealth::Fresh) {
+                holding.share = Share::All;
+            }
+        }
+    }
+
+    /// What is known of a file's deletion, if it was deleted.
+    fn deletion(
+        &self,
+        file: FileId,
+        group: GroupId,
+        primary: Option<ServerId>,
+        holdings: &[Holding],
+    ) -> Option<Deletion> {
+        let reader = match self.catalogue.entry(file).and_then(|entry| entry.placement) {
+            Some(Placement::OneServer(only)) => Some(only),
+            _ => primary.map(|id| self.servers.instance(id, group).and_then(Instance::reader).unwrap_or(id)),
+        };
+        let shown = reader.and_then(|id| self.copy_shown(id, group, file));
+        let current = shown.filter(|copy| self.has_acknowledged(file, Some(copy)));
+        if !self.history.last_acknowledged(file).is_some_and(|last| last.deletes) {
+            return current.is_some_and(|copy| copy.content.is_none()).then_some(Deletion::Untold);
+        }
+        if current.is_some_and(|copy| copy.content.is_some()) {
+            return Some(Deletion::Rewritten);
+        }
+        // A deletion that is gone together with all versions before it still has its effect.
+        let undone = |server: ServerId, copy: Option<&Copy>| {
+            let earlier = copy.filter(|copy| copy.content.is_some() && !self.has_acknowledged(file, Some(copy)))?;
+            Some(Deletion::Undone { server, version: earlier.version })
+        };
+        let on_disks =
+            || holdings.iter().map(|holding| (holding.server, self.copy_on_disk(holding.server, group, file)));
+        let undone = match primary {
+            Some(primary) => undone(primary, self.copy_in_memory(primary, group, file)),
+            None if on_disks().any(|(_, copy)| self.has_acknowledged(file, copy)) => None,
+            None => on_disks().find_map(|(server, copy)| undone(server, copy)),
+        };
+        undone.filter(|_| !broken(Mutation::LedgerIgnoresUndoneDeletions)).or(Some(Deletion::Acknowledged))
+    }
+
+    /// Whether a copy is of the last acknowledged change or a later one, corrupt or not.
+    pub(super) fn has_acknowledged(&self, file: FileId, copy: Option<&Copy>) -> bool {
+        let writes = self.history.frontier(file);
+        copy.is_some_and(|copy| writes.iter().all(|write| self.history.descends_from(file, copy.revision(), *write)))
     }
 
     /// How many servers, up or down, have the last acknowledged version on disk, intact.
@@ -148,13 +237,6 @@ impl World {
         let Some(found) = self.servers.get(server).filter(|found| found.is_up()) else { return false };
         let now = found.clock.reading(self.now);
         found.instance(MAIN_GROUP).is_some_and(|instance| instance.answers_reads(now))
-    }
-
-    /// Whether any reader gets what was acknowledged from this server, primary or not.
-    fn answers_anyone(&self, id: ServerId, group: GroupId, file: FileId) -> bool {
-        let is_up = self.servers.get(id).is_some_and(Server::is_up);
-        let answers = self.servers.instance(id, group).is_some_and(Instance::answers_anyone);
-        is_up && answers && self.health(file, self.copy_shown(id, group, file)) == CopyHealth::Fresh
     }
 
     /// The servers that should have a copy of the files of this group, and those with an instance of it.

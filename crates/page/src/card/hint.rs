@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use replicarium_engine::check::{CopyHealth, Verdict};
+use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
 use replicarium_engine::sim::{CoordinatorId, LinkQuality, NodeId, ServerId, Time};
 use replicarium_engine::world::{
     Command, LinkView, OperationKind, OutcomeView, ReadFrom, Role, ServerStatus, ServerView, View,
@@ -120,10 +120,19 @@ fn ailing(view: &View) -> Option<String> {
         ));
     }
     if let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged) {
-        return Some(format!("{} was acknowledged, but is lost. Ask the ledger why.", row.name));
+        return Some(format!("{}. Ask the ledger why.", loss(row)));
     }
     let (server, copy) = copies.into_iter().find(|(_, copy)| copy.health == CopyHealth::Stale && copy.on_disk)?;
     Some(format!("{server} has an old version of {}. Watch whether it gets the new one.", copy.name))
+}
+
+/// What was lost of a file, as a sentence without its full stop.
+fn loss(row: &LedgerRow) -> String {
+    if row.is_deletion {
+        format!("The deletion of {} was acknowledged, but is lost", row.name)
+    } else {
+        format!("{} was acknowledged, but is lost", row.name)
+    }
 }
 
 fn list(names: &[String]) -> String {
@@ -201,7 +210,7 @@ fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
         let lost = view.ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged);
         let sentence = match lost {
             Some(row) => {
-                format!("{} was acknowledged, but is lost: no disk has it any more. Restart {}.", row.name, server.id)
+                format!("{}: no disk has it any more. Restart {}.", loss(row), server.id)
             }
             None => format!("No server runs, so you can promote none. Restart {} and see what it has.", server.id),
         };
@@ -242,10 +251,12 @@ fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
     if let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged) {
         let kept = view.ledger.rows.iter().find(|row| matches!(row.verdict, Verdict::Safe | Verdict::AtRisk));
         let sentence = match kept {
+            Some(kept) if row.is_deletion => format!("{}. Read {} back.", loss(row), kept.name),
+            None if row.is_deletion => format!("{}. Ask the ledger why.", loss(row)),
             Some(kept) => {
                 format!("{} is lost, while {} still has copies. Read {} back.", row.name, kept.name, kept.name)
             }
-            None => format!("{} was acknowledged, but is lost. More copies would have saved it.", row.name),
+            None => format!("{}. More copies would have saved it.", loss(row)),
         };
         if let Some(kept) = kept.filter(|_| !was_read(view, fault.at)) {
             return Some(Next {

@@ -76,7 +76,7 @@ fn details(
         ("State", labels::state(server, view).to_owned()),
         ("Zone", server.zone.to_string()),
         ("Epoch it has seen", server.epoch.to_string()),
-        ("May be promoted", if in_sync { "yes, it is in sync" } else { "no, it is not in sync" }.to_owned()),
+        ("May be promoted", if in_sync { "yes, it is in the in-sync set" } else { "no, it is not in sync" }.to_owned()),
         ("Suspected", if server.suspected { "yes" } else { "no" }.to_owned()),
     ];
     if serves {

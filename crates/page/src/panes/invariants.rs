@@ -23,10 +23,13 @@ fn is_promised(invariant: Invariant, contracts: &[Contract]) -> bool {
     contracts.is_empty() || contracts.iter().any(|contract| invariant.is_promised(contract))
 }
 
-fn summary(broken: &[Broken], contracts: &[Contract]) -> String {
+fn summary(broken: &[Broken], contracts: &[Contract], unpromised_loss: Option<&str>) -> String {
     let all = checked().count();
     let failed = checked().filter(|invariant| broken.iter().any(|one| one.invariant == *invariant)).count();
     let promised = checked().filter(|invariant| is_promised(*invariant, contracts)).count();
+    if let (0, Some(clause)) = (failed, unpromised_loss) {
+        return format!("{promised} invariants hold, but {clause}");
+    }
     match (failed, all - promised) {
         (0, 0) => format!("{all} invariants hold after every step"),
         (0, 1) => format!("{promised} invariants hold, 1 is not promised by this policy"),
@@ -41,6 +44,9 @@ pub(crate) struct Props {
     pub(crate) broken: Shared<Vec<Broken>>,
     /// What the cluster's files are promised.
     pub(crate) contracts: Vec<Contract>,
+    /// Why the invariants can hold although acknowledged data was lost.
+    #[prop_or_default]
+    pub(crate) unpromised_loss: Option<String>,
     pub(crate) act: Callback<Act>,
 }
 
@@ -55,8 +61,12 @@ impl Component for Invariants {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { broken, contracts, act } = ctx.props();
-        let well = broken.is_empty();
+        let Props { broken, contracts, unpromised_loss, act } = ctx.props();
+        let (tone, sign) = match (broken.is_empty(), unpromised_loss) {
+            (false, _) => (Some("lost"), "✕"),
+            (true, Some(_)) => (Some("warned"), "!"),
+            (true, None) => (None, "✓"),
+        };
         let names = checked().map(|invariant| {
             let failed = broken.iter().any(|one| one.invariant == invariant);
             let (mark, state, told) = match (failed, is_promised(invariant, contracts)) {
@@ -72,12 +82,12 @@ impl Component for Invariants {
             }
         });
         html! {
-            <section class={classes!("invariants", (!well).then_some("lost"))} aria-label="Invariants" data-testid="invariants"
+            <section class={classes!("invariants", tone)} aria-label="Invariants" data-testid="invariants"
                 data-broken={broken.len().to_string()}>
                 <ul key="broken" class="broken-list">{ for broken.iter().enumerate().map(|(index, one)| break_of(index, one, act)) }</ul>
                 <details key="names">
                     <summary data-testid="invariants-summary">
-                        <span class="mark-sign" aria-hidden="true">{ if well { "✓" } else { "✕" } }</span>{ summary(broken, contracts) }
+                        <span class="mark-sign" aria-hidden="true">{ sign }</span>{ summary(broken, contracts, unpromised_loss.as_deref()) }
                     </summary>
                     <ul>{ for names }</ul>
                     <p class="pane-note">{ "Each is checked against what every disk really has, and only as far as the policy promises it. \
@@ -117,17 +127,19 @@ mod tests {
 
     #[test]
     fn the_line_counts_invariants_and_not_how_often_they_were_broken() {
-        assert_eq!(summary(&[], &[]), "9 invariants hold after every step");
+        assert_eq!(summary(&[], &[], None), "9 invariants hold after every step");
         let nothing = Promises { keeps: Keeps::Nothing, reads: ReadsForward::WhileOnePrimary, ..Promises::NONE };
         let contract = |promises| Contract { promises, writes: WriteOrder::OneLine, members: DecidedBy::Manager };
-        assert_eq!(summary(&[], &[contract(nothing)]), "7 invariants hold, 2 are not promised by this policy");
+        assert_eq!(summary(&[], &[contract(nothing)], None), "7 invariants hold, 2 are not promised by this policy");
         let one_copy = Promises { keeps: Keeps::Crashes, ..nothing };
         assert_eq!(
-            summary(&[], &[nothing, one_copy].map(contract)),
+            summary(&[], &[nothing, one_copy].map(contract), None),
             "8 invariants hold, 1 is not promised by this policy"
         );
         let with_lease = Promises { reads: ReadsForward::UnderLease, ..one_copy };
-        assert_eq!(summary(&[], &[contract(with_lease)]), "9 invariants hold after every step");
+        assert_eq!(summary(&[], &[contract(with_lease)], None), "9 invariants hold after every step");
+        let clause = "this policy never promised to keep a through these faults";
+        assert_eq!(summary(&[], &[contract(one_copy)], Some(clause)), format!("8 invariants hold, but {clause}"));
         let once = Broken {
             invariant: Invariant::OnePrimaryPerEpoch,
             at: Time::ZERO,
@@ -136,6 +148,6 @@ mod tests {
             sentence: "Two are.".to_owned(),
             noticed: None,
         };
-        assert_eq!(summary(&[once.clone(), once], &[]), "1 of 9 invariants was broken");
+        assert_eq!(summary(&[once.clone(), once], &[], Some(clause)), "1 of 9 invariants was broken");
     }
 }

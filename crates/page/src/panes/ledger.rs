@@ -39,7 +39,8 @@ impl Component for LedgerPane {
         }
         let (verdict, title, sentence) = view.ledger.headline();
         let rows = html! { <ul key="rows" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, view, locks, act)) }</ul> };
-        let invariants = html! { <Invariants key="invariants" broken={broken.clone()} contracts={view.contracts.clone()} act={act.clone()} /> };
+        let invariants = html! { <Invariants key="invariants" broken={broken.clone()} contracts={view.contracts.clone()}
+        unpromised_loss={view.ledger.unpromised_loss()} act={act.clone()} /> };
         // All well is told below the files; what is broken comes before them.
         let parts = if broken.is_empty() { [rows, invariants] } else { [invariants, rows] };
         html! {
@@ -126,9 +127,24 @@ fn tally(row: &LedgerRow) -> String {
     if parts.is_empty() { "no copies".to_owned() } else { parts.join(", ") }
 }
 
+/// Whether the file is intact and whether it is reachable; nothing if it is both.
+fn condition(row: &LedgerRow) -> &'static str {
+    match (row.verdict.is_intact(), row.is_reachable) {
+        (true, true) => "",
+        // A new file's group has no primary for a moment, and nothing is acknowledged yet.
+        _ if row.verdict == Verdict::Pending => "",
+        (true, false) => " · intact, but unreachable",
+        (false, true) => " · reachable, but not intact",
+        (false, false) => " · neither intact nor reachable",
+    }
+}
+
 fn row(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
-    let acknowledged =
-        row.acknowledged.map_or_else(|| "not acknowledged yet".to_owned(), |version| format!("{version} acknowledged"));
+    let acknowledged = match row.acknowledged {
+        None => "not acknowledged yet".to_owned(),
+        Some(version) if row.is_deletion => format!("deletion acknowledged as {version}"),
+        Some(version) => format!("{version} acknowledged"),
+    };
     // Where there are many copies, what the tally counts is drawn as a bar.
     let is_many = row.copies.len() > MOST_PIPS;
     let fresh = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();
@@ -150,7 +166,7 @@ fn row(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> Html
                 }
             </div>
             <span class={classes!("verdict", labels::verdict_tone(row.verdict))}>{ labels::verdict(row.verdict) }</span>
-            <small class="tally">{ format!("{acknowledged} · {}", tally(row)) }</small>
+            <small class="tally">{ format!("{acknowledged} · {}{}", tally(row), condition(row)) }</small>
             if !(is_many && row.verdict == Verdict::Safe) {
                 <p key="reason" class="reason" title={row.reason.clone()}>{ &row.reason }</p>
             }

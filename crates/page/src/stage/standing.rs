@@ -128,17 +128,24 @@ fn client(
 pub(crate) fn coordinator(view: &View, layout: &Layout, open: Option<&Target>, go: &Go) -> Html {
     let state = &view.coordinator;
     let alone = state.nodes.len() <= 1;
+    let has_diverged = alone && view.has_diverged_copies();
     let nodes = state.nodes.iter().filter_map(|node| {
         let rect = layout.coordinators.get(&node.id)?;
         let name = if alone { "Coordinator".to_owned() } else { format!("Coord. {}", node.id.0) };
-        let (tone, doing) = doing(state, *node, view.servers.len(), alone);
+        let (tone, doing) = doing(state, *node, view.servers.len(), alone, has_diverged);
         Some(capsule(*node, *rect, &name, (tone, doing), open, go))
     });
     html! { <g data-testid="coordinator" data-electing={state.electing.to_string()}>{ for nodes }</g> }
 }
 
 /// The tone of a node, and what it does in a few words.
-fn doing(state: &CoordinatorView, node: CoordinatorNodeView, servers: usize, alone: bool) -> (&'static str, String) {
+fn doing(
+    state: &CoordinatorView,
+    node: CoordinatorNodeView,
+    servers: usize,
+    alone: bool,
+    has_diverged: bool,
+) -> (&'static str, String) {
     let epoch = state.epoch;
     if !node.is_up {
         return ("down", "crashed".to_owned());
@@ -157,6 +164,9 @@ fn doing(state: &CoordinatorView, node: CoordinatorNodeView, servers: usize, alo
         let more = state.suspects.len() - 1;
         let who = if more > 0 { format!("{suspect} +{more}") } else { suspect.to_string() };
         return ("suspects", format!("suspects {who}"));
+    }
+    if has_diverged {
+        return ("suspects", "copies differ".to_owned());
     }
     let words = match (alone, state.in_sync.len()) {
         (false, _) => format!("leads · epoch {epoch}"),

@@ -305,12 +305,19 @@ impl Session {
     }
 
     /// What the ledger says of acknowledged files at such a moment, and what a client finds that reads them in a copy of
-    /// this world: what is called safe can be read, and nothing that is not lost is said not to exist.
+    /// this world: what is called safe or at risk can be read, what is called deleted is gone, and nothing else that is
+    /// not lost is said not to exist.
     ///
     /// It holds whatever the policy promises, since it is about what the ledger claims.
     #[must_use]
     pub fn check_readable(&self) -> Vec<Violation> {
         readable::check_readable(self)
+    }
+
+    /// A copy of the world as it is now. Nothing that is done to it affects this session.
+    #[must_use]
+    pub fn copy_of_world(&self) -> World {
+        self.world.clone()
     }
 
     /// All events up to now.

@@ -24,7 +24,7 @@ struct Claim {
 
 /// What a read of an acknowledged file brought.
 enum ReadFinding {
-    /// The acknowledged version, or one that came after it.
+    /// The acknowledged version or one that came after it; of a deleted file, nothing.
     Current,
     /// There is no such file.
     Nothing,
@@ -42,7 +42,9 @@ enum ReadFinding {
 pub(super) fn check_readable(session: &Session) -> Vec<Violation> {
     let mut world = session.world.clone();
     let at = world.now();
-    let is_claimed = |row: &LedgerRow| matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable);
+    let is_claimed = |row: &LedgerRow| {
+        matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable | Verdict::Deleted)
+    };
     let rows = world.ledger().rows.into_iter().filter(is_claimed);
     let claim = |row: LedgerRow| Claim { acknowledged: world.frontier(row.file).to_vec(), row };
     let claims: Vec<Claim> = rows.map(claim).filter(|claim| !claim.acknowledged.is_empty()).collect();
@@ -64,13 +66,17 @@ pub(super) fn check_readable(session: &Session) -> Vec<Violation> {
 
 fn complaint(row: &LedgerRow, finding: &ReadFinding, at: Time) -> Option<Violation> {
     let is_safe = row.verdict == Verdict::Safe;
+    let is_deleted = row.verdict == Verdict::Deleted;
     let name = &row.name;
     let version = row.acknowledged.map(|version| format!("{version} of ")).unwrap_or_default();
     let what = match finding {
+        ReadFinding::Other if is_deleted => "a client that reads it gets an earlier version".to_owned(),
         ReadFinding::Nothing => "a client that reads it is told that there is no such file".to_owned(),
         ReadFinding::Other if is_safe => "a client that reads it gets something else".to_owned(),
         ReadFinding::Corrupt if is_safe => "a client that reads it gets corrupt bytes".to_owned(),
-        ReadFinding::NoAnswer if is_safe => "a client that reads it gets no answer".to_owned(),
+        ReadFinding::NoAnswer if is_safe || row.verdict == Verdict::AtRisk => {
+            "a client that reads it gets no answer".to_owned()
+        }
         ReadFinding::Current | ReadFinding::Other | ReadFinding::Corrupt | ReadFinding::NoAnswer => return None,
     };
     let sentence = format!("the ledger says of {version}{name}: \"{}\" Yet {what}", row.reason);
@@ -108,7 +114,7 @@ fn read<'a>(world: &mut World, claims: &[&'a Claim]) -> Vec<(&'a Claim, ReadFind
 fn finding(world: &World, outcome: &Outcome, claim: &Claim) -> ReadFinding {
     let Outcome::Found(copy) = outcome else { return ReadFinding::NoAnswer };
     let Some((copy, content)) = copy.as_ref().and_then(|copy| Some((copy, copy.content.as_ref()?))) else {
-        return ReadFinding::Nothing;
+        return if claim.row.verdict == Verdict::Deleted { ReadFinding::Current } else { ReadFinding::Nothing };
     };
     if content.is_corrupt() {
         ReadFinding::Corrupt

@@ -260,10 +260,13 @@ fn a_headline_tells_the_worst() {
         copies: vec![(ONE, CopyHealth::Fresh)],
         verdict,
         reason: String::new(),
+        is_reachable: verdict != Verdict::Unavailable,
+        obstacle: None,
+        is_deletion: false,
     };
     let worst_first = [
-        (Verdict::LostAcknowledged, "Lost: c, d."),
-        (Verdict::Unavailable, "Unavailable: c, d."),
+        (Verdict::LostAcknowledged, "Lost: c, d. Intact, but unavailable: x."),
+        (Verdict::Unavailable, "Intact, but unavailable: c, d."),
         (Verdict::AtRisk, "After one more failure, nobody could read c, d."),
         (Verdict::Safe, "Each file survives losing one more server."),
     ];

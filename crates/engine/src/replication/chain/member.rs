@@ -312,7 +312,7 @@ impl Chain {
     }
 
     /// The last update of a file that this server knows of, or any that it has no more.
-    fn last_index_of(&self, file: FileId) -> u64 {
+    pub(super) fn last_index_of(&self, file: FileId) -> u64 {
         let base_index = self.store.base_index();
         let known = self.settled_index.max(base_index);
         let is_of_file = |index: &u64| self.store.update(*index).is_some_and(|update| update.file == file);

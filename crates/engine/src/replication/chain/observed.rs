@@ -2,7 +2,7 @@
 
 use super::{Chain, Message};
 use crate::replication::{Files, Observed, Position, Rank, Station, Waiting};
-use crate::sim::{ServerId, Time};
+use crate::sim::{FileId, ServerId, Time};
 
 impl Observed for Chain {
     fn files(&self) -> Option<&Files> {
@@ -42,6 +42,17 @@ impl Observed for Chain {
 
     fn reader(&self) -> Option<ServerId> {
         self.route.reader.filter(|reader| self.head.is_some() && *reader != self.identity.server)
+    }
+
+    fn holds_back(&self, file: FileId) -> bool {
+        let has_nothing = self.route.number == 0 && self.store.last().index == 0;
+        let waits_for_own_disk = self.route.last() == Some(self.identity.server) && !self.after_sync.is_synced();
+        has_nothing || (self.last_index_of(file) > self.settled_index && !waits_for_own_disk)
+    }
+
+    fn consults(&self, file: FileId) -> Option<ServerId> {
+        let is_dirty = self.last_index_of(file) > self.settled_index;
+        self.route.reader.filter(|reader| is_dirty && *reader != self.identity.server)
     }
 
     fn answers_anyone(&self) -> bool {

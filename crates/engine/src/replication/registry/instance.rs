@@ -176,6 +176,18 @@ impl Instance {
         with_member!(self, member => member.state().is_some_and(Observed::answers_anyone))
     }
 
+    /// Whether a read of this file can't be answered here until another member has been heard.
+    #[must_use]
+    pub fn holds_back(&self, file: FileId) -> bool {
+        with_member!(self, member => member.state().is_some_and(|state| state.holds_back(file)))
+    }
+
+    /// The member that it asks for the current version before it answers any reader, if it has to.
+    #[must_use]
+    pub fn consults(&self, file: FileId) -> Option<ServerId> {
+        with_member!(self, member => member.state().and_then(|state| state.consults(file)))
+    }
+
     /// What an inspector shows of it beside what any protocol has, while it runs.
     #[must_use]
     pub fn lines(&self) -> Vec<(&'static str, String)> {

@@ -49,7 +49,7 @@ pub(super) fn of_file(world: &World, name: &str, failure: Failure, is_write: boo
     if world.is_electing(group) {
         return "too few of the servers that could have every acknowledged update answer, so the coordinator names no primary".to_owned();
     }
-    if unavailable.is_some() {
+    if unavailable.is_some_and(|row| row.reason.starts_with("No primary")) {
         return "no primary serves it".to_owned();
     }
     if is_write {

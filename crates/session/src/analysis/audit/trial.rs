@@ -115,7 +115,8 @@ fn reason_of_loss(row: &LedgerRow, hit: &BTreeSet<ServerId>) -> Option<String> {
         servers.collect::<Vec<ServerId>>()
     };
     let fresh = having(CopyHealth::Fresh);
-    if fresh.is_empty() || !fresh.iter().all(|server| hit.contains(server)) {
+    // For a deletion the ledger's own reason says that the file is back.
+    if row.is_deletion || fresh.is_empty() || !fresh.iter().all(|server| hit.contains(server)) {
         return None;
     }
     let version = row.acknowledged?;

@@ -182,7 +182,9 @@ impl Goal {
 }
 
 fn is_in_reach(row: &LedgerRow) -> bool {
-    matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Deleted)
+    // Whether a client gets past an obstacle is judged by its operations.
+    let has_primary = row.verdict == Verdict::Unavailable && row.obstacle.is_some();
+    has_primary || matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Deleted)
 }
 
 fn has_copy(row: &LedgerRow, health: CopyHealth) -> bool {

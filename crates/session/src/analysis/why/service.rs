@@ -18,6 +18,13 @@ use crate::session::{EventList, Session, Subject};
 /// Why a file is there and can't be reached.
 pub(super) fn explain_unavailable(session: &Session, row: &LedgerRow) -> Explanation {
     let events = session.events();
+    // A failed operation shows more exactly which link or server is in the way.
+    let ended = row
+        .obstacle
+        .and_then(|_| events.about(Subject::File(row.file)).rfind(|event| super::is_end_on(event, row.file)));
+    if let Some(explanation) = ended.and_then(|event| session.explain_end(row.file, &row.name, &event)) {
+        return explanation;
+    }
     let mut builder = ExplanationBuilder::new(session);
     if let Some(done) = told_ok(session, row.file, last(events)) {
         builder.tell(&done);
@@ -26,11 +33,19 @@ pub(super) fn explain_unavailable(session: &Session, row: &LedgerRow) -> Explana
         row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).map(|(server, _)| *server).collect();
     let faults = Faults::at(events, last(events));
     let is_down = |server: &&ServerId| faults.stopping(**server).is_some();
-    let summary = if !fresh.is_empty() && fresh.iter().all(|server| is_down(&server)) {
+    let summary = if fresh.is_empty() {
+        format!("{} can't be read. {}", row.name, row.reason)
+    } else if fresh.iter().all(|server| is_down(&server)) {
         for event in fresh.iter().filter_map(|server| faults.stopping(*server)).take(FAULTS_TOLD) {
             builder.tell_id(event);
         }
         format!("{} is intact on the disk of {}, but no running server has it.", row.name, list(&fresh))
+    } else if let Some(obstacle) = row.obstacle {
+        let members: Vec<ServerId> = session.world.servers().collect();
+        for fault in faults.touching(&members, coordinators(session)).into_iter().take(FAULTS_TOLD) {
+            builder.tell_id(fault);
+        }
+        format!("{} is intact on {}, but {obstacle}.", row.name, list(&fresh))
     } else {
         let why = tell_no_primary(&mut builder, session, row.file, last(events));
         format!("{} is intact on {}, but no primary serves it: {why}.", row.name, list(&fresh))

@@ -1,0 +1,60 @@
+//! Whether clients can read a file, and what prevents it.
+
+use std::fmt;
+
+use crate::sim::ServerId;
+
+/// Whether any client can read a file now. One client is enough.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reach {
+    /// A client can read it from the server that is meant to answer.
+    Served,
+    /// Only a server that the coordinator no longer lists as primary answers, and it has the acknowledged version.
+    FormerPrimary(ServerId),
+    /// No client gets an answer from the server that is meant to give it.
+    Blocked(Obstacle),
+}
+
+/// Why no client can read a file from the server that is meant to answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// No such server is running.
+    NoServer,
+    /// Every client has a cut link to or from this server.
+    Cut(ServerId),
+    /// Every client has a cut link to or from each running member.
+    MembersCut,
+    /// The clients that could reach this primary don't know about it.
+    Unknown(ServerId),
+    /// This server is running, but refuses reads or lacks the file for now.
+    NotReady(ServerId),
+    /// The server that answers reads for the primary is down or paused.
+    ReaderDown(ServerId),
+    /// The primary can't forward reads to the server that answers them.
+    ReaderCut {
+        /// The primary.
+        primary: ServerId,
+        /// The server that answers reads.
+        reader: ServerId,
+    },
+    /// The copy on this server is corrupt, and it can't fetch a good one.
+    Corrupt(ServerId),
+}
+
+impl fmt::Display for Obstacle {
+    /// A clause, without a capital letter or a full stop.
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoServer => write!(formatter, "no server answers reads"),
+            Self::Cut(server) => write!(formatter, "no client can reach {server}"),
+            Self::MembersCut => write!(formatter, "no client can reach a server"),
+            Self::Unknown(primary) => write!(formatter, "no client that can reach {primary} knows it is the primary"),
+            Self::NotReady(server) => write!(formatter, "{server} can't answer reads at the moment"),
+            Self::ReaderDown(reader) => write!(formatter, "{reader}, which answers reads, is not running"),
+            Self::ReaderCut { primary, reader } => {
+                write!(formatter, "{primary} can't reach {reader}, which answers reads")
+            }
+            Self::Corrupt(server) => write!(formatter, "{server} has a corrupt copy and can't fetch a good one"),
+        }
+    }
+}
