@@ -3,7 +3,7 @@
 
 use replicarium::replication::mutation::{Mutation, times_decided};
 
-use super::mutations::BY_THE_STATE_MACHINE;
+use super::mutations::{BY_A_VERDICT_TEST, BY_THE_STATE_MACHINE};
 use super::options::{Family, Options};
 use super::run::generate;
 use super::seeds::number_from_environment;
@@ -42,7 +42,9 @@ fn each_rule_is_needed_in_some_run() {
         let family = most.map_or("", |(_, family)| family.name());
         println!("| `{mutation:?}` | {times} | {runs} | {family} |");
     }
-    let is_unneeded = |(rule, count): &(Mutation, Count)| count.times == 0 && !BY_THE_STATE_MACHINE.contains(rule);
+    let is_unneeded = |(rule, count): &(Mutation, Count)| {
+        count.times == 0 && !BY_THE_STATE_MACHINE.contains(rule) && *rule != BY_A_VERDICT_TEST
+    };
     let never: Vec<Mutation> =
         Mutation::ALL.into_iter().zip(counts).filter(is_unneeded).map(|(rule, _)| rule).collect();
     assert!(never.is_empty(), "no run needed {never:?}");

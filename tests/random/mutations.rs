@@ -13,9 +13,11 @@ use super::verdicts;
 const SEEDS_AT_MOST: u64 = 1_000;
 /// What only the state machine by itself shows: see `crates/engine/tests/protocol/`.
 pub const BY_THE_STATE_MACHINE: [Mutation; 2] = [Mutation::CountOldAcks, Mutation::KeepAcksOfLostDisk];
+/// What drawn runs meet too rarely: [`verdicts`] has a short run for it.
+pub const BY_A_VERDICT_TEST: Mutation = Mutation::LedgerIgnoresUndoneDeletions;
 
 /// What drawn runs notice, each with the check that is meant to; [`directed`] says it for the others.
-const DRAWN: [(Mutation, &str); 22] = [
+const DRAWN: [(Mutation, &str); 21] = [
     (Mutation::SkipFencing, "ack-means-what-it-says"),
     (Mutation::AckBeforeDisk, "ack-means-what-it-says"),
     (Mutation::PromoteStale, "acknowledged-is-kept"),
@@ -37,7 +39,6 @@ const DRAWN: [(Mutation, &str); 22] = [
     (Mutation::ElectUnasked, "promoted-for-a-cause"),
     (Mutation::FollowReplaced, A_DEBUG_ASSERTION),
     (Mutation::LedgerIgnoresCuts, verdicts::CHECK),
-    (Mutation::LedgerIgnoresUndoneDeletions, verdicts::CHECK),
 ];
 /// What drawn runs of chains notice. That a new disk is refused only the state machine shows: see `chain/tests.rs`.
 const DRAWN_OF_CHAINS: [(Mutation, &str); 9] = [
@@ -110,7 +111,8 @@ fn every_short_run_needs_its_rule() {
 fn every_breakage_has_a_check_that_is_meant_to_see_it() {
     let directed = directed::runs().into_iter().map(|run| run.mutation);
     let drawn = DRAWN.into_iter().chain(DRAWN_OF_CHAINS).map(|(mutation, _)| mutation);
-    let seen: BTreeSet<Mutation> = directed.chain(drawn).chain(BY_THE_STATE_MACHINE).collect();
+    let seen: BTreeSet<Mutation> =
+        directed.chain(drawn).chain(BY_THE_STATE_MACHINE).chain([BY_A_VERDICT_TEST]).collect();
     assert_eq!(seen, Mutation::ALL.into_iter().collect());
 }
 

@@ -25,6 +25,8 @@ const ROUNDS: usize = 3;
 struct Claim {
     row: LedgerRow,
     acknowledged: Option<Acknowledged>,
+    /// Whether the loss is that of an earlier write, which says nothing about the last one.
+    has_earlier_loss: bool,
     has_checksums: bool,
 }
 
@@ -54,6 +56,7 @@ impl Claim {
         let is_sound = |copy: &&Copy| !copy.content.as_ref().is_some_and(Content::is_corrupt);
         let is_acknowledged = found.filter(is_sound).is_some_and(|copy| self.is_acknowledged(copy));
         match self.row.verdict {
+            Verdict::LostAcknowledged if self.has_earlier_loss => false,
             // A former primary may serve a copy that it will have to drop.
             Verdict::LostAcknowledged => {
                 is_acknowledged && !self.lists(CopyHealth::Fresh) && !self.row.reason.contains("drop it")
@@ -86,7 +89,12 @@ impl Claim {
 pub fn check(session: &Session) -> Result<(), Failure> {
     let mut world = session.copy_of_world();
     let has_checksums = world.policy().checksums;
-    let claim = |row: LedgerRow| Claim { acknowledged: world.acknowledged(row.file), row, has_checksums };
+    let claim = |row: LedgerRow| Claim {
+        acknowledged: world.acknowledged(row.file),
+        has_earlier_loss: !world.lost_versions(row.file).is_empty(),
+        row,
+        has_checksums,
+    };
     let claims: Vec<Claim> = world.ledger().rows.into_iter().map(claim).collect();
     world.silence_clients();
     let (mut look, until) = (world.clone(), world.now() + FIRST_LOOK);
