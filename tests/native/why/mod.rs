@@ -3,6 +3,7 @@
 
 mod causes;
 mod chain;
+mod deletion;
 mod remedies;
 mod texts;
 
