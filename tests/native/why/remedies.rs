@@ -66,6 +66,15 @@ fn an_in_sync_set_of_one_calls_for_a_minimum() {
 }
 
 #[test]
+fn an_added_server_is_not_on_the_side_of_a_primary_that_is_cut_off() {
+    // The slow disks are harmless, but they make the primary the server with the fewest faults.
+    let slow = ["S2", "S3"].map(|server| at("50 ms", &format!("disk = {{ server = \"{server}\", slow_factor = 2 }}")));
+    let partition = at("100 ms", "partition = { side = [\"S2\", \"S3\", \"coordinator\"] }");
+    let session = story("[policy]\nacks = \"none\"\n", &[slow.concat(), partition, write_a("150 ms")]);
+    assert_eq!(changes(&session, "a"), [own(Own::AcksOf { replicas: 1 })]);
+}
+
+#[test]
 fn refusing_the_first_write_of_a_new_file_is_a_remedy() {
     let write = at("1500 ms", "write = { file = \"b\", text = \"new\" }");
     let session = story("", &[each("100 ms", "crash", &["S2", "S3"]), write, at("3 s", "kill = \"S1\"")]);

@@ -43,6 +43,8 @@ pub(super) struct Failure {
     commands: Vec<TimedCommand>,
     /// When the lost write was acknowledged.
     acknowledged: Option<Time>,
+    /// The server that acknowledged it.
+    answering: Option<ServerId>,
     further_seeds: usize,
     zones: Vec<ZoneId>,
     /// How many faults hit each server that ever was in the cluster.
@@ -78,12 +80,18 @@ impl Failure {
         for server in faults.flat_map(|timed| servers_hit(&timed.command, &zones)) {
             hits.entry(server).and_modify(|count| *count += 1);
         }
-        let mut events = explanation.steps.iter().filter_map(|step| session.events().find(step.event));
-        let done = events.find(|event| matches!(event.kind, EventKind::OperationDone { .. }));
+        let steps = explanation.steps.iter().filter(|_| explanation.trouble == Trouble::Lost);
+        let events = steps.filter_map(|step| session.events().find(step.event));
+        let answering = events.clone().find_map(|event| match event.kind {
+            EventKind::UpdateAnswered { server, .. } => Some(server),
+            _ => None,
+        });
+        let done = events.clone().find(|event| matches!(event.kind, EventKind::OperationDone { .. }));
         Self {
             seed: session.seed(),
             commands,
-            acknowledged: done.filter(|_| explanation.trouble == Trouble::Lost).map(|event| since_start(event.at)),
+            acknowledged: done.map(|event| since_start(event.at)),
+            answering,
             further_seeds: if session.events().len() > LONG_RUN_EVENTS { LONG_RUN_SEEDS } else { DELAYS_MS.len() },
             zones,
             hits,
@@ -162,9 +170,11 @@ impl Failure {
     }
 
     /// An added server must not fare better than every other server, so it shares the faults of the least affected one.
+    /// That is never the server that acknowledged the lost write, or both would be on the same side of every partition.
     /// The faults of a lone server say nothing about a second one.
     fn model_of_added_server(&self, layout: &Layout) -> Option<ServerId> {
-        self.least_hit(self.hits.keys().copied()).filter(|_| layout.adds_server && self.hits.len() > 1)
+        let others = self.hits.keys().copied().filter(|server| Some(*server) != self.answering);
+        self.least_hit(others).filter(|_| layout.adds_server && self.hits.len() > 1)
     }
 
     fn extend_to_added_server(&self, commands: Vec<TimedCommand>, layout: &Layout) -> Vec<TimedCommand> {
