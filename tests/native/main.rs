@@ -9,6 +9,6 @@ mod chaos;
 mod layers;
 mod ledger;
 mod policy;
-mod released;
 mod protocols;
+mod released;
 mod why;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use replicarium::replication::{ControlChange, PolicyChange};
 use replicarium::session::{Fulfilment, Scenario, Session};
-use replicarium::sim::{ServerId, Span};
-use replicarium::world::Command;
+use replicarium::sim::{NodeId, ServerId, Span};
+use replicarium::world::{Command, EventKind, MessageKind};
 
 const HEAD: &str = "version = 2\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\nuntil = \"6 s\"\n";
 const FILE: &str = "[[files]]\nname = \"a\"\ntext = \"one\"\n";
@@ -131,4 +131,83 @@ fn the_only_in_sync_server_cannot_be_removed() {
         let refusal = session.apply(Command::RemoveServer { server: ServerId(1) }).expect_err("nobody can take over");
         assert!(refusal.to_string().contains("no other in-sync server has everything that S1 has"), "{refusal}");
     }
+}
+
+const READ: &str = "read = { file = \"a\" }";
+const WRITE: &str = "write = { file = \"a\", text = \"two\" }";
+
+#[test]
+fn clients_send_their_reads_to_the_current_tail() {
+    let plan = [
+        (200, READ),
+        (500, "crash = \"S3\""),
+        (1_000, READ),
+        (1_200, "restart = \"S3\""),
+        (2_000, "crash = \"S2\""),
+        (2_500, "restart = \"S2\""),
+        (3_500, READ),
+        (4_000, "crash = \"S1\""),
+        (5_000, READ),
+    ];
+    let mut session = Session::new(&scenario(CHAIN, &plan, &[]), 1);
+    session.advance(session.start() + Span::from_millis(6_000));
+    let events = session.events().iter().filter(|event| event.at > session.start());
+    let requests = events.filter_map(|event| match event.kind {
+        EventKind::MessageSent { to: NodeId::Server(to), cargo, .. } if cargo.kind == MessageKind::Request => {
+            Some(to.0)
+        }
+        _ => None,
+    });
+    assert_eq!(requests.collect::<Vec<_>>(), [3, 2, 2, 3]);
+}
+
+#[test]
+fn a_cut_between_head_and_tail_stops_nothing() {
+    let plan = [(100, "cut = [\"S1\", \"S3\"]"), (1_000, WRITE), (2_000, READ)];
+    let whole = ["file = \"a\"\nread = 2", "file = \"a\"\nverdict = \"safe\"", "in_sync = [\"S1\", \"S2\", \"S3\"]"];
+    let expected = [&whole[..], &NO_FAILED_OPERATION].concat();
+    assert_holds(&scenario(CHAIN, &plan, &expected), 10);
+    let readers =
+        "[[clients]]\nread_from = \"any\"\nworkload = { rate = 40, read_percent = 50, files = 1, until = \"3 s\" }\n";
+    let apportioned = format!("{CHAIN}apportioned_reads = true\n[[clients]]\n{readers}");
+    assert_holds(&scenario(&apportioned, &plan, &expected), 10);
+}
+
+#[test]
+fn a_server_joins_a_chain_without_a_link_to_the_head() {
+    let cut = (100, "cut = [\"S1\", \"S3\"]");
+    let returns = [cut, (200, "kill = \"S3\""), (1_000, WRITE), (2_000, "restart = \"S3\"")];
+    let expected = ["in_sync = [\"S1\", \"S2\", \"S3\"]", "file = \"a\"\ncopies = 3"];
+    assert_holds(&scenario(&format!("{CHAIN}{WRITER}"), &returns, &expected), 10);
+    let added = [cut, (1_000, "add_server = { zone = \"A\" }"), (1_000, "cut = [\"S1\", \"S4\"]")];
+    assert_holds(&scenario(CHAIN, &added, &["in_sync = [\"S1\", \"S2\", \"S3\", \"S4\"]"]), 10);
+}
+
+#[test]
+fn the_head_hears_of_a_silent_tail_without_a_link_to_the_server_before_it() {
+    let four = format!("[cluster]\nservers = 4\n{CHAIN}");
+    let plan = [(100, "cut = [\"S1\", \"S3\"]"), (200, "cut = [\"S3\", \"S4\"]"), (2_000, WRITE)];
+    assert_holds(&scenario(&four, &plan, &["file = \"a\"\nacknowledged = 2"]), 10);
+}
+
+/// The paper assumes that a server that is taken out has stopped. This one runs, and the client hears of no other tail.
+#[test]
+fn a_deposed_tail_serves_stale_reads_unless_it_needs_a_lease() {
+    let plan = [
+        (100, "cut = [\"S2\", \"S3\"]"),
+        (100, "cut = [\"coordinator\", \"S3\"]"),
+        (100, "cut = [\"coordinator\", \"client 1\"]"),
+        (1_000, WRITE),
+        (2_000, READ),
+    ];
+    assert_holds(&scenario(CHAIN, &plan, &["count = \"stale reads\"\nat_least = 1"]), 5);
+    let leased = format!("{CHAIN}[policy]\nread_lease = \"150 ms\"\n");
+    assert_holds(&scenario(&leased, &plan, &["count = \"stale reads\"\nat_most = 0"]), 5);
+}
+
+#[test]
+fn the_tail_answers_reads_while_the_head_is_down() {
+    let manual = format!("{CHAIN}[policy]\nfailover = \"manual\"\n");
+    let expected = ["file = \"a\"\nread = 1", "file = \"a\"\nverdict = \"at risk\""];
+    assert_holds(&scenario(&manual, &[(100, "crash = \"S1\""), (2_000, READ)], &expected), 5);
 }

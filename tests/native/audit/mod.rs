@@ -109,9 +109,7 @@ fn where_another_server_answers_for_the_primary_its_links_are_told() {
     assert_eq!(
         sentences(&report),
         [
-            "Cutting the link between S1 and S5 stops reads of notes.txt: S1 can't reach S5, which has to answer readers.",
-            "Cutting the link between C1 and S1 stops reads and writes of notes.txt for C1: C1 can't reach S1, which has \
-             to answer.",
+            "Cutting the link between C1 and S1 stops writes of notes.txt for C1: C1 can't reach S1, which has to answer.",
             "Cutting the link between C1 and S5 stops reads and writes of notes.txt for C1: C1 can't reach S5, which has \
              to answer.",
         ]

@@ -44,28 +44,25 @@ fn what_only_the_last_server_of_a_chain_had_is_lost_with_it() {
 
 #[test]
 fn a_chain_without_a_head_is_out_of_reach_until_an_operator_acts() {
-    let session = run_chain("2 s", "[policy]\nfailover = \"manual\"\n", &[at("1 s", "crash = \"S1\"")]);
+    let session = run_chain("2 s", "[policy]\nfailover = \"manual\"\n", &[at("1 s", "wipe = \"S1\"")]);
     let found = explained(&session, "a");
     assert_eq!(found.trouble, Trouble::Unavailable);
-    assert_eq!(kinds(&session, &found), ["OperationDone", "ServerCrashed", "WaitsForOperator"]);
-    assert!(found.summary.contains("no primary serves it: the primary S1 is down, and failover"), "{}", found.summary);
+    assert_eq!(kinds(&session, &found), ["OperationDone", "WaitsForOperator"]);
+    assert!(found.summary.contains("no primary serves it: failover"), "{}", found.summary);
     assert_eq!(lines(&remedy_by_settings(&session, "a")), ["policy.failover=automatic"]);
 }
 
 #[test]
-fn a_read_that_the_head_can_t_hand_on_is_told_as_that() {
-    let cut = at("1 s", "cut = [\"S1\", \"S3\"]");
-    let session = run_chain("3 s", "", &[cut.clone(), at("2 s", "read = { file = \"a\" }")]);
+fn a_read_needs_the_link_to_the_tail_and_none_between_head_and_tail() {
+    let read = || at("2 s", "read = { file = \"a\" }");
+    let session = run_chain("3 s", "[[clients]]\n[[clients]]\n", &[at("1 s", "cut = [\"client 1\", \"S3\"]"), read()]);
     let found = explained(&session, "a");
     assert_eq!(found.trouble, Trouble::Failed);
     assert_eq!(kinds(&session, &found), ["LinkCut", "OperationStarted", "OperationRefused"]);
-    let clause = "S1 had to ask S3, and the link between S1 and S3 is cut.";
+    let clause = "the link between C1 and S3 is cut.";
     assert!(found.summary.ends_with(clause), "{}", found.summary);
-    // Updates go from S1 to S2 and from there to S3, so that the same cut holds up no write.
-    let session = run_chain("3 s", "", &[cut, write_a("2 s")]);
-    assert_eq!(session.ledger().rows[0].acknowledged.map(|version| version.0), Some(2));
-    let found = explained(&session, "a");
-    assert!(found.summary.ends_with("but S1 can't reach S3, which answers reads."), "{}", found.summary);
+    let session = run_chain("3 s", "", &[at("1 s", "cut = [\"S1\", \"S3\"]"), write_a("1500 ms"), read()]);
+    assert!(session.why("a").is_err());
 }
 
 #[test]
@@ -97,9 +94,9 @@ fn a_copy_that_its_chain_no_longer_reaches_is_stale() {
 }
 
 #[test]
-fn a_stale_read_has_the_remedy_of_the_chain_where_the_head_can_t_answer() {
+fn a_stale_read_has_the_remedy_of_the_chain_where_the_tail_is_out_of_reach() {
     let plan = [
-        at("100 ms", "cut = [\"S1\", \"S3\"]"),
+        at("100 ms", "cut_one_way = { from = \"client 1\", to = \"S3\" }"),
         at("900 ms", "link = { from = \"S3\", to = \"S2\", both_ways = false, slow_factor = 8 }"),
         write_a("1 s"),
         at("1100 ms", "read = { file = \"a\", from = \"S2\" }"),
@@ -117,7 +114,7 @@ fn a_stale_read_has_the_remedy_of_the_chain_where_the_head_can_t_answer() {
 #[test]
 fn a_single_file_that_runs_a_chain_has_the_chain_s_remedies() {
     let plan = [
-        at("100 ms", "cut = [\"S1\", \"S3\"]"),
+        at("100 ms", "cut_one_way = { from = \"client 1\", to = \"S3\" }"),
         at("900 ms", "link = { from = \"S3\", to = \"S2\", both_ways = false, slow_factor = 8 }"),
         write_a("1 s"),
         at("1100 ms", "read = { file = \"a\", from = \"S2\" }"),

@@ -265,6 +265,14 @@ impl FileEvidence {
                 );
                 (Verdict::AtRisk, reason)
             }
+            Reach::FormerTail(server) => (
+                Verdict::AtRisk,
+                format!("Clients still get {version} through {server}, which the coordinator no longer lists as tail."),
+            ),
+            Reach::TailAlone(tail) => (
+                Verdict::AtRisk,
+                format!("Clients still get {version} from the tail {tail}, but the chain has no head."),
+            ),
             Reach::Blocked(_) if verdict == Verdict::Unavailable || has_no_primary => (verdict, reason),
             Reach::Blocked(obstacle) if !self.readers.is_empty() => (
                 Verdict::AtRisk,

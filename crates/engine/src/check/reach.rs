@@ -11,6 +11,10 @@ pub enum Reach {
     Served,
     /// Only a server that the coordinator no longer lists as primary answers, and it has the acknowledged version.
     FormerPrimary(ServerId),
+    /// The same of a server that the coordinator no longer lists as the tail of a chain.
+    FormerTail(ServerId),
+    /// The tail of a chain answers, but no head is running.
+    TailAlone(ServerId),
     /// No client gets an answer from the server that is meant to give it.
     Blocked(Obstacle),
 }
@@ -26,6 +30,8 @@ pub enum Obstacle {
     MembersCut,
     /// The clients that could reach this primary don't know about it.
     Unknown(ServerId),
+    /// The clients that could reach this tail don't know about it.
+    UnknownTail(ServerId),
     /// This server is running, but refuses reads or lacks the file for now.
     NotReady(ServerId),
     /// The server that answers reads for the primary is down or paused.
@@ -49,6 +55,7 @@ impl fmt::Display for Obstacle {
             Self::Cut(server) => write!(formatter, "no client can reach {server}"),
             Self::MembersCut => write!(formatter, "no client can reach a server"),
             Self::Unknown(primary) => write!(formatter, "no client that can reach {primary} knows it is the primary"),
+            Self::UnknownTail(tail) => write!(formatter, "no client that can reach {tail} knows it is the tail"),
             Self::NotReady(server) => write!(formatter, "{server} can't answer reads at the moment"),
             Self::ReaderDown(reader) => write!(formatter, "{reader}, which answers reads, is not running"),
             Self::ReaderCut { primary, reader } => {

@@ -9,6 +9,8 @@ use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time};
 struct Entry {
     /// Who takes what a client asks for; where nobody manages the group, the member to try next, if one has sent it on.
     primary: Option<ServerId>,
+    /// Who answers reads: the primary, or the tail of a chain.
+    reader: Option<ServerId>,
     members: Vec<ServerId>,
     asked_at: Option<Time>,
     /// Whether a server has done since then what it was asked for: then the node that named it knows the truth.
@@ -49,10 +51,22 @@ impl Directory {
         self.groups.get(&group)?.primary
     }
 
+    /// Who is taken for the server that answers the reads of a managed group.
+    pub(super) fn taken_for_reader(&self, group: GroupId) -> Option<ServerId> {
+        self.groups.get(&group)?.reader
+    }
+
     /// A node of the coordinator answered.
-    pub(super) fn learn(&mut self, group: GroupId, primary: Option<ServerId>, members: Vec<ServerId>) {
+    pub(super) fn learn(
+        &mut self,
+        group: GroupId,
+        primary: Option<ServerId>,
+        reader: Option<ServerId>,
+        members: Vec<ServerId>,
+    ) {
         let entry = self.groups.entry(group).or_default();
         entry.primary = primary;
+        entry.reader = reader;
         entry.members = members;
     }
 
@@ -64,6 +78,7 @@ impl Directory {
     pub(super) fn forget(&mut self, group: GroupId) {
         if let Some(entry) = self.groups.get_mut(&group) {
             entry.primary = None;
+            entry.reader = None;
             if !entry.is_fixed {
                 entry.members.clear();
             }
@@ -76,8 +91,9 @@ impl Directory {
             // Its members decide who leads, and nobody else knows.
             let place = entry.members.iter().position(|member| NodeId::Server(*member) == server);
             entry.primary = place.and_then(|place| entry.members.iter().cycle().nth(place + 1)).copied();
-        } else if entry.primary.map(NodeId::Server) == Some(server) {
-            entry.primary = None;
+        } else {
+            entry.primary.take_if(|primary| NodeId::Server(*primary) == server);
+            entry.reader.take_if(|reader| NodeId::Server(*reader) == server);
         }
     }
 
@@ -104,6 +120,12 @@ impl Directory {
                 pick(&near).or_else(|| pick(&entry.members))
             }
         }
+    }
+
+    /// The server to ask for a read.
+    pub(super) fn reader(&self, group: GroupId, target: ReadTarget, turn: u64) -> Option<ServerId> {
+        let is_named = target == ReadTarget::Primary && !self.groups.get(&group)?.is_fixed;
+        if is_named { self.taken_for_reader(group) } else { self.server(group, target, turn) }
     }
 
     /// A server did what it was asked for.
@@ -148,17 +170,17 @@ mod tests {
         let mut directory = Directory::new(1);
         directory.set_neighbours(BTreeSet::from([ServerId(2), ServerId(3), ServerId(9)]));
         assert!(!directory.knows_of(GROUP) && directory.server(GROUP, ReadTarget::Any, 0).is_none());
-        directory.learn(GROUP, Some(ServerId(1)), servers(&[1, 2, 3]));
+        directory.learn(GROUP, Some(ServerId(1)), Some(ServerId(1)), servers(&[1, 2, 3]));
         let asked = |directory: &Directory, target| -> Vec<ServerId> {
             (0..4).filter_map(|turn| directory.server(GROUP, target, turn)).collect()
         };
         assert_eq!(asked(&directory, ReadTarget::Any), servers(&[1, 2, 3, 1]));
         assert_eq!(asked(&directory, ReadTarget::Nearest), servers(&[2, 3, 2, 3]));
         assert_eq!(asked(&directory, ReadTarget::Primary), servers(&[1, 1, 1, 1]));
-        directory.learn(GROUP, None, servers(&[4, 5]));
+        directory.learn(GROUP, None, None, servers(&[4, 5]));
         assert!(directory.knows_of(GROUP), "members are enough");
         assert_eq!(asked(&directory, ReadTarget::Nearest), servers(&[4, 5, 4, 5]), "none is near");
-        directory.learn(GROUP, Some(ServerId(4)), Vec::new());
+        directory.learn(GROUP, Some(ServerId(4)), Some(ServerId(4)), Vec::new());
         assert!(directory.knows_of(GROUP), "a primary is enough");
         directory.forget(GROUP);
         assert!(!directory.knows_of(GROUP) && directory.taken_for_primary(GROUP).is_none());
@@ -180,11 +202,23 @@ mod tests {
     #[test]
     fn only_the_primary_itself_can_say_that_it_is_none() {
         let mut directory = Directory::new(1);
-        directory.learn(GROUP, Some(ServerId(1)), servers(&[1, 2]));
+        directory.learn(GROUP, Some(ServerId(1)), Some(ServerId(1)), servers(&[1, 2]));
         directory.is_not_primary(GROUP, NodeId::Server(ServerId(2)));
         assert_eq!(directory.taken_for_primary(GROUP), Some(ServerId(1)));
         directory.is_not_primary(GROUP, NodeId::Server(ServerId(1)));
         assert_eq!(directory.taken_for_primary(GROUP), None);
+    }
+
+    #[test]
+    fn reads_go_to_the_tail_until_it_refuses_them() {
+        let mut directory = Directory::new(1);
+        directory.learn(GROUP, Some(ServerId(1)), Some(ServerId(3)), servers(&[1, 2, 3]));
+        let asked = |directory: &Directory| {
+            (directory.server(GROUP, ReadTarget::Primary, 0), directory.reader(GROUP, ReadTarget::Primary, 0))
+        };
+        assert_eq!(asked(&directory), (Some(ServerId(1)), Some(ServerId(3))));
+        directory.is_not_primary(GROUP, ServerId(3).into());
+        assert_eq!(asked(&directory), (Some(ServerId(1)), None));
     }
 
     #[test]

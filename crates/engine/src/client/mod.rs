@@ -136,6 +136,11 @@ impl Client {
         self.directory.knows_member(group, server)
     }
 
+    /// The server to which it sends the reads of a managed group.
+    pub(crate) fn taken_for_reader(&self, group: GroupId) -> Option<ServerId> {
+        self.directory.taken_for_reader(group)
+    }
+
     /// The client is told which servers are in its own zone.
     pub(crate) fn set_neighbours(&mut self, servers: BTreeSet<ServerId>) {
         self.directory.set_neighbours(servers);
@@ -175,8 +180,8 @@ impl Client {
         effects: &mut Vec<ClientEffect>,
     ) {
         match message {
-            ClientMessage::PrimaryIs { group, primary, members } => {
-                self.directory.learn(group, primary, members);
+            ClientMessage::PrimaryIs { group, primary, reader, members } => {
+                self.directory.learn(group, primary, reader, members);
                 self.drive(now, Some(group), effects);
             }
             ClientMessage::Answer { operation, sending, answer } => {
@@ -277,7 +282,10 @@ impl Client {
                     self.directory.is_silent(group);
                 }
                 let turn = operation.0 + u64::from(pending.attempts);
-                let server = self.directory.server(group, read_target, turn);
+                let server = match pending.request {
+                    Request::Read { .. } => self.directory.reader(group, read_target, turn),
+                    Request::Change { .. } | Request::Call => self.directory.server(group, read_target, turn),
+                };
                 // What got no answer asks who is primary now before it tries again.
                 (server, Some(group), (server.is_none() || repeated).then_some(group))
             }

@@ -8,7 +8,7 @@ use crate::sim::{Span, ZoneId};
 /// Which member of a group a client reads from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReadTarget {
-    /// The primary: what it answers was acknowledged under the policy.
+    /// The primary, or the tail of a chain: what it answers was acknowledged under the policy.
     Primary,
     /// A member in the client's own zone, if there is one, and else any: the answer may be stale.
     Nearest,

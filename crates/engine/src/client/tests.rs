@@ -84,7 +84,7 @@ impl Asker {
 }
 
 fn primary_is(server: ServerId) -> ClientMessage {
-    ClientMessage::PrimaryIs { group: GROUP, primary: Some(server), members: vec![S1, S2] }
+    ClientMessage::PrimaryIs { group: GROUP, primary: Some(server), reader: Some(server), members: vec![S1, S2] }
 }
 
 fn attempts(attempts: u8, with_key: bool) -> ClientSettings {

@@ -36,6 +36,8 @@ pub struct Membership {
     pub hands_over: bool,
     /// The servers that have all acknowledged updates, the primary among them.
     pub in_sync: BTreeSet<ServerId>,
+    /// The in-sync servers that came in during this epoch, in the order in which they came.
+    pub admitted: Vec<ServerId>,
     /// Servers that are up and have to catch up.
     pub joining: BTreeSet<ServerId>,
     /// In-sync servers that are to go: they may once enough of the others have everything that was acknowledged.
@@ -106,6 +108,15 @@ impl Membership {
     #[must_use]
     pub fn has(&self, server: ServerId) -> bool {
         self.in_sync.contains(&server) || self.joining.contains(&server)
+    }
+
+    /// The last in-sync server of a chain. Each epoch begins with the primary first and the others in the order of their ids,
+    /// and servers join at the end.
+    #[must_use]
+    pub fn tail(&self) -> Option<ServerId> {
+        let primary = self.primary?;
+        let mut last_first = self.admitted.iter().rev().chain(self.in_sync.iter().rev()).copied();
+        last_first.find(|server| *server != primary).or(Some(primary))
     }
 
     /// How many servers can have an acknowledged update, or had it before they lost their disk.

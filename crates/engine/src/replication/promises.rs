@@ -25,6 +25,9 @@ pub enum ReadsForward {
     /// Over failovers too, as long as no clock is set off, since the primary holds a read lease; the loss of a
     /// disk in between is excepted, and ends the promise where a fixed number of replicas acknowledges.
     UnderLease,
+    /// The tail of a chain answers in the primary's place, with the promise of [`Self::WhileOnePrimary`]. A tail that was
+    /// taken out of the chain is excepted: it answers until it knows.
+    FromTail,
 }
 
 /// What those see who take the answer of any server that has a part in the group.
@@ -106,9 +109,10 @@ impl Contract {
             (WriteOrder::OneLine, ReadsForward::UnderLease) if self.promises.keeps != Keeps::Nothing => {
                 Consistency::Linearizable
             }
-            (WriteOrder::OneLine, ReadsForward::UnderLease | ReadsForward::WhileOnePrimary) => {
-                Consistency::LinearizableUntilFailover
-            }
+            (
+                WriteOrder::OneLine,
+                ReadsForward::UnderLease | ReadsForward::WhileOnePrimary | ReadsForward::FromTail,
+            ) => Consistency::LinearizableUntilFailover,
             (WriteOrder::OneLine, ReadsForward::Never) | (WriteOrder::Concurrent, _) => Consistency::Eventual,
         }
     }
@@ -119,6 +123,9 @@ impl Contract {
         let mut sentences = self.promises.sentences();
         let consistency = match self.consistency() {
             Consistency::Linearizable => "Reads are linearizable.",
+            Consistency::LinearizableUntilFailover if self.promises.reads == ReadsForward::FromTail => {
+                "Reads are linearizable as long as neither the head nor the tail is replaced."
+            }
             Consistency::LinearizableUntilFailover => "Reads are linearizable as long as no failover begins.",
             Consistency::Eventual => "Reads are eventually consistent.",
         };
@@ -173,6 +180,7 @@ impl Promises {
                 Some("Reads from the primary never go back as long as no failover begins.")
             }
             ReadsForward::UnderLease => Some("Reads from the primary never go back, not even across a failover."),
+            ReadsForward::FromTail => Some("Reads from the current tail never go back as long as no failover begins."),
         };
         let corrupt =
             if self.corrupt_unserved { "A corrupt copy is never served." } else { "A corrupt copy may be served." };

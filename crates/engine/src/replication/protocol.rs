@@ -426,7 +426,7 @@ pub trait Observed: Protocol {
         None
     }
 
-    /// Whether it would answer a client's read as the primary now.
+    /// Whether it would answer a client's read now, as the primary or as the tail of a chain.
     fn answers_reads(&self, _now: Time) -> bool {
         false
     }

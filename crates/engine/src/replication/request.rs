@@ -87,6 +87,8 @@ pub enum ClientMessage {
         group: GroupId,
         /// Its primary, if there is one.
         primary: Option<ServerId>,
+        /// The server that answers reads: the primary, or the tail of a chain.
+        reader: Option<ServerId>,
         /// All servers that can answer for it, the primary among them.
         members: Vec<ServerId>,
     },

@@ -24,7 +24,7 @@ pub enum Placement {
 /// Whom a client asks for a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReadFrom {
-    /// The primary: what it answers was acknowledged under the policy.
+    /// The primary, or the tail of a chain: what it answers was acknowledged under the policy.
     Primary,
     /// One server, whatever it has: the answer may be stale.
     Server(ServerId),

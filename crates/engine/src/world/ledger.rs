@@ -120,7 +120,11 @@ impl World {
         let is_reachable = is_served && verdict != Verdict::Unavailable;
         let obstacle = match reach {
             Reach::Blocked(obstacle) if obstacle != Obstacle::NoServer && !is_reachable => Some(obstacle),
-            Reach::Blocked(_) | Reach::Served | Reach::FormerPrimary(_) => None,
+            Reach::Blocked(_)
+            | Reach::Served
+            | Reach::FormerPrimary(_)
+            | Reach::FormerTail(_)
+            | Reach::TailAlone(_) => None,
         };
         let is_deletion = last.is_some_and(|last| last.deletes);
         let copies = evidence.holdings.iter().map(|holding| (holding.server, holding.health)).collect();

@@ -7,7 +7,7 @@ use super::engine::World;
 use crate::check::{CopyHealth, Obstacle, Oracle as _, Reach};
 use crate::client::Client;
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Coordinator, Instance, ProtocolKind};
+use crate::replication::{Coordinator, Instance, ProtocolKind, ReadsForward};
 use crate::sim::{FileId, GroupId, NodeId, ServerId};
 
 /// The loss rate of a link that delivers nothing, per mille.
@@ -18,7 +18,7 @@ const TOTAL_LOSS: u16 = 1_000;
 pub(super) struct ReadPaths {
     /// The server that is meant to answer reads, or why no client gets its answer.
     regular: Result<ServerId, Obstacle>,
-    /// Former primaries that some client still asks, each with the server that answers for it.
+    /// The other primaries or tails that some client still asks, each with the server that answers for it.
     former: Vec<(ServerId, ServerId)>,
     /// The members that answer any client and that some client can reach.
     any_member: Vec<ServerId>,
@@ -38,9 +38,10 @@ impl World {
             self.servers.instance(*server, group).is_some_and(Instance::answers_anyone)
                 && self.clients.iter().any(|client| self.finds_member(client, group, *server))
         };
+        let named = primary.map(|primary| self.reader(group).unwrap_or(primary));
         ReadPaths {
-            regular: primary.map_or(Err(Obstacle::NoServer), |primary| self.read_path(group, primary)),
-            former: running().filter(|server| Some(*server) != primary).filter_map(path).collect(),
+            regular: named.map_or(Err(Obstacle::NoServer), |named| self.read_path(group, named)),
+            former: running().filter(|server| Some(*server) != named).filter_map(path).collect(),
             any_member: running().filter(answers_anyone).collect(),
         }
     }
@@ -63,7 +64,16 @@ impl World {
         let serves =
             |reader| self.shows_acknowledged(reader, group, file) && !self.refuses_as_corrupt(reader, group, file);
         let former = paths.former.iter().find(|(_, reader)| serves(*reader));
-        former.map_or(Reach::Blocked(obstacle), |(server, _)| Reach::FormerPrimary(*server))
+        match former {
+            None => Reach::Blocked(obstacle),
+            Some((server, _)) if !self.reads_at_tail(group) => Reach::FormerPrimary(*server),
+            Some((server, _)) if self.reader(group) == Some(*server) => Reach::TailAlone(*server),
+            Some((server, _)) => Reach::FormerTail(*server),
+        }
+    }
+
+    fn reads_at_tail(&self, group: GroupId) -> bool {
+        self.contract(group).promises.reads == ReadsForward::FromTail
     }
 
     /// The members from which a client that asks any member gets what was acknowledged.
@@ -96,7 +106,7 @@ impl World {
         self.servers.instance(server, group).is_some_and(|instance| instance.holds_back(file))
     }
 
-    /// The server that answers the reads of the clients that take this server for the primary.
+    /// The server that answers the reads of the clients that take this server for the primary, or for the tail.
     fn read_path(&self, group: GroupId, primary: ServerId) -> Result<ServerId, Obstacle> {
         let reader = self.reader_for(group, primary)?;
         let mut connected = self.clients.iter().filter(|client| self.is_connected(client, primary, reader)).peekable();
@@ -104,12 +114,16 @@ impl World {
             return Err(Obstacle::Cut(if self.has_client(primary) { reader } else { primary }));
         }
         let is_asked = connected.any(|client| self.asks(client, group, primary));
-        if is_asked { Ok(reader) } else { Err(Obstacle::Unknown(primary)) }
+        let unknown = if self.reads_at_tail(group) { Obstacle::UnknownTail } else { Obstacle::Unknown };
+        if is_asked { Ok(reader) } else { Err(unknown(primary)) }
     }
 
-    /// The server that answers a read that is sent to this server as the primary.
+    /// The server that answers a read that is sent to this server as the primary, or as the tail.
     fn reader_for(&self, group: GroupId, primary: ServerId) -> Result<ServerId, Obstacle> {
-        if !self.servers.is_up(primary) || self.answers_reads_in(primary, group).is_none() {
+        if !self.servers.is_up(primary) {
+            return Err(Obstacle::ReaderDown(primary));
+        }
+        if self.answers_reads_in(primary, group).is_none() {
             return Err(Obstacle::NotReady(primary));
         }
         let epoch = |server| self.servers.instance(server, group).and_then(Instance::rank).map(|rank| rank.epoch);
@@ -130,18 +144,16 @@ impl World {
         self.delivers(client, primary.into()) && self.delivers(reader.into(), client)
     }
 
-    /// Whether a client sends its reads to this server. It keeps the primary that it knows for as long as that answers,
+    /// Whether a client sends its reads to this server. It keeps the one that it knows for as long as that answers,
     /// and asks the coordinator otherwise.
     fn asks(&self, client: &Client, group: GroupId, primary: ServerId) -> bool {
         let answers = |known: &ServerId| {
             self.reader_for(group, *known).is_ok_and(|reader| self.is_connected(client, *known, reader))
         };
-        if let Some(known) = client.taken_for_primary(group).filter(answers) {
+        if let Some(known) = client.taken_for_reader(group).filter(answers) {
             return known == primary;
         }
-        self.coordinators_of(client).any(|node| {
-            !node.is_electing(group) && node.membership(group).is_some_and(|named| named.primary == Some(primary))
-        })
+        self.coordinators_of(client).any(|node| node.reader(group) == Some(primary))
     }
 
     /// Whether a client that asks any member of a group can get an answer from this one.

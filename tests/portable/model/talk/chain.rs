@@ -90,7 +90,8 @@ fn who_comes_back_is_sent_what_it_lacks() {
             "S2 → S1: Ack 2",
             "S3 → S2: Control",
             "S2 → S3: Update 1",
-            "S3 → S1: Ack 2",
+            "S3 → S2: Ack 2",
+            "S2 → S1: Ack 2",
             "S1 → S2: Control",
             "S2 → S3: Control",
             "S3 → S2: Ack 2",
@@ -118,7 +119,8 @@ fn who_comes_back_is_sent_what_it_lacks() {
             "S2 → S1: Ack 2",
             "S3 → S2: Control",
             "S2 → S3: Update 2",
-            "S3 → S1: Ack 2",
+            "S3 → S2: Ack 2",
+            "S2 → S1: Ack 2",
             "S1 → S2: Control",
             "S2 → S3: Control",
             "S3 → S2: Ack 2",
@@ -137,7 +139,7 @@ fn who_comes_back_is_sent_what_it_lacks() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_can_t_be_reached_is_asked_again_until_it_is_there() {
+fn a_server_that_the_head_can_t_reach_rejoins_behind_the_tail() {
     let mut lab = chain();
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
@@ -227,7 +229,8 @@ fn who_lags_beyond_the_log_gets_one_full_copy() {
             "S2 → S1: Ack 70",
             "S3 → S2: Control",
             "S2 → S3: FullCopy 1",
-            "S3 → S1: Ack 70",
+            "S3 → S2: Ack 70",
+            "S2 → S1: Ack 70",
             "S1 → S2: Control",
             "S2 → S3: Control",
             "S3 → S2: Ack 70",
@@ -257,7 +260,9 @@ fn members_come_and_go() {
             "S4 → S3: Control",
             "S2 → S1: Ack 1",
             "S3 → S4: Update 1",
-            "S4 → S1: Ack 1",
+            "S4 → S3: Ack 1",
+            "S3 → S2: Ack 1",
+            "S2 → S1: Ack 1",
             "S1 → S2: Control",
             "S2 → S3: Control",
             "S3 → S4: Control",
@@ -318,7 +323,8 @@ fn a_new_primary_asks_how_far_the_others_are() {
             "S2 → S3: Control",
             "S3 → S1: Control",
             "S3 → S2: Ack 1",
-            "S1 → S2: Ack 1",
+            "S1 → S3: Ack 1",
+            "S3 → S2: Ack 1",
             "S2 → S3: Control",
             "S3 → S1: Control",
             "S1 → S3: Ack 1",
@@ -419,7 +425,7 @@ fn who_answers_readers_asks_the_tail_while_an_update_is_on_its_way() {
         ]
     );
     lab.give(read(ReadFrom::Primary));
-    assert_eq!(heard(&mut lab, 50), ["S1 → S3: Request",]);
+    assert!(heard(&mut lab, 50).is_empty(), "the client asks the tail itself");
 }
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -12,7 +12,7 @@ use super::{Invariant, Violation, check_converged};
 use crate::check::Oracle;
 use crate::event::{Cargo, Event, EventKind, MessageKind, OperationKind};
 use crate::replication::{AckWhen, Epoch, PolicyChange, ReadsForward, Revision, Version, WriteOrder};
-use crate::sim::{EventId, FileId, GroupId, OperationId, ServerId, Time};
+use crate::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Time};
 
 /// How many violations are remembered: the first ones, since the others mostly follow from them.
 pub const VIOLATIONS_LIMIT: usize = 1_000;
@@ -31,6 +31,8 @@ pub struct Checker {
     causes: Arc<Causes>,
     /// The last read that was asked for.
     last_read: Option<OperationId>,
+    /// When a client last received a message from a server, and from which.
+    last_answer: Option<(EventId, ServerId)>,
     violations: Arc<Vec<Violation>>,
 }
 
@@ -76,6 +78,9 @@ impl Checker {
 
     fn observe_one(&mut self, world: &impl Oracle, event: &Event) {
         match &event.kind {
+            EventKind::MessageReceived { from: NodeId::Server(server), to: NodeId::Client(_), .. } => {
+                self.last_answer = Some((event.id, *server));
+            }
             EventKind::MessageSent { .. } | EventKind::MessageReceived { .. } | EventKind::AckCounted { .. } => {}
             // What is logged later than its client waits is told to nobody.
             EventKind::UpdateLogged { operation, version, .. } if self.open.contains(operation) => {
@@ -161,7 +166,7 @@ impl Checker {
                 let causes = Arc::clone(&self.causes);
                 let state = self.group(world, *group);
                 state.succession.on_search(world, &causes, *group, id, *epoch);
-                if state.contract.promises.reads == ReadsForward::WhileOnePrimary {
+                if matches!(state.contract.promises.reads, ReadsForward::WhileOnePrimary | ReadsForward::FromTail) {
                     state.void_reads();
                 }
             }
@@ -175,7 +180,8 @@ impl Checker {
                 }
             }
             EventKind::InSyncChanged { group, servers } => {
-                self.group(world, *group).on_in_sync(world, *group, id, servers);
+                let last_read = self.last_read;
+                self.group(world, *group).on_in_sync(world, *group, id, servers, last_read);
             }
             EventKind::Truncated { server, group, from_index, .. } => {
                 self.group(world, *group).logs.entry(*server).or_default().on_truncated(*from_index);
@@ -374,9 +380,11 @@ impl Checker {
 
     fn on_found(&mut self, world: &impl Oracle, event: &Event, operation: OperationId, file: FileId, corrupt: bool) {
         let Some(group) = world.group_of(file) else { return };
+        let answered_by = self.last_answer.filter(|(received, _)| event.cause == Some(*received));
         let state = self.group(world, group);
         let is_served_in_spite = corrupt && state.served_unchecked.is_none_or(|last| operation > last);
-        let shown = state.reads.on_ended(operation, file, world.version_found(operation));
+        let is_excused = answered_by.is_some_and(|(_, server)| state.is_answer_of_former_tail(server, operation));
+        let shown = state.reads.on_ended(operation, file, world.version_found(operation).filter(|_| !is_excused));
         let name = world.file_name(file);
         if is_served_in_spite {
             self.report(

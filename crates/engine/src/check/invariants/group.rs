@@ -26,6 +26,8 @@ pub(super) struct GroupChecks {
     pub reads: ReadsShown,
     /// Who was taken out of the group, and may not know it: it answers readers with what it had.
     strays: BTreeSet<ServerId>,
+    /// Who has come back since, each with the last read that had begun by then.
+    returned: BTreeMap<ServerId, Option<OperationId>>,
     /// Whether nothing is promised to readers any more.
     pub reads_are_void: bool,
     /// The primaries that go on without acknowledgements.
@@ -48,6 +50,7 @@ impl GroupChecks {
             durability: Durability::new(contract.promises.keeps),
             reads: ReadsShown::default(),
             strays: BTreeSet::new(),
+            returned: BTreeMap::new(),
             reads_are_void: false,
             without_acks: BTreeSet::new(),
             ruled_since: None,
@@ -86,8 +89,24 @@ impl GroupChecks {
         }
     }
 
+    /// Whether the server that answered a read is a former tail that was out of the chain while the read lasted.
+    pub fn is_answer_of_former_tail(&self, server: ServerId, read: OperationId) -> bool {
+        let was_out =
+            self.strays.contains(&server) || self.returned.get(&server).is_some_and(|last| Some(read) <= *last);
+        was_out && self.contract.promises.reads == ReadsForward::FromTail
+    }
+
     /// The coordinator says who is in sync now.
-    pub fn on_in_sync(&mut self, world: &impl Oracle, group: GroupId, event: EventId, servers: &[ServerId]) {
+    pub fn on_in_sync(
+        &mut self,
+        world: &impl Oracle,
+        group: GroupId,
+        event: EventId,
+        servers: &[ServerId],
+        last_read: Option<OperationId>,
+    ) {
+        let returned = servers.iter().filter(|server| self.strays.contains(server));
+        self.returned.extend(returned.map(|server| (*server, last_read)));
         self.strays.extend(self.durability.in_sync());
         self.strays.retain(|server| !servers.contains(server));
         self.excuse_reads(world);

@@ -349,7 +349,7 @@ impl Chain {
         }
     }
 
-    /// Hands a read on to the last server of the chain that has everything.
+    /// Hands a read on to the last server of the chain that has everything. A client sends it here if this was the only one.
     pub(super) fn hand_on(&mut self, now: Time, query: Query, out: &mut ChainOut) {
         match self.route.reader.filter(|reader| *reader != self.identity.server) {
             Some(reader) => {
@@ -358,11 +358,6 @@ impl Chain {
             }
             None => self.read(now, query, None, out),
         }
-    }
-
-    /// Whether this server is the head, and may have reads answered.
-    pub(super) fn may_answer_reads(&self, now: Time) -> bool {
-        self.head.is_some() && (self.identity.control.read_lease.is_none() || now < self.lease_until)
     }
 
     /// The bytes of the requests that wait to be logged here.

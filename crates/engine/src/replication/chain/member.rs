@@ -26,7 +26,7 @@ impl Chain {
     }
 
     /// Follows the head of this epoch; says whether it may.
-    pub(super) fn follows(&mut self, from: ServerId, epoch: Epoch, route: &Route, out: &mut ChainOut) -> bool {
+    pub(super) fn follows(&mut self, from: ServerId, epoch: Epoch, route: &Arc<Route>, out: &mut ChainOut) -> bool {
         if self.fences(from, epoch, out) {
             return false;
         }
@@ -38,11 +38,22 @@ impl Chain {
         let incarnation = self.identity.incarnation;
         let link = route.link(self.identity.server);
         let is_other_disk = link.is_some_and(|link| link.disk != incarnation.disk) && !broken(Mutation::CountNewDisk);
-        if let Some(head) = route.head().filter(|_| is_other_disk) {
+        if is_other_disk {
             // This disk has forgotten what the other one promised, perhaps to another head.
-            out.send(head, Message::OtherDisk { epoch, incarnation });
+            self.tell_head(route, Message::OtherDisk { epoch, incarnation }, out);
         }
         !is_other_disk
+    }
+
+    /// Sends a message to the head, by way of the members in between.
+    fn tell_head(&self, route: &Arc<Route>, message: Message, out: &mut ChainOut) {
+        let origin = self.identity.server;
+        let Some(before) = route.before(origin) else { return };
+        if route.head() == Some(before) {
+            out.send(before, message);
+        } else {
+            out.send(before, Message::ForHead { route: Arc::clone(route), origin, message: Box::new(message) });
+        }
     }
 
     pub(super) fn take_route(&mut self, now: Time, route: Arc<Route>) {
@@ -164,8 +175,8 @@ impl Chain {
                 Some(before) => out.send(before, Message::Ack { epoch, route: route.number, index }),
                 None => self.on_settled(now, route.number, index, out),
             }
-        } else if let Some(head) = route.head().filter(|_| route.learner == Some(me)) {
-            out.send(head, Message::Learned { epoch, index, incarnation: self.identity.incarnation });
+        } else if route.learner == Some(me) {
+            self.tell_head(&route, Message::Learned { epoch, index, incarnation: self.identity.incarnation }, out);
         }
     }
 
@@ -328,6 +339,22 @@ impl Chain {
         !has_nothing && newest.has_all(self.identity.server)
     }
 
+    /// Whether clients may read here: it is the tail, or the head, which hands reads on, and its lease has not expired.
+    pub(super) fn may_answer_reads(&self, now: Time) -> bool {
+        let has_lease = self.identity.control.read_lease.is_none() || now < self.lease_until;
+        has_lease && (self.head.is_some() || self.is_tail())
+    }
+
+    /// Whether it is the last member that has everything, by the coordinator's word or by the head's, whichever is newer.
+    fn is_tail(&self) -> bool {
+        let me = self.identity.server;
+        if self.membership.epoch == self.epoch && self.membership.number >= self.told_membership {
+            self.membership.tail() == Some(me) && self.route.link(me).is_some()
+        } else {
+            self.route.reader == Some(me)
+        }
+    }
+
     /// Answers a read as soon as all members have what the file was when it came.
     pub(super) fn read(&mut self, now: Time, query: Query, asked_by: Option<ServerId>, out: &mut ChainOut) {
         let index = self.last_index_of(query.file);
@@ -370,6 +397,17 @@ impl Chain {
             out.fact(super::Fact::AsksVersion { file: query.file, reader });
             let (epoch, route) = (self.epoch, Arc::clone(&self.route));
             out.send(reader, Message::AskVersion { epoch, route, query });
+            // If the reader is out of reach, the ack that comes back along the chain says the same.
+            self.read(now, query, None, out);
+        }
+    }
+
+    /// The reader has said up to where all have everything: the client is answered, unless it has been.
+    pub(super) fn on_version(&mut self, query: Query, index: u64, out: &mut ChainOut) {
+        let is_it = |waiting: &WaitingQuery| waiting.query == query && waiting.asked_by.is_none();
+        if let Some(place) = self.queries.iter().position(is_it) {
+            self.queries.remove(place);
+            self.answer_as_of(query, index, out);
         }
     }
 
@@ -381,9 +419,10 @@ impl Chain {
         }
         let (epoch, silence) = (self.epoch, now.since(self.next_heard));
         if silence >= DROP_AFTER {
-            match self.route.head().filter(|head| *head != me) {
-                Some(head) => out.send(head, Message::Silent { epoch, route: self.route.number }),
-                None => self.on_silent(now, me, out),
+            if self.route.head() == Some(me) {
+                self.on_silent(now, me, out);
+            } else {
+                self.tell_head(&self.route, Message::Silent { epoch, route: self.route.number }, out);
             }
         }
         // There is time for several, since one may be lost.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::route::Route;
 use crate::replication::{Cargo, Copy, Epoch, Incarnation, MessageKind, Payload, Position, Snapshot, Update};
-use crate::sim::{FileId, NodeId, OperationId};
+use crate::sim::{FileId, NodeId, OperationId, ServerId};
 
 /// An update with the client that waits for it, as far as that is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,7 +87,7 @@ pub enum Message {
         /// The number of the membership in which the receiver has its part.
         membership: u64,
     },
-    /// Head → reader: answer this client.
+    /// Head → reader: answer this client, which still takes the head for the tail.
     Query {
         /// The epoch of the head.
         epoch: Epoch,
@@ -150,6 +150,15 @@ pub enum Message {
         /// The refusing server's epoch.
         current: Epoch,
     },
+    /// Member → the one before it: pass this on to the head. A chain relies on no links but those between neighbours.
+    ForHead {
+        /// The route that it takes backwards.
+        route: Arc<Route>,
+        /// The server that it comes from.
+        origin: ServerId,
+        /// What that server has to tell the head.
+        message: Box<Message>,
+    },
 }
 
 impl Payload for Message {
@@ -158,6 +167,7 @@ impl Payload for Message {
             Self::Pass { updates, .. } => updates.iter().map(|passed| passed.update.size_bytes()).sum(),
             Self::FullCopy { snapshot, .. } => snapshot.files.values().map(Copy::size_bytes).sum(),
             Self::GoodCopy { copy, .. } => copy.size_bytes(),
+            Self::ForHead { message, .. } => message.size_bytes(),
             Self::Ack { .. }
             | Self::Learned { .. }
             | Self::OtherDisk { .. }
@@ -202,6 +212,7 @@ impl Payload for Message {
             Self::AskVersion { epoch, query, .. } | Self::VersionIs { epoch, query, .. } => {
                 Cargo { file: Some(query.file), ..Cargo::in_epoch(MessageKind::Control, *epoch) }
             }
+            Self::ForHead { message, .. } => message.cargo(),
             Self::Ping { .. } | Self::Pong { .. } => Cargo::plain(MessageKind::Heartbeat),
             Self::FetchCopy { file } => Cargo { file: Some(*file), ..Cargo::plain(MessageKind::Control) },
             Self::OtherDisk { epoch, .. }
@@ -227,6 +238,7 @@ impl Payload for Message {
             | Self::Silent { .. }
             | Self::FetchCopy { .. }
             | Self::GoodCopy { .. }
+            | Self::ForHead { .. }
             | Self::Refused { .. } => false,
         }
     }

@@ -7,11 +7,13 @@
 //! **States** of a server: member of the chain, among them the head (a `Head`) and the tail; entering, if it stands at the end
 //! but still lacks something from before it came; or learner, for which nobody waits. The head makes the [`Route`] and sends
 //! it with each update, so that nobody has to agree on it. The last member that has everything is the *reader*: the tail, unless
-//! a server is entering behind it. The coordinator is the paper's master: it names the head, and says who is in the chain.
+//! a server is entering behind it. The coordinator is the paper's master: it names the head, says who is in the chain,
+//! and tells clients to send their updates to the head and their reads to the tail.
 //!
 //! **Messages**: `Pass` along the chain, each time once the update is on disk → `Ack` back from the tail, or `Mismatch` to the
-//! server before, which then sends what is lacking, or a `FullCopy`. `Query` from the head to the reader. `Ping` → `Pong`, and
-//! `Silent` to the head if nothing comes.
+//! server before, which then sends what is lacking, or a `FullCopy`. `Ping` → `Pong`, and `Silent` to the head if nothing
+//! comes. What a member tells the head travels back along the chain (`ForHead`), so that only neighbours need a link. `Query` from
+//! the head to the reader, for a client that still takes the head for the tail.
 //!
 //! **Changes of the chain.** Who goes is left out of the next route. A `Pass` without updates then asks along the chain whether
 //! the logs agree, and each server sends the next one what it lacks. Who comes is a learner first: it stands behind the tail,
@@ -21,17 +23,17 @@
 //!
 //! **Apportioned reads** (Terrace and Freedman, *Object Storage on CRAQ*, USENIX ATC 2009): with them a member answers any client. If
 //! no update of the file is on its way, what it has is what all have; else it asks the reader for the version (`AskVersion` →
-//! `VersionIs`).
+//! `VersionIs`), and answers with that or with the next ack, whichever comes first.
 //!
 //! **Promises**: an acknowledged update is on the disks of all members, and survives as long as one of them keeps its disk. Reads
-//! show what all members have. Those that the head hands on never go back, until another head is looked for; with apportioned
+//! show what all members have. Those from the tail never go back, until another head is looked for; with apportioned
 //! reads the same is true of those that any member answers, until one is taken out. A copy whose checksum is wrong is not served.
 //!
-//! **Does not promise**: that a deposed head, or a member that was taken out, answers no reads until it knows.
+//! **Does not promise**: that a deposed head, or a member that was taken out, answers no reads until it knows. A read
+//! lease limits how long it does.
 //!
-//! **Differs from the paper**: clients send reads to the head, which has the read lease and hands them on, so that they wait while the
-//! link between head and reader is cut. When a new head is looked for, who has another log than that one, or is silent, leaves the
-//! chain and comes back as a learner.
+//! **Differs from the paper**: reads wait while a new head is looked for. Who then has another log than the new head, or is
+//! silent, leaves the chain and comes back as a learner.
 
 mod fact;
 mod head;
@@ -226,7 +228,7 @@ impl Protocol for Chain {
         let is_apportioned = settings.apportioned_reads;
         Promises {
             keeps: Keeps::WhileOneInSync,
-            reads: ReadsForward::WhileOnePrimary,
+            reads: ReadsForward::FromTail,
             reads_anywhere: if is_apportioned { ReadsAnywhere::AsFromPrimary } else { ReadsAnywhere::Unpromised },
             corrupt_unserved: control.checksums,
             acks: AckTerms::ALONE,
@@ -305,7 +307,7 @@ impl Protocol for Chain {
             }
             // Who has dropped its copies since it asked has less than that.
             Message::VersionIs { epoch, index, query } if epoch == self.epoch && index <= self.store.last().index => {
-                self.answer_as_of(query, index, out);
+                self.on_version(query, index, out);
             }
             Message::Ping { epoch } => {
                 if !self.fences(from, epoch, out) {
@@ -314,6 +316,10 @@ impl Protocol for Chain {
                     out.send(from, Message::Pong { epoch, route });
                 }
             }
+            Message::ForHead { route, origin, message } => match route.before(self.identity.server) {
+                Some(before) => out.send(before, Message::ForHead { route, origin, message }),
+                None => self.on_message(now, origin, *message, out),
+            },
             Message::Refused { current } => self.adopt_epoch(current, out),
             Message::FetchCopy { file } => self.on_fetch_copy(from, file, out),
             Message::GoodCopy { file, copy } => self.on_good_copy(from, file, &copy, out),
@@ -355,7 +361,12 @@ impl Protocol for Chain {
         match request {
             Request::Read { file, any_server: true } => self.read_here(now, Query { client, operation, file }, out),
             Request::Read { file, .. } if self.may_answer_reads(now) => {
-                self.hand_on(now, Query { client, operation, file }, out);
+                let query = Query { client, operation, file };
+                if self.head.is_some() {
+                    self.hand_on(now, query, out);
+                } else {
+                    self.read(now, query, None, out);
+                }
             }
             Request::Change { file, change, write } if self.head.is_some() => {
                 self.on_change(now, AskedChange { client, write, file, change }, out);

@@ -102,6 +102,7 @@ impl Observed for Chain {
             | Message::Silent { .. }
             | Message::FetchCopy { .. }
             | Message::GoodCopy { .. }
+            | Message::ForHead { .. }
             | Message::Refused { .. } => None,
         }
     }

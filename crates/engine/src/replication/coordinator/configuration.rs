@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::replication::{Acks, GroupSpec, Policy, RingSettings};
+use crate::replication::{Acks, GroupSpec, Policy, ReadsForward, RingSettings};
 use crate::sim::{GroupId, ServerId, ZoneId};
 
 /// What the coordinator is told about a server by those who run the cluster.
@@ -26,6 +26,12 @@ impl Configuration {
     /// How many replicas acknowledge what is acknowledged in a group, and so who may have it.
     pub(super) fn acks(&self, group: GroupId) -> Acks {
         self.groups.get(&group).map_or(Acks::All, |spec| spec.protocol.promises(&self.policy).acks.by)
+    }
+
+    /// Whether clients read from the tail of a group, and not from its primary.
+    pub(super) fn reads_at_tail(&self, group: GroupId) -> bool {
+        let reads = |spec: &GroupSpec| spec.protocol.promises(&self.policy).reads;
+        self.groups.get(&group).map(reads) == Some(ReadsForward::FromTail)
     }
 }
 

@@ -141,6 +141,13 @@ impl Coordinator {
         self.consensus.decided().memberships.get(&group)
     }
 
+    /// The server to which it sends the clients that read a group: the primary, or the tail of a chain.
+    #[must_use]
+    pub fn reader(&self, group: GroupId) -> Option<ServerId> {
+        let membership = self.membership(group).filter(|_| !self.is_electing(group))?;
+        if self.configuration.reads_at_tail(group) { membership.tail() } else { membership.primary }
+    }
+
     /// All groups that it has decided about.
     pub fn groups(&self) -> impl Iterator<Item = (GroupId, &Arc<Membership>)> + '_ {
         self.consensus.decided().memberships.iter().map(|(group, membership)| (*group, membership))
@@ -455,7 +462,7 @@ impl Coordinator {
         let membership = self.membership(group);
         let primary = membership.and_then(|membership| membership.primary).filter(|_| !self.is_electing(group));
         let members = membership.map(|membership| membership.in_sync.iter().copied().collect()).unwrap_or_default();
-        let message = ClientMessage::PrimaryIs { group, primary, members };
+        let message = ClientMessage::PrimaryIs { group, primary, reader: self.reader(group), members };
         out.effects.push(CoordinatorEffect::Answer { client, message });
     }
 }

@@ -4,8 +4,10 @@ use std::sync::Arc;
 
 use replicarium_engine::replication::chain::{Chain, Message, Passed, Route, Settings};
 use replicarium_engine::replication::log_disk::LogDisk;
-use replicarium_engine::replication::{Epoch, Identity, Incarnation, Observed as _, Protocol as _, Request};
-use replicarium_engine::sim::{FileId, ServerId, Time};
+use replicarium_engine::replication::{
+    ControlPolicy, Epoch, Identity, Incarnation, Observed as _, Protocol as _, Request,
+};
+use replicarium_engine::sim::{FileId, ServerId, Span, Time};
 
 use super::super::lab::{EPOCH, FILE, S4, disk, membership, place, snapshot, update};
 use super::super::{S1, S2, S3};
@@ -29,6 +31,54 @@ fn middle(count: u64) -> Member {
     member
 }
 
+/// The same with apportioned reads, and with a client that reads the update that is on its way.
+fn asking_for_version() -> Member {
+    let mut member = middle(1);
+    member.state.set_policy(ControlPolicy::default(), Settings { apportioned_reads: true, ..Settings::default() });
+    member.is_asked(99, Request::Read { file: FILE, any_server: true }, &["S3: which version for client of 99?"]);
+    member
+}
+
+#[test]
+fn an_apportioned_read_is_answered_once_by_the_ack_if_that_comes_first() {
+    let mut member = asking_for_version();
+    member.hears(S3, Message::Ack { epoch: EPOCH, route: 1, index: 1 }, &["client of 99: found v1", "S1: all have 1"]);
+    member.hears(S3, Message::VersionIs { epoch: EPOCH, index: 1, query: query(FILE) }, &[]);
+}
+
+#[test]
+fn only_the_tail_answers_a_read_and_only_until_it_knows_that_it_is_out() {
+    let (read, refused) = (|| Request::Read { file: FILE, any_server: false }, ["client of 99: NotPrimary"]);
+    middle(0).is_asked(99, read(), &refused);
+    let mut tail = fresh(S3);
+    tail.is_asked(99, read(), &refused);
+    tail.takes(S2, passes(&route(1, &[S1, S2, S3], None), 2, place(0, 0), 1..=1));
+    tail.is_asked(99, read(), &["client of 99: found v1"]);
+    tail.takes_in(membership(2, &[S1, S2], &[S3]));
+    tail.is_asked(99, read(), &refused);
+}
+
+#[test]
+fn a_tail_answers_reads_while_its_lease_runs() {
+    let read = || Request::Read { file: FILE, any_server: false };
+    let lease = |identity: &mut Identity<Settings>| identity.control.read_lease = Some(Span::from_millis(100));
+    let mut tail = Member::started(S3, &LogDisk::default(), lease);
+    tail.takes(S2, passes(&route(1, &[S1, S2, S3], None), 2, place(0, 0), 1..=1));
+    tail.state.on_lease(Time::from_millis(50));
+    for (milliseconds, expected) in [(149, "client of 99: found v1"), (150, "client of 99: NotPrimary")] {
+        tail.now = Time::from_millis(milliseconds);
+        tail.is_asked(99, read(), &[expected]);
+    }
+}
+
+#[test]
+fn a_message_for_the_head_travels_back_along_the_chain() {
+    let message = Box::new(Message::Learned { epoch: EPOCH, index: 0, incarnation: Incarnation::FIRST });
+    let relayed = Message::ForHead { route: route(1, &[S1, S2, S3], Some(S4)), origin: S4, message };
+    middle(0).hears(S3, relayed.clone(), &["S1: learned 0, from S4 for the head"]);
+    head(0, &[S4]).hears(S2, relayed, &["S2: asked at 0 on S1 S2 S3 S4"]);
+}
+
 #[test]
 fn what_is_said_about_another_epoch_counts_nothing() {
     const DISK: Incarnation = Incarnation { disk: 2, start: 2 };
@@ -37,7 +87,12 @@ fn what_is_said_about_another_epoch_counts_nothing() {
         (middle(1), S3, |epoch| Message::Ack { epoch, route: 1, index: 1 }, "S1: all have 1"),
         (middle(1), S3, |epoch| Message::Mismatch { epoch, agreeing: Some(place(0, 0)) }, "S3: updates 1"),
         (middle(1), S3, |epoch| Message::Pong { epoch, route: 0 }, "S3: asked at 1 on S1 S2 S3"),
-        (middle(1), S3, |epoch| Message::VersionIs { epoch, index: 1, query: query(FILE) }, "client of 99: found v1"),
+        (
+            asking_for_version(),
+            S3,
+            |epoch| Message::VersionIs { epoch, index: 1, query: query(FILE) },
+            "client of 99: found v1",
+        ),
         (head(0, &[S4]), S2, |epoch| Message::Silent { epoch, route: 1 }, "coordinator: S3 lags"),
         (
             head(0, &[S4]),
@@ -99,7 +154,7 @@ fn who_has_dropped_its_copies_answers_no_late_read() {
     member.hears(S2, version.clone(), &[]);
     // It comes back, and has got the first of two updates by now.
     member.hears(S2, passes(&second, 2, place(0, 0), 1..=1), &[]);
-    member.syncs(&["S1: learned 1"]);
+    member.syncs(&["S2: learned 1, from S3 for the head"]);
     member.hears(S1, late, &[]);
     member.hears(S2, version, &[]);
     member.hears(S2, Message::VersionIs { epoch: EPOCH, index: 2, query: query(FILE) }, &[]);
@@ -118,7 +173,7 @@ fn a_learner_says_how_far_it_is_and_answers_nobody_once_it_is_the_tail() {
     let (first, second) = (route(1, &[S1, S2], Some(S3)), route(2, &[S1, S2, S3], None));
     let mut learner = fresh(S3);
     learner.hears(S2, passes(&first, 2, place(0, 0), 1..=1), &[]);
-    learner.syncs(&["S1: learned 1"]);
+    learner.syncs(&["S2: learned 1, from S3 for the head"]);
     learner.hears(S2, asks(&second, 2, place(2, 1)), &["S2: all have 1"]);
     learner.hears(S2, passes(&second, 2, place(2, 1), 2..=2), &[]);
     learner.syncs(&["client of 22: v2 is done", "S2: all have 2"]);
@@ -365,10 +420,9 @@ fn with_apportioned_reads_the_tail_is_asked_only_about_what_is_on_its_way() {
     started(S4).is_asked(99, read(FileId(1)), &["client of 99: NotPrimary"]);
     // The answer is about the past, as far as the log reaches back.
     member.syncs(&["S3: updates 6"]);
-    member.hears(S3, Message::Ack { epoch: EPOCH, route: 1, index: 6 }, &["S1: all have 6"]);
-    for (index, found) in [(4, 6), (5, 5), (6, 6)] {
+    for (index, found) in [(4, 5), (5, 5), (6, 6)] {
         let answer = Message::VersionIs { epoch: EPOCH, index, query: query(FILE) };
-        member.hears(S3, answer, &[&format!("client of 99: found v{found}")]);
+        member.clone().hears(S3, answer, &[&format!("client of 99: found v{found}")]);
     }
 }
 

@@ -47,6 +47,7 @@ impl Words for Message {
             Message::FetchCopy { .. } => "send a good copy".to_owned(),
             Message::GoodCopy { .. } => "a good copy".to_owned(),
             Message::Refused { current } => format!("epoch {current} has begun"),
+            Message::ForHead { origin, message, .. } => format!("{}, from {origin} for the head", message.text()),
         }
     }
 }

@@ -34,10 +34,7 @@ pub(super) fn of_file(world: &World, name: &str, failure: Failure, is_write: boo
         return as_clause(&row.reason);
     }
     let from_any = !is_write && asker.settings(world).is_some_and(|client| client.read_from != ReadTarget::Primary);
-    if let Some(reason) = out_of_reach(world, group, from_any, asker) {
-        return reason;
-    }
-    if let Some(reason) = kept_from_reader(world, group).filter(|_| !is_write && !from_any) {
+    if let Some(reason) = out_of_reach(world, group, from_any, !is_write, asker) {
         return reason;
     }
     if !world.has_coordinator_majority() {
@@ -69,7 +66,7 @@ pub(super) fn of_service(world: &World, name: &str, asker: &Asker) -> String {
             _ => "all its instances are down".to_owned(),
         };
     }
-    if let Some(reason) = out_of_reach(world, group, false, asker) {
+    if let Some(reason) = out_of_reach(world, group, false, false, asker) {
         return reason;
     }
     let settings = world.settings().services.iter().find(|service| service.name == name);
@@ -82,21 +79,14 @@ pub(super) fn of_service(world: &World, name: &str, asker: &Asker) -> String {
     "the coordinator names no instance".to_owned()
 }
 
-/// The primary leaves readers to another server, and can't reach it.
-fn kept_from_reader(world: &World, group: GroupId) -> Option<String> {
-    let reader = world.reader(group)?;
-    let mut primary = world.answering(group, false).into_iter();
-    let primary = primary.find(|primary| world.is_cut(NodeId::Server(*primary), NodeId::Server(reader)))?;
-    Some(format!("{primary} can't reach {reader}, which has to answer readers"))
-}
-
 /// Why this client reaches nobody who would answer, if it is the client's own links or what it knows.
-fn out_of_reach(world: &World, group: GroupId, from_any: bool, asker: &Asker) -> Option<String> {
+fn out_of_reach(world: &World, group: GroupId, from_any: bool, is_read: bool, asker: &Asker) -> Option<String> {
     let client = asker.client;
     let answering = world.answering(group, from_any).into_iter().filter(|server| world.is_up(*server));
     let answering: Vec<ServerId> = answering.collect();
     let is_cut = |server: &ServerId| world.is_cut(NodeId::Client(client), NodeId::Server(*server));
-    if !answering.is_empty() && answering.iter().all(is_cut) {
+    let asks_tail = is_read && !from_any && world.reader(group).is_some();
+    if !asks_tail && !answering.is_empty() && answering.iter().all(is_cut) {
         let verb = if answering.len() == 1 { "has" } else { "have" };
         return Some(format!("{client} can't reach {}, which {verb} to answer", list(&answering)));
     }

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::check::invariants::{Checker, Invariant};
 use crate::check::{ByteCounts, Oracle};
-use crate::event::{Event, EventKind, OperationKind};
+use crate::event::{Cargo, Event, EventKind, MessageKind, OperationKind};
 use crate::replication::primary_replica::Settings;
 use crate::replication::{
     Acks, Contract, ControlPolicy, Copy, Epoch, GroupPlacement, GroupSpec, Held, Membership, Policy, ProtocolKind,
     Revision, Version, WriteId,
 };
-use crate::sim::{ClientId, Content, EventId, FileId, GroupId, NodeId, OperationId, ServerId, Time};
+use crate::sim::{ClientId, Content, EventId, FileId, GroupId, MessageId, NodeId, OperationId, ServerId, Time};
 
 pub const GROUP: GroupId = GroupId(0);
 pub const FILE: FileId = FileId(0);
@@ -186,9 +186,13 @@ impl MadeUp {
     }
 
     pub fn happens(&mut self, kind: EventKind) {
+        self.happens_because(None, kind);
+    }
+
+    fn happens_because(&mut self, cause: Option<EventId>, kind: EventKind) {
         let id = EventId(self.next_event);
         self.next_event += 1;
-        let event = Event { id, at: Time::from_micros(id.0), cause: None, kind };
+        let event = Event { id, at: Time::from_micros(id.0), cause, kind };
         let mut checker = core::mem::take(&mut self.checker);
         checker.observe(self, &[event]);
         self.checker = checker;
@@ -257,6 +261,16 @@ impl MadeUp {
         self.found = Some(Version(version));
         let version = self.found;
         self.happens(EventKind::OperationFound { operation, client: CLIENT, file: FILE, version, corrupt });
+    }
+
+    /// The answer to a read comes from this server.
+    pub fn finds_at(&mut self, server: ServerId, operation: OperationId, version: u64) {
+        let (received, cargo) = (EventId(self.next_event), Cargo::plain(MessageKind::Answer));
+        self.happens(EventKind::MessageReceived { message: MessageId(0), from: server.into(), to: CLIENT, cargo });
+        self.found = Some(Version(version));
+        let found =
+            EventKind::OperationFound { operation, client: CLIENT, file: FILE, version: self.found, corrupt: false };
+        self.happens_because(Some(received), found);
     }
 
     pub fn becomes_primary(&mut self, server: ServerId, epoch: u64) {

@@ -199,3 +199,26 @@ fn only_the_first_violations_are_remembered() {
     }
     assert_eq!(world.checker.violations().len(), VIOLATIONS_LIMIT);
 }
+
+#[test]
+fn only_a_tail_that_was_out_of_the_chain_during_a_read_may_answer_with_an_older_version() {
+    let in_sync = |servers: &[ServerId]| EventKind::InSyncChanged { group: GROUP, servers: servers.to_vec() };
+    let read = OperationId(13);
+    let started =
+        || EventKind::OperationStarted { operation: read, client: CLIENT, kind: OperationKind::Read, file: FILE };
+    for (between, server, expected) in [
+        (vec![started()], S3, NOTHING),
+        (vec![started()], S2, GOES_BACK),
+        (vec![started(), in_sync(&[S1, S2, S3])], S3, NOTHING),
+        (vec![in_sync(&[S1, S2, S3]), started()], S3, GOES_BACK),
+    ] {
+        let mut world = chain_of(false);
+        world.reads(11, 2);
+        world.happens(in_sync(&[S1, S2]));
+        for event in between {
+            world.happens(event);
+        }
+        world.finds_at(server, read, 1);
+        world.assert_found(expected);
+    }
+}

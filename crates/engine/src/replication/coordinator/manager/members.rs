@@ -190,6 +190,7 @@ impl Manager {
         let Some(state) = self.groups.get_mut(&group) else { return };
         if same_disk && state.membership.joining.remove(&replica) {
             state.membership.in_sync.insert(replica);
+            state.membership.admitted.push(replica);
             state.membership.forgetful.remove(&replica);
             self.publish(cluster, group);
         }

@@ -273,6 +273,7 @@ impl Manager {
         membership
             .absent
             .retain(|server, _| cluster.has(*server) && !in_sync.contains(server) && !joining.contains(server));
+        membership.admitted.retain(|server| in_sync.contains(server));
         debug_assert!(in_sync.is_disjoint(joining), "who is in sync does not catch up");
         debug_assert!(in_sync.is_disjoint(&membership.forgetful), "who has lost its disk is not in sync");
         debug_assert!(membership.leaving.is_subset(in_sync), "only who is in sync has to ask whether it may leave");

@@ -345,6 +345,7 @@ impl Manager {
         membership.in_sync.insert(server);
         membership.forgetful.remove(&server);
         membership.leaving.clear();
+        membership.admitted.clear();
         let in_sync = &membership.in_sync;
         let before = core::mem::take(&mut membership.joining);
         let may_join = |one: &&ServerId| alive.contains(*one) && !in_sync.contains(*one);
