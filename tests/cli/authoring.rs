@@ -19,7 +19,7 @@ fn saved_otherwise(text: &str) -> [(Vec<u8>, &'static str); 4] {
     };
     [
         (format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect(), "is saved as UTF-16"),
-        (text.chars().map(|letter| u8::try_from(letter).unwrap()).collect(), "is saved as Windows-1252"),
+        (text.chars().map(|letter| u8::try_from(letter).expect("it is Latin-1")).collect(), "is saved as Windows-1252"),
         (text.chars().map(curly).collect::<String>().into_bytes(), "has curly quotes"),
         (text.replace(" =", "\u{a0}=").into_bytes(), "has no-break spaces"),
     ]

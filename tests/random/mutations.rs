@@ -113,7 +113,7 @@ fn every_breakage_has_a_check_that_is_meant_to_see_it() {
     let drawn = DRAWN.into_iter().chain(DRAWN_OF_CHAINS).map(|(mutation, _)| mutation);
     let seen: BTreeSet<Mutation> =
         directed.chain(drawn).chain(BY_THE_STATE_MACHINE).chain([BY_A_VERDICT_TEST]).collect();
-    assert_eq!(seen, Mutation::ALL.into_iter().collect());
+    assert_eq!(seen, Mutation::ALL.iter().chain(Mutation::OF_LEDGER).copied().collect());
 }
 
 #[test]

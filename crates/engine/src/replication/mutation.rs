@@ -107,9 +107,16 @@ impl Mutation {
     pub const SendRotten: Self = Self::SendCorrupt;
 }
 
+#[cfg(feature = "mutations")]
+const COUNT: usize = Mutation::ALL.len() + Mutation::OF_LEDGER.len();
+
 impl Mutation {
-    /// All of them.
-    pub const ALL: [Self; 45] = [
+    /// The rules of the ledger.
+    pub const OF_LEDGER: &[Self] = &[Self::LedgerIgnoresCuts, Self::LedgerIgnoresUndoneDeletions];
+
+    /// The rules of the protocols and the coordinator. The length is part of the released type, so new rules go
+    /// into a slice of their own.
+    pub const ALL: [Self; 43] = [
         Self::SkipFencing,
         Self::AckBeforeDisk,
         Self::PromiseBeforeDisk,
@@ -153,16 +160,14 @@ impl Mutation {
         Self::DenyEarlierTry,
         Self::DenyUnderWay,
         Self::AnswerDirty,
-        Self::LedgerIgnoresCuts,
-        Self::LedgerIgnoresUndoneDeletions,
     ];
 }
 
 #[cfg(feature = "mutations")]
 std::thread_local! {
     static CHOSEN: core::cell::Cell<Option<Mutation>> = const { core::cell::Cell::new(None) };
-    static DECIDED: core::cell::RefCell<[u64; Mutation::ALL.len()]> =
-        const { core::cell::RefCell::new([0; Mutation::ALL.len()]) };
+    static DECIDED: core::cell::RefCell<[u64; COUNT]> =
+        const { core::cell::RefCell::new([0; COUNT]) };
 }
 
 /// Takes one rule out for everything that runs on this thread, or puts all back.
