@@ -55,7 +55,7 @@ fn what_is_ambiguous_or_too_much_is_refused_with_the_right_form() {
         (planned(r#"crash = ["S1", "S9"]"#), "at[1].crash: there is no server S9"),
         (planned(r#"rot = { server = "S1" }"#), r#"missing field `file`; write, for example, file = "notes.txt""#),
         (read("[[at]]\ntime = \"1 s\"\ncrash = [\"S1\", \"S2\"]\nkill = \"S3\""), "expected one command only"),
-        (read("[protocol]\nacks = \"majority\""), "acks = 1 for a majority of three servers"),
+        (read("[protocol]\nacks = \"majority\""), "write 1 for a majority of three servers"),
         (read("title = “Mine”"), "line 2: this is not TOML"),
         (read("title = “Mine”"), "the line has curly quotes"),
         (read("seed\u{a0}= 1"), "the line has a no-break space"),

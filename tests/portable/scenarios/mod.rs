@@ -89,7 +89,7 @@ fn what_is_wrong_is_told_with_file_line_and_field() {
             "[policy]\nwindow = 0\n",
             "line 7, protocol.window: invalid value: integer `0`, expected a whole number from 1 to 1000000",
         ),
-        ("[policy]\nfencing = 1\n", "line 7, protocol.fencing: invalid type: integer `1`, expected a boolean"),
+        ("[policy]\nfencing = 1\n", "line 7, protocol.fencing: invalid type: integer `1`, expected true or false"),
         ("[policy.detector]\ntime_out = \"0 s\"\n", "line 7, policy.detector.time_out: expected a time from 1 ms"),
         ("[[at]]\ntime = \"1 s\"\nkill = \"S9\"\n", "line 8, at[1].kill: there is no server S9; the cluster has 3"),
         ("[[at]]\ntime = \"1 s\"\n", "line 6, at[1]: expected a command beside the time"),

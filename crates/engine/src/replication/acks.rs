@@ -149,7 +149,7 @@ impl<'de> Deserialize<'de> for AcksForm {
                     // Groups differ in size and grow, so the word names no one number.
                     "majority" | "quorum" => Err(E::custom(
                         "expected the number of replicas beside the primary: \
-                         write acks = 1 for a majority of three servers, and acks = 2 for five",
+                         write 1 for a majority of three servers, and 2 for five",
                     )),
                     _ => Err(E::invalid_value(Unexpected::Str(text), &self)),
                 }

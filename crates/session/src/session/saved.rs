@@ -160,7 +160,7 @@ mod tests {
         let middle = session.start() + Span::from_millis(700);
         session.advance(middle);
         let hash = session.trace_hash();
-        session.advance(session.start() + Span::from_millis(4_000));
+        session.advance(session.start() + Span::from_millis(6_000));
         assert!(session.events().len() > 16 * FIRST_DISTANCE.events, "{}", session.events().len());
         assert!(session.saved.worlds.len() <= 16, "{}", session.saved.worlds.len());
         session.seek(middle);
