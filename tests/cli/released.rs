@@ -77,6 +77,10 @@ fn check_outputs(release: &str, upgrades: &[(&str, &str)]) {
                 add_fields(&ended.json(), "$", &mut found);
             }
         }
+        // The alternative of the recorded call was the right remedy and now comes first, so another call has to show one.
+        if name == "why" {
+            add_fields(&replicarium(&["why", "tests/cli/two-remedies.toml", "a", "--json"]).json(), "$", &mut found);
+        }
         let upgraded =
             |field: &str| upgrades.iter().fold(field.to_owned(), |field, (old, new)| field.replace(old, new));
         let expected = strings(&output["fields"]).into_iter().map(upgraded);
