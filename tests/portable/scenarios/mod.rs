@@ -126,8 +126,8 @@ fn what_is_wrong_is_told_with_file_line_and_field() {
         assert!(found.starts_with(&expected), "\nfound    {found}\nexpected {expected}");
         assert!(!found.contains('\n'), "{found}");
     }
-    let without_title = Scenario::parse("x.toml", "version = 1\n").expect_err("the title is missing").to_string();
-    assert!(without_title.contains("the whole file: missing field `title`"), "{without_title}");
+    let error = Scenario::parse("x.toml", "title = \"t\"\n").expect_err("the version is missing").to_string();
+    assert!(error.contains("the whole file: missing field `version`; write, for example, version = 2"), "{error}");
 }
 
 #[wasm_bindgen_test(unsupported = test)]
