@@ -41,9 +41,16 @@ fn state(session: &Session) -> (Verdict, bool, bool) {
 
 /// What the first client gets: a version, or that there is no such file.
 fn read(session: &mut Session) -> Result<Option<u64>, OutcomeView> {
-    let id = session.apply(Command::Read { file: "a".to_owned(), from: ReadFrom::Primary }).unwrap();
+    let id = session.apply(Command::Read { file: "a".to_owned(), from: ReadFrom::Primary }).expect("the file exists");
     session.advance(session.now() + Span::from_millis(1_000));
-    match session.view().operations.into_iter().find(|operation| Some(operation.id) == id).unwrap().outcome {
+    match session
+        .view()
+        .operations
+        .into_iter()
+        .find(|operation| Some(operation.id) == id)
+        .expect("the read is listed")
+        .outcome
+    {
         OutcomeView::Ok { version, .. } => Ok(version.map(|version| version.0)),
         other => Err(other),
     }

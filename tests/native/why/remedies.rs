@@ -34,7 +34,7 @@ const ALL: [&str; 3] = ["S1", "S2", "S3"];
 const FOUR_ZONES: &str = "[\"A\", \"B\", \"C\", \"D\"]";
 const LAZY_SYNC: &str = "[disk]\nsync_time = \"200 ms\"\n[policy]\nack_when = \"in memory\"\n";
 
-/// As with NATS JetStream: writes are acknowledged before they are synced, and the power fails.
+/// As with NATS: writes are acknowledged before they are synced, and the power fails.
 #[test]
 fn a_power_failure_before_the_sync_calls_for_acks_from_disk() {
     let crashes = [write_a("500 ms"), each("600 ms", "crash", &ALL), each("1 s", "restart", &ALL)];
