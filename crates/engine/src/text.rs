@@ -13,7 +13,7 @@ pub const SHOWN_LIMIT_CHARACTERS: usize = 80;
 /// turns the direction of writing, and what is invisible. Joiners stay, since scripts and emoji need them.
 ///
 /// ```
-/// assert_eq!(replicarium::text::visible("a\u{1b}[31m\nb"), "a\\u{1b}[31m\\nb");
+/// assert_eq!(replicarium_engine::text::visible("a\u{1b}[31m\nb"), "a\\u{1b}[31m\\nb");
 /// ```
 #[must_use]
 pub fn visible(text: &str) -> Cow<'_, str> {
@@ -33,7 +33,7 @@ pub fn shortened(text: &str) -> Cow<'_, str> {
 /// [`shortened`]. Quotation marks and backslashes in it are escaped too.
 ///
 /// ```
-/// assert_eq!(replicarium::text::quoted("notes.txt"), "\"notes.txt\"");
+/// assert_eq!(replicarium_engine::text::quoted("notes.txt"), "\"notes.txt\"");
 /// ```
 #[must_use]
 pub fn quoted(text: &str) -> String {
