@@ -7,7 +7,7 @@ export const RUST_COMMANDS = ["run", "sweep", "audit", "why", "compare", "check"
 export const WASM_COMMANDS = ["grade", "lint", "package"];
 
 export const RUST_INSTALLATION =
-  "Install Rust from https://rustup.rs, then run `cargo install --git URL replicarium`, where URL is the address of the repository.";
+  "Install Rust from https://rustup.rs, then run `cargo install --path . --locked --no-default-features --features cli` in a clone of the repository.";
 
 export const HELP = `Replicarium: a playground and a course about replication.
 
