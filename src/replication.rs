@@ -1,6 +1,23 @@
 //! The replication protocols, the coordinator, and what they share.
 
-pub use replicarium_engine::replication::*;
+#[cfg(feature = "solution")]
+pub use replicarium_engine::replication::solution;
+#[cfg(feature = "student")]
+pub use replicarium_engine::replication::student;
+pub use replicarium_engine::replication::{
+    AckTerms, AckWhen, Acks, AfterSync, Answer, Appointment, AskedChange, Cargo, Change, ChangeQueue, ClientMessage,
+    ConsensusLog, ConsensusMessage, ConsensusRole, ConsensusState, Consistency, Contract, ControlChange, ControlForm,
+    ControlMessage, ControlPolicy, ControlRemedy, Coordinator, CoordinatorNote, Copy, DecidedBy, Decisions, Describe,
+    Detector, Directive, Effect, ElectionTimer, EntryKind, Epoch, Failover, FailoverReason, FileMap, FileNames, Files,
+    GroupPlacement, GroupSpec, GroupStatus, HeartbeatHistory, Held, Identity, Importance, Incarnation, Input, Instance,
+    InstanceEffect, Keeps, LogEntry, MAIN_GROUP, MemberReport, Membership, MessageKind, NoFact, NoRemedy, NoRule, Note,
+    Observed, OperatorRequest, Out, Packet, Payload, PeerMessage, Policy, PolicyChange, PolicyForm, PolicyRemedy,
+    Position, Price, Promises, Protocol, ProtocolFact, ProtocolForm, ProtocolKind, ProtocolTimer, ProtocolWord, Rank,
+    ReadsAnywhere, ReadsForward, RecordOf, Redundancy, Request, RequestId, Revision, Revisions, Ring, RingSettings,
+    Rule, SaferSetting, Scrubber, Settings, Sibling, Snapshot, Startup, Station, Store, Stored, Topic, Update, Version,
+    VersionVector, Voter, Waiting, WriteContext, WriteId, WriteOrder, chain, counted, erasure, in_group, intact_shards,
+    log_disk, majority, mutation, of_group, offered, one_copy, primary_replica, quorum, raft, service, share_of_sum,
+};
 // The names of earlier releases.
 pub use replicarium_engine::replication::{
     ConsensusMessage as CouncilMessage, HeartbeatHistory as Pulse, Packet as Message,
@@ -12,7 +29,9 @@ pub use replicarium_engine::replication::{
 
 /// The coordinator, which detects failures and decides who is the primary.
 pub mod coordinator {
-    pub use replicarium_engine::replication::coordinator::*;
+    pub use replicarium_engine::replication::coordinator::{
+        Coordinator, CoordinatorEffect, CoordinatorNote, CoordinatorOut, FailoverReason,
+    };
     // The names of earlier releases.
     pub use replicarium_engine::replication::{
         ConsensusMessage as CouncilMessage, Decisions, GroupPlacement, GroupSpec,

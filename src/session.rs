@@ -12,9 +12,20 @@ pub use replicarium_scenario::{
     command_text, exact_span, from_the_beginning, modern_key, nearest_setting, override_from_line, parse_command,
     parse_span, setting_from_line, shown_span, toml_string,
 };
-pub use replicarium_session::analysis::*;
+pub use replicarium_session::analysis::{
+    Absence, Arrow, Audit, AuditFindings, AuditSettings, Causality, CauseSearch, Causes, Comparison, Conclusion, Cone,
+    Contender, Contrast, Diagram, Evidence, Explanation, Fate, Fault, Favours, Finding, FirstDifference, Happening,
+    Harm, HarmDone, Heartbeats, Judgement, Landmark, Learned, Link, Loss, Measure, Mood, Outage, OutcomeRow, Parting,
+    Point, Primacy, Progress, Quiet, Remedies, RemediesFound, Remedy, RemedyChange, Setup, Shared, Side, Situation,
+    Sort, Step, TOLD_LIMIT, Told, Trouble, Wait, WhyError,
+};
 // The names of earlier releases.
 pub use replicarium_session::analysis::{
     AuditFindings as AuditReport, RemediesFound as RemedyReport, RemedyChange as Change,
 };
-pub use replicarium_session::*;
+pub use replicarium_session::{
+    BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,
+    ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,
+    JudgedHistory, LINK_LIMIT_CHARACTERS, LinkError, Opened, Opening, OpeningError, Run, RunIsFull,
+    STAND_IN_ABOVE_BYTES, Session, Stop, StoredBranches, StoredError, Subject, Turn, Visit, analysis, command_label,
+};

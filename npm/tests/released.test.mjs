@@ -11,7 +11,7 @@ const required = createRequire(import.meta.url)("replicarium");
 const fixture = (name) => readFileSync(`released/${name}`, "utf8");
 const names = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name);
 
-for (const release of ["f00cbcb", "fa610d4f"]) {
+for (const release of ["f00cbcb", "fa610d4f", "44d605f6"]) {
   test(`every export and member of ${release} is there`, () => {
     const types = fixture(`${release}/replicarium.d.ts`);
     const exported = names(types, /^export (?:class|function) (\w+)/gm);
@@ -25,10 +25,12 @@ for (const release of ["f00cbcb", "fa610d4f"]) {
     assert.deepEqual(members.filter((name) => !(name in Session.prototype || name in Session)), []);
   });
 
-  test(`every link of ${release} opens with a notice`, () => {
+  test(`every link of ${release} opens`, () => {
     for (const file of readdirSync(`released/${release}/links`)) {
       const session = Session.fromLink(fixture(`${release}/links/${file}`).trim());
-      assert.equal(session.engineNotice, "An earlier engine recorded this run, so it may play differently now.", file);
+      if (release !== "44d605f6") {
+        assert.equal(session.engineNotice, "An earlier engine recorded this run, so it may play differently now.", file);
+      }
       assert.equal(Session.fromLink(session.link()).traceHash(), session.traceHash(), file);
     }
     const session = Session.fromLink(fixture(`${release}/links/servers.txt`).trim());

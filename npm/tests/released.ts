@@ -2,6 +2,7 @@
 import type * as Current from "replicarium";
 import type * as f00cbcb from "./released/f00cbcb/types.js";
 import type * as fa610d4f from "./released/fa610d4f/types.js";
+import type * as r44d605f6 from "./released/44d605f6/types.js";
 
 type None<Names extends never> = Names;
 
@@ -55,6 +56,9 @@ export type Checked = [
   None<ChangedReports<fa610d4f.Reports>>,
   None<NarrowedValues<fa610d4f.Values>>,
   None<ChangedExports<fa610d4f.Module>>,
+  None<ChangedReports<r44d605f6.Reports>>,
+  None<NarrowedValues<r44d605f6.Values>>,
+  None<ChangedExports<r44d605f6.Module>>,
 ];
 
 // Each comparison notices a break.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use replicarium::session::Scenario;
 use serde_json::Value;
 
 use crate::{Ended, ended, program, replicarium};
@@ -16,7 +17,7 @@ const UPGRADES: [(&str, &str); 3] = [
     ("AckCounted.data.by: number", "AckCounted.data.by: string"),
 ];
 
-const RELEASES: [&str; 2] = ["f00cbcb", "fa610d4f"];
+const RELEASES: [&str; 3] = ["f00cbcb", "fa610d4f", "44d605f6"];
 
 fn folder(release: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/released").join(release)
@@ -97,6 +98,36 @@ fn the_exit_codes_and_json_fields_of_f00cbcb_are_kept() {
 #[test]
 fn the_exit_codes_and_json_fields_of_fa610d4f_are_kept() {
     check_outputs("fa610d4f", &[]);
+}
+
+#[test]
+fn the_exit_codes_and_json_fields_of_44d605f6_are_kept() {
+    check_outputs("44d605f6", &[]);
+}
+
+#[test]
+fn every_released_title_still_picks_its_variation() {
+    let mut count = 0;
+    for release in RELEASES {
+        for entry in fs::read_dir(folder(release).join("scenarios")).expect("the folder is there") {
+            let path = entry.expect("it can be read").path();
+            let text = fs::read_to_string(&path).expect("it is text");
+            let released = Scenario::parse(&path.to_string_lossy(), &text).expect("it opens");
+            let current = Scenario::by_slug(released.slug()).expect("it is still built in");
+            for (index, variation) in released.tries.iter().enumerate() {
+                let ended =
+                    replicarium(&["run", released.slug(), "--try", &variation.title, "--until", "1 ms", "--json"]);
+                assert_eq!(
+                    ended.json()["variation"]["title"],
+                    current.tries[index].title,
+                    "{release}: {}",
+                    variation.title
+                );
+                count += 1;
+            }
+        }
+    }
+    assert!(count > 100, "{count}");
 }
 
 #[test]

@@ -15,7 +15,7 @@ use replicarium::text;
 
 use crate::input::Input;
 use crate::length::Length;
-use crate::{link, output, suggest};
+use crate::{link, output, suggest, title_aliases};
 
 /// Which scenario is meant, and how it is to be changed.
 #[derive(Args)]
@@ -162,13 +162,14 @@ fn find_try(scenario: &Scenario, wanted: &str) -> Result<usize> {
     } else {
         let wanted = wanted.to_lowercase();
         let begins = |title: &str| !wanted.is_empty() && title.to_lowercase().starts_with(&wanted);
-        let found: Vec<usize> =
-            (1..).zip(titles()).filter(|(_, title)| begins(title)).map(|(number, _)| number).collect();
-        if let [number] = found[..] {
-            return Ok(number);
-        }
-        if !found.is_empty() {
-            what = "matches several variations";
+        for titles in [titles().collect(), title_aliases::of(scenario)] {
+            let found: Vec<usize> =
+                (1..).zip(titles).filter(|(_, title)| begins(title)).map(|(number, _)| number).collect();
+            match found[..] {
+                [] => {}
+                [number] => return Ok(number),
+                _ => what = "matches several variations",
+            }
         }
     }
     let there: Vec<String> = (1..).zip(titles()).map(|(number, title)| format!("{number} ({title})")).collect();

@@ -22,6 +22,7 @@ mod suggest;
 mod sweep;
 mod table;
 mod text_file;
+mod title_aliases;
 mod trace;
 mod usage;
 mod value;

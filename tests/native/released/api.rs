@@ -1,5 +1,5 @@
-//! The public Rust interface of each release. Each line of a fixture uses one path, field, variant or signature, so a
-//! break is a compiler error on that line.
+//! The public Rust interface of each release. Each line of a fixture uses one path, field, variant or signature, or
+//! builds one struct, so a break is a compiler error on that line.
 
 use replicarium::check::Invariant;
 use replicarium::replication::{Acks, Policy};
@@ -18,6 +18,7 @@ macro_rules! release {
 
 release!(f00cbcb, "../../fixtures/released/f00cbcb/api.rs");
 release!(fa610d4f, "../../fixtures/released/fa610d4f/api.rs");
+release!(r44d605f6, "../../fixtures/released/44d605f6/api.rs");
 
 // The fixtures were recorded without the features that these need.
 #[cfg(feature = "app")]

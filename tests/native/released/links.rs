@@ -1,18 +1,18 @@
 //! Frozen links. They encode enums by position, so reordering the variants of one fails these tests.
 
 use replicarium::replication::Acks;
-use replicarium::session::{ENGINE_VERSION, Session, TimedCommand};
+use replicarium::session::{Session, TimedCommand};
 use replicarium::sim::ServerId;
 use replicarium::world::{Command, Placement};
 
 use super::runs::{self, RecordedRun, STEP_MS};
-use super::{EARLIER_ENGINE, ENGINE_OF_FORMATS, moment, text, timed};
+use super::{EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_FORMATS, assert_notice_names, moment, text, timed};
 
 fn open(name: &str) -> Session {
     Session::from_link(text(name).trim()).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
-fn check(release: &str, runs: Vec<RecordedRun>) {
+fn check(release: &str, runs: Vec<RecordedRun>, check_notice: impl Fn(Option<String>)) {
     for RecordedRun { name, scenario, seed, commands } in runs {
         let session = open(&format!("{release}/links/{name}.txt"));
         let end = moment(STEP_MS * (commands.len() as u64 + 1));
@@ -20,18 +20,27 @@ fn check(release: &str, runs: Vec<RecordedRun>) {
             (1..).zip(commands).map(|(number, command)| timed(number * STEP_MS, command)).collect();
         assert_eq!(session.commands(), commands, "{name}");
         assert_eq!((session.scenario().slug(), session.seed(), session.now()), (scenario, seed, end), "{name}");
-        assert_eq!(session.engine_notice().as_deref(), Some(EARLIER_ENGINE), "{name}");
+        check_notice(session.engine_notice());
     }
+}
+
+fn assert_earlier_engine(notice: Option<String>) {
+    assert_eq!(notice, Some(EARLIER_ENGINE.to_owned()));
 }
 
 #[test]
 fn links_of_f00cbcb_hold_the_same_commands() {
-    check("f00cbcb", runs::f00cbcb::runs());
+    check("f00cbcb", runs::f00cbcb::runs(), assert_earlier_engine);
 }
 
 #[test]
 fn links_of_fa610d4f_hold_the_same_commands_and_policy_changes() {
-    check("fa610d4f", runs::fa610d4f::runs());
+    check("fa610d4f", runs::fa610d4f::runs(), assert_earlier_engine);
+}
+
+#[test]
+fn links_of_44d605f6_hold_the_same_commands_for_every_protocol() {
+    check("44d605f6", runs::r44d605f6::runs(), |notice| assert_notice_names(notice, ENGINE_OF_44D605F6));
 }
 
 #[test]
@@ -64,6 +73,5 @@ fn a_link_of_version_3_names_its_engine() {
     let session = open("formats/link-3.txt");
     assert_eq!((session.scenario().slug(), session.seed(), session.now()), ("three-copies", 41, moment(500)));
     assert_eq!(session.commands(), [timed(200, Command::Kill { server: ServerId(2) })]);
-    let names_it = session.engine_notice().map(|notice| notice.contains(ENGINE_OF_FORMATS));
-    assert_eq!(names_it, (ENGINE_VERSION != ENGINE_OF_FORMATS).then_some(true));
+    assert_notice_names(session.engine_notice(), ENGINE_OF_FORMATS);
 }

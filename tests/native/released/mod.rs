@@ -3,6 +3,7 @@
 
 #[cfg(all(feature = "api", feature = "cli"))]
 mod api;
+mod growth;
 mod links;
 mod other_engine;
 mod runs;
@@ -13,12 +14,14 @@ mod submissions;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use replicarium::session::TimedCommand;
+use replicarium::session::{ENGINE_VERSION, TimedCommand};
 use replicarium::sim::Time;
 use replicarium::world::Command;
 
 /// The engine that recorded the fixtures in `formats/`.
 const ENGINE_OF_FORMATS: &str = "0.1.0+0096f794";
+
+const ENGINE_OF_44D605F6: &str = "0.1.0+cbb45abf";
 
 const EARLIER_ENGINE: &str = "An earlier engine recorded this run, so it may play differently now.";
 
@@ -31,6 +34,11 @@ fn fixture(name: &str) -> PathBuf {
 
 fn text(name: &str) -> String {
     fs::read_to_string(fixture(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
+}
+
+/// A run or submission that `engine` recorded has a notice that names it, unless that is today's engine.
+fn assert_notice_names(notice: Option<String>, engine: &str) {
+    assert_eq!(notice.map(|notice| notice.contains(engine)), (ENGINE_VERSION != engine).then_some(true));
 }
 
 /// A moment of a recorded run, this long after its start.

@@ -3,11 +3,11 @@
 use std::fs;
 
 use replicarium::replication::Acks;
-use replicarium::session::{BranchId, Branches, ENGINE_VERSION, Fork};
+use replicarium::session::{BranchId, Branches, Fork};
 use replicarium::sim::ServerId;
 use replicarium::world::Command;
 
-use super::{EARLIER_ENGINE, ENGINE_OF_FORMATS, fixture, moment, timed};
+use super::{EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_FORMATS, assert_notice_names, fixture, moment, timed};
 
 const FIRST: BranchId = BranchId(0);
 const KILLED: BranchId = BranchId(1);
@@ -65,10 +65,13 @@ fn version_2_is_migrated_whole_and_a_branch_keeps_its_engine_until_it_is_opened(
 
 #[test]
 fn version_3_names_the_engine_of_each_run() {
-    let mut branches = open("formats/saved-runs-3.bin");
-    check(branches.clone());
-    let names_it = branches.session().engine_notice().map(|notice| notice.contains(ENGINE_OF_FORMATS));
-    assert_eq!(names_it, (ENGINE_VERSION != ENGINE_OF_FORMATS).then_some(true));
-    branches.switch(FIRST).expect("the branch opens");
-    assert_eq!(branches.session().engine_notice().as_deref(), Some(EARLIER_ENGINE));
+    for (name, engine) in
+        [("formats/saved-runs-3.bin", ENGINE_OF_FORMATS), ("44d605f6/saved-runs.bin", ENGINE_OF_44D605F6)]
+    {
+        let mut branches = open(name);
+        check(branches.clone());
+        assert_notice_names(branches.session().engine_notice(), engine);
+        branches.switch(FIRST).expect("the branch opens");
+        assert_eq!(branches.session().engine_notice().as_deref(), Some(EARLIER_ENGINE));
+    }
 }

@@ -43,6 +43,7 @@ fn scenarios_of_version_1_meet_their_expectations_and_have_a_notice() {
 #[test]
 fn scenarios_of_version_2_meet_their_expectations() {
     check("fa610d4f", 34, false);
+    check("44d605f6", 58, false);
 }
 
 #[test]

@@ -4,12 +4,16 @@ use replicarium::exercise::{ENGINE_VERSION, Exercise, Submission, assigned_seed,
 use replicarium::sim::{ServerId, Time};
 use replicarium::world::Command;
 
-use super::text;
+use super::{ENGINE_OF_44D605F6, assert_notice_names, text};
 
 fn open(id: &str) -> (Exercise, Submission) {
+    open_of("fa610d4f", id)
+}
+
+fn open_of(release: &str, id: &str) -> (Exercise, Submission) {
     let file = format!("{id}.toml");
-    let exercise = Exercise::parse(&file, &text(&format!("fa610d4f/exercises/{file}"))).expect("the exercise opens");
-    let submission = Submission::read(&file, &text(&format!("fa610d4f/submissions/{file}"))).expect("it opens");
+    let exercise = Exercise::parse(&file, &text(&format!("{release}/exercises/{file}"))).expect("the exercise opens");
+    let submission = Submission::read(&file, &text(&format!("{release}/submissions/{file}"))).expect("it opens");
     (exercise, submission)
 }
 
@@ -23,6 +27,16 @@ fn submissions_get_the_same_points_and_a_notice() {
         let notice = submission.engine_notice().expect("an earlier engine made it");
         assert!(notice.contains("version 0.1.0 of the engine") && notice.contains(ENGINE_VERSION), "{notice}");
         assert_eq!(graded.notes, [notice], "{id}");
+    }
+}
+
+#[test]
+fn submissions_for_raft_and_quorums_get_the_same_points() {
+    for (id, points) in [("longest-log-wins", 3), ("miss-the-quorum", 3), ("size-the-quorums", 4)] {
+        let (exercise, submission) = open_of("44d605f6", id);
+        let graded = grade(&exercise, &submission).expect("it is graded");
+        assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
+        assert_notice_names(submission.engine_notice(), ENGINE_OF_44D605F6);
     }
 }
 
