@@ -17,6 +17,9 @@ const LINKED_FILES: [(&str, &str); 3] = [
     ("replicarium-course", "glossary.md"),
 ];
 
+/// The README's command, for the root of a clone.
+const INSTALL: &str = "install --path . --locked --no-default-features --features cli";
+
 /// How the packages are checked.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Packages {
@@ -72,11 +75,16 @@ fn package(project: &Project, folder: &Path, packages: Packages) -> Result<()> {
 }
 
 fn install(project: &Project, folder: &Path) -> Result<()> {
-    let path = project.root().to_string_lossy().replace('\\', "/");
-    let address = format!("file:///{}", path.trim_start_matches('/'));
-    let mut install = cargo(folder);
-    install.current_dir(folder).args(["install", "--git", &address, "replicarium", "--locked", "--debug", "--root"]);
-    run(install.arg(folder))?;
+    let readme = fs::read_to_string(project.root().join("README.md"))?;
+    ensure!(readme.contains(&format!("`cargo {INSTALL}`")), "the README has another command than `cargo {INSTALL}`");
+    let clone = folder.join("clone");
+    run(command("git").args(["clone", "--quiet"]).arg(project.root()).arg(&clone))?;
+    run(cargo(folder).current_dir(clone).args(INSTALL.split(' ')).args(["--debug", "--root"]).arg(folder))?;
+
+    let compiled = fs::read_dir(folder.join("target/debug/deps"))?.flatten();
+    let compiled: Vec<_> = compiled.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
+    let has = |name: &str| compiled.iter().any(|file| file.contains(name));
+    ensure!(has("replicarium_engine") && !has("replicarium_page") && !has("yew"), "it compiled the page");
 
     let bin = folder.join("bin");
     let name = format!("replicarium{}", env::consts::EXE_SUFFIX);
