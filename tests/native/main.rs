@@ -9,6 +9,7 @@ mod chaos;
 mod layers;
 mod leaderless;
 mod ledger;
+mod memory;
 mod policy;
 mod protocols;
 mod raft;

@@ -94,6 +94,8 @@ pub fn compare(arguments: &Arguments) -> Result<Ending> {
 /// A run that has been given the commands of its link, which the comparison then replays.
 fn contender(input: &Input, seed: u64, length: Span, interruption: Interruption) -> Result<Contender> {
     let last = input.commands().last().map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
+    let mut input = input.clone();
+    input.is_seekable = true;
     let ran = input.run(seed, &[], length.min(last), interruption)?;
     Ok(Contender::new(&name(&input.scenario), ran.session))
 }

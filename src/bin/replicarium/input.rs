@@ -16,6 +16,8 @@ use crate::{output, value};
 pub struct Input {
     pub scenario: Arc<Scenario>,
     pub engine_notice: Option<String>,
+    /// Whether the command goes back and forth in the run, so that saved worlds are worth their memory.
+    pub is_seekable: bool,
     link: Option<LinkRun>,
 }
 
@@ -38,7 +40,7 @@ pub struct Ran {
 
 impl Input {
     pub fn from_scenario(scenario: Arc<Scenario>) -> Self {
-        Self { engine_notice: scenario.engine_notice(), scenario, link: None }
+        Self { engine_notice: scenario.engine_notice(), scenario, is_seekable: false, link: None }
     }
 
     pub fn from_link(link: &str) -> Result<Self> {
@@ -47,6 +49,7 @@ impl Input {
         Ok(Self {
             scenario: Arc::clone(session.scenario()),
             engine_notice: session.engine_notice(),
+            is_seekable: false,
             link: Some(LinkRun { seed: session.seed(), moment, commands: session.commands_since_entry() }),
         })
     }
@@ -104,6 +107,9 @@ impl Input {
     /// Runs it without a word on the standard error.
     pub fn run_quietly(&self, seed: u64, orders: &[Order], length: Span, interruption: Interruption) -> Result<Ran> {
         let mut session = Session::new(&self.scenario, seed);
+        if !self.is_seekable {
+            session.stop_saving_worlds();
+        }
         let mut skipped = Vec::new();
         let until = session.start() + length;
         let course = orders::run(&mut session, self.commands(), orders, until, interruption, &mut skipped)?;

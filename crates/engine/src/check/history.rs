@@ -7,10 +7,9 @@
 //! timestamp, and it loses every other one that it doesn't replace.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use crate::replication::{Change, Epoch, Revision, Revisions, Update, Version, WriteOrder};
-use crate::sim::{FileId, OperationId, Time};
+use crate::sim::{FileId, OperationId, SharedMap, Time};
 
 /// One write that a primary, or whoever takes writes, has logged.
 #[derive(Clone, Debug)]
@@ -51,7 +50,7 @@ pub struct Acknowledged {
 /// The history of all writes, and what clients were told.
 #[derive(Clone, Debug, Default)]
 pub struct WriteHistory {
-    files: BTreeMap<FileId, Arc<FileHistory>>,
+    files: SharedMap<FileId, FileHistory>,
     /// The writes that the answers to an operation were about, until its client has one of them. Without a key a retried
     /// operation is done several times, and each time makes another version.
     answered: BTreeMap<(OperationId, Version), Revision>,
@@ -120,7 +119,7 @@ impl WriteHistory {
 
     /// The files that were ever logged.
     pub fn files(&self) -> impl Iterator<Item = FileId> + '_ {
-        self.files.keys().copied()
+        self.files.iter().map(|(file, _)| *file)
     }
 
     /// The acknowledged writes of a file that no other acknowledged one comes after: all that a client may expect to find.
@@ -143,7 +142,7 @@ impl WriteHistory {
     pub fn descends_from(&self, file: FileId, revision: Revision, ancestor: Revision) -> bool {
         let comes_after =
             |history: &FileHistory| history.descends_from(revision, ancestor) && !history.wins_over(ancestor, revision);
-        self.files.get(&file).is_some_and(|history| comes_after(history))
+        self.files.get(&file).is_some_and(comes_after)
     }
 
     /// The acknowledged versions that were lost and replaced by other writes.
@@ -166,7 +165,7 @@ impl WriteHistory {
     }
 
     fn file(&mut self, file: FileId) -> &mut FileHistory {
-        Arc::make_mut(self.files.entry(file).or_default())
+        self.files.get_or_insert_default(&file)
     }
 }
 
@@ -428,6 +427,6 @@ mod tests {
         }
         assert!(history.descends_from(FileId(0), last, revision(1, 1)));
         assert!(!history.descends_from(FileId(0), last, revision(1, 2)));
-        assert_eq!(history.files[&FileId(0)].lineage(last).count(), 1 + 3 * 60);
+        assert_eq!(history.file(FileId(0)).lineage(last).count(), 1 + 3 * 60);
     }
 }

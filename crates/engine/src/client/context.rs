@@ -1,10 +1,9 @@
 //! What each client has last read or written of a file: its causal context, and the values that it would merge.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use crate::replication::{Copy, Revision, Revisions, Sibling, Version, VersionVector, WriteContext};
-use crate::sim::{ClientId, Content, FileId};
+use crate::sim::{ClientId, Content, FileId, SharedMap};
 
 /// What one client knows of one file.
 #[derive(Clone, Debug, Default)]
@@ -26,11 +25,11 @@ struct FileContexts {
 
 /// What all clients know of all files. A clone shares what both know.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Contexts(BTreeMap<FileId, Arc<FileContexts>>);
+pub(crate) struct Contexts(SharedMap<FileId, FileContexts>);
 
 impl Contexts {
     fn file(&mut self, file: FileId) -> &mut FileContexts {
-        Arc::make_mut(self.0.entry(file).or_default())
+        self.0.get_or_insert_default(&file)
     }
 
     /// The context of a client's next write, and the revisions that it replaces.

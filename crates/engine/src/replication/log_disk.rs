@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Copy, Epoch, Files, Position, Snapshot, Store, Stored, Update};
+use super::{Copy, Epoch, FileMap, Position, Snapshot, Store, Stored, Update};
 use crate::sim::{Durable, FileId};
 
 /// What a server has on disk: the epoch that it promised, its log and its files.
@@ -43,8 +43,8 @@ impl LogRecord {
 }
 
 impl Stored for LogDisk {
-    fn files(&self) -> Option<&Files> {
-        Some(self.store.files())
+    fn file_map(&self) -> Option<&FileMap> {
+        Some(self.store.file_map())
     }
 
     fn rot(&mut self, file: FileId, bit: u64) -> bool {

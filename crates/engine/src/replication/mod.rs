@@ -16,6 +16,7 @@ mod describe;
 mod detector;
 #[cfg(feature = "all-protocols")]
 pub mod erasure;
+mod file_map;
 mod group;
 mod hand_over;
 mod held;
@@ -72,6 +73,8 @@ pub use coordinator::{Coordinator, CoordinatorNote, FailoverReason};
 pub use decisions::{ConsensusMessage, Decisions};
 pub use describe::{Describe, FileNames, Importance, MAIN_GROUP, NoFact, Topic, counted, in_group, of_group};
 pub use detector::{Detector, HeartbeatHistory};
+pub use file_map::FileMap;
+pub(crate) use file_map::FilesRef;
 pub use group::GroupSpec;
 pub use held::{Held, intact_shards};
 pub use membership::{Appointment, Incarnation, Membership, share_of_sum};

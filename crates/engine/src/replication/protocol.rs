@@ -6,9 +6,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::{
-    Answer, ConsensusLog, ConsensusState, ControlPolicy, DecidedBy, Describe, Directive, Epoch, Files, Incarnation,
-    MemberReport, Note, OperatorRequest, Payload, Position, Promises, Redundancy, Request, Settings, Startup, Stored,
-    Version, WriteContext, WriteOrder,
+    Answer, ConsensusLog, ConsensusState, ControlPolicy, DecidedBy, Describe, Directive, Epoch, FileMap, Files,
+    FilesRef, Incarnation, MemberReport, Note, OperatorRequest, Payload, Position, Promises, Redundancy, Request,
+    Settings, Startup, Stored, Version, WriteContext, WriteOrder,
 };
 use crate::sim::{Durable, FileId, NodeId, OperationId, ServerId, Span, Time};
 
@@ -352,14 +352,24 @@ pub trait Protocol: Clone + Debug + Sized {
 
 /// What those who watch may see of a server that runs, whom no server and no client can ask.
 pub trait Observed: Protocol {
-    /// The files in the memory.
-    fn files(&self) -> Option<&Files> {
+    /// The files in the memory, if it keeps them in a [`FileMap`].
+    fn file_map(&self) -> Option<&FileMap> {
         None
+    }
+
+    /// The files that readers see here, if it keeps them in a [`FileMap`].
+    fn file_map_shown(&self) -> Option<&FileMap> {
+        self.file_map()
+    }
+
+    /// The files in the memory. A protocol implements either this or [`Observed::file_map`].
+    fn files(&self) -> Option<&Files> {
+        self.file_map().map(FileMap::as_files)
     }
 
     /// The files that readers see here.
     fn files_shown(&self) -> Option<&Files> {
-        self.files()
+        self.file_map_shown().map(FileMap::as_files).or_else(|| self.files())
     }
 
     /// The end of the log in the memory, if the protocol has one.
@@ -434,7 +444,8 @@ pub trait Observed: Protocol {
 
     /// The bytes of the files here, with what is under way to the disk and what waits to be logged.
     fn held_bytes(&self) -> u64 {
-        self.files().into_iter().flat_map(Files::values).map(super::Copy::size_bytes).sum()
+        let files = FilesRef::new(self.file_map(), || self.files());
+        files.into_iter().flat_map(FilesRef::iter).map(|(_, copy)| copy.size_bytes()).sum()
     }
 
     /// What [`Observed::held_bytes`] would be after a message; none where it changes nothing. There may be no member here yet.

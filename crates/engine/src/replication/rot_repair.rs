@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::mutation::{Mutation, broken};
-use super::{Answer, Copy, Files, Identity, Note, Out, Protocol, Snapshot};
+use super::{Answer, Copy, FileMap, Identity, Note, Out, Protocol, Snapshot};
 use crate::sim::{FileId, NodeId, OperationId, ServerId};
 
 /// Finds and repairs corrupt copies. A protocol says where its copies are and how it asks other members.
@@ -11,7 +11,7 @@ pub(super) trait RotRepair: Protocol {
     fn identity(&self) -> &Identity<Self::Settings>;
 
     /// The files at the end of the log.
-    fn latest_files(&self) -> &Files;
+    fn latest_files(&self) -> &FileMap;
 
     /// The latest copy of a file, rebuilt from its update if the server still has that.
     fn logged_copy(&self, file: FileId) -> Option<Copy>;

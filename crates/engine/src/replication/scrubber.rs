@@ -1,7 +1,8 @@
 //! The scrub: one copy after the other is checked for rot, at the pace that the policy says.
 
-use super::store::after;
-use super::{ControlPolicy, Files};
+use core::ops::Bound;
+
+use super::{ControlPolicy, FileMap, Files};
 use crate::sim::{FileId, Span};
 
 /// How far a server's scrub is.
@@ -32,7 +33,22 @@ impl Scrubber {
 
     /// The file whose turn it is.
     pub fn next_file(&mut self, files: &Files) -> Option<FileId> {
-        let (file, _) = after(files, self.last)?;
+        self.advance(|start| files.range((start, Bound::Unbounded)).next().map(|(file, _)| *file))
+    }
+
+    /// [`Self::check_next`] for a [`FileMap`].
+    pub fn check_next_in(&mut self, files: &FileMap) -> Option<FileId> {
+        self.next_file_in(files).filter(|file| files.get(file).is_some_and(|copy| !copy.is_sound()))
+    }
+
+    /// [`Self::next_file`] for a [`FileMap`].
+    pub fn next_file_in(&mut self, files: &FileMap) -> Option<FileId> {
+        self.advance(|start| files.first_after(start))
+    }
+
+    fn advance(&mut self, first_after: impl Fn(Bound<FileId>) -> Option<FileId>) -> Option<FileId> {
+        let next = self.last.and_then(|last| first_after(Bound::Excluded(last)));
+        let file = next.or_else(|| first_after(Bound::Unbounded))?;
         self.last = Some(file);
         Some(file)
     }

@@ -1,12 +1,12 @@
 //! The replicated log of updates, and the files that it makes.
 
 use core::fmt;
-use core::ops::Bound;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::FileMap;
 use super::mutation::{Mutation, broken};
 use crate::sim::{Content, FileId, OperationId};
 
@@ -244,6 +244,20 @@ impl Snapshot {
     }
 }
 
+/// A [`Snapshot`] that a server keeps and changes: what its log no longer has.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Base {
+    pub position: Position,
+    pub files: FileMap,
+    pub writes: Arc<VecDeque<(WriteId, Version)>>,
+}
+
+impl From<Snapshot> for Base {
+    fn from(Snapshot { position, files, writes }: Snapshot) -> Self {
+        Self { position, files: FileMap::from(&*files), writes }
+    }
+}
+
 /// How many writes are remembered that the log has no more.
 pub const WRITES_REMEMBERED: usize = 64;
 
@@ -259,9 +273,9 @@ fn remember(writes: &mut VecDeque<(WriteId, Version)>, update: &Update) {
 /// The log keeps a limited number of updates; older ones are folded into the base.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Store {
-    base: Snapshot,
+    base: Base,
     log: VecDeque<Arc<Update>>,
-    files: Files,
+    files: FileMap,
     /// The log has no write after this one: most requests are new, and are known for it without a search.
     newest: Option<WriteId>,
 }
@@ -281,8 +295,14 @@ impl Store {
 
     /// The files after the last update.
     #[must_use]
-    pub fn files(&self) -> &Files {
+    pub fn file_map(&self) -> &FileMap {
         &self.files
+    }
+
+    /// The same as a plain map. The first call after a change copies all files.
+    #[must_use]
+    pub fn files(&self) -> &Files {
+        self.files.as_files()
     }
 
     /// All files at the end of the log.
@@ -292,7 +312,7 @@ impl Store {
         for update in &self.log {
             remember(&mut writes, update);
         }
-        Snapshot { position: self.last(), files: Arc::new(self.files.clone()), writes: Arc::new(writes) }
+        Snapshot { position: self.last(), files: Arc::new(self.files.to_files()), writes: Arc::new(writes) }
     }
 
     /// All files as they were after the update at `index`, if the log reaches back so far.
@@ -302,13 +322,13 @@ impl Store {
             return Some(self.snapshot());
         }
         let position = self.position(index)?;
-        let (mut files, mut writes) = ((*self.base.files).clone(), (*self.base.writes).clone());
+        let (mut files, mut writes) = (self.base.files.clone(), (*self.base.writes).clone());
         for update in self.log.iter().take_while(|update| update.position.index <= index) {
             apply(&mut files, update);
             remember(&mut writes, update);
         }
         keep_damage(&mut files, &self.files);
-        Some(Snapshot { position, files: Arc::new(files), writes: Arc::new(writes) })
+        Some(Snapshot { position, files: Arc::new(files.to_files()), writes: Arc::new(writes) })
     }
 
     /// The copy of a file as it was after the update at `index`, corrupt if the one here is.
@@ -376,15 +396,15 @@ impl Store {
 
     /// One bit of this server's copy of a file flips. Returns whether there was a bit to flip.
     pub fn rot(&mut self, file: FileId, bit: u64) -> bool {
-        rot(&mut self.files, file, bit)
+        rot(self.files.get_mut(&file), bit)
     }
 
     /// The same, where readers are shown a copy in memory: what flipped in it is wrong as well, unless it is of an earlier write.
-    pub(super) fn rot_shown(&mut self, shown: &mut Files, file: FileId, bit: u64) {
+    pub(super) fn rot_shown(&mut self, shown: &mut FileMap, file: FileId, bit: u64) {
         let is_shown = shown.get(&file).map(|copy| copy.write) == self.files.get(&file).map(|copy| copy.write);
         self.rot(file, bit);
         if is_shown {
-            rot(shown, file, bit);
+            rot(shown.get_mut(&file), bit);
         }
     }
 
@@ -396,7 +416,7 @@ impl Store {
     /// The bytes that the files take.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
-        self.files.values().map(Copy::size_bytes).sum()
+        self.files.size_bytes()
     }
 
     /// The bytes that the files would take after these updates. Those that the log has are left out, and where they
@@ -410,13 +430,12 @@ impl Store {
         let known = updates.iter().take_while(|update| is_known(update)).count();
         let Some(first) = updates.get(known) else { return self.size_bytes() };
         let is_cut = first.position.index <= self.last().index;
-        let files = if is_cut { &*self.base.files } else { &self.files };
-        let mut sizes: BTreeMap<FileId, u64> = files.iter().map(|(file, copy)| (*file, copy.size_bytes())).collect();
+        let mut files = if is_cut { &self.base.files } else { &self.files }.clone();
         let kept = self.log.iter().filter(|update| is_cut && update.position.index < first.position.index);
         for update in kept.chain(&updates[known..]) {
-            sizes.insert(update.file, update.copy().size_bytes());
+            apply(&mut files, update);
         }
-        sizes.values().sum()
+        files.size_bytes()
     }
 
     /// The same of updates that come after this place; none where the logs don't meet there, so that nothing is appended.
@@ -434,7 +453,7 @@ impl Store {
         self.log.push_back(update);
         while self.log.len() > log_limit {
             if let Some(oldest) = self.log.pop_front() {
-                apply(Arc::make_mut(&mut self.base.files), &oldest);
+                apply(&mut self.base.files, &oldest);
                 remember(Arc::make_mut(&mut self.base.writes), &oldest);
                 self.base.position = oldest.position;
             }
@@ -449,7 +468,7 @@ impl Store {
         }
         let count = before - self.log.len();
         if count > 0 {
-            let before = core::mem::replace(&mut self.files, (*self.base.files).clone());
+            let before = core::mem::replace(&mut self.files, self.base.files.clone());
             for update in &self.log {
                 apply(&mut self.files, update);
             }
@@ -460,33 +479,27 @@ impl Store {
 
     /// Replaces everything by a full copy.
     pub fn install(&mut self, snapshot: Snapshot) {
-        self.files = (*snapshot.files).clone();
+        self.base = snapshot.into();
+        self.files = self.base.files.clone();
         self.log.clear();
         self.newest = None;
-        self.base = snapshot;
     }
 }
 
-/// The file after this one, or the first.
-pub(super) fn after(files: &Files, last: Option<FileId>) -> Option<(FileId, &Copy)> {
-    let next = last.and_then(|last| files.range((Bound::Excluded(last), Bound::Unbounded)).next());
-    next.or_else(|| files.first_key_value()).map(|(file, copy)| (*file, copy))
-}
-
-fn apply(files: &mut Files, update: &Update) {
+fn apply(files: &mut FileMap, update: &Update) {
     files.insert(update.file, update.copy());
 }
 
 /// What rotted stays corrupt, where the files still have copies of the same writes.
-pub(super) fn keep_damage(files: &mut Files, before: &Files) {
+pub(super) fn keep_damage(files: &mut FileMap, before: &FileMap) {
     for (file, copy) in before.iter().filter(|(_, copy)| !copy.is_sound()) {
         repair(files, *file, copy);
     }
 }
 
-/// One bit of the copy of a file flips. Returns whether there was a bit to flip.
-pub(super) fn rot(files: &mut Files, file: FileId, bit: u64) -> bool {
-    let content = files.get_mut(&file).and_then(|copy| copy.content.as_mut());
+/// One bit of a copy flips. Returns whether there was a bit to flip.
+pub(super) fn rot(copy: Option<&mut Copy>, bit: u64) -> bool {
+    let content = copy.and_then(|copy| copy.content.as_mut());
     let Some(content) = content.filter(|content| content.size_bytes() > 0) else { return false };
     *content = content.with_flipped_bit(bit);
     true
@@ -494,7 +507,7 @@ pub(super) fn rot(files: &mut Files, file: FileId, bit: u64) -> bool {
 
 /// Puts a good copy in the place of the corrupt one of the same write, in the log's files and in those that readers see.
 /// Returns whether it did.
-pub(super) fn mend(store: &mut Store, shown: &mut Files, file: FileId, good: &Copy) -> bool {
+pub(super) fn mend(store: &mut Store, shown: &mut FileMap, file: FileId, good: &Copy) -> bool {
     let is_mended = good.is_sound() && !broken(Mutation::SkipRepair) && store.repair(file, good);
     if is_mended {
         repair(shown, file, good);
@@ -503,7 +516,7 @@ pub(super) fn mend(store: &mut Store, shown: &mut Files, file: FileId, good: &Co
 }
 
 /// Puts the bytes of a copy in the place of those of one of the same write. Returns whether it did.
-pub(super) fn repair(files: &mut Files, file: FileId, copy: &Copy) -> bool {
+pub(super) fn repair(files: &mut FileMap, file: FileId, copy: &Copy) -> bool {
     let Some(own) = files.get_mut(&file).filter(|own| own.write == copy.write) else { return false };
     own.content.clone_from(&copy.content);
     true

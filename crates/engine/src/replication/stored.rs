@@ -1,18 +1,23 @@
 //! What those who watch may see of a disk, whom no server and no client can ask.
 
-use super::{ConsensusLog, Epoch, Files, Held, Position};
+use super::{ConsensusLog, Epoch, FileMap, Files, FilesRef, Held, Position};
 use crate::sim::{Durable, FileId, ServerId};
 
 /// What a protocol has on a disk.
 pub trait Stored: Durable {
-    /// The files.
-    fn files(&self) -> Option<&Files> {
+    /// The files, if it keeps them in a [`FileMap`].
+    fn file_map(&self) -> Option<&FileMap> {
         None
+    }
+
+    /// The files. A protocol implements either this or [`Stored::file_map`].
+    fn files(&self) -> Option<&Files> {
+        self.file_map().map(FileMap::as_files)
     }
 
     /// What there is of a file, if that is not one whole copy.
     fn held(&self, file: FileId) -> Held<'_> {
-        Held::Copy(self.files().and_then(|files| files.get(&file)))
+        Held::Copy(FilesRef::new(self.file_map(), || self.files()).and_then(|files| files.get(file)))
     }
 
     /// One bit of a copy flips. Returns whether there was one.

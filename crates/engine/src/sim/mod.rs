@@ -11,6 +11,7 @@ mod latency;
 mod network;
 mod queue;
 mod random;
+mod shared_map;
 mod time;
 
 pub use clock::{Clock, DRIFT_LIMIT_PPM};
@@ -23,4 +24,5 @@ pub use latency::{Distribution, Latency, Mixture};
 pub use network::{Flight, LinkQuality, Network, NetworkSettings, Sent};
 pub use queue::Queue;
 pub use random::{Purpose, Stream, Streams, mixed};
+pub(crate) use shared_map::SharedMap;
 pub use time::{Span, Time};

@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use rpds::VectorSync;
+
 use super::command::Placement;
 use crate::replication::{GroupSpec, ProtocolKind, Voter};
-use crate::sim::{FileId, GroupId, ServerId};
+use crate::sim::{FileId, GroupId, ServerId, SharedMap};
 
 /// A file or service that was ever named.
 #[derive(Clone, Debug)]
@@ -16,15 +18,17 @@ pub(super) struct Entry {
     pub placement: Option<Placement>,
 }
 
-/// All names and groups. They seldom change, so that the copies of a world share them.
+/// All names and groups. The clones of a world share them.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Catalogue(Arc<Lists>);
+pub(super) struct Catalogue {
+    entries: VectorSync<Entry>,
+    by_name: SharedMap<Arc<str>, FileId>,
+    groups: Arc<Groups>,
+}
 
 #[derive(Clone, Debug, Default)]
-struct Lists {
-    groups: Vec<GroupSpec>,
-    entries: Vec<Entry>,
-    by_name: BTreeMap<Arc<str>, FileId>,
+struct Groups {
+    specs: Vec<GroupSpec>,
     /// The groups that keep files, by what they are.
     of_files: BTreeMap<GroupSpec, GroupId>,
     /// The members of the groups that nobody manages.
@@ -37,15 +41,15 @@ struct Lists {
 
 impl Catalogue {
     pub fn len(&self) -> usize {
-        self.0.entries.len()
+        self.entries.len()
     }
 
     pub fn entry(&self, file: FileId) -> Option<&Entry> {
-        self.0.entries.get(file.0 as usize)
+        self.entries.get(file.0 as usize)
     }
 
     pub fn entries(&self) -> impl Iterator<Item = (FileId, &Entry)> {
-        (0..).map(FileId).zip(&self.0.entries)
+        (0..).map(FileId).zip(&self.entries)
     }
 
     pub fn name(&self, file: FileId) -> &str {
@@ -63,12 +67,12 @@ impl Catalogue {
 
     /// The services, by their names, and the groups that run them.
     pub fn services(&self) -> impl Iterator<Item = (&str, GroupId)> {
-        self.0.entries.iter().filter(|entry| entry.placement.is_none()).map(|entry| (&*entry.name, entry.group))
+        self.entries.iter().filter(|entry| entry.placement.is_none()).map(|entry| (&*entry.name, entry.group))
     }
 
     /// The file or service of this name.
     pub fn find(&self, name: &str) -> Option<FileId> {
-        self.0.by_name.get(name).copied()
+        self.by_name.get(name).copied()
     }
 
     pub fn add_file(&mut self, name: &str, placement: Placement, group: GroupId) -> FileId {
@@ -81,53 +85,53 @@ impl Catalogue {
 
     /// Makes a group.
     pub fn add_group(&mut self, spec: GroupSpec) -> GroupId {
-        let lists = Arc::make_mut(&mut self.0);
-        let id = GroupId(u16::try_from(lists.groups.len()).unwrap_or(u16::MAX));
+        let groups = Arc::make_mut(&mut self.groups);
+        let id = GroupId(u16::try_from(groups.specs.len()).unwrap_or(u16::MAX));
         if spec.keeps_files() {
-            lists.of_files.insert(spec.clone(), id);
+            groups.of_files.insert(spec.clone(), id);
         }
-        lists.groups.push(spec);
+        groups.specs.push(spec);
         id
     }
 
     /// The group that keeps the files for which there is to be such a one.
     pub fn group_of_files(&self, spec: &GroupSpec) -> Option<GroupId> {
-        self.0.of_files.get(spec).copied()
+        self.groups.of_files.get(spec).copied()
     }
 
     /// The members of a group that nobody manages.
     pub fn members(&self, group: GroupId) -> &[ServerId] {
-        self.0.members.get(&group).map_or(&[], Vec::as_slice)
+        self.groups.members.get(&group).map_or(&[], Vec::as_slice)
     }
 
     pub fn set_members(&mut self, group: GroupId, members: Vec<ServerId>) {
-        Arc::make_mut(&mut self.0).members.insert(group, members);
+        Arc::make_mut(&mut self.groups).members.insert(group, members);
     }
 
     pub fn fallbacks(&self, group: GroupId) -> &[ServerId] {
-        self.0.fallbacks.get(&group).map_or(&[], Vec::as_slice)
+        self.groups.fallbacks.get(&group).map_or(&[], Vec::as_slice)
     }
 
     pub fn set_fallbacks(&mut self, group: GroupId, fallbacks: Vec<ServerId>) {
-        Arc::make_mut(&mut self.0).fallbacks.insert(group, fallbacks);
+        Arc::make_mut(&mut self.groups).fallbacks.insert(group, fallbacks);
     }
 
     /// The groups that elect their own leader.
     pub fn electing_groups(&self) -> Vec<GroupId> {
-        self.0.founders.iter().map(|(group, _)| *group).collect()
+        self.groups.founders.iter().map(|(group, _)| *group).collect()
     }
 
     pub fn founders(&self, group: GroupId) -> &[Voter] {
-        self.0.founders.iter().find(|(known, _)| *known == group).map_or(&[], |(_, founders)| founders)
+        self.groups.founders.iter().find(|(known, _)| *known == group).map_or(&[], |(_, founders)| founders)
     }
 
     pub fn set_founders(&mut self, group: GroupId, founders: Vec<Voter>) {
-        Arc::make_mut(&mut self.0).founders.push((group, founders));
+        Arc::make_mut(&mut self.groups).founders.push((group, founders));
     }
 
     /// All groups, in the order of their ids.
     pub fn groups(&self) -> impl Iterator<Item = (GroupId, &GroupSpec)> {
-        (0..).map(GroupId).zip(&self.0.groups)
+        (0..).map(GroupId).zip(&self.groups.specs)
     }
 
     /// Which protocol a group runs.
@@ -136,15 +140,14 @@ impl Catalogue {
     }
 
     pub fn spec(&self, group: GroupId) -> Option<&GroupSpec> {
-        self.0.groups.get(usize::from(group.0))
+        self.groups.specs.get(usize::from(group.0))
     }
 
     fn add(&mut self, name: &str, group: GroupId, placement: Option<Placement>) -> FileId {
-        let lists = Arc::make_mut(&mut self.0);
-        let file = FileId(u32::try_from(lists.entries.len()).unwrap_or(u32::MAX));
+        let file = FileId(u32::try_from(self.entries.len()).unwrap_or(u32::MAX));
         let name: Arc<str> = Arc::from(name);
-        lists.entries.push(Entry { name: Arc::clone(&name), group, placement });
-        lists.by_name.insert(name, file);
+        self.entries.push_back_mut(Entry { name: Arc::clone(&name), group, placement });
+        self.by_name.insert(name, file);
         file
     }
 }

@@ -81,9 +81,9 @@ impl World {
         let primary_id = primary.map(|(id, _)| id);
         self.count_memory(file, group, primary_id, &mut holdings);
         let reach = self.reach(file, group, primary_id, paths);
-        let held = primary.map(|(id, instance)| (id, instance.files().and_then(|files| files.get(&file))));
+        let held = primary.map(|(id, instance)| (id, instance.copies().and_then(|files| files.get(file))));
         let is_corrupt = |id: &ServerId| {
-            let copy = self.servers.instance(*id, group).and_then(|instance| instance.files()?.get(&file));
+            let copy = self.servers.instance(*id, group).and_then(|instance| instance.copies()?.get(file));
             [copy, self.copy_shown(*id, group, file)]
                 .into_iter()
                 .flatten()

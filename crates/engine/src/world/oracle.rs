@@ -103,7 +103,7 @@ impl Oracle for World {
     }
 
     fn copy_in_memory(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
-        self.servers.instance(server, group).filter(|instance| instance.is_started())?.files()?.get(&file)
+        self.servers.instance(server, group).filter(|instance| instance.is_started())?.copies()?.get(file)
     }
 
     fn has_known_disk(&self, server: ServerId, group: GroupId) -> bool {

@@ -15,7 +15,8 @@ use crate::check::{CopyHealth, Oracle as _};
 use crate::client::Outcome;
 use crate::event::{MAIN_GROUP, MessageKind};
 use crate::replication::{
-    ConsensusRole, Coordinator, Copy, Epoch, GroupSpec, Held, Instance, Packet, Payload as _, ProtocolKind, Revision,
+    ConsensusRole, Coordinator, Copy, Epoch, FilesRef, GroupSpec, Held, Instance, Packet, Payload as _, ProtocolKind,
+    Revision,
 };
 use crate::sim::{FileId, Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
 
@@ -111,7 +112,7 @@ impl World {
 
     /// Its part in the only group of which it keeps files or, as long as no group has any, in that of all servers.
     fn shown_instance<'a>(&self, server: &'a Server) -> Option<&'a Instance> {
-        let keeps_files = |instance: &Instance| instance.files().is_some_and(|files| !files.is_empty());
+        let keeps_files = |instance: &Instance| instance.copies().is_some_and(|files| !files.is_empty());
         let mut keeping = server.instances().filter(|(_, instance)| instance.rank().is_some() && keeps_files(instance));
         let is_elsewhere = |(group, spec): (GroupId, &GroupSpec)| {
             group != MAIN_GROUP && spec.protocol.keeps_files() && spec.protocol.is_managed()
@@ -128,7 +129,7 @@ impl World {
         for (group, instance) in server.instances() {
             let is_primary = instance.rank().is_some_and(|rank| rank.is_primary);
             let is_in_chain = instance.station().is_some();
-            for (file, copy) in instance.files().into_iter().flatten() {
+            for (file, copy) in instance.copies().into_iter().flat_map(FilesRef::iter) {
                 let Some(content) = copy.content.clone() else { continue };
                 let on_disk = instance.copy_on_disk(*file);
                 views.push(CopyView {

@@ -1,10 +1,7 @@
 //! The last write quorum and read quorum of each file that has no leader.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
 use crate::replication::Version;
-use crate::sim::{FileId, ServerId, Time};
+use crate::sim::{FileId, ServerId, SharedMap, Time};
 
 /// The servers that answered for one operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,19 +26,19 @@ pub(super) struct Last {
 
 /// The last quorums of each file. A clone shares what both know.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LastQuorums(BTreeMap<FileId, Arc<Last>>);
+pub(super) struct LastQuorums(SharedMap<FileId, Last>);
 
 impl LastQuorums {
     pub fn get(&self, file: FileId) -> Last {
-        self.0.get(&file).map(|last| Last::clone(last)).unwrap_or_default()
+        self.0.get(&file).cloned().unwrap_or_default()
     }
 
     pub fn record(&mut self, file: FileId, is_write: bool, quorum: QuorumView) {
-        let last = Arc::make_mut(self.0.entry(file).or_default());
+        let last = self.0.get_or_insert_default(&file);
         *(if is_write { &mut last.write } else { &mut last.read }) = Some(quorum);
     }
 
     pub fn record_size(&mut self, file: FileId, size_bytes: u64) {
-        Arc::make_mut(self.0.entry(file).or_default()).size_bytes = size_bytes;
+        self.0.get_or_insert_default(&file).size_bytes = size_bytes;
     }
 }

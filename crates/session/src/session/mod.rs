@@ -44,7 +44,7 @@ use replicarium_engine::world::{
     Command, CommandError, ConsensusView, Event, EventKind, MAIN_GROUP, MessageView, SpreadView, View, World,
     WorldSettings,
 };
-use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_scenario::{Expectation, Scenario, TimedCommand};
 pub use run::{Run, StoredError};
 pub use run_limit::{EVENTS_LIMIT, RunIsFull};
 pub use step::Stop;
@@ -233,6 +233,15 @@ impl Session {
     pub fn seek(&mut self, to: Time) {
         let to = self.approach(to);
         self.advance(to);
+    }
+
+    /// Saves no more worlds to seek from, except before the moments that the scenario's expectations check. A run that
+    /// only moves forward then needs less memory. A seek gives the same result, but may replay the whole run.
+    pub fn stop_saving_worlds(&mut self) {
+        let before =
+            |expectation: &Expectation| next_multiple(self.start, self.start + expectation.at, SAVE_AT) - SAVE_AT;
+        let times = self.scenario.expectations.iter().map(before).collect();
+        self.saved.save_only_at(times);
     }
 
     /// Goes back to `end`, if the run went further, and forgets what came after: as if it had never been run. A command

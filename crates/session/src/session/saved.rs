@@ -1,7 +1,7 @@
 //! The worlds that a session has saved, from which a seek starts: so many that a seek is short, and no more than there is
 //! memory for.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
@@ -56,13 +56,19 @@ pub(super) struct SavedWorlds {
     distance: Distance,
     /// How many are kept.
     most: usize,
+    /// If set, worlds are saved at these times and no others.
+    only_at: Option<BTreeSet<Time>>,
 }
 
 impl SavedWorlds {
     /// None yet, of a cluster of so many servers.
     pub fn for_cluster(servers: usize) -> Self {
         let most = (SERVERS_SAVED / servers.max(1)).clamp(FEWEST, MOST);
-        Self { worlds: BTreeMap::new(), distance: FIRST_DISTANCE, most }
+        Self { worlds: BTreeMap::new(), distance: FIRST_DISTANCE, most, only_at: None }
+    }
+
+    pub fn save_only_at(&mut self, times: BTreeSet<Time>) {
+        self.only_at = Some(times);
     }
 
     /// The last one that is not after `to`.
@@ -72,7 +78,8 @@ impl SavedWorlds {
 
     /// Whether so much has happened since the last one that another one is worth its memory.
     pub fn is_due(&self, now: Time, events: usize) -> bool {
-        self.last_until(now).is_none_or(|last| self.distance.is_reached(last, now, events))
+        self.only_at.as_ref().is_none_or(|times| times.contains(&now))
+            && self.last_until(now).is_none_or(|last| self.distance.is_reached(last, now, events))
     }
 
     /// Keeps a world; if there are too many, every other one goes, and those to come are as far apart as the others then are.
@@ -136,6 +143,22 @@ mod tests {
             session.seek(end);
             assert_eq!((session.events().len(), session.trace_hash()), (count, hash.clone()));
         }
+    }
+
+    #[test]
+    fn a_run_that_stops_saving_keeps_a_world_for_each_expectation_and_seeks_all_the_same() {
+        let text = "version = 2\nuntil = \"9 s\"\n[[expect]]\nat = \"5.01 s\"\nverdict = \"safe\"\n";
+        let mut saving = Session::new(&Arc::new(Scenario::parse("a.toml", text).expect("it is sound")), 7);
+        let mut session = saving.clone();
+        session.stop_saving_worlds();
+        let start = session.start();
+        for run in [&mut session, &mut saving] {
+            run.advance(start + Span::from_millis(8_000));
+            run.seek(start + Span::from_millis(3_333));
+        }
+        assert!(session.saved.worlds.keys().eq(&[start, start + Span::from_millis(5_000)]));
+        assert_eq!(saving.saved.worlds.len(), 9);
+        assert_eq!(session.trace_hash(), saving.trace_hash());
     }
 
     #[test]

@@ -1,10 +1,10 @@
 //! What was acknowledged is kept, as long as the promise of the policy holds.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::check::Oracle;
 use crate::replication::{Copy, Epoch, Keeps, Revision, Version, WriteId};
-use crate::sim::{Content, EventId, FileId, GroupId, OperationId, ServerId};
+use crate::sim::{Content, EventId, FileId, GroupId, OperationId, ServerId, SharedMap};
 
 /// No revision comes before this one.
 const FIRST: Revision =
@@ -33,7 +33,7 @@ pub(super) struct AcknowledgedWrite {
 pub(super) struct Durability {
     promise: Keeps,
     /// The acknowledged writes that no later one has replaced. Of a file there are several if they know nothing of each other.
-    writes: BTreeMap<(FileId, Revision), AcknowledgedWrite>,
+    writes: SharedMap<(FileId, Revision), AcknowledgedWrite>,
     /// The in-sync servers, once the coordinator has named them.
     in_sync: BTreeSet<ServerId>,
     /// The servers whose disk was lost and that have not come into the in-sync set with all that is kept since.
@@ -59,7 +59,7 @@ impl Durability {
     pub fn new(promise: Keeps) -> Self {
         Self {
             promise,
-            writes: BTreeMap::new(),
+            writes: SharedMap::default(),
             in_sync: BTreeSet::new(),
             forgotten: BTreeSet::new(),
             named_again: BTreeSet::new(),
@@ -87,9 +87,8 @@ impl Durability {
         from_here.take_while(move |((other, _), _)| *other == file).map(|((_, revision), kept)| (*revision, kept))
     }
 
-    fn of_mut(&mut self, file: FileId) -> impl Iterator<Item = &mut AcknowledgedWrite> {
-        let from_here = self.writes.range_mut((file, FIRST)..);
-        from_here.take_while(move |((other, _), _)| *other == file).map(|(_, kept)| kept)
+    fn update_writes(&mut self, file: FileId, mut change: impl FnMut(&mut AcknowledgedWrite)) {
+        self.writes.update_range((file, FIRST)..(FileId(file.0 + 1), FIRST), |_, kept| change(kept));
     }
 
     /// Whether so many lost versions of a file are more than there were when its last write was acknowledged.
@@ -200,24 +199,18 @@ impl Durability {
 
     /// What is lost by now was lost under the old policy.
     pub fn count_lost_anew(&mut self, lost: impl Fn(FileId) -> usize) {
-        for ((file, _), kept) in &mut self.writes {
-            kept.lost_before = lost(*file);
-        }
+        self.writes.update_range(.., |(file, _), kept| kept.lost_before = lost(*file));
     }
 
     /// Nothing of what was written is promised any more.
     pub fn void_all(&mut self, event: EventId) {
         self.void_before = event;
-        for kept in self.writes.values_mut() {
-            kept.is_void = true;
-        }
+        self.writes.update_range(.., |_, kept| kept.is_void = true);
     }
 
     pub fn on_rot(&mut self, event: EventId, server: ServerId, file: FileId) {
         self.damages.push((event, server, file));
-        for kept in self.of_mut(file) {
-            kept.corrupt.insert(server);
-        }
+        self.update_writes(file, |kept| kept.corrupt.extend([server]));
     }
 
     /// A server took over a full copy, with the damage that it may carry.
@@ -226,9 +219,7 @@ impl Durability {
         for file in files {
             if world.copy_in_memory(server, group, file).is_some_and(is_corrupt) {
                 self.taints.push((event, server, file));
-                for kept in self.of_mut(file).filter(|kept| !kept.corrupt.is_empty()) {
-                    kept.tainted.insert(server);
-                }
+                self.update_writes(file, |kept| kept.tainted.extend((!kept.corrupt.is_empty()).then_some(server)));
             }
         }
     }
@@ -273,9 +264,7 @@ impl Durability {
 
     /// So many acknowledged versions of a file are lost by now, none of which came after its last one.
     pub fn on_lost(&mut self, file: FileId, count: usize) {
-        for kept in self.of_mut(file) {
-            kept.lost_before = count;
-        }
+        self.update_writes(file, |kept| kept.lost_before = count);
     }
 
     /// Whether an operator ever named a primary.

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use crate::replication::Version;
-use crate::sim::{FileId, OperationId};
+use crate::sim::{FileId, OperationId, SharedMap};
 
 /// What the reads of one group have shown.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ReadsShown {
-    versions: BTreeMap<FileId, Version>,
+    versions: SharedMap<FileId, Version>,
     /// The reads under way, and what had been shown when they began.
     under_way: BTreeMap<OperationId, Version>,
 }
@@ -24,8 +24,9 @@ impl ReadsShown {
     pub fn on_ended(&mut self, operation: OperationId, file: FileId, found: Option<Version>) -> Option<Version> {
         let shown = self.under_way.remove(&operation)?;
         let found = found?;
-        let best = self.versions.entry(file).or_insert(found);
-        *best = found.max(*best);
+        if self.versions.get(&file) < Some(&found) {
+            self.versions.insert(file, found);
+        }
         (found < shown).then_some(shown)
     }
 
@@ -36,7 +37,7 @@ impl ReadsShown {
 
     /// Nothing is promised any more for what was shown until now, nor for the reads under way.
     pub fn start_anew(&mut self) {
-        self.versions.clear();
+        self.versions = SharedMap::default();
         self.under_way.clear();
     }
 }

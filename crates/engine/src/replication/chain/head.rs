@@ -228,7 +228,7 @@ impl Chain {
         }
         let Some(AskedChange { client, write, file, change }) = head.queue.pop() else { return false };
         let position = Position { epoch: self.epoch, index: previous.index + 1 };
-        let update = Arc::new(Update::of(self.store.files().get(&file), position, file, change, write));
+        let update = Arc::new(Update::of(self.store.file_map().get(&file), position, file, change, write));
         let end_index = update.position.index;
         out.note(Note::Logged((*update).clone()));
         self.clients.insert(end_index, client);

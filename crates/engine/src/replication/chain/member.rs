@@ -119,7 +119,7 @@ impl Chain {
             let was_settled = from_index <= self.settled_index;
             self.settled_index = self.settled_index.min(from_index - 1);
             if was_settled || !self.shows_settled {
-                self.visible = self.store.files().clone();
+                self.visible = self.store.file_map().clone();
             } else {
                 self.show_what_came_back();
             }
@@ -140,9 +140,9 @@ impl Chain {
 
     /// Copies that the log has brought back are sound, whatever had happened to them on the disk.
     fn show_what_came_back(&mut self) {
-        for (file, shown) in &mut self.visible {
-            if let Some(copy) = self.store.files().get(file).filter(|copy| copy.write == shown.write) {
-                shown.clone_from(copy);
+        for (file, copy) in self.store.file_map().iter() {
+            if self.visible.get(file).is_some_and(|shown| shown.write == copy.write && shown != copy) {
+                self.visible.insert(*file, copy.clone());
             }
         }
     }
@@ -209,7 +209,7 @@ impl Chain {
             let snapshot = self.store.snapshot_at(self.settled_index);
             self.shows_settled = snapshot.is_some();
             if let Some(snapshot) = snapshot {
-                self.visible = (*snapshot.files).clone();
+                self.visible = snapshot.files.as_ref().into();
             }
         }
         let settled = self.settled_index;
@@ -301,7 +301,7 @@ impl Chain {
             self.copied_index = position.index;
             self.settled_index = 0;
             self.shows_settled = false;
-            self.visible = self.store.files().clone();
+            self.visible = self.store.file_map().clone();
             self.write(LogRecord::Install(snapshot), out);
             self.after_sync(now, Then::Copied(position.index), out);
         }

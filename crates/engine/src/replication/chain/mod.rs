@@ -60,7 +60,7 @@ use head::Head;
 use super::log_disk::{LogDisk, LogRecord};
 use super::mutation::{Mutation, broken};
 use super::{
-    AckTerms, AfterSync, Answer, AskedChange, ControlPolicy, Directive, Epoch, Files, Identity, Keeps, MemberReport,
+    AckTerms, AfterSync, Answer, AskedChange, ControlPolicy, Directive, Epoch, FileMap, Identity, Keeps, MemberReport,
     Membership, Note, Out, Position, Promises, Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Store, Update,
 };
 use crate::replication::rot_repair::RotRepair as _;
@@ -126,7 +126,7 @@ pub struct Chain {
     /// All members have everything up to here, as far as this one has heard.
     settled_index: u64,
     /// What readers see here: what is settled, or, until it has heard of that, what was on its disk.
-    visible: Files,
+    visible: FileMap,
     shows_settled: bool,
     /// The clients of the updates that are not settled yet, by index: the paper's *Sent*.
     clients: BTreeMap<u64, NodeId>,
@@ -262,7 +262,7 @@ impl Protocol for Chain {
             copied_index: 0,
             route: Arc::default(),
             settled_index: 0,
-            visible: disk.store.files().clone(),
+            visible: disk.store.file_map().clone(),
             shows_settled: false,
             clients: BTreeMap::new(),
             queries: Vec::new(),

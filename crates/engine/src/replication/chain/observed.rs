@@ -1,15 +1,15 @@
 //! What those who watch may see of a member of a chain.
 
 use super::{Chain, Message};
-use crate::replication::{Files, Observed, Position, Rank, Station, Version, Waiting};
+use crate::replication::{FileMap, Observed, Position, Rank, Station, Version, Waiting};
 use crate::sim::{FileId, ServerId, Time};
 
 impl Observed for Chain {
-    fn files(&self) -> Option<&Files> {
-        Some(self.store.files())
+    fn file_map(&self) -> Option<&FileMap> {
+        Some(self.store.file_map())
     }
 
-    fn files_shown(&self) -> Option<&Files> {
+    fn file_map_shown(&self) -> Option<&FileMap> {
         Some(&self.visible)
     }
 

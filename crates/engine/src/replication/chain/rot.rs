@@ -4,7 +4,7 @@ use super::{Chain, ChainOut, Message, Query, Settings};
 use crate::replication::log_disk::LogRecord;
 use crate::replication::rot_repair::RotRepair;
 use crate::replication::store::mend;
-use crate::replication::{Copy, Files, Identity, Note};
+use crate::replication::{Copy, FileMap, Identity, Note};
 use crate::sim::{FileId, ServerId};
 
 /// How often a full copy is put off while others may still send a good copy of what is corrupt here.
@@ -28,7 +28,7 @@ impl Chain {
 
     /// Checks the next copy in turn.
     pub(super) fn scrub_next(&mut self, out: &mut ChainOut) {
-        if let Some(file) = self.scrubber.check_next(self.store.files()) {
+        if let Some(file) = self.scrubber.check_next_in(self.store.file_map()) {
             self.on_rot_found(file, out);
         }
     }
@@ -52,12 +52,12 @@ impl RotRepair for Chain {
         &self.identity
     }
 
-    fn latest_files(&self) -> &Files {
-        self.store.files()
+    fn latest_files(&self) -> &FileMap {
+        self.store.file_map()
     }
 
     fn logged_copy(&self, file: FileId) -> Option<Copy> {
-        self.store.find(self.store.files().get(&file)?.write).map(|update| update.copy())
+        self.store.find(self.store.file_map().get(&file)?.write).map(|update| update.copy())
     }
 
     fn fetch_good_copy(&self, file: FileId, out: &mut ChainOut) {

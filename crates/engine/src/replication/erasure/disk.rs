@@ -1,11 +1,10 @@
 //! The shards of all files of a group.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::shards::Shards;
-use crate::replication::{Files, Held, Stored};
-use crate::sim::{Durable, FileId};
+use crate::replication::{FileMap, Held, Stored};
+use crate::sim::{Durable, FileId, SharedMap};
 
 /// A file's new shards and promise.
 #[derive(Clone, Debug)]
@@ -19,9 +18,9 @@ pub struct Record {
 /// The shards of all files of a group, on a disk or in memory.
 #[derive(Clone, Debug, Default)]
 pub struct ShardStore {
-    pub(super) all: BTreeMap<FileId, Arc<Shards>>,
+    pub(super) all: SharedMap<FileId, Arc<Shards>>,
     /// For observers, the committed shard of each file.
-    pub(super) committed: Files,
+    pub(super) committed: FileMap,
 }
 
 impl ShardStore {
@@ -30,7 +29,9 @@ impl ShardStore {
     }
 
     pub(super) fn set(&mut self, file: FileId, shards: Arc<Shards>) {
-        self.committed.extend(shards.committed().map(|(copy, _)| (file, copy.clone())));
+        if let Some((copy, _)) = shards.committed() {
+            self.committed.insert(file, copy.clone());
+        }
         self.all.insert(file, shards);
     }
 }
@@ -48,7 +49,7 @@ impl Durable for ShardStore {
 }
 
 impl Stored for ShardStore {
-    fn files(&self) -> Option<&Files> {
+    fn file_map(&self) -> Option<&FileMap> {
         Some(&self.committed)
     }
 

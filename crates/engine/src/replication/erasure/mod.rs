@@ -38,10 +38,10 @@ use self::code::Code;
 use self::read::{Read, Reader};
 use self::write::Write;
 use super::{
-    AfterSync, Answer, ControlPolicy, Files, Identity, Note, Observed, Out, Promises, Protocol, Redundancy, Request,
+    AfterSync, Answer, ControlPolicy, FileMap, Identity, Note, Observed, Out, Promises, Protocol, Redundancy, Request,
     RequestId, Scrubber, Startup, Stored as _,
 };
-use crate::sim::{Content, Durable as _, FileId, NodeId, OperationId, ServerId, Span, Stream, Time};
+use crate::sim::{Content, Durable as _, FileId, NodeId, OperationId, ServerId, SharedMap, Span, Stream, Time};
 
 /// How often a request is sent before it times out.
 const SENDINGS: u64 = 3;
@@ -92,7 +92,7 @@ pub struct Erasure {
     writes: Vec<Write>,
     reads: BTreeMap<RequestId, Read>,
     /// The bytes of each file that it decoded last, so that many reads of one version share them.
-    decoded: BTreeMap<FileId, Content>,
+    decoded: SharedMap<FileId, Content>,
     /// The files whose shard it has to rebuild.
     wanted: BTreeSet<FileId>,
     /// Whether it has reported a repair that has not finished.
@@ -207,7 +207,7 @@ impl Protocol for Erasure {
             last_request: RequestId::before_first(identity.incarnation),
             writes: Vec::new(),
             reads: BTreeMap::new(),
-            decoded: BTreeMap::new(),
+            decoded: SharedMap::default(),
             wanted: BTreeSet::new(),
             is_repairing: false,
             comparisons: None,
@@ -303,7 +303,7 @@ impl Protocol for Erasure {
 }
 
 impl Observed for Erasure {
-    fn files(&self) -> Option<&Files> {
+    fn file_map(&self) -> Option<&FileMap> {
         Some(&self.store.committed)
     }
 

@@ -176,7 +176,9 @@ impl Erasure {
         if missing > 0 && value.is_some() {
             out.fact(Fact::DegradedRead { file, missing });
         }
-        self.decoded.extend(value.and_then(|whole| Some((file, whole.content.clone()?))));
+        if let Some(content) = value.and_then(|whole| whole.content.clone()) {
+            self.decoded.insert(file, content);
+        }
         let servers = sources.into_values().collect::<BTreeSet<_>>().into_iter().collect();
         out.note(Note::QuorumReached {
             file,

@@ -8,8 +8,8 @@ use core::convert::Infallible;
 use std::collections::VecDeque;
 
 use super::{
-    AckTerms, Answer, ControlPolicy, Copy, Files, Identity, Keeps, NoFact, Note, Observed, Out, Position, Promises,
-    Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Stored, Update, Version, WriteId,
+    AckTerms, Answer, ControlPolicy, Copy, FileMap, Files, Identity, Keeps, NoFact, Note, Observed, Out, Position,
+    Promises, Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Stored, Update, Version, WriteId,
 };
 use crate::sim::{Durable, FileId, NodeId, OperationId, ServerId, Time};
 
@@ -49,7 +49,7 @@ impl Stored for OneCopyDisk {
     }
 
     fn rot(&mut self, file: FileId, bit: u64) -> bool {
-        super::store::rot(&mut self.files, file, bit)
+        super::store::rot(self.files.get_mut(&file), bit)
     }
 }
 
@@ -78,7 +78,7 @@ struct Unsynced {
 pub struct OneCopy {
     control: ControlPolicy,
     scrubber: Scrubber,
-    files: Files,
+    files: FileMap,
     recent: VecDeque<(WriteId, Version)>,
     unsynced: VecDeque<Unsynced>,
     synced_count: u64,
@@ -132,7 +132,7 @@ impl Protocol for OneCopy {
         Self {
             control: identity.control,
             scrubber,
-            files: disk.files.clone(),
+            files: FileMap::from(&disk.files),
             recent: disk.recent.clone(),
             unsynced: VecDeque::new(),
             synced_count: 0,
@@ -190,13 +190,13 @@ impl Protocol for OneCopy {
         let Some(every) = self.scrubber.go_on(&self.control) else { return };
         out.set_timer(every, Scrub);
         // There is no other copy to mend it by: all that a scrub can do is to tell.
-        if let Some(file) = self.scrubber.check_next(&self.files).filter(|_| self.control.checksums) {
+        if let Some(file) = self.scrubber.check_next_in(&self.files).filter(|_| self.control.checksums) {
             out.note(Note::RotFound { file });
         }
     }
 
     fn on_rot(&mut self, file: FileId, bit: u64) {
-        super::store::rot(&mut self.files, file, bit);
+        super::store::rot(self.files.get_mut(&file), bit);
     }
 
     fn on_synced(&mut self, _: Time, synced_count: u64, out: &mut Out<Self>) {
@@ -218,7 +218,7 @@ impl Protocol for OneCopy {
 }
 
 impl Observed for OneCopy {
-    fn files(&self) -> Option<&Files> {
+    fn file_map(&self) -> Option<&FileMap> {
         Some(&self.files)
     }
 }

@@ -62,7 +62,7 @@ use primary::Leadership;
 
 use super::log_disk::{LogDisk, LogRecord};
 use super::{
-    AckWhen, Acks, AfterSync, Answer, AskedChange, ControlPolicy, Directive, Epoch, Files, Identity, Keeps,
+    AckWhen, Acks, AfterSync, Answer, AskedChange, ControlPolicy, Directive, Epoch, FileMap, Files, Identity, Keeps,
     MemberReport, Membership, Note, Out, Promises, Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Store,
     Update,
 };
@@ -118,7 +118,7 @@ pub struct PrimaryReplica {
     membership: Arc<Membership>,
     store: Store,
     /// What readers see here: at a replica what is applied, at the primary what is acknowledged.
-    visible: Files,
+    visible: FileMap,
     synced_index: u64,
     /// The end of the last full copy that it took: updates up to there are part of it, and older ones may not
     /// come after it.
@@ -163,7 +163,7 @@ impl PrimaryReplica {
     /// What readers see here: at a replica what is applied, at the primary what is acknowledged.
     #[must_use]
     pub fn visible(&self) -> &Files {
-        &self.visible
+        self.visible.as_files()
     }
 
     fn write(&mut self, record: LogRecord, out: &mut RecordOut) {
@@ -246,7 +246,7 @@ impl PrimaryReplica {
             let answer = Answer::SteppedDown;
             out.answer(client, write.operation, answer);
         }
-        self.visible = self.store.files().clone();
+        self.visible = self.store.file_map().clone();
     }
 
     /// Refuses a message of an epoch that is over; says whether it did. Fencing is what a follower does: whoever leads
@@ -321,7 +321,7 @@ impl Protocol for PrimaryReplica {
             epoch: disk.epoch,
             membership: Arc::default(),
             store: disk.store.clone(),
-            visible: disk.store.files().clone(),
+            visible: disk.store.file_map().clone(),
             synced_index: disk.store.last().index,
             copied_index: 0,
             received_index: 0,

@@ -2,15 +2,15 @@
 
 use super::peer::Peer;
 use super::{Message, PrimaryReplica};
-use crate::replication::{Files, Observed, Position, Rank, Version, Waiting};
+use crate::replication::{FileMap, Observed, Position, Rank, Version, Waiting};
 use crate::sim::{FileId, ServerId, Time};
 
 impl Observed for PrimaryReplica {
-    fn files(&self) -> Option<&Files> {
-        Some(self.store.files())
+    fn file_map(&self) -> Option<&FileMap> {
+        Some(self.store.file_map())
     }
 
-    fn files_shown(&self) -> Option<&Files> {
+    fn file_map_shown(&self) -> Option<&FileMap> {
         Some(&self.visible)
     }
 

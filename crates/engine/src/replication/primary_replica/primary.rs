@@ -73,7 +73,7 @@ impl PrimaryReplica {
     }
 
     pub(super) fn begin_to_lead(&mut self) {
-        self.visible = self.store.files().clone();
+        self.visible = self.store.file_map().clone();
         self.unapplied.clear();
         self.leadership = Some(Leadership {
             peers: BTreeMap::new(),
@@ -117,7 +117,8 @@ impl PrimaryReplica {
             // What the log has no more may still wait for acks, if clients were told that the outcome is open, and may
             // have been corrupt before anybody else had it.
             let base_index = self.store.base_index();
-            let is_corrupt = self.store.files().get(&file).is_some_and(|copy| copy.write == write && !copy.is_sound());
+            let is_corrupt =
+                self.store.file_map().get(&file).is_some_and(|copy| copy.write == write && !copy.is_sound());
             if is_corrupt && self.identity.control.checksums {
                 return;
             }
@@ -215,7 +216,7 @@ impl PrimaryReplica {
         }
         let Some(AskedChange { client, write, file, change }) = leadership.queue.pop() else { return false };
         let position = Position { epoch: self.epoch, index: self.store.last().index + 1 };
-        let update = Arc::new(Update::of(self.store.files().get(&file), position, file, change, write));
+        let update = Arc::new(Update::of(self.store.file_map().get(&file), position, file, change, write));
         leadership.under_way.push_back(UnderWay { client, update: Arc::clone(&update), logged: now });
         out.note(Note::Logged((*update).clone()));
         self.log(&update, None, out);

@@ -70,7 +70,7 @@ impl PrimaryReplica {
         if count > 0 {
             out.note(Note::Truncated { from_index, count });
             self.unapplied.retain(|unapplied| unapplied.update.position.index < from_index);
-            self.visible = self.store.files().clone();
+            self.visible = self.store.file_map().clone();
             self.received_index = from_index - 1;
             self.synced_index = self.synced_index.min(from_index - 1);
             self.write(LogRecord::Truncate(from_index), out);
@@ -96,7 +96,7 @@ impl PrimaryReplica {
         // What came corrupt was so everywhere that the primary could ask; somebody may come back with a good copy.
         self.mend_all(out);
         self.unapplied.clear();
-        self.visible = self.store.files().clone();
+        self.visible = self.store.file_map().clone();
         self.received_index = index;
         // Nothing of it is on disk yet, whatever was there before.
         self.synced_index = if broken(Mutation::TakeCopyForSynced) { index } else { 0 };

@@ -4,7 +4,7 @@ use super::{LogRecord, Message, PrimaryReplica, RecordOut, Settings};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair;
 use crate::replication::store::mend;
-use crate::replication::{Copy, Files, Identity, Note};
+use crate::replication::{Copy, FileMap, Identity, Note};
 use crate::sim::{FileId, NodeId, OperationId, ServerId};
 
 impl PrimaryReplica {
@@ -15,7 +15,7 @@ impl PrimaryReplica {
 
     /// Checks the next copy in turn.
     pub(super) fn scrub_next(&mut self, out: &mut RecordOut) {
-        if let Some(file) = self.scrubber.check_next(self.store.files()) {
+        if let Some(file) = self.scrubber.check_next_in(self.store.file_map()) {
             self.on_rot_found(file, out);
         }
     }
@@ -31,7 +31,7 @@ impl PrimaryReplica {
 
     /// Whether all copies here have the right checksum, as far as anybody can know.
     pub(super) fn is_intact(&self) -> bool {
-        self.store.files().values().all(|copy| self.passes_check(copy))
+        self.store.file_map().iter().all(|(_, copy)| self.passes_check(copy))
     }
 
     pub(super) fn on_fetch_copy(&mut self, from: ServerId, file: FileId, out: &mut RecordOut) {
@@ -47,12 +47,12 @@ impl RotRepair for PrimaryReplica {
         &self.identity
     }
 
-    fn latest_files(&self) -> &Files {
-        self.store.files()
+    fn latest_files(&self) -> &FileMap {
+        self.store.file_map()
     }
 
     fn logged_copy(&self, file: FileId) -> Option<Copy> {
-        let write = self.store.files().get(&file)?.write;
+        let write = self.store.file_map().get(&file)?.write;
         let under_way =
             self.leadership.iter().flat_map(|leadership| leadership.under_way.iter().chain(&leadership.repeated));
         let mut known = self.store.find(write).into_iter().chain(under_way.map(|under_way| &under_way.update));

@@ -1,11 +1,10 @@
 //! What a replica keeps: the siblings of each file, and for whom it keeps them.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::siblings::Siblings;
-use crate::replication::{Files, Held, Stored};
-use crate::sim::{Durable, FileId, ServerId};
+use crate::replication::{FileMap, Held, Stored};
+use crate::sim::{Durable, FileId, ServerId, SharedMap};
 
 /// What a server has of one file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,9 +26,9 @@ pub struct Record {
 /// The entries of all files of a group, on a disk or in memory.
 #[derive(Clone, Debug, Default)]
 pub struct Entries {
-    pub(super) all: BTreeMap<FileId, Entry>,
+    pub(super) all: SharedMap<FileId, Entry>,
     /// For observers, the copy that stands for each file.
-    pub(super) newest: Files,
+    pub(super) newest: FileMap,
 }
 
 impl Entries {
@@ -61,7 +60,7 @@ impl Durable for Entries {
 }
 
 impl Stored for Entries {
-    fn files(&self) -> Option<&Files> {
+    fn file_map(&self) -> Option<&FileMap> {
         Some(&self.newest)
     }
 

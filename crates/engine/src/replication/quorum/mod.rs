@@ -31,7 +31,7 @@ pub use siblings::Siblings;
 
 use self::coordinator::Coordination;
 use super::{
-    AfterSync, Answer, ControlPolicy, Files, Identity, Note, Observed, Out, Promises, Protocol, Redundancy, Request,
+    AfterSync, Answer, ControlPolicy, FileMap, Identity, Note, Observed, Out, Promises, Protocol, Redundancy, Request,
     RequestId, Scrubber, Startup, Stored as _, WriteContext, WriteOrder, counted,
 };
 use crate::sim::{Durable as _, FileId, NodeId, OperationId, ServerId, Span, Time};
@@ -308,7 +308,7 @@ impl Protocol for Quorum {
 }
 
 impl Observed for Quorum {
-    fn files(&self) -> Option<&Files> {
+    fn file_map(&self) -> Option<&FileMap> {
         Some(&self.entries.newest)
     }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::log::{Entry, Log, Snapshot};
-use crate::replication::{ConsensusLog, Copy, Epoch, Files, Position, Stored, Voter};
+use crate::replication::{ConsensusLog, Copy, Epoch, FileMap, Position, Stored, Voter};
 use crate::sim::{Durable, FileId, ServerId};
 
 /// What survives a crash.
@@ -78,7 +78,7 @@ impl Durable for Disk {
 }
 
 impl Stored for Disk {
-    fn files(&self) -> Option<&Files> {
+    fn file_map(&self) -> Option<&FileMap> {
         Some(self.log.files())
     }
 

@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::replication::store::{keep_damage, repair, rot};
-use crate::replication::{ConsensusLog, Copy, EntryKind, Files, LogEntry, Position, Update, Version, Voter, WriteId};
+use crate::replication::store::{Base, keep_damage, repair, rot};
+use crate::replication::{ConsensusLog, Copy, EntryKind, FileMap, LogEntry, Position, Update, Version, Voter, WriteId};
 use crate::sim::FileId;
 
 /// How many writes a snapshot remembers, to recognize a repeated request.
@@ -68,12 +68,16 @@ pub(super) enum Seen<'a> {
 /// A snapshot and the entries after it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Log {
-    snapshot: Snapshot,
+    snapshot: Base,
+    /// The configuration at the snapshot's last entry.
+    snapshot_voters: Arc<[Voter]>,
+    /// The newest write that the snapshot no longer remembers.
+    forgotten: Option<WriteId>,
     entries: VecDeque<Entry>,
     /// The configuration entries, by index, so that finding the newest needs no search.
     configurations: Vec<(u64, Arc<[Voter]>)>,
     /// The files after the last entry, committed or not.
-    files: Files,
+    files: FileMap,
     /// No later write is in the log, so most requests are known to be new without a search.
     newest: Option<WriteId>,
 }
@@ -86,16 +90,23 @@ impl Log {
         self.entries.get(usize::try_from(offset).ok()?)
     }
 
-    pub(super) fn snapshot(&self) -> &Snapshot {
-        &self.snapshot
+    /// The snapshot as the disk returns it, with any bit rot.
+    pub(super) fn read_snapshot(&self) -> Snapshot {
+        let (files, writes) = (Arc::new(self.read_snapshot_files().to_files()), Arc::clone(&self.snapshot.writes));
+        let state = crate::replication::Snapshot { position: self.snapshot.position, files, writes };
+        Snapshot { state, voters: Arc::clone(&self.snapshot_voters), forgotten: self.forgotten }
     }
 
-    pub(super) fn files(&self) -> &Files {
+    pub(super) fn is_bootstrapped(&self) -> bool {
+        !self.snapshot_voters.is_empty()
+    }
+
+    pub(super) fn files(&self) -> &FileMap {
         &self.files
     }
 
     pub(super) fn size_bytes(&self) -> u64 {
-        self.files.values().map(Copy::size_bytes).sum()
+        self.files.size_bytes()
     }
 
     /// Up to `limit` entries from an index on.
@@ -110,7 +121,7 @@ impl Log {
 
     /// The voters as of an index.
     pub(super) fn voters_at(&self, index: u64) -> &[Voter] {
-        self.configurations.iter().rfind(|(at, _)| *at <= index).map_or(&self.snapshot.voters, |(_, voters)| voters)
+        self.configurations.iter().rfind(|(at, _)| *at <= index).map_or(&self.snapshot_voters, |(_, voters)| voters)
     }
 
     /// The last place, up to that of `other`, where this log can agree with a log that contains `other`.
@@ -129,16 +140,16 @@ impl Log {
         if let Some(update) = self.entries.iter().rev().filter_map(Entry::update).find(|update| update.write == write) {
             return Seen::InLog(update);
         }
-        match self.snapshot.state.writes.iter().rfind(|(known, _)| *known == write) {
+        match self.snapshot.writes.iter().rfind(|(known, _)| *known == write) {
             Some((_, version)) => Seen::InSnapshot(*version),
-            None if Some(write) <= self.snapshot.forgotten => Seen::Unknown,
+            None if Some(write) <= self.forgotten => Seen::Unknown,
             None => Seen::Never,
         }
     }
 
     /// Sets the configuration before the first entry.
     pub(super) fn bootstrap(&mut self, voters: Arc<[Voter]>) {
-        self.snapshot.voters = voters;
+        self.snapshot_voters = voters;
     }
 
     pub(super) fn append(&mut self, entry: Entry) {
@@ -158,7 +169,7 @@ impl Log {
     pub(super) fn truncate(&mut self, from_index: u64) {
         self.entries.retain(|entry| entry.position.index < from_index);
         self.configurations.retain(|(index, _)| *index < from_index);
-        let mut files = (*self.snapshot.state.files).clone();
+        let mut files = self.snapshot.files.clone();
         for update in self.entries.iter().filter_map(Entry::update) {
             files.insert(update.file, update.copy());
         }
@@ -171,17 +182,16 @@ impl Log {
         while self.snapshot_end().index < through_index
             && let Some(entry) = self.entries.pop_front()
         {
-            let snapshot = &mut self.snapshot;
-            snapshot.state.position = entry.position;
+            self.snapshot.position = entry.position;
             match entry.operation {
                 Operation::NoOp => {}
-                Operation::Configuration(voters) => snapshot.voters = voters,
+                Operation::Configuration(voters) => self.snapshot_voters = voters,
                 Operation::Update(update) => {
-                    Arc::make_mut(&mut snapshot.state.files).insert(update.file, update.copy());
-                    let writes = Arc::make_mut(&mut snapshot.state.writes);
+                    self.snapshot.files.insert(update.file, update.copy());
+                    let writes = Arc::make_mut(&mut self.snapshot.writes);
                     writes.push_back((update.write, update.version));
                     if writes.len() > WRITES_REMEMBERED {
-                        snapshot.forgotten = snapshot.forgotten.max(writes.pop_front().map(|(write, _)| write));
+                        self.forgotten = self.forgotten.max(writes.pop_front().map(|(write, _)| write));
                     }
                 }
             }
@@ -190,31 +200,33 @@ impl Log {
     }
 
     /// Replaces the whole log by a snapshot.
-    pub(super) fn install(&mut self, snapshot: Snapshot) {
-        let newest = snapshot.state.writes.iter().map(|(write, _)| *write).max().max(snapshot.forgotten);
-        *self = Self { files: (*snapshot.state.files).clone(), snapshot, newest, ..Self::default() };
+    pub(super) fn install(&mut self, Snapshot { state, voters, forgotten }: Snapshot) {
+        let newest = state.writes.iter().map(|(write, _)| *write).max().max(forgotten);
+        let snapshot = Base::from(state);
+        let files = snapshot.files.clone();
+        *self = Self { snapshot, snapshot_voters: voters, forgotten, files, newest, ..Self::default() };
     }
 
     /// The files of the snapshot as the disk returns them, with any bit rot.
-    pub(super) fn read_snapshot_files(&self) -> Files {
-        let mut files = (*self.snapshot.state.files).clone();
+    pub(super) fn read_snapshot_files(&self) -> FileMap {
+        let mut files = self.snapshot.files.clone();
         keep_damage(&mut files, &self.files);
         files
     }
 
     pub(super) fn rot(&mut self, file: FileId, bit: u64) -> bool {
-        rot(&mut self.files, file, bit)
+        rot(self.files.get_mut(&file), bit)
     }
 
     pub(super) fn repair(&mut self, file: FileId, copy: &Copy) -> bool {
-        repair(Arc::make_mut(&mut self.snapshot.state.files), file, copy);
+        repair(&mut self.snapshot.files, file, copy);
         repair(&mut self.files, file, copy)
     }
 }
 
 impl ConsensusLog for Log {
     fn snapshot_end(&self) -> Position {
-        self.snapshot.state.position
+        self.snapshot.position
     }
 
     fn last(&self) -> Position {

@@ -36,7 +36,7 @@ pub use settings::{ReadMode, SettingChange, Settings};
 use self::leadership::Leadership;
 use super::rot_repair::RotRepair as _;
 use super::{
-    AfterSync, ConsensusLog as _, ControlPolicy, DecidedBy, ElectionTimer, Epoch, Files, Identity, Note,
+    AfterSync, ConsensusLog as _, ControlPolicy, DecidedBy, ElectionTimer, Epoch, FileMap, Identity, Note,
     OperatorRequest, Out, Promises, Protocol, Request, Scrubber, Startup, Voter, majority,
 };
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Span, Stream, Time};
@@ -78,7 +78,7 @@ pub struct Raft {
     log: Log,
     commit_index: u64,
     /// The state machine. Entries are applied as soon as they are committed, so `lastApplied` is `commit_index`.
-    applied: Files,
+    applied: FileMap,
     role: Role,
     leader: Option<ServerId>,
     /// When the server last heard from a leader, or may have before a restart.
@@ -240,7 +240,7 @@ impl Protocol for Raft {
 
     fn on_started(&mut self, now: Time, startup: Startup, out: &mut RaftOut) {
         self.random = Some(startup.random);
-        if self.log.snapshot().voters.is_empty() {
+        if !self.log.is_bootstrapped() {
             let founders = startup.founders.iter().map(|founder| self.voter(founder.server, founder.disk));
             self.persist(Record::Bootstrap(founders.collect::<Arc<[Voter]>>()), out);
         }

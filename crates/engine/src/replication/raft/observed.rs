@@ -2,7 +2,7 @@
 
 use super::{Entry, Message, Raft, Role, Rpc};
 use crate::replication::{
-    ConsensusLog, ConsensusRole, ConsensusState, Files, Observed, Position, Rank, Version, Waiting,
+    ConsensusLog, ConsensusRole, ConsensusState, FileMap, Observed, Position, Rank, Version, Waiting,
 };
 use crate::sim::{FileId, Time};
 
@@ -19,11 +19,11 @@ impl Raft {
 }
 
 impl Observed for Raft {
-    fn files(&self) -> Option<&Files> {
+    fn file_map(&self) -> Option<&FileMap> {
         Some(self.log.files())
     }
 
-    fn files_shown(&self) -> Option<&Files> {
+    fn file_map_shown(&self) -> Option<&FileMap> {
         Some(&self.applied)
     }
 
@@ -105,7 +105,7 @@ impl Observed for Raft {
                 for update in new.filter_map(Entry::update) {
                     files.insert(update.file, update.copy());
                 }
-                Some(files.values().map(crate::replication::Copy::size_bytes).sum())
+                Some(files.size_bytes())
             }
             _ => None,
         }

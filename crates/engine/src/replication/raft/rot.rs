@@ -5,7 +5,7 @@ use super::log::Seen;
 use super::{Raft, RaftOut, Record, Rpc, Settings, Timer};
 use crate::replication::rot_repair::RotRepair;
 use crate::replication::store::{repair, rot};
-use crate::replication::{ConsensusLog as _, Copy, Files, Identity, Note};
+use crate::replication::{ConsensusLog as _, Copy, FileMap, Identity, Note};
 use crate::sim::{FileId, ServerId};
 
 impl Raft {
@@ -19,14 +19,14 @@ impl Raft {
     pub(super) fn scrub_next(&mut self, out: &mut RaftOut) {
         let Some(after) = self.scrubber.go_on(&self.identity.control) else { return };
         out.set_timer(after, Timer::Scrub);
-        if let Some(file) = self.scrubber.check_next(self.log.files()) {
+        if let Some(file) = self.scrubber.check_next_in(self.log.files()) {
             self.on_rot_found(file, out);
         }
     }
 
     pub(super) fn flip_bit(&mut self, file: FileId, bit: u64) {
         if self.applied.get(&file).map(Copy::revision) == self.log.files().get(&file).map(Copy::revision) {
-            rot(&mut self.applied, file, bit);
+            rot(self.applied.get_mut(&file), bit);
         }
         self.log.rot(file, bit);
     }
@@ -37,7 +37,7 @@ impl RotRepair for Raft {
         &self.identity
     }
 
-    fn latest_files(&self) -> &Files {
+    fn latest_files(&self) -> &FileMap {
         self.log.files()
     }
 

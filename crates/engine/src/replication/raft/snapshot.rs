@@ -1,7 +1,5 @@
 //! Log compaction and `InstallSnapshot` (§7).
 
-use std::sync::Arc;
-
 use super::{AppendResult, Fact, Raft, RaftOut, Record, Rpc, Snapshot};
 use crate::replication::rot_repair::RotRepair as _;
 use crate::replication::{ConsensusLog as _, Note};
@@ -19,8 +17,7 @@ impl Raft {
 
     pub(super) fn send_snapshot(&mut self, place: usize, out: &mut RaftOut) {
         self.mend_all(out);
-        let mut snapshot = Box::new(self.log.snapshot().clone());
-        snapshot.state.files = Arc::new(self.log.read_snapshot_files());
+        let snapshot = Box::new(self.log.read_snapshot());
         let Some(round) = self.leadership().map(|leadership| leadership.round) else { return };
         let Some(peer) = self.peer_at(place) else { return };
         (peer.next_index, peer.is_probing) = (snapshot.state.position.index + 1, true);

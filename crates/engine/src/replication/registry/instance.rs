@@ -3,8 +3,8 @@
 use super::member::Member;
 use super::{Input, InstanceEffect, PeerMessage, Policy};
 use crate::replication::{
-    ConsensusLog, ConsensusState, Copy, Epoch, Files, Held, Incarnation, Observed, Position, Protocol, Rank, Station,
-    Version, Waiting,
+    ConsensusLog, ConsensusState, Copy, Epoch, Files, FilesRef, Held, Incarnation, Observed, Position, Protocol, Rank,
+    Station, Version, Waiting,
 };
 use crate::sim::{FileId, ServerId, Time};
 
@@ -122,7 +122,7 @@ impl Instance {
     /// The copy of a file on the disk.
     #[must_use]
     pub fn copy_on_disk(&self, file: FileId) -> Option<&Copy> {
-        with_member!(self, member => member.files_on_disk())?.get(&file)
+        with_member!(self, member => member.files_on_disk())?.get(file)
     }
 
     /// What the disk has of a file.
@@ -134,13 +134,18 @@ impl Instance {
     /// The files: those in memory while it runs, else those on its disk.
     #[must_use]
     pub fn files(&self) -> Option<&Files> {
+        self.copies().map(FilesRef::as_files)
+    }
+
+    /// The same, without the cost of a plain map.
+    pub(crate) fn copies(&self) -> Option<FilesRef<'_>> {
         with_member!(self, member => member.files())
     }
 
     /// The copy that readers see here, while it runs.
     #[must_use]
     pub fn copy_shown(&self, file: FileId) -> Option<&Copy> {
-        with_member!(self, member => member.state().and_then(Observed::files_shown))?.get(&file)
+        with_member!(self, member => member.files_shown())?.get(file)
     }
 
     /// The end of the log on the disk, if the protocol has one.

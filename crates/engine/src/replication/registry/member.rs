@@ -3,7 +3,9 @@
 use super::types::Registered;
 use super::{Input, InstanceEffect, Policy};
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{ConsensusLog, Effect, Epoch, Files, Held, Identity, Incarnation, Out, Position, Stored as _};
+use crate::replication::{
+    ConsensusLog, Effect, Epoch, FilesRef, Held, Identity, Incarnation, Out, Position, Stored as _,
+};
 use crate::sim::{Durable as _, FileId, ServerId, Time, Volume};
 
 /// One server's part in a group of one protocol.
@@ -132,16 +134,23 @@ impl<P: Registered> Member<P> {
         P::IS_MANAGED && P::KEEPS_FILES
     }
 
-    pub fn files_on_disk(&self) -> Option<&Files> {
-        self.volume.durable().files()
+    pub(super) fn files_on_disk(&self) -> Option<FilesRef<'_>> {
+        let disk = self.volume.durable();
+        FilesRef::new(disk.file_map(), || disk.files())
     }
 
     pub fn held_on_disk(&self, file: FileId) -> Held<'_> {
         self.volume.durable().held(file)
     }
 
-    pub fn files(&self) -> Option<&Files> {
-        self.state.as_ref().map_or_else(|| self.files_on_disk(), P::files)
+    pub(super) fn files(&self) -> Option<FilesRef<'_>> {
+        let Some(state) = &self.state else { return self.files_on_disk() };
+        FilesRef::new(state.file_map(), || state.files())
+    }
+
+    pub(super) fn files_shown(&self) -> Option<FilesRef<'_>> {
+        let state = self.state.as_ref()?;
+        FilesRef::new(state.file_map_shown(), || state.files_shown())
     }
 
     pub fn log_end_on_disk(&self) -> Option<Position> {

@@ -232,7 +232,8 @@ impl Remedies {
         };
         let plan = self.translate_all(&candidate.changes, &self.failure.commands(layout, *variation));
         let scenario = Arc::new(Scenario { plan, chaos: None, ..Scenario::clone(&candidate.tried) });
-        let opening = Opening::like_until(&scenario, variation.seed, Vec::new(), self.until + variation.delay);
+        let opening = Opening::like_until(&scenario, variation.seed, Vec::new(), self.until + variation.delay)
+            .without_saved_worlds();
         self.current = Some((candidate, Trial::Running(Box::new(opening))));
     }
 
@@ -279,7 +280,8 @@ impl Remedies {
             change.apply(&mut scenario, &self.goal.file);
         }
         let tried = Arc::new(scenario);
-        let opening = Opening::like_until(&tried, self.seed, self.translate_all(&changes, &self.commands), self.until);
+        let opening = Opening::like_until(&tried, self.seed, self.translate_all(&changes, &self.commands), self.until)
+            .without_saved_worlds();
         (Box::new(Candidate { changes, tried, confirming: None }), Trial::Running(Box::new(opening)))
     }
 

@@ -99,6 +99,7 @@ impl Opening {
             until: Some(now),
             then: Then::Stay,
             engine,
+            saves_worlds: true,
         };
         Ok(Self { script, ..Self::new(&scenario, seed) })
     }
@@ -118,6 +119,13 @@ impl Opening {
     pub fn like_until(scenario: &Arc<Scenario>, seed: u64, commands: Vec<TimedCommand>, until: Span) -> Self {
         let script = Script { until: Some(Time::ZERO + until), ..Script::of(commands, Origin::Other) };
         Self { script, ..Self::new(scenario, seed) }
+    }
+
+    /// The same run for an experiment that only looks at its end.
+    #[must_use]
+    pub(crate) fn without_saved_worlds(mut self) -> Self {
+        self.script.saves_worlds = false;
+        self
     }
 
     /// A run that is known, with all that is yet to come: at its beginning, or at a moment until its end.
@@ -200,7 +208,11 @@ impl Opening {
                 match std::mem::replace(&mut self.stage, Stage::Over) {
                     Stage::Entering(entry) => {
                         let script = std::mem::replace(&mut self.script, Script::empty());
-                        self.stage = Stage::Replaying(Box::new(Replay::new(entry.enter(), script)));
+                        let mut session = entry.enter();
+                        if !script.saves_worlds {
+                            session.stop_saving_worlds();
+                        }
+                        self.stage = Stage::Replaying(Box::new(Replay::new(session, script)));
                     }
                     Stage::Replaying(replay) => return Ok(Some(replay.into_opened())),
                     Stage::Over => {}

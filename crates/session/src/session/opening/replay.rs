@@ -45,6 +45,7 @@ pub(super) struct Script {
     pub then: Then,
     /// Another engine may have accepted a command that this one refuses. Such a command is skipped, whatever the origin.
     pub engine: RecordedBy,
+    pub saves_worlds: bool,
 }
 
 impl Script {
@@ -56,6 +57,7 @@ impl Script {
             until: None,
             then: Then::Stay,
             engine: RecordedBy::ThisEngine,
+            saves_worlds: true,
         }
     }
 }

@@ -1,0 +1,54 @@
+//! The memory that clones and long runs take, by counting allocations.
+
+use std::sync::Arc;
+
+use replicarium::session::{Scenario, Session};
+use replicarium::sim::{Content, Span};
+use replicarium::world::{Command, Placement};
+
+const PROTOCOLS: [&str; 5] = ["primary-replica", "chain", "raft", "quorum", "erasure"];
+
+fn write(file: usize) -> Command {
+    Command::Write { file: format!("file {file}"), content: Content::new(b"text"), placement: Placement::EveryServer }
+}
+
+/// A cluster at rest in which each of so many files was written and read.
+fn cluster(protocol: &str, files: usize) -> Session {
+    let text = format!("version = 2\n[cluster]\nservers = 6\n[protocol]\nname = \"{protocol}\"\n");
+    let mut session = Session::new(&Arc::new(Scenario::parse("a.toml", &text).expect("it is sound")), 1);
+    session.stop_saving_worlds();
+    for file in 0..files {
+        let read = Command::Read { file: format!("file {file}"), from: replicarium::world::ReadFrom::Primary };
+        for command in [write(file), read] {
+            session.apply(command).expect("it is accepted");
+            session.advance(session.now() + Span::from_millis(60));
+        }
+    }
+    assert_eq!(session.ledger().rows.iter().filter(|row| row.acknowledged.is_some()).count(), files, "{protocol}");
+    session
+}
+
+/// The bytes that a clone of the world holds once it has overwritten one file and created another.
+fn bytes_of_changed_clone(session: &Session, files: usize) -> i64 {
+    let mut clone = None;
+    let measured = allocation_counter::measure(|| {
+        let world = clone.insert(session.copy_of_world());
+        for file in [7, files] {
+            world.apply(write(file)).expect("it is accepted");
+            world.advance(world.now() + Span::from_millis(100));
+        }
+        world.take_events();
+    });
+    let rows = clone.expect("it was made").ledger().rows;
+    assert_eq!(rows.iter().filter_map(|row| Some(row.acknowledged?.0)).sum::<u64>(), files as u64 + 2);
+    measured.bytes_current
+}
+
+/// Logs and remembered writes are full in both clusters. One plain map of the files would take over 40 bytes for each.
+#[test]
+fn a_clone_shares_the_files_that_it_does_not_change() {
+    for protocol in PROTOCOLS {
+        let [few, many] = [1_200, 3_200].map(|files| bytes_of_changed_clone(&cluster(protocol, files), files));
+        assert!(many - few < 20 * 2_000, "{protocol}: {few} bytes with 1,200 files, {many} with 3,200");
+    }
+}
