@@ -284,6 +284,17 @@ impl History {
         self.unit
     }
 
+    /// Turns a failed compare-and-set into a mismatch, and returns whether it was one.
+    #[cfg(feature = "formats")]
+    pub(crate) fn set_mismatch(&mut self, index: usize) -> bool {
+        let Some(Operation { call: Call::CompareAndSet { .. }, outcome, .. }) = self.operations.get_mut(index) else {
+            return false;
+        };
+        let Outcome::Failed(at) = *outcome else { return false };
+        *outcome = Outcome::Mismatch(at);
+        true
+    }
+
     fn find_initial(&self, key: &str) -> Result<usize, usize> {
         self.initial.binary_search_by(|(known, _)| known.as_str().cmp(key))
     }

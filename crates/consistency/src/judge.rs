@@ -72,6 +72,12 @@ impl<H: Borrow<History>> Judge<H> {
     pub fn history(&self) -> &History {
         self.history.borrow()
     }
+
+    /// The report on the keys that are finished.
+    #[cfg(feature = "formats")]
+    pub(crate) fn partial_report(&self) -> &Report {
+        &self.work.report
+    }
 }
 
 /// The part of a judge that is compiled only once.

@@ -1,5 +1,8 @@
 //! Reading and writing files. The fixture is frozen: every later version must read it the same way.
 
+#[path = "formats/jepsen.rs"]
+mod jepsen;
+
 use replicarium_consistency::formats::{BYTES_MAX, ENTRY_BYTES_MAX, Format, OPERATIONS_MAX, read, write_json_lines};
 use replicarium_consistency::json::ConsistencyReport;
 use replicarium_consistency::{Answer, Level, Outcome, check};
@@ -77,16 +80,21 @@ fn a_jepsen_log_reports_what_it_ignored() {
         ]
     );
     assert_eq!(file.history.operations()[2].outcome, Outcome::Unknown);
+    let file = file.with_failed_cas_as_mismatch();
     let text = check(&file.history).to_text(&file.history);
     assert!(text.contains("P1's compare-and-set did not find 1 after the write of 1 had been acknowledged."), "{text}");
     assert!(text.contains("(line 5)") && !text.contains(" ms"));
 }
 
 #[test]
-fn a_failed_cas_with_an_error_says_nothing_about_the_value() {
-    assert_eq!(answer(EDN), Answer::No);
-    assert_eq!(answer(&EDN.replace(":type :fail", ":error :refused, :type :fail")), Answer::Yes);
-    assert_eq!(answer(&LOG.replace(":fail\t:cas\t[1 2]", ":fail\t:cas\t[1 2]\t:refused")), Answer::Yes);
+fn a_failed_cas_is_a_mismatch_only_on_request_and_without_an_error() {
+    let strict = |text: &str| {
+        check(&read(text.as_bytes()).unwrap().with_failed_cas_as_mismatch().history).holds(Level::Linearizable)
+    };
+    assert_eq!((answer(EDN), answer(LOG)), (Answer::Yes, Answer::Yes));
+    assert_eq!((strict(EDN), strict(LOG)), (Answer::No, Answer::No));
+    assert_eq!(strict(&EDN.replace(":type :fail", ":error :refused, :type :fail")), Answer::Yes);
+    assert_eq!(strict(&LOG.replace(":fail\t:cas\t[1 2]", ":fail\t:cas\t[1 2]\t:refused")), Answer::Yes);
 }
 
 #[test]
@@ -132,7 +140,7 @@ fn damaged_files_name_the_line_and_the_problem() {
         (format!("{LOG}2 :invoke :read nil"), Some(8), "from line 7"),
         (format!("{LOG}2 :ok :write 1"), Some(8), "different operation"),
         (format!("{LOG}3 :ok :read 1"), Some(8), "never invoked"),
-        (EDN.replace(":cas", ":txn"), Some(4), "not supported"),
+        (EDN.replace(":cas", ":echo"), Some(4), "not supported"),
         (format!("{EDN}{{:process 1"), Some(6), "incomplete"),
         (format!("[{EDN}"), Some(6), "closing ]"),
         (format!("{EDN}\0"), Some(6), "UTF-8"),

@@ -1,62 +1,77 @@
-//! Reads EDN maps, either one after another or in one vector.
+//! Parses EDN, and the other forms that Clojure's printer puts into Jepsen's files.
+//!
+//! Only the structure must be right. Numbers and escapes are checked when a form is used as a key or a value, so
+//! nothing that the printer wrote into an ignored field can fail the file.
 
-use clojure_reader::edn::{self, Edn};
-use clojure_reader::error::Code;
+use std::borrow::Cow;
 
+use super::decoder::INVALID;
 use super::error::ReadError;
-use super::events::{Datum, Event, Events, Function, Kind};
-use super::input::{ENTRY_BYTES_MAX, too_long};
+use super::input::{NOT_TEXT, too_long};
 
-/// A tuple around a compare-and-set has two levels. Deeper values are only compared.
-const PAIR_DEPTH_MAX: usize = 2;
-const DEPTH_MAX: usize = 32;
+/// Bounds the recursion. Exceptions in ignored fields nest deeper than values may.
+const DEPTH_MAX: usize = 128;
 
-pub(super) fn read(text: &str) -> Result<Events, ReadError> {
-    let mut events = Events::default();
-    let mut rest = skip_blanks(text);
-    let closing =
-        [('[', ']'), ('(', ')')].into_iter().find(|(open, _)| rest.starts_with(*open)).map(|(_, close)| close);
-    rest = &rest[usize::from(closing.is_some())..];
-    let (mut line, mut counted) = (1, 0);
-    let mut line_of = |rest: &str| {
-        let offset = text.len() - rest.len();
-        line += text[counted..offset].matches('\n').count();
-        counted = offset;
-        line
-    };
-    loop {
-        rest = skip_blanks(rest);
-        let line = line_of(rest);
-        match (closing, rest.chars().next()) {
-            (None, None) => return Ok(events),
-            (Some(close), None) => {
-                return Err(ReadError::at(
-                    line,
-                    format!("The closing {close} is missing. Check that the file is complete."),
-                ));
-            }
-            (Some(close), Some(next)) if next == close => {
-                let after = skip_blanks(&rest[1..]);
-                if after.is_empty() {
-                    return Ok(events);
-                }
-                return Err(ReadError::at(
-                    line_of(after),
-                    "There is text after the history. Put each history in its own file.",
-                ));
-            }
-            _ => {}
+pub(super) enum Form<'a> {
+    Nil,
+    /// Without its colon.
+    Keyword(&'a str),
+    Text(Cow<'a, str>),
+    /// A number, symbol, character or regular expression, as it was written.
+    Atom(Cow<'a, str>),
+    /// A vector or a list. Clojure considers the two equal.
+    Sequence(Vec<Form<'a>>),
+    Set(Vec<Form<'a>>),
+    /// Keys and values, alternating.
+    Map(Vec<Form<'a>>),
+    Tagged(&'a str, Box<Form<'a>>),
+    /// Holds the reason why it can't be a key or a value.
+    Invalid(&'static str),
+}
+
+impl Form<'_> {
+    /// The name of a keyword, or of the string that JSON has in its place.
+    pub fn name(&self) -> Option<&str> {
+        match self {
+            Self::Keyword(name) => Some(name),
+            Self::Text(text) => Some(text.strip_prefix(':').unwrap_or(text)),
+            _ => None,
         }
-        let (form, after) = form(rest, line)?;
-        add(&form, line, &mut events)?;
-        rest = after;
     }
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum SyntaxError {
+    Incomplete,
+    Unmatched,
+    TooDeep,
+}
+
+impl SyntaxError {
+    /// `is_whole` says whether the parser saw all the text that the entry could have.
+    pub fn at(self, line: usize, is_whole: bool) -> ReadError {
+        let message = match self {
+            Self::Incomplete if is_whole => {
+                "This entry is incomplete. Check for a missing value, quote or bracket.".into()
+            }
+            Self::Incomplete => too_long(line).message + " Check also for a missing quote or bracket.",
+            Self::Unmatched => "This entry has an unmatched bracket. Check its brackets and quotes.".into(),
+            Self::TooDeep => format!("This entry is nested more than {DEPTH_MAX} levels deep. Use simpler values."),
+        };
+        ReadError::at(line, message)
+    }
+}
+
+/// The first form of `text`, and the text after it.
+pub(super) fn parse(text: &str) -> Result<(Form<'_>, &str), SyntaxError> {
+    let mut parser = Parser { rest: text };
+    Ok((parser.form(0)?, parser.rest))
 }
 
 /// The text after any whitespace, commas and comments.
 pub(super) fn skip_blanks(mut text: &str) -> &str {
     loop {
-        text = text.trim_start_matches(|character: char| character.is_whitespace() || character == ',');
+        text = text.trim_start_matches(is_blank);
         if !text.starts_with(';') {
             return text;
         }
@@ -64,123 +79,143 @@ pub(super) fn skip_blanks(mut text: &str) -> &str {
     }
 }
 
-/// The first form of `text`, which starts on `line`, and the text after it.
-pub(super) fn form(text: &str, line: usize) -> Result<(Edn<'_>, &str), ReadError> {
-    let end = (0..=ENTRY_BYTES_MAX.min(text.len())).rev().find(|&end| text.is_char_boundary(end)).unwrap_or(0);
-    if !is_shallow(&text[..end]) {
-        return Err(too_deep(line));
-    }
-    let error = match edn::read(&text[..end]) {
-        Ok((form, rest)) => return Ok((form, &text[end - rest.len()..])),
-        Err(error) => error,
-    };
-    let problem = match error.code {
-        Code::UnexpectedEOF if end < text.len() => {
-            let error = too_long(line);
-            return Err(ReadError::at(line, format!("{} Check also for a missing quote or bracket.", error.message)));
+pub(super) fn is_blank(character: char) -> bool {
+    character.is_whitespace() || character == ','
+}
+
+struct Parser<'a> {
+    rest: &'a str,
+}
+
+impl<'a> Parser<'a> {
+    fn form(&mut self, depth: usize) -> Result<Form<'a>, SyntaxError> {
+        if depth > DEPTH_MAX {
+            return Err(SyntaxError::TooDeep);
         }
-        Code::UnexpectedEOF => "is incomplete. Check for a missing value, quote or bracket",
-        Code::UnmatchedDelimiter(_) => "has an unmatched bracket. Check its brackets and quotes",
-        Code::HashMapDuplicateKey | Code::SetDuplicateKey => "has the same key twice. Remove one",
-        Code::InvalidNumber | Code::InvalidRadix(_) => "has an invalid number. Use integers of at most 64 bits",
-        _ => "is not valid EDN. Check its keywords, quotes and escapes",
-    };
-    Err(ReadError::at(line, format!("This entry {problem}.")))
-}
+        self.skip_ignored(depth)?;
+        Ok(match self.rest.as_bytes() {
+            [] | [b'#' | b'\\'] => return Err(SyntaxError::Incomplete),
+            [b']' | b')' | b'}', ..] => return Err(SyntaxError::Unmatched),
+            [b'[', ..] => Form::Sequence(self.items(1, ']', depth)?),
+            [b'(', ..] => Form::Sequence(self.items(1, ')', depth)?),
+            [b'{', ..] => Form::Map(self.items(1, '}', depth)?),
+            [b'#', b'{', ..] => Form::Set(self.items(2, '}', depth)?),
+            [b'"', ..] => string(self.quoted(1)?),
+            [b'#', b'"', ..] => atom(self.quoted(2)?),
+            [b'#', b'<', ..] => atom(self.unreadable()?),
+            [b'#', next, ..] if !matches!(next, b'#' | b'\'') => {
+                let tag = self.token();
+                Form::Tagged(tag, Box::new(self.form(depth + 1)?))
+            }
+            _ => atom(self.token()),
+        })
+    }
 
-/// Whether the brackets of the first form stay within the limit. The parser takes quadratic time on nested maps.
-fn is_shallow(text: &str) -> bool {
-    let (mut bytes, mut depth, mut in_string) = (text.bytes(), 0, false);
-    while let Some(byte) = bytes.next() {
-        match byte {
-            b'\\' => _ = bytes.next(),
-            b'"' => in_string = !in_string,
-            _ if in_string => {}
-            b';' => _ = bytes.find(|&byte| byte == b'\n'),
-            b'[' | b'(' | b'{' if depth == DEPTH_MAX => return false,
-            b'[' | b'(' | b'{' => depth += 1,
-            b']' | b')' | b'}' if depth <= 1 => break,
-            b']' | b')' | b'}' => depth -= 1,
-            _ => {}
+    /// Skips blanks, forms after `#_`, and metadata.
+    fn skip_ignored(&mut self, depth: usize) -> Result<(), SyntaxError> {
+        loop {
+            self.rest = skip_blanks(self.rest);
+            let Some(rest) = self.rest.strip_prefix("#_").or_else(|| self.rest.strip_prefix('^')) else {
+                return Ok(());
+            };
+            self.rest = rest;
+            self.form(depth + 1)?;
         }
     }
-    true
-}
 
-fn too_deep(line: usize) -> ReadError {
-    ReadError::at(line, format!("This entry is nested more than {DEPTH_MAX} levels deep. Use simpler values."))
-}
-
-/// A key or a value. Printing one is recursive, and tags nest without brackets, so its depth is checked again.
-pub(super) fn datum(form: &Edn, line: usize) -> Result<Datum, ReadError> {
-    if !fits(form, DEPTH_MAX) {
-        return Err(too_deep(line));
+    fn take(&mut self, length: usize) -> &'a str {
+        let (taken, rest) = self.rest.split_at(length);
+        self.rest = rest;
+        taken
     }
-    Ok(convert(form, 0))
-}
 
-fn fits(form: &Edn, levels: usize) -> bool {
-    let child_fits = |child: &Edn| levels > 0 && fits(child, levels - 1);
-    match form {
-        Edn::Vector(items) | Edn::List(items) => items.iter().all(child_fits),
-        Edn::Set(items) => items.iter().all(child_fits),
-        Edn::Map(map) => map.iter().all(|(key, value)| child_fits(key) && child_fits(value)),
-        Edn::Tagged(_, inner) => child_fits(inner),
-        _ => true,
-    }
-}
-
-fn convert(form: &Edn, depth: usize) -> Datum {
-    match form {
-        Edn::Nil => Datum::Nil,
-        Edn::Str(text) => Datum::Text(text.to_string()),
-        Edn::Vector(items) | Edn::List(items) if items.len() == 2 && depth < PAIR_DEPTH_MAX => {
-            Datum::Pair(Box::new([convert(&items[0], depth + 1), convert(&items[1], depth + 1)]))
+    fn items(&mut self, opening: usize, closing: char, depth: usize) -> Result<Vec<Form<'a>>, SyntaxError> {
+        self.take(opening);
+        let mut items = Vec::new();
+        loop {
+            self.skip_ignored(depth)?;
+            if self.rest.starts_with(closing) {
+                self.take(1);
+                return Ok(items);
+            }
+            items.push(self.form(depth + 1)?);
         }
-        _ => Datum::Other(form.to_string()),
     }
-}
 
-fn add(form: &Edn, line: usize, events: &mut Events) -> Result<(), ReadError> {
-    let error = |message: &str| ReadError::at(line, message);
-    // Newer versions of Jepsen print records, which are tagged maps.
-    let Edn::Map(map) = (if let Edn::Tagged(_, inner) = form { inner } else { form }) else {
-        return Err(error("Expected a map such as {:process 0, :type :invoke, :f :read, :value nil}."));
-    };
-    let field = |name: &str| map.iter().find(|(key, _)| keyword(key) == Some(name)).map(|(_, value)| value);
-    let process = match field("process") {
-        Some(Edn::Int(process)) => *process,
-        Some(other) if keyword(other) == Some("nemesis") => {
-            events.nemesis_entries += 1;
-            return Ok(());
+    fn token(&mut self) -> &'a str {
+        // A character literal may be a delimiter, as in `\(`.
+        let mut characters = self.rest.char_indices().skip(if self.rest.starts_with('\\') { 2 } else { 1 });
+        let end = characters
+            .find(|&(_, next)| is_blank(next) || matches!(next, '[' | ']' | '(' | ')' | '{' | '}' | '"' | ';'));
+        self.take(end.map_or(self.rest.len(), |(index, _)| index))
+    }
+
+    /// A string or a regular expression, with its quotes.
+    fn quoted(&mut self, opening: usize) -> Result<&'a str, SyntaxError> {
+        let mut index = opening;
+        loop {
+            match self.rest.as_bytes().get(index).ok_or(SyntaxError::Incomplete)? {
+                b'"' => return Ok(self.take(index + 1)),
+                b'\\' => index += 2,
+                _ => index += 1,
+            }
         }
-        _ => return Err(error("The map needs a :process that is an integer or :nemesis.")),
-    };
-    let kind = field("type").and_then(keyword).and_then(Kind::parse);
-    let kind = kind.ok_or_else(|| error("The map needs a :type that is :invoke, :ok, :fail or :info."))?;
-    let function = field("f").and_then(keyword).ok_or_else(|| error("The map needs an :f such as :read or :write."))?;
-    let function = Function::parse(function, line)?;
-    let needs_value = match function {
-        Function::Read | Function::Get => kind == Kind::Ok,
-        Function::Delete => false,
-        _ => kind == Kind::Invoke,
-    };
-    if needs_value && field("value").is_none() {
-        return Err(error("The map needs a :value. Use nil for an absent value."));
     }
-    events.add(Event {
-        line,
-        process,
-        kind,
-        function,
-        key: field("key").map(|key| datum(key, line)).transpose()?,
-        value: field("value").map_or(Ok(Datum::Nil), |value| datum(value, line))?,
-        has_error: ["error", "exception"]
-            .into_iter()
-            .any(|name| field(name).is_some_and(|value| !matches!(value, Edn::Nil))),
-    })
+
+    /// `#<Class text>`, which is how Clojure printed Java objects before 1.7.
+    fn unreadable(&mut self) -> Result<&'a str, SyntaxError> {
+        let mut open = 0_usize;
+        for (index, pair) in self.rest.as_bytes().windows(2).enumerate() {
+            match pair {
+                [_, b'<'] => open += 1,
+                [b'-' | b'=', b'>'] => {}
+                [_, b'>'] if open == 1 => return Ok(self.take(index + 2)),
+                [_, b'>'] => open -= 1,
+                _ => {}
+            }
+        }
+        Err(SyntaxError::Incomplete)
+    }
 }
 
-fn keyword<'a>(form: &'a Edn) -> Option<&'a str> {
-    if let Edn::Key(name) = form { Some(name) } else { None }
+fn atom(token: &str) -> Form<'_> {
+    match token {
+        "nil" => Form::Nil,
+        _ if token.contains(INVALID) => Form::Invalid(NOT_TEXT),
+        _ => token.strip_prefix(':').map_or(Form::Atom(token.into()), Form::Keyword),
+    }
+}
+
+fn string(quoted: &str) -> Form<'_> {
+    let text = &quoted[1..quoted.len() - 1];
+    if text.contains(INVALID) {
+        Form::Invalid(NOT_TEXT)
+    } else if text.contains('\\') {
+        let invalid = Form::Invalid("A string in this entry has an invalid escape. Write a backslash as \\\\.");
+        unescape(text).map_or(invalid, |text| Form::Text(text.into()))
+    } else {
+        Form::Text(text.into())
+    }
+}
+
+/// Works on UTF-16, since two `\u` escapes may form one character.
+fn unescape(mut text: &str) -> Option<String> {
+    let mut units = Vec::new();
+    while let Some((before, after)) = text.split_once('\\') {
+        units.extend(before.encode_utf16());
+        let (unit, length) = match *after.as_bytes().first()? {
+            b'u' => (u16::from_str_radix(after.get(1..5)?, 16).ok()?, 5),
+            b'n' => (0x0a, 1),
+            b'r' => (0x0d, 1),
+            b't' => (0x09, 1),
+            b'b' => (0x08, 1),
+            b'f' => (0x0c, 1),
+            byte @ (b'"' | b'\\') => (byte.into(), 1),
+            _ => return None,
+        };
+        units.push(unit);
+        text = &after[length..];
+    }
+    units.extend(text.encode_utf16());
+    String::from_utf16(&units).ok()
 }

@@ -10,15 +10,22 @@ pub struct ReadError {
     pub line: Option<usize>,
     /// The problem and the fix.
     pub message: String,
+    pub(super) is_jepsen: bool,
 }
 
 impl ReadError {
+    /// Whether the file was recognized as Jepsen's before it was refused. If not, it may be no history at all.
+    #[must_use]
+    pub fn is_jepsen_file(&self) -> bool {
+        self.is_jepsen
+    }
+
     pub(super) fn at(line: usize, message: impl Into<String>) -> Self {
-        Self { line: Some(line), message: message.into() }
+        Self { line: Some(line), message: message.into(), is_jepsen: false }
     }
 
     pub(super) fn whole(message: impl Into<String>) -> Self {
-        Self { line: None, message: message.into() }
+        Self { line: None, message: message.into(), is_jepsen: false }
     }
 }
 

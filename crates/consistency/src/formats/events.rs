@@ -2,39 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use super::Format;
+use super::datum::Datum;
+use super::edn::Form;
 use super::error::ReadError;
-use super::input::{OPERATIONS_MAX, push, too_many};
+use super::file::{HistoryFile, Notation};
+use super::input::{OPERATIONS_MAX, Size, no_operations, push, too_many};
+use super::models::{self, Additions};
 use crate::history::{Call, History, Moment, Operation, Outcome, TimeUnit, Value};
-use crate::wording::{count, shown};
-
-/// An EDN value, as far as its structure matters here.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Datum {
-    Nil,
-    Text(String),
-    Pair(Box<[Datum; 2]>),
-    /// Anything else, as EDN.
-    Other(String),
-}
-
-impl Datum {
-    fn edn(&self) -> String {
-        match self {
-            Self::Nil => "nil".to_owned(),
-            Self::Text(text) => format!("{text:?}"),
-            Self::Pair(pair) => format!("[{} {}]", pair[0].edn(), pair[1].edn()),
-            Self::Other(edn) => edn.clone(),
-        }
-    }
-
-    fn plain(&self) -> String {
-        if let Self::Text(text) = self { text.clone() } else { self.edn() }
-    }
-
-    fn pair(&self) -> Option<&[Self; 2]> {
-        if let Self::Pair(pair) = self { Some(pair) } else { None }
-    }
-}
+use crate::wording::count;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -63,8 +39,8 @@ pub(super) enum Function {
 }
 
 impl Function {
-    pub fn parse(name: &str, line: usize) -> Result<Self, ReadError> {
-        Ok(match name {
+    fn parse(name: &str) -> Option<Self> {
+        Some(match name {
             "read" => Self::Read,
             "write" => Self::Write,
             "cas" => Self::Cas,
@@ -72,94 +48,156 @@ impl Function {
             "get" => Self::Get,
             "put" => Self::Put,
             "append" => Self::Append,
-            _ => {
-                let known = ":read, :write, :cas, :delete, :get, :put or :append";
-                return Err(ReadError::at(
-                    line,
-                    format!("The function :{} is not supported. Use {known}.", shown(name)),
-                ));
-            }
+            _ => return None,
         })
     }
+
+    pub fn is_read(self) -> bool {
+        matches!(self, Self::Read | Self::Get)
+    }
+}
+
+/// A client's event as the file has it.
+pub(super) struct Entry<'a> {
+    pub line: usize,
+    pub process: i64,
+    pub kind: Kind,
+    pub function: &'a str,
+    pub key: Option<&'a Form<'a>>,
+    pub value: Option<&'a Form<'a>>,
+    pub has_error: bool,
 }
 
 pub(super) struct Event {
     pub line: usize,
-    pub process: i64,
-    pub kind: Kind,
+    process: i64,
+    kind: Kind,
     pub function: Function,
-    pub key: Option<Datum>,
+    key: Option<Datum>,
     pub value: Datum,
-    pub has_error: bool,
+    has_error: bool,
 }
 
 #[derive(Default)]
 pub(super) struct Events {
     list: Vec<Event>,
+    size: Size,
+    pub additions: Option<Additions>,
     pub nemesis_entries: usize,
-    pub other_lines: usize,
 }
 
 impl Events {
-    pub fn add(&mut self, event: Event) -> Result<(), ReadError> {
-        if self.list.len() == 2 * OPERATIONS_MAX {
-            return Err(too_many(event.line));
+    pub fn add(&mut self, entry: &Entry) -> Result<(), ReadError> {
+        let &Entry { line, process, kind, has_error, .. } = entry;
+        if let Some(additions) = &mut self.additions {
+            return additions.observe(entry);
         }
-        self.list.push(event);
+        models::refuse_transaction(entry.value, line)?;
+        if entry.function == "add" {
+            self.additions = Some(Additions::new(entry));
+            return Ok(());
+        }
+        let function = Function::parse(entry.function).ok_or_else(|| models::other_function(entry.function, line))?;
+        let needs_value = match function {
+            Function::Read | Function::Get => kind == Kind::Ok,
+            Function::Delete => false,
+            _ => kind == Kind::Invoke,
+        };
+        if needs_value && entry.value.is_none() {
+            return Err(ReadError::at(
+                line,
+                "The operation needs a value. Use nil, or null in JSON, for an absent one.",
+            ));
+        }
+        if self.list.len() == 2 * OPERATIONS_MAX {
+            return Err(too_many(line));
+        }
+        let datum = |form| Datum::new(form).map_err(|problem| ReadError::at(line, problem));
+        let (key, value) = (entry.key.map(datum).transpose()?, entry.value.map_or(Ok(Datum::Nil), datum)?);
+        self.size.add(key.as_ref().map_or(0, Datum::size) + value.size())?;
+        self.list.push(Event { line, process, kind, function, key, value, has_error });
         Ok(())
     }
 
-    /// Whether this is Porcupine's store of strings, which start empty.
-    pub fn is_key_value(&self) -> bool {
-        self.list.iter().any(|event| matches!(event.function, Function::Get | Function::Put | Function::Append))
+    pub fn is_empty(&self) -> bool {
+        self.list.is_empty() && self.additions.is_none()
     }
 
-    /// Whether values are Jepsen's `[key value]` tuples. No plain register's read is invoked with a pair.
+    fn invocations(&self) -> impl Iterator<Item = &Event> {
+        self.list.iter().filter(|event| event.kind == Kind::Invoke)
+    }
+
+    /// Whether values are Jepsen's `[key value]` tuples.
     fn has_tuples(&self) -> bool {
-        let invocations = || self.list.iter().filter(|event| event.kind == Kind::Invoke);
-        let is_tuple = |event: &Event| match (event.function, event.value.pair()) {
-            (Function::Read, Some([_, value])) => *value == Datum::Nil,
-            (Function::Cas, Some([key, value])) => key.pair().is_none() && value.pair().is_some(),
+        let is_keyed = |event: &Event| match (event.function, event.value.pair()) {
+            (Function::Read | Function::Get, Some([_, value])) => *value == Datum::Nil,
+            (Function::Cas, Some([key, value])) => *key != Datum::Nil && key.pair().is_none() && value.pair().is_some(),
             _ => false,
         };
-        let reads_are_tuples = invocations().all(|event| event.function != Function::Read || is_tuple(event));
-        reads_are_tuples && invocations().any(is_tuple) && invocations().all(|event| event.key.is_none())
+        // No plain register's read is invoked with a key, but its compare-and-set may replace a number by a pair.
+        let has_keyed_read = self.invocations().any(|event| event.function.is_read() && is_keyed(event));
+        let all_are_pairs = self.invocations().all(|event| event.value.pair().is_some());
+        (has_keyed_read || (all_are_pairs && self.invocations().any(is_keyed)))
+            && self.invocations().all(|event| event.key.is_none())
     }
 
-    pub fn into_history(mut self, notes: &mut Vec<String>) -> Result<History, ReadError> {
-        if self.has_tuples() {
-            self.list.iter_mut().try_for_each(split_tuple)?;
-            notes.push("Values were read as [key value] tuples of independent keys.".to_owned());
+    /// `notes` say what the format's parser ignored.
+    pub fn finish(mut self, format: Format, notes: Vec<String>) -> Result<HistoryFile, ReadError> {
+        if let Some(additions) = &self.additions {
+            return Err(additions.refusal());
         }
-        let strings = self.is_key_value();
-        let mut history = History::new(TimeUnit::Order);
+        if self.list.is_empty() {
+            return Err(no_operations());
+        }
+        let has_tuples = self.has_tuples();
+        if has_tuples {
+            self.list.iter_mut().try_for_each(split_tuple)?;
+        }
+        let (completions, unfinished) = self.completions()?;
+        let reads = self.list.iter().zip(&completions).filter_map(|(event, &end)| Some((event, &self.list[end?])));
+        let reads = reads.filter(|(event, end)| event.function.is_read() && end.kind == Kind::Ok);
+        models::refuse_other_reads(self.invocations(), reads)?;
+
+        // Porcupine's store holds strings, which start empty.
+        let strings = self.list.iter().any(|event| match event.function {
+            Function::Get | Function::Put => !has_tuples,
+            function => function == Function::Append,
+        });
+        let (history, failed_cas) = self.history(&completions, strings)?;
+        let counted = |text, number, noun| (number > 0).then(|| format!("{text} {}.", count(number, noun)));
+        let notes = (has_tuples.then(|| "Values were read as [key value] tuples of independent keys.".to_owned()))
+            .into_iter()
+            .chain(counted("Ignored", self.nemesis_entries, "nemesis event"))
+            .chain(notes)
+            .chain(counted("Assumed an unknown outcome for", unfinished, "unfinished operation"))
+            .collect();
+        let format = if strings && format == Format::JepsenEdn { Format::PorcupineKeyValue } else { format };
+        let notation = if strings { Notation::Plain } else { Notation::Edn };
+        Ok(HistoryFile { history, format, notes, notation, has_initial: false, failed_cas })
+    }
+
+    /// The operations, and the indices of the failed compare-and-sets that may be mismatches.
+    fn history(&self, completions: &[Option<usize>], strings: bool) -> Result<(History, Vec<usize>), ReadError> {
+        let (mut history, mut failed_cas) = (History::new(TimeUnit::Order), Vec::new());
         if strings {
             history.set_default_initial(Value::new(""));
         }
-        let (completions, unfinished) = self.completions()?;
         let has_keys = self.list.iter().any(|event| event.key.is_some());
         for (index, event) in self.list.iter().enumerate().filter(|(_, event)| event.kind == Kind::Invoke) {
             if has_keys && event.key.is_none() {
                 return Err(ReadError::at(event.line, "This operation has no :key, but others do. Add its key."));
             }
+            if completions[index].is_some_and(|end| may_be_mismatch(event, &self.list[end])) {
+                failed_cas.push(history.operations().len());
+            }
             let call = call(event, strings)?;
-            let outcome = completions[index]
-                .map_or(Outcome::Unknown, |end| outcome(event, &self.list[end], moment(end), strings));
+            let outcome =
+                completions[index].map_or(Outcome::Unknown, |end| outcome(&self.list[end], moment(end), strings));
             let key = event.key.as_ref().map_or_else(|| "register".to_owned(), Datum::plain);
-            push(
-                &mut history,
-                Operation::new(format!("P{}", event.process), key, call, moment(index), outcome),
-                event.line,
-            )?;
+            let operation = Operation::new(format!("P{}", event.process), key, call, moment(index), outcome);
+            push(&mut history, operation, event.line)?;
         }
-        for (number, noun, text) in [
-            (self.nemesis_entries, "nemesis event", "Ignored"),
-            (self.other_lines, "other log line", "Ignored"),
-            (unfinished, "unfinished operation", "Assumed an unknown outcome for"),
-        ] {
-            notes.extend((number > 0).then(|| format!("{text} {}.", count(number, noun))));
-        }
-        Ok(history)
+        Ok((history, failed_cas))
     }
 
     /// For each invocation the index of its completion, and how many have none.
@@ -209,6 +247,7 @@ fn split_tuple(event: &mut Event) -> Result<(), ReadError> {
     match event.value.pair().cloned() {
         Some([key, value]) => (event.key, event.value) = (Some(key), value),
         None if matches!(event.kind, Kind::Fail | Kind::Info) => {}
+        None if event.kind == Kind::Ok && !event.function.is_read() && event.value == Datum::Nil => {}
         None => {
             return Err(ReadError::at(
                 event.line,
@@ -227,30 +266,32 @@ fn value(datum: &Datum, strings: bool) -> Option<Value> {
 }
 
 fn call(event: &Event, strings: bool) -> Result<Call, ReadError> {
-    let error = |message: &str| ReadError::at(event.line, message);
     Ok(match (event.function, &event.value) {
         (Function::Read | Function::Get, _) => Call::Read,
         (Function::Write | Function::Put, datum) => value(datum, strings).map_or(Call::Delete, Call::Write),
         (Function::Delete, _) => value(&Datum::Nil, strings).map_or(Call::Delete, Call::Write),
         (Function::Append, Datum::Text(text)) => Call::Append(Value::new(text)),
-        (Function::Append, _) => return Err(error("Only strings can be appended. Put the value in double quotes.")),
+        (Function::Append, _) => return Err(models::list_append(event.line)),
         (Function::Cas, datum) => {
-            let invalid = || error("A :cas needs the value [old new], where new is not nil.");
+            let invalid = || ReadError::at(event.line, "A :cas needs the value [old new], where new is not nil.");
             let [from, to] = datum.pair().ok_or_else(invalid)?;
             Call::CompareAndSet { from: value(from, strings), to: value(to, strings).ok_or_else(invalid)? }
         }
     })
 }
 
-fn outcome(invocation: &Event, completion: &Event, at: Moment, strings: bool) -> Outcome {
-    match (completion.kind, completion.function) {
-        (Kind::Ok, Function::Read | Function::Get) => Outcome::Read(at, value(&completion.value, strings)),
-        (Kind::Ok, _) => Outcome::Ok(at),
-        // With an error, such as a refused connection, the value may never have been compared.
-        (Kind::Fail, Function::Cas) if !completion.has_error && completion.value == invocation.value => {
-            Outcome::Mismatch(at)
-        }
-        (Kind::Fail, _) => Outcome::Failed(at),
-        (Kind::Info | Kind::Invoke, _) => Outcome::Unknown,
+fn outcome(completion: &Event, at: Moment, strings: bool) -> Outcome {
+    match completion.kind {
+        Kind::Ok if completion.function.is_read() => Outcome::Read(at, value(&completion.value, strings)),
+        Kind::Ok => Outcome::Ok(at),
+        Kind::Fail => Outcome::Failed(at),
+        Kind::Info | Kind::Invoke => Outcome::Unknown,
     }
+}
+
+/// With an error, such as a refused connection, the value may never have been compared.
+fn may_be_mismatch(invocation: &Event, completion: &Event) -> bool {
+    (completion.kind, completion.function) == (Kind::Fail, Function::Cas)
+        && !completion.has_error
+        && completion.value == invocation.value
 }

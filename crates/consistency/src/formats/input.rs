@@ -1,51 +1,51 @@
-//! The limits on a file, and its encoding.
-
-use std::borrow::Cow;
+//! The limits on a file, and the part of it that a parser sees at once.
 
 use super::error::ReadError;
 use crate::history::{History, Operation};
 
-/// The size of the largest file.
+/// The most bytes of operations in a file. Of Jepsen's files, only the clients' keys and values count.
 pub const BYTES_MAX: usize = 32 << 20;
 /// The most operations in a file.
 pub const OPERATIONS_MAX: usize = 100_000;
-/// The size of the largest line or EDN map.
+/// The size of the largest line or map that holds an operation.
 pub const ENTRY_BYTES_MAX: usize = 256 << 10;
 
-pub(super) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, ReadError> {
-    if bytes.len() > BYTES_MAX {
-        return Err(ReadError::whole(format!("The file is larger than {} MiB. Split it by key.", BYTES_MAX >> 20)));
-    }
-    let invalid = |before: &[u8]| {
-        let line = before.split(|&byte| byte == b'\n').count();
-        ReadError::at(line, "This is not valid text. Save the file uncompressed, as UTF-8.")
-    };
-    let text = match bytes {
-        [first @ 0xff, 0xfe, rest @ ..] | [first @ 0xfe, 0xff, rest @ ..] => {
-            let unit = if *first == 0xff { u16::from_le_bytes } else { u16::from_be_bytes };
-            let mut text = String::new();
-            for character in char::decode_utf16(rest.chunks_exact(2).map(|pair| unit([pair[0], pair[1]]))) {
-                text.push(character.map_err(|_| invalid(text.as_bytes()))?);
-            }
-            if rest.len() % 2 == 1 {
-                return Err(invalid(text.as_bytes()));
-            }
-            Cow::Owned(text)
-        }
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => {
-            Cow::Borrowed(str::from_utf8(rest).map_err(|error| invalid(&rest[..error.valid_up_to()]))?)
-        }
-    };
-    if let Some(position) = text.find('\0') {
-        return Err(invalid(&text.as_bytes()[..position]));
-    }
-    Ok(if text.contains('\r') && !text.contains('\n') { Cow::Owned(text.replace('\r', "\n")) } else { text })
+/// The unread text, or as much of it as the largest entry needs.
+#[derive(Clone, Copy)]
+pub(super) struct Window<'a> {
+    pub text: &'a str,
+    /// The line on which it starts.
+    pub line: usize,
+    /// Whether it reaches the end of the file.
+    pub is_last: bool,
 }
 
-/// The lines that are not blank, trimmed, with their numbers.
-pub(super) fn lines(text: &str) -> impl Iterator<Item = Result<(usize, &str), ReadError>> {
-    let filled = (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| !line.is_empty());
-    filled.map(|(number, line)| if line.len() > ENTRY_BYTES_MAX { Err(too_long(number)) } else { Ok((number, line)) })
+impl<'a> Window<'a> {
+    /// The first line with its line end, and whether it is complete.
+    pub fn first_line(self) -> (&'a str, bool) {
+        self.text.find('\n').map_or((self.text, self.is_last), |end| (&self.text[..=end], true))
+    }
+}
+
+/// Counts bytes towards [`BYTES_MAX`].
+#[derive(Default)]
+pub(super) struct Size(usize);
+
+impl Size {
+    pub fn add(&mut self, bytes: usize) -> Result<(), ReadError> {
+        self.0 += bytes;
+        if self.0 > BYTES_MAX {
+            let limit = BYTES_MAX >> 20;
+            return Err(ReadError::whole(format!("The history is larger than {limit} MiB. Split it by key.")));
+        }
+        Ok(())
+    }
+}
+
+pub(super) const NOT_TEXT: &str = "This is not valid text. Save the file uncompressed, as UTF-8.";
+
+pub(super) fn no_operations() -> ReadError {
+    ReadError::whole("The file has no operations. Check that the test recorded its history.")
 }
 
 pub(super) fn too_long(line: usize) -> ReadError {

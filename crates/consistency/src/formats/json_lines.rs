@@ -5,8 +5,12 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value as Json;
 
+use super::Format;
+use super::decoder::INVALID;
 use super::error::ReadError;
-use super::input::{OPERATIONS_MAX, lines, push, too_many};
+use super::file::{HistoryFile, Notation};
+use super::input::{NOT_TEXT, OPERATIONS_MAX, Size, Window, push, too_long, too_many};
+use super::json::reason;
 use crate::history::{Call, History, Moment, Operation, Outcome, TimeUnit, Value};
 use crate::wording::shown;
 
@@ -52,42 +56,72 @@ fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Json>, D
     Json::deserialize(deserializer).map(Some)
 }
 
-pub(super) fn read(text: &str) -> Result<History, ReadError> {
-    let mut history = History::default();
-    let mut initial = BTreeMap::new();
-    for (position, entry) in lines(text).enumerate() {
-        let (number, text) = entry?;
+#[derive(Default)]
+pub(super) struct JsonLines {
+    history: History,
+    initial: BTreeMap<String, Option<Value>>,
+    size: Size,
+    has_lines: bool,
+}
+
+impl JsonLines {
+    /// Reads one line and returns its length.
+    pub fn step(&mut self, window: Window) -> Result<usize, ReadError> {
+        let (text, is_complete) = window.first_line();
+        self.size.add(text.len())?;
+        if !is_complete {
+            return Err(too_long(window.line));
+        }
+        if text.contains(INVALID) {
+            return Err(ReadError::at(window.line, NOT_TEXT));
+        }
+        if !text.trim().is_empty() {
+            self.add(text.trim(), window.line)?;
+            self.has_lines = true;
+        }
+        Ok(text.len())
+    }
+
+    fn add(&mut self, text: &str, number: usize) -> Result<(), ReadError> {
         let error = |message: String| ReadError::at(number, message);
         let line = parse(text).map_err(error)?;
         if line.format.is_some() {
-            if position > 0 {
+            if self.has_lines {
                 return Err(error("The header must be the first line. Put each history in its own file.".to_owned()));
             }
-            history = header(line).map_err(error)?;
+            self.history = header(line).map_err(error)?;
         } else if line.initial.is_some() {
             let (key, value) = initial_value(line).map_err(error)?;
-            if initial.len() == OPERATIONS_MAX {
+            if self.initial.len() == OPERATIONS_MAX {
                 return Err(too_many(number));
             }
-            if initial.insert(key, value).is_some() {
+            if self.initial.insert(key, value).is_some() {
                 return Err(error("This key already has an initial value. Remove one of them.".to_owned()));
             }
         } else {
-            push(&mut history, operation(&line).map_err(error)?, number)?;
+            push(&mut self.history, operation(&line).map_err(error)?, number)?;
         }
+        Ok(())
     }
-    for (key, value) in initial {
-        match value {
-            Some(value) => history.set_initial(&key, value),
-            None if history.default_initial.is_none() => {}
-            None => {
-                return Err(ReadError::whole(
-                    "A key can't start absent if the header has \"initial\". Remove one of the two.",
-                ));
+
+    /// The history may be empty, as after a run without clients.
+    pub fn finish(self) -> Result<HistoryFile, ReadError> {
+        let Self { mut history, initial, .. } = self;
+        let has_initial = !initial.is_empty() || history.default_initial.is_some();
+        for (key, value) in initial {
+            match value {
+                Some(value) => history.set_initial(&key, value),
+                None if history.default_initial.is_none() => {}
+                None => {
+                    return Err(ReadError::whole(
+                        "A key can't start absent if the header has \"initial\". Remove one of the two.",
+                    ));
+                }
             }
         }
+        let (format, notation) = (Format::JsonLines, Notation::Plain);
+        Ok(HistoryFile { history, format, notes: Vec::new(), notation, has_initial, failed_cas: Vec::new() })
     }
-    Ok(history)
 }
 
 fn parse(text: &str) -> Result<Line, String> {
@@ -96,9 +130,7 @@ fn parse(text: &str) -> Result<Line, String> {
         return Err(format!("This line is not an object. {FIX}"));
     }
     serde_json::from_str(text).map_err(|error| {
-        let message = error.to_string();
-        let reason = message.rsplit_once(" at line ").map_or(&*message, |(reason, _)| reason);
-        let reason: String = reason.chars().filter(|character| !character.is_control()).take(240).collect();
+        let reason = reason(&error);
         let fix = if error.is_data() { "Fix or remove that field." } else { FIX };
         format!("Invalid JSON at column {}: {reason}. {fix}", error.column())
     })
