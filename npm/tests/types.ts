@@ -1,5 +1,5 @@
 // What the types allow, and what they don't.
-import { Session, scenarios, version, type ComparisonReport, type EventReport, type LedgerReport, type RemedyReport, type ViewReport } from "replicarium";
+import { Session, check, scenarios, version, type CheckOptions, type ComparisonReport, type EventReport, type LedgerReport, type RemedyReport, type ViewReport } from "replicarium";
 
 const session: Session = new Session("three-copies", 61);
 session.advance(1000);
@@ -58,3 +58,8 @@ session.apply({ explode: "S1" });
 session.apply({ kill: 1 });
 // @ts-expect-error: one command only
 session.apply({ kill: "S1", crash: "S2" });
+
+const options: CheckOptions = { initial: 0, failedCas: "mismatch" };
+export const suggested: string | undefined = check(session.history(), options).suggestedInitial;
+// @ts-expect-error: a failed compare-and-set has one of two meanings
+check("", { failedCas: "unknown" });

@@ -70,3 +70,40 @@ fn a_sweep_counts_the_runs_that_are_not_linearizable() {
     assert_eq!(seeds(DIRTY_READ), serde_json::json!([1, 2, 3]));
     assert_eq!(seeds("three-copies"), serde_json::json!([]));
 }
+
+const STARTS_AT_ZERO: &str = "0 :invoke :read nil\n0 :ok :read 0\n1 :invoke :cas [0 1]\n1 :fail :cas [0 1]\n";
+
+#[test]
+fn the_hint_gives_an_option_that_makes_the_history_linearizable() {
+    for (value, pasted) in [("0", "0"), ("-1", "-1"), ("\"a b\"", "'\"a b\"'")] {
+        let history = format!("0 :invoke :read nil\n0 :ok :read {value}\n");
+        let ended = replicarium_reading(&["check", "-"], &history);
+        assert_eq!(ended.code, Some(1));
+        assert!(ended.out.ends_with(&format!("add --initial {pasted}\n")), "{}", ended.out);
+        assert_eq!(replicarium_reading(&["check", "-", "--json"], &history).json()[0]["suggestedInitial"], value);
+        assert_eq!(replicarium_reading(&["check", "-", "--initial", value], &history).code, Some(0));
+    }
+    assert!(replicarium_reading(&["check", "-", "--initial", "[1"], LOG).refusal().contains("not one value"));
+}
+
+#[test]
+fn a_failed_cas_is_a_mismatch_only_on_request() {
+    assert_eq!(replicarium_reading(&["check", "-", "--initial", "0"], STARTS_AT_ZERO).code, Some(0));
+    let strict = replicarium_reading(&["check", "-", "--initial", "0", "--failed-cas", "mismatch"], STARTS_AT_ZERO);
+    assert_eq!(strict.code, Some(1));
+    assert!(strict.out.contains("(mismatch)") && !strict.out.contains("Hint"), "{}", strict.out);
+}
+
+#[test]
+fn a_log_may_be_larger_than_the_limit_on_operations() {
+    let other = format!("INFO  jepsen.core - {}\n", "x".repeat(8192)).repeat(4200);
+    let ended = replicarium_reading(&["check", "-"], &(other + LOG));
+    assert_eq!(ended.code, Some(0), "{}", ended.err);
+    assert!(ended.out.contains("Ignored 4200 other log lines.") && ended.out.contains("3 operations"), "{}", ended.out);
+}
+
+#[test]
+fn another_model_is_bad_input_and_gets_no_verdict() {
+    let ended = replicarium_reading(&["check", "-"], &LOG.replace(":cas", ":transfer"));
+    assert!(ended.refusal().contains("Line 3: This looks like a history of a bank"));
+}

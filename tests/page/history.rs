@@ -60,3 +60,46 @@ fn a_challenge_shows_the_bars_but_no_verdict_before_the_answer() {
         page.find("history-answer").await;
     });
 }
+
+const STARTS_AT_ZERO: &str = "0 :invoke :read nil\n0 :ok :read 0\n1 :invoke :cas [0 1]\n1 :fail :cas [0 1]\n";
+
+#[test]
+#[ignore = "needs the built page: run `cargo xtask test`"]
+fn the_hint_and_the_options_change_the_verdict_on_a_file() {
+    with_page(DESKTOP, "", async |page| {
+        page.find("server-S1").await;
+        drop(&page, "history.txt", STARTS_AT_ZERO).await;
+        page.expect("history-answer", "data-answer", "no").await;
+        assert!(page.text("history-hint").await.contains("linearizable if the register starts at 0."));
+        page.check_accessibility().await;
+        page.click("history-use-hint").await;
+        page.expect("history-answer", "data-answer", "yes").await;
+        page.until("document.activeElement.value === '0'", "the field lacks the value or the focus").await;
+
+        page.click("history-mismatch").await;
+        page.expect("history-answer", "data-answer", "no").await;
+        page.click("history-mismatch").await;
+        page.expect("history-answer", "data-answer", "yes").await;
+
+        page.find("history-initial").await.send_keys("7\u{e007}").await.expect("a value can be typed");
+        page.expect("history-answer", "data-answer", "no").await;
+        page.find("history-initial").await.send_keys("[").await.expect("a value can be typed");
+        page.click("history-again").await;
+        assert!(page.text("history-initial-error").await.contains("not one value"));
+    });
+}
+
+#[test]
+#[ignore = "needs the built page: run `cargo xtask test`"]
+fn a_log_too_large_to_store_is_judged_and_another_model_is_named() {
+    with_page(DESKTOP, "", async |page| {
+        page.find("server-S1").await;
+        let script = "const data = new DataTransfer();
+            data.items.add(new File([`INFO jepsen.core - ${'x'.repeat(1000)}\\n`.repeat(5000), arguments[0]], 'jepsen.log'));
+            window.dispatchEvent(new DragEvent('drop', { dataTransfer: data }));";
+        page.script(script, vec!["INFO jepsen.util - 0 :invoke :write 1\n".into()]).await;
+        page.expect("history-answer", "data-answer", "yes").await;
+        drop(&page, "queue.json", r#"[{"process":0,"type":"invoke","f":"enqueue","value":1}]"#).await;
+        assert!(page.text("history-error").await.contains("a queue"));
+    });
+}

@@ -12,6 +12,6 @@ mod guard;
 mod session;
 mod types;
 
-pub use consistency::check;
+pub use consistency::{check, check_with_options};
 pub use exercise::grade;
 pub use session::{Session, scenarios, version};

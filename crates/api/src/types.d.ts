@@ -100,6 +100,14 @@ export type Command = {
  */
 export type Settings = Record<string, string | number | boolean>;
 
+/** What a history file doesn't say. */
+export interface CheckOptions {
+    /** The value that every key starts with: a number, or a string that spells it as the file does. */
+    initial?: string | number;
+    /** What a Jepsen `:cas` with `:fail` and no error means. The default is "no-effect". */
+    failedCas?: "no-effect" | "mismatch";
+}
+
 /** How far an audit goes. */
 export interface AuditOptions {
     /** Whether to try pairs of faults after the single ones. By default not. */

@@ -186,10 +186,10 @@ pub(crate) enum Act {
     /// Acts on a server.
     OnServer(ServerId, ServerAct),
     ShowTab(Tab),
-    /// Judges the run's history; files were chosen as histories; one of them was read.
+    /// Judges the run's history; files were chosen as histories; a file was read as a history, or refused.
     ShowHistory,
     HistoryChosen(Vec<web_sys::File>),
-    HistoryLoaded(String, Result<Vec<u8>, String>),
+    HistoryLoaded(Result<HistorySource, String>),
     /// Reads on in what has happened in a run that is new to the page.
     ReadOn,
     /// Begins the audit, tries the next cases of it, or ends it early.

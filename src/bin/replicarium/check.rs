@@ -1,16 +1,16 @@
 //! `replicarium check`: judges histories from files.
 
 use std::fs::File;
-use std::io::{self, Read as _};
+use std::io::{self, BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow, ensure};
 use clap::{Args, ValueEnum};
-use replicarium::consistency::formats::{self, BYTES_MAX, HistoryFile};
+use replicarium::consistency::formats::{HistoryFile, InitialHint, InitialSearch, Reader};
 use replicarium::consistency::json::ConsistencyReport;
 use replicarium::consistency::picture::{Picture, View};
 use replicarium::consistency::{Answer, Budget, Level, Report, check_within};
-use replicarium::text::{quoted, visible};
+use replicarium::text::{quoted, shortened, visible};
 use serde::Serialize;
 
 use crate::Ending;
@@ -18,7 +18,7 @@ use crate::output::{self, Target};
 
 #[derive(Args)]
 pub struct Arguments {
-    /// Jepsen logs or EDN files, Porcupine's key-value text, or JSON lines from `run --history`. `-` is standard input.
+    /// Jepsen's log, EDN or JSON, Porcupine's key-value text, or JSON lines from `run --history`. `-` is standard input.
     #[arg(required = true)]
     files: Vec<PathBuf>,
     /// The output format.
@@ -33,6 +33,20 @@ pub struct Arguments {
     /// The most steps of the search for each key, after which the answer is unknown [default: 500000000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     steps: Option<u64>,
+    /// The value that every key starts with, written as in the file [default: none]
+    #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
+    initial: Option<String>,
+    /// What a Jepsen `:cas` with `:fail` and no error means.
+    #[arg(long, value_enum, value_name = "MEANING", default_value_t = FailedCas::NoEffect)]
+    failed_cas: FailedCas,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum FailedCas {
+    /// It had no effect, as in Jepsen.
+    NoEffect,
+    /// It also shows that the value differed, as in Porcupine's etcd logs.
+    Mismatch,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -45,7 +59,8 @@ enum Format {
     Svg,
 }
 
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
+#[serde(rename_all = "camelCase")]
 struct Entry {
     file: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -53,6 +68,8 @@ struct Entry {
     #[serde(skip_serializing_if = "Option::is_none")]
     format: Option<&'static str>,
     notes: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    suggested_initial: Option<String>,
     #[serde(flatten)]
     report: Option<ConsistencyReport>,
 }
@@ -66,18 +83,27 @@ pub fn check(arguments: &Arguments) -> Result<Ending> {
     let budget = arguments.steps.map_or_else(Budget::default, |steps| Budget::default().with_steps(steps));
     let (mut worst, mut has_bad_input, mut entries) = (Answer::Yes, false, Vec::new());
     for path in &arguments.files {
-        let mut entry =
-            Entry { file: path.display().to_string(), error: None, format: None, notes: Vec::new(), report: None };
-        match read(path) {
+        let mut entry = Entry { file: path.display().to_string(), ..Entry::default() };
+        match read(path, arguments) {
             Ok(file) => {
                 let report = check_within(&file.history, budget);
                 worst = worst.max(report.holds(Level::Linearizable));
+                let hint = InitialSearch::new(&file, &report, budget).finish();
+                let advice = hint.as_ref().map(advice);
                 match format {
-                    Format::Text => Target::Output.write(&text(&entry.file, &file, &report, !entries.is_empty()))?,
-                    Format::Svg => Target::Output.write(&svg(&file, &report, arguments.key.as_deref())?)?,
+                    Format::Text => {
+                        let gap = if entries.is_empty() { "" } else { "\n" };
+                        Target::Output.write(&(gap.to_owned() + &text(&entry.file, &file, &report, advice)))?;
+                    }
+                    Format::Svg => {
+                        let picture = svg(&file, &report, arguments.key.as_deref())?;
+                        file.notes.iter().chain(&advice).for_each(|note| output::note(note));
+                        Target::Output.write(&picture)?;
+                    }
                     Format::Json => entry.report = Some(ConsistencyReport::new(&file.history, &report)),
                 }
                 (entry.format, entry.notes) = (Some(file.format.name()), file.notes);
+                entry.suggested_initial = hint.map(|hint| hint.value);
             }
             Err(error) => {
                 output::complain(&error);
@@ -97,28 +123,54 @@ pub fn check(arguments: &Arguments) -> Result<Ending> {
     })
 }
 
-fn read(path: &Path) -> Result<HistoryFile> {
+fn read(path: &Path, arguments: &Arguments) -> Result<HistoryFile> {
     let name = quoted(&path.to_string_lossy());
-    let mut bytes = Vec::new();
-    // One byte over the limit is enough to refuse it.
-    let mut fill = |source: &mut dyn io::Read| source.take(BYTES_MAX as u64 + 1).read_to_end(&mut bytes);
-    let filled = if path.as_os_str() == "-" {
-        fill(&mut io::stdin())
+    let unreadable = || format!("{name} can't be read");
+    let refused = |error| anyhow!("{name}: {error}");
+    let source: Box<dyn io::Read> = if path.as_os_str() == "-" {
+        Box::new(io::stdin())
     } else {
-        File::open(path).and_then(|mut file| fill(&mut file))
+        Box::new(File::open(path).with_context(unreadable)?)
     };
-    filled.with_context(|| format!("{name} can't be read"))?;
-    formats::read(&bytes).map_err(|error| anyhow!("{name}: {error}"))
+    let (mut source, mut reader) = (BufReader::new(source), Reader::default());
+    loop {
+        let piece = match source.fill_buf() {
+            Ok([]) => break,
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+            piece => piece.with_context(unreadable)?,
+        };
+        let length = piece.len();
+        reader = reader.feed(piece).map_err(refused)?;
+        source.consume(length);
+    }
+    let mut file = reader.finish().map_err(refused)?;
+    if let Some(initial) = &arguments.initial {
+        file = file.with_initial(initial).map_err(refused)?;
+    }
+    Ok(if arguments.failed_cas == FailedCas::Mismatch { file.with_failed_cas_as_mismatch() } else { file })
 }
 
-fn text(name: &str, file: &HistoryFile, report: &Report, follows_another: bool) -> String {
+/// The hint, with the option ready to be pasted into a shell if the value allows that.
+fn advice(hint: &InitialHint) -> String {
+    let value = hint.value.as_str();
+    let option = if shortened(value) != value || value.contains('\'') {
+        "give it with --initial".to_owned()
+    } else if !value.is_empty() && value.chars().all(|letter| letter.is_ascii_alphanumeric() || ".:_-".contains(letter))
+    {
+        format!("add --initial {value}")
+    } else {
+        format!("add --initial '{value}'")
+    };
+    format!("{} If that is your test's initial value, {option}", hint.sentence)
+}
+
+fn text(name: &str, file: &HistoryFile, report: &Report, advice: Option<String>) -> String {
     let notes = file.notes.iter().flat_map(|note| ["Note: ", note, "\n"]).collect::<String>();
-    let gap = if follows_another { "\n" } else { "" };
-    format!("{gap}{} ({})\n{notes}{}", visible(name), file.format.name(), report.to_text(&file.history))
+    let hint = advice.map_or_else(String::new, |advice| format!("\nHint: {advice}\n"));
+    format!("{} ({})\n{notes}{}{hint}", visible(name), file.format.name(), report.to_text(&file.history))
 }
 
 fn svg(file: &HistoryFile, report: &Report, key: Option<&str>) -> Result<String> {
-    file.notes.iter().for_each(|note| output::note(note));
     let key = match key {
         Some(name) => report
             .keys

@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use replicarium_consistency::formats::write_json_lines;
+use replicarium_consistency::formats::{HistoryFile, InitialSearch, write_json_lines};
 use replicarium_consistency::picture::{Picture, View};
 use replicarium_consistency::{Answer, Budget, History, Judge, KeyReport, Level, Report};
 use replicarium_engine::sim::{Content, Span};
 use replicarium_session::HistoryRecorder;
 use replicarium_stage::history;
-use web_sys::HtmlSelectElement;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::modal::Modal;
@@ -36,6 +36,10 @@ pub(crate) enum Msg {
     Anomaly(usize),
     SaveHistory,
     SavePicture,
+    TypeInitial(String),
+    SetMismatch(bool),
+    UseHint,
+    CheckAgain,
 }
 
 enum Work {
@@ -45,7 +49,21 @@ enum Work {
     Failed(String),
 }
 
+/// What the user says about a file.
+#[derive(Default)]
+struct Options {
+    initial: String,
+    initial_field: NodeRef,
+    /// Why the initial value was refused.
+    error: Option<String>,
+    is_mismatch: bool,
+}
+
 pub(crate) struct HistoryDialog {
+    options: Options,
+    /// The file with the options applied, until it has been judged.
+    file: Option<HistoryFile>,
+    search: Option<InitialSearch>,
     history: Rc<History>,
     notes: Vec<String>,
     work: Work,
@@ -60,24 +78,33 @@ fn default_view() -> View {
     view
 }
 
+fn file_of(ctx: &Context<HistoryDialog>) -> Option<&HistoryFile> {
+    if let HistorySource::File(_, file) = &ctx.props().source { (**file).as_ref().ok() } else { None }
+}
+
 impl Component for HistoryDialog {
     type Message = Msg;
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let work = Work::Recording(HistoryRecorder::default());
-        let mut dialog =
-            Self { history: Rc::default(), notes: Vec::new(), work, next: None, key: 0, view: default_view() };
-        if let HistorySource::File(_, file) = &ctx.props().source {
-            match &**file {
-                Ok(file) => {
-                    dialog.notes.clone_from(&file.notes);
-                    dialog.judge(file.history.clone());
-                }
+        let mut dialog = Self {
+            options: Options::default(),
+            file: None,
+            search: None,
+            history: Rc::default(),
+            notes: Vec::new(),
+            work: Work::Recording(HistoryRecorder::default()),
+            next: None,
+            key: 0,
+            view: default_view(),
+        };
+        match &ctx.props().source {
+            HistorySource::Run(_) => dialog.slice(ctx),
+            HistorySource::File(_, file) => match &**file {
+                Ok(_) => dialog.judge_file(ctx),
                 Err(error) => dialog.work = Work::Failed(error.clone()),
-            }
+            },
         }
-        dialog.slice(ctx);
         dialog
     }
 
@@ -104,6 +131,20 @@ impl Component for HistoryDialog {
                     self.shown().and_then(|key| key.anomalies.get(index)).map(|one| one.operations.clone());
                 (self.view.highlight, self.view.window) = (operations, None);
             }
+            Msg::TypeInitial(text) => self.options.initial = text,
+            Msg::SetMismatch(is_mismatch) => {
+                self.options.is_mismatch = is_mismatch;
+                self.judge_file(ctx);
+            }
+            Msg::UseHint => {
+                if let Some(hint) = self.search.as_ref().and_then(InitialSearch::hint) {
+                    self.options.initial.clone_from(&hint.value);
+                }
+                // The button that has the focus is about to disappear.
+                self.options.initial_field.cast::<HtmlInputElement>().and_then(|field| field.focus().ok());
+                self.judge_file(ctx);
+            }
+            Msg::CheckAgain => self.judge_file(ctx),
             Msg::SaveHistory => {
                 files::download("history.jsonl", &Content::new(write_json_lines(&self.history).as_bytes()));
             }
@@ -139,13 +180,14 @@ impl Component for HistoryDialog {
             <Modal {title} wide=true act={act.clone()}>
                 <div class="history-dialog">
                     { body }
+                    { for file_of(ctx).map(|file| self.options_form(ctx, file)) }
                     { for self.notes.iter().map(|note| html! { <p class="quiet-note">{ note }</p> }) }
                     <div class="ways">
                         if self.shown().is_some() {
                             <button data-testid="history-save" onclick={ctx.link().callback(|_| Msg::SaveHistory)}>{ "Save as JSON lines" }</button>
                             <button data-testid="history-svg" onclick={ctx.link().callback(|_| Msg::SavePicture)}>{ "Save as SVG" }</button>
                         }
-                        <label class="button" title="A Jepsen log or EDN file, Porcupine's key-value text, or JSON lines">{ "Check a history file…" }
+                        <label class="button" title="Jepsen's log, EDN or JSON, Porcupine's key-value text, or JSON lines">{ "Check a history file…" }
                             <input class="hidden" type="file" data-testid="history-file" onchange={files::on_chosen(act, Act::HistoryChosen)} /></label>
                     </div>
                 </div>
@@ -155,6 +197,20 @@ impl Component for HistoryDialog {
 }
 
 impl HistoryDialog {
+    /// Judges the file with the current options.
+    fn judge_file(&mut self, ctx: &Context<Self>) {
+        let Some(file) = file_of(ctx).cloned() else { return };
+        let initial = &self.options.initial;
+        let file = if initial.is_empty() { Ok(file) } else { file.with_initial(initial) };
+        self.options.error = file.as_ref().err().map(ToString::to_string);
+        let Ok(file) = file else { return };
+        let file = if self.options.is_mismatch { file.with_failed_cas_as_mismatch() } else { file };
+        self.notes.clone_from(&file.notes);
+        self.judge(file.history.clone());
+        (self.file, self.search, self.view) = (Some(file), None, default_view());
+        self.slice(ctx);
+    }
+
     fn judge(&mut self, history: History) {
         self.history = Rc::new(history);
         self.work = Work::Judging(Box::new(Judge::new(Rc::clone(&self.history), Budget::default())));
@@ -174,7 +230,14 @@ impl HistoryDialog {
                     if let Some(report) = judge.step(STEPS_AT_ONCE).cloned() {
                         let worst = report.worst_key().map(|worst| &worst.key);
                         self.key = report.keys.iter().position(|key| Some(&key.key) == worst).unwrap_or(0);
+                        self.search =
+                            self.file.take().map(|file| InitialSearch::new(&file, &report, Budget::default()));
                         self.work = Work::Done(report);
+                    }
+                }
+                (Work::Done(_), _) => {
+                    if self.search.as_mut().is_none_or(|search| search.step(STEPS_AT_ONCE)) {
+                        return;
                     }
                 }
                 _ => return,
@@ -189,6 +252,39 @@ impl HistoryDialog {
 
     fn shown(&self) -> Option<&KeyReport> {
         if let Work::Done(report) = &self.work { report.keys.get(self.key) } else { None }
+    }
+
+    fn options_form(&self, ctx: &Context<Self>, file: &HistoryFile) -> Html {
+        let (options, link) = (&self.options, ctx.link());
+        let onsubmit = link.callback(|event: SubmitEvent| {
+            event.prevent_default();
+            Msg::CheckAgain
+        });
+        let oninput = link
+            .callback(|event: InputEvent| Msg::TypeInitial(event.target_unchecked_into::<HtmlInputElement>().value()));
+        let onchange =
+            link.callback(|event: Event| Msg::SetMismatch(event.target_unchecked_into::<HtmlInputElement>().checked()));
+        html! {
+            <form class="history-options" {onsubmit}>
+                if let Some(hint) = self.search.as_ref().and_then(InitialSearch::hint) {
+                    <p role="status" data-testid="history-hint">{ &hint.sentence }{ " " }
+                        <button type="button" class="link" data-testid="history-use-hint" onclick={link.callback(|_| Msg::UseHint)}>{ "Use this initial value" }</button></p>
+                }
+                if file.accepts_initial() {
+                    <label>{ "Initial value " }
+                        <input ref={options.initial_field.clone()} data-testid="history-initial" size="10" placeholder="none"
+                            autocomplete="off" autocapitalize="off" spellcheck="false" value={options.initial.clone()} {oninput} /></label>
+                    <button type="submit" data-testid="history-again">{ "Check again" }</button>
+                }
+                if file.has_failed_cas() {
+                    <label><input type="checkbox" data-testid="history-mismatch" checked={options.is_mismatch} {onchange} />
+                        { " A failed compare-and-set means that the value differed" }</label>
+                }
+                if let Some(error) = &options.error {
+                    <p class="alarm" role="alert" data-testid="history-initial-error">{ error }</p>
+                }
+            </form>
+        }
     }
 
     fn result(&self, ctx: &Context<Self>, report: &Report, key: &KeyReport) -> Html {

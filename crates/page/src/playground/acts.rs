@@ -83,8 +83,8 @@ impl Playground {
             }
             Act::ShowTab(tab) => self.tab = tab,
             Act::ShowHistory => self.show_history(),
-            Act::HistoryChosen(list) => self.take(list, Act::HistoryLoaded),
-            Act::HistoryLoaded(name, read) => self.history_loaded(name, read),
+            Act::HistoryChosen(list) => self.take_histories(list),
+            Act::HistoryLoaded(source) => self.history_loaded(source),
             Act::Audit | Act::AuditSlice | Act::StopAudit | Act::Why(_) | Act::SeekRemedy | Act::RemedySlice => {
                 self.inquire(act);
             }
@@ -119,7 +119,7 @@ impl Playground {
                 theme::apply(theme::shown().next());
                 self.painter.forget();
             }
-            Act::Drop(list) => self.take(list, Act::Loaded),
+            Act::Drop(list) => self.take_dropped(list),
             Act::DragOver(over) => {
                 let changed = self.dragging != over;
                 self.dragging = over;
