@@ -130,3 +130,21 @@ fn all_built_in_scenarios_are_listed() {
         assert!(known.iter().all(|title| text.contains(title)) && text.contains(scenario.invitation()), "{text}");
     }
 }
+
+#[test]
+fn refusals_and_violations_are_printed_at_the_times_of_the_plan() {
+    let scenario = crate::scratch("refused-restart.toml");
+    let text = "version = 2\nfiles = [{ name = 'a', text = 'one' }]\nat = [{ time = '1 s', restart = 'S1' }]\n";
+    std::fs::write(&scenario, text).unwrap();
+    let out = replicarium(&["run", scenario.to_str().unwrap()]).out;
+    let line = out.lines().find(|line| line.contains("was refused")).unwrap();
+    assert!(line.trim_start().starts_with("1.000 s"), "{out}");
+
+    let broken = ["run", "raft-figure-8", "--set", "protocol.commit_own_term_only=false"];
+    let report = replicarium(&[&broken[..], &["--json"]].concat()).json();
+    let number = |value: &Value| value.as_f64().unwrap();
+    let at_ms = number(&report["violations"][0]["atMs"]) - (number(&report["nowMs"]) - number(&report["ranMs"]));
+    let out = replicarium(&broken).out;
+    let (_, violations) = out.split_once("Invariant violations").unwrap();
+    assert!(violations.contains(&format!("{:.3} s", at_ms / 1_000.0)), "{out}");
+}

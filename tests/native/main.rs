@@ -6,6 +6,7 @@ mod authoring;
 mod causality;
 mod chains;
 mod chaos;
+mod cluster;
 mod layers;
 mod leaderless;
 mod ledger;

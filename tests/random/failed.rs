@@ -8,7 +8,14 @@ use super::options::Family;
 /// need none of the rules that can be taken out: what they failed by was a fault of its own.
 pub type Failed = (Family, u64, Option<(Mutation, &'static str)>);
 
-/// All of them.
+/// How many of the first entries failed before timers were drawn. They keep the default heartbeats.
+const BEFORE_DRAWN_TIMERS: usize = 111;
+
+pub fn is_from_before_drawn_timers(family: Family, seed: u64) -> bool {
+    FAILED[..BEFORE_DRAWN_TIMERS].iter().any(|failed| (failed.0, failed.1) == (family, seed))
+}
+
+/// All of them. Add new ones at the end.
 pub const FAILED: [Failed; 111] = [
     (Family::Calm, 2_505, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Calm, 1_004_261, Some((Mutation::AnswerWithoutAcks, "ack-means-what-it-says"))),

@@ -30,6 +30,7 @@ mod scenario_file;
 mod seeds;
 mod settle;
 mod shrink;
+mod timers;
 mod verdicts;
 
 use options::Family;

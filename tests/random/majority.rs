@@ -31,17 +31,17 @@ pub fn goes_on(runner: &mut Runner) -> Result<(), Failure> {
         }
     }
     // A decision that was under way may have left a broken server as the only one that has everything.
-    let patient_until = runner.session.now() + PATIENCE;
-    let mut view = runner.go(runner.session.now() + Span::from_millis(1_000))?;
+    let patient_until = runner.session.now() + runner.scaled(PATIENCE);
+    let mut view = runner.wait(Span::from_millis(1_000))?;
     while !view.coordinator.nodes.iter().any(|node| node.is_up && node.leads) && view.now < patient_until {
-        view = runner.go(view.now + Span::from_millis(1_000))?;
+        view = runner.wait(Span::from_millis(1_000))?;
     }
     // What the leader has accepted may be news, and is decided now.
-    view = runner.go(view.now + Span::from_millis(500))?;
+    view = runner.wait(Span::from_millis(500))?;
     if is_needed(runner, &view, &broken) {
         return Ok(());
     }
-    let mut deadline = runner.session.now() + PATIENCE;
+    let mut deadline = runner.session.now() + runner.scaled(PATIENCE);
     let mut done = 0;
     loop {
         let content = Content::new(b"without the minority");
@@ -52,15 +52,15 @@ pub fn goes_on(runner: &mut Runner) -> Result<(), Failure> {
         }
         let view = runner.session.view();
         let done_now = settle::done_by(&view);
-        if done_now > done && view.now < runner.session.start() + settle::PATIENCE_AT_MOST {
+        if done_now > done && view.now < runner.session.start() + runner.scaled(settle::PATIENCE_AT_MOST) {
             done = done_now;
-            deadline = view.now + PATIENCE;
+            deadline = view.now + runner.scaled(PATIENCE);
         }
         if view.now >= deadline {
             return not_yet(format!("with only {broken:?} broken, a write ends in {outcome:?}"));
         }
         // Who asks again and again can keep a slow cluster busy with what nobody waits for any more.
-        runner.go(view.now + PAUSE)?;
+        runner.wait(PAUSE)?;
     }
 }
 

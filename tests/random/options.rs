@@ -8,8 +8,9 @@ use replicarium::sim::{Content, Purpose, Span, Stream, Streams, ZoneId};
 use replicarium::world::{DiskSettings, Placement, WorldSettings};
 
 use super::narrowed::narrowed;
+use super::timers::{Scale, with_drawn_timers};
 
-/// For how long faults and operations begin.
+/// For how long faults and operations begin, before the run is scaled.
 pub const PHASE_ONE: Span = Span::from_millis(4_000);
 
 /// What the file has with which each run begins.
@@ -129,7 +130,9 @@ pub struct Options {
     pub seed: u64,
     pub settings: WorldSettings,
     pub placement: Placement,
+    /// Its times are those before the run is scaled.
     pub chaos: Chaos,
+    pub scale: Scale,
     pub targeted: Targeted,
     pub operator: Option<Operator>,
     /// The most time between two commands.
@@ -178,11 +181,13 @@ impl Options {
         let targeted = targeted(stream, family.base());
         let chaos = with_further_links(&chaos(stream, family.base()), family, seed);
         let gap_most = milliseconds(stream, 5, 200);
-        let drawn = Self { family, seed, settings, placement, chaos, targeted, operator: None, gap_most };
-        if family != family.base() {
-            return narrowed(drawn);
-        }
-        drawn.with_operator().without_fencing()
+        let drawn =
+            Self { family, seed, settings, placement, chaos, scale: Scale::NONE, targeted, operator: None, gap_most };
+        with_drawn_timers(if family == family.base() {
+            drawn.with_operator().without_fencing()
+        } else {
+            narrowed(drawn)
+        })
     }
 
     /// In some runs failover is by hand, from a stream of its own, which leaves all other draws as they are.

@@ -55,7 +55,8 @@ impl Runner {
         let session = Session::new(&Arc::new(options.scenario()), options.seed);
         let model = Model::new(options);
         let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 20, options.family as u64));
-        let next_check = session.start() + Span::from_micros(1 + stream.below(CHECK_VERDICTS_EVERY.as_micros()));
+        let next_check =
+            session.start() + Span::from_micros(1 + stream.below(options.scale.of(CHECK_VERDICTS_EVERY).as_micros()));
         let mut runner = Self {
             session,
             model,
@@ -92,11 +93,11 @@ impl Runner {
 
     /// Lets time pass.
     pub fn go(&mut self, until: Time) -> Result<View, Failure> {
-        while self.next_check <= until.min(self.at(Time::ZERO + PHASE_ONE)) {
+        while self.next_check <= until.min(self.at(self.end_of_phase_one())) {
             self.session.advance(self.next_check);
             self.hear()?;
             verdicts::check(&self.session)?;
-            self.next_check = self.next_check + CHECK_VERDICTS_EVERY;
+            self.next_check = self.next_check + self.scaled(CHECK_VERDICTS_EVERY);
         }
         self.session.advance(until);
         self.hear()?;
@@ -182,6 +183,20 @@ impl Runner {
         Ok(is_done)
     }
 
+    /// A time that suits the default heartbeats, scaled to those of this run.
+    pub fn scaled(&self, span: Span) -> Span {
+        self.options.scale.of(span)
+    }
+
+    /// Lets a scaled time pass.
+    pub fn wait(&mut self, span: Span) -> Result<View, Failure> {
+        self.go(self.session.now() + self.scaled(span))
+    }
+
+    fn end_of_phase_one(&self) -> Time {
+        Time::ZERO + self.scaled(PHASE_ONE)
+    }
+
     fn since_start(&self) -> Time {
         Time::ZERO + self.session.now().since(self.session.start())
     }
@@ -213,7 +228,7 @@ pub fn replay(options: &Options, commands: &[TimedCommand]) -> (Option<Session>,
             runner.go(runner.at(timed.at))?;
             runner.give(timed.command.clone())?;
         }
-        runner.go(runner.at(Time::ZERO + PHASE_ONE)).map(drop)
+        runner.go(runner.at(runner.end_of_phase_one())).map(drop)
     })
 }
 
@@ -235,8 +250,10 @@ fn draw_phase_one(runner: &mut Runner, commands: &mut Vec<TimedCommand>) -> Resu
     let stream = |number: u64| Streams::new(options.seed).stream(Purpose::Chaos, (number, options.family as u64));
     let (mut stream, mut operator) = (stream(u64::MAX - 1), stream(u64::MAX - 6));
     let files: Vec<String> = FILES.iter().map(|file| (*file).to_owned()).collect();
-    let mut chaos = options.chaos.schedule(&options.settings, &files, options.seed).into_iter().peekable();
-    let end = Time::ZERO + PHASE_ONE;
+    let scaled =
+        |timed: TimedCommand| TimedCommand { at: Time::ZERO + options.scale.of(timed.at.since(Time::ZERO)), ..timed };
+    let mut chaos = options.chaos.schedule(&options.settings, &files, options.seed).into_iter().map(scaled).peekable();
+    let end = runner.end_of_phase_one();
     loop {
         let next = runner.since_start() + Span::from_micros(1 + stream.below(options.gap_most.as_micros()));
         while let Some(timed) = chaos.next_if(|timed| timed.at <= next.min(end)) {

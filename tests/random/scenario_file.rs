@@ -6,7 +6,7 @@ mod value;
 
 use std::path::{Path, PathBuf};
 
-use replicarium::session::{SCENARIO_SIZE_LIMIT_BYTES, Session};
+use replicarium::session::{RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Session, TimedCommand};
 use replicarium::sim::{Span, Time};
 use replicarium::world::Placement;
 
@@ -45,6 +45,9 @@ fn text(options: &Options, session: &Session, failure: &Failure) -> String {
     text += &comment(&format!("    {}", command(&path(options))));
     text += "# and the random run that it was made from by\n";
     text += &comment(&format!("    {}", options.repeat()));
+    if session.now() > end(session) {
+        text += "# The run is longer than a scenario may be. This file has its first hour.\n";
+    }
     text.push('\n');
     text += &scenario(options, session, failure);
     text.push('\n');
@@ -72,14 +75,19 @@ fn scenario(options: &Options, session: &Session, failure: &Failure) -> String {
         file.say_unusual("copies", placement, Placement::EveryServer, copies);
         text += &file.section("[[files]]");
     }
-    text.extend(session.commands().iter().map(|timed| commands::entry(timed, session.start())));
+    text.extend(planned(session).map(|timed| commands::entry(timed, session.start())));
     text
 }
 
-/// A little after the end of the run, so that what its last command does happens as well.
+fn planned(session: &Session) -> impl Iterator<Item = &TimedCommand> {
+    let end = end(session);
+    session.commands().iter().filter(move |timed| timed.at <= end)
+}
+
+/// A little after the end of the run, so that what its last command does happens as well, but within the limit of a scenario.
 fn end(session: &Session) -> Time {
     let length = session.now().since(session.start()).as_micros();
-    session.start() + Span::from_micros((length / ROUND_UP_TO + 1) * ROUND_UP_TO)
+    session.start() + Span::from_micros((length / ROUND_UP_TO + 1) * ROUND_UP_TO).min(RUN_LIMIT)
 }
 
 /// Each line as a comment, in which only some characters may stand.
@@ -106,7 +114,7 @@ fn end_of(story: &str, room: usize) -> String {
 mod tests {
     use std::sync::Arc;
 
-    use replicarium::session::{Scenario, TimedCommand};
+    use replicarium::session::Scenario;
 
     use super::super::options::Family;
     use super::super::run::generate;
@@ -128,9 +136,11 @@ mod tests {
             at: Time::ZERO + timed.at.since(session.start()),
             command: timed.command.clone(),
         };
-        assert_eq!(scenario.plan, session.commands().iter().map(since_start).collect::<Vec<_>>());
+        assert_eq!(scenario.plan, planned(&session).map(since_start).collect::<Vec<_>>());
 
-        session.advance(end(&session));
+        let end = end(&session);
+        session.advance(end);
+        session.seek(end);
         let (seed, until) = (scenario.seed, scenario.until);
         let mut again = Session::new(&Arc::new(scenario), seed);
         again.advance(again.start() + until);

@@ -36,12 +36,12 @@ pub fn phase_two(runner: &mut Runner) -> Result<(), Failure> {
     heal(runner, &BTreeSet::new())?;
     // Without fencing two primaries may write into one log, and nothing is promised of what comes out.
     if !runner.options.ack_terms().is_fenced {
-        runner.go(runner.session.now() + PATIENCE)?;
+        runner.wait(PATIENCE)?;
         return the_ledger_tells_the_truth(runner);
     }
     wait_until_settled(runner)?;
     // The last updates may be in all memories and not on all disks yet.
-    let view = runner.go(runner.session.now() + Span::from_millis(1_000))?;
+    let view = runner.wait(Span::from_millis(1_000))?;
     what_was_acknowledged_is_there(runner, &view)?;
     wait_until_converged(runner)?;
     the_ledger_tells_the_truth(runner)?;
@@ -57,12 +57,12 @@ pub fn phase_two(runner: &mut Runner) -> Result<(), Failure> {
 
 /// Readers may be shown an update long after it is in all logs, where applying takes a while and many wait for it.
 fn wait_until_converged(runner: &mut Runner) -> Result<(), Failure> {
-    let deadline = runner.session.now() + PATIENCE;
+    let deadline = runner.session.now() + runner.scaled(PATIENCE);
     while let Some(violation) = runner.session.check_settled().first().filter(|_| !runner.model.rotted) {
         if runner.session.now() >= deadline {
             return super::model::failure(violation.invariant.name(), violation.sentence.clone());
         }
-        runner.go(runner.session.now() + LOOK_EVERY)?;
+        runner.wait(LOOK_EVERY)?;
     }
     Ok(())
 }
@@ -88,37 +88,42 @@ pub fn heal(runner: &mut Runner, but_for: &BTreeSet<ServerId>) -> Result<(), Fai
         runner.give(Command::RestartCoordinator { node: node.id })?;
     }
     for server in view.servers.iter().filter(|server| !but_for.contains(&server.id)) {
-        let server = server.id;
+        let (server, zone) = (server.id, server.zone);
         runner.give(Command::SetDisk { server, condition: DiskCondition::default() })?;
         runner.give(Command::SkewClock { server, offset_us: 0, drift_ppm: 0 })?;
         runner.give(Command::Resume { server })?;
-        runner.give(Command::Restart { server })?;
+        let is_up = runner.give(Command::Restart { server })?;
+        let is_down = |found: &ServerView| found.id == server && found.status != ServerStatus::Up;
+        if !is_up && runner.session.view().servers.iter().any(is_down) {
+            runner.give(Command::ZoneReturn { zone })?;
+            runner.give(Command::Restart { server })?;
+        }
     }
     Ok(())
 }
 
 fn wait_until_settled(runner: &mut Runner) -> Result<(), Failure> {
-    let mut deadline = runner.session.now() + PATIENCE;
+    let mut deadline = runner.session.now() + runner.scaled(PATIENCE);
     let mut done = 0;
     // The workloads end a while after the first phase.
-    let quiet_at = runner.session.start() + Span::from_millis(6_500);
+    let quiet_at = runner.session.start() + runner.scaled(Span::from_millis(6_500));
     let (mut promote_after, mut round) = (runner.session.now(), 0);
     let mut acted = 0;
     loop {
-        let view = runner.go(runner.session.now() + LOOK_EVERY)?;
+        let view = runner.wait(LOOK_EVERY)?;
         let settled = is_settled(runner, &view);
         if settled.is_ok() && view.now >= quiet_at {
             return Ok(());
         }
         let done_now = done_by(&view);
-        if done_now > done && view.now < runner.session.start() + PATIENCE_AT_MOST {
+        if done_now > done && view.now < runner.session.start() + runner.scaled(PATIENCE_AT_MOST) {
             done = done_now;
-            deadline = view.now + PATIENCE;
+            deadline = view.now + runner.scaled(PATIENCE);
         }
         if view.now >= deadline {
             return settled;
         }
-        if acted < PATIENCES_TO_ACT.len() && view.now + PATIENCES_TO_ACT[acted] > deadline {
+        if acted < PATIENCES_TO_ACT.len() && view.now + runner.scaled(PATIENCES_TO_ACT[acted]) > deadline {
             acted += 1;
             write_anew_what_is_corrupt(runner, &view)?;
             if acted == PATIENCES_TO_ACT.len() {
@@ -126,10 +131,10 @@ fn wait_until_settled(runner: &mut Runner) -> Result<(), Failure> {
             }
         }
         if runner.options.settings.policy.control.failover == Failover::Manual
-            && view.now + Span::from_millis(37_000) > deadline
+            && view.now + runner.scaled(Span::from_millis(37_000)) > deadline
             && view.now >= promote_after
         {
-            promote_after = view.now + PROMOTE_EVERY;
+            promote_after = view.now + runner.scaled(PROMOTE_EVERY);
             promote_where_nobody_leads(runner, &view, round)?;
             round += 1;
         }
@@ -365,7 +370,7 @@ fn anyone_is_current(runner: &mut Runner) -> Result<(), Failure> {
         runner.give(Command::Write { file: file.clone(), content, placement })?;
         for _ in 0..READS_IN_A_ROUND {
             runner.give(Command::Read { file: file.clone(), from: ReadFrom::Any })?;
-            runner.go(runner.session.now() + Span::from_millis(5))?;
+            runner.wait(Span::from_millis(5))?;
         }
     }
     Ok(())
@@ -388,9 +393,9 @@ pub fn try_until_ok(runner: &mut Runner, command: &Command) -> Result<Option<Out
             let found = view.operations.iter().find(|operation| Some(operation.id) == started);
             found.filter(|operation: &&OperationView| operation.ended.is_some()).map(|found| found.outcome.clone())
         };
-        let deadline = runner.session.now() + Span::from_millis(1_000);
+        let deadline = runner.session.now() + runner.scaled(Span::from_millis(1_000));
         while outcome.is_none() && runner.session.now() < deadline {
-            let view = runner.go(runner.session.now() + Span::from_millis(50))?;
+            let view = runner.wait(Span::from_millis(50))?;
             outcome = ended(&view);
         }
         if matches!(outcome, Some(OutcomeView::Ok { .. })) {

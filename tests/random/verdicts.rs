@@ -9,15 +9,15 @@ use replicarium::check::{Acknowledged, CopyHealth, LedgerRow, Oracle as _, Verdi
 use replicarium::client::Outcome;
 use replicarium::replication::{Copy, ReadsAnywhere};
 use replicarium::session::Session;
-use replicarium::sim::{ClientId, Content, LinkQuality, NodeId, OperationId, Span, Time};
+use replicarium::sim::{ClientId, Content, LinkQuality, NodeId, OperationId, Time};
 use replicarium::world::{Command, EventKind, ReadFrom, World};
 
 use super::model::{Failure, failure};
 
 /// The name of this check.
 pub const CHECK: &str = "verdicts-match-reads";
-/// How long the first look at all files lasts. What it leaves in doubt is examined file by file.
-const FIRST_LOOK: Span = Span::from_millis(250);
+/// For how many units the first look at all files lasts. What it leaves in doubt is examined file by file.
+const FIRST_LOOK_UNITS: u64 = 5;
 /// How often clients wait for their whole timeout before a file counts as unreadable.
 const ROUNDS: usize = 3;
 
@@ -97,7 +97,7 @@ pub fn check(session: &Session) -> Result<(), Failure> {
     };
     let claims: Vec<Claim> = world.ledger().rows.into_iter().map(claim).collect();
     world.silence_clients();
-    let (mut look, until) = (world.clone(), world.now() + FIRST_LOOK);
+    let (mut look, until) = (world.clone(), world.now() + world.settings().timing().units(FIRST_LOOK_UNITS));
     let mut reads = Reads::start(&mut look, claims.iter());
     while reads.step(&mut look, until) {}
     for (place, claim) in claims.iter().enumerate() {
@@ -231,7 +231,7 @@ mod tests {
         let text = format!("{head}files = [{{ name = \"a\", text = \"one\" }}]\n{plan}");
         let scenario = Scenario::parse("verdicts.toml", &text).unwrap_or_else(|error| panic!("{error}"));
         let mut session = Session::new(&Arc::new(scenario), 1);
-        session.advance(session.start() + Span::from_millis(3_000));
+        session.advance(session.start() + replicarium::sim::Span::from_millis(3_000));
         [None, Some(mutation)].map(|mutation| {
             break_on_purpose(mutation);
             let complaint = check(&session).err().map(|failure| failure.detail);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::quoted;
-use replicarium_scenario::embedding::{Document, Problem};
+use replicarium_scenario::embedding::{Document, Problem, with_lf};
 use replicarium_scenario::{Override, Scenario};
 
 use super::allowed::{Allowed, Limits};
@@ -88,6 +88,7 @@ impl Exercise {
     }
 
     fn read(file: &str, source: &str, variant: Variant) -> Result<(Self, LessonPlan), ExerciseError> {
+        let source = &*with_lf(source);
         let (size, limit) = (source.len(), EXERCISE_SIZE_LIMIT_BYTES);
         if size > limit {
             return Err(ExerciseError::TooBig { file: file.to_owned(), size, limit });

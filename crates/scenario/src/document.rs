@@ -8,10 +8,10 @@ use serde::de::DeserializeOwned;
 use toml::Spanned;
 use toml::de::{DeArray, DeTable, DeValue};
 
-use super::encoding;
 use super::error::{Problem, ScenarioError, ScenarioPlace};
 use super::older::{modern_key, modernise, modernise_override};
 use super::reader::{self, one_line};
+use super::{encoding, line_ends};
 
 /// A setting that is made over the file's own: a key such as `protocol.acks` and a value such as `none`.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -80,7 +80,7 @@ impl<'a> Document<'a> {
         overrides: &'a [Override],
         placed: &'a [String],
     ) -> Result<Self, ScenarioError> {
-        let mut root = DeTable::parse(source).map_err(|error| {
+        let mut root = line_ends::parse(source).map_err(|error| {
             let place = error.span().map_or(ScenarioPlace::Whole, |span| line(source, span.start));
             let text = if let ScenarioPlace::Line(number) = place { source.lines().nth(number - 1) } else { None };
             let cause = text.and_then(encoding::typography).map(|cause| format!("; {cause}")).unwrap_or_default();
@@ -192,7 +192,7 @@ impl<'a> Document<'a> {
 /// Reads the text of one entry that has no time of its own, as if it were at the beginning.
 pub(super) fn read_entry<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     let mut root =
-        DeTable::parse(text).map_err(|error| format!("this is not a command: {}", one_line(error.message())))?;
+        line_ends::parse(text).map_err(|error| format!("this is not a command: {}", one_line(error.message())))?;
     let now = Spanned::new(0..0, DeValue::String(Cow::Borrowed("0 s")));
     if root.get_mut().insert(Spanned::new(0..0, Cow::Borrowed("time")), now).is_some() {
         return Err("time: an immediate command can't have a time".to_owned());
@@ -287,7 +287,7 @@ fn steps(field: &str) -> Result<Vec<Step<'_>>, String> {
 
 /// A value as TOML or, where it is none, as a text.
 fn value(placed: &str) -> Spanned<DeValue<'_>> {
-    if let Ok(table) = DeTable::parse(placed) {
+    if let Ok(table) = line_ends::parse(placed) {
         let mut table = table.into_inner();
         if let (Some(value), true) = (table.remove(KEY), table.is_empty()) {
             return value;

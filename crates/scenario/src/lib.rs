@@ -19,6 +19,7 @@ mod fields;
 mod file;
 mod latency;
 mod limits;
+mod line_ends;
 mod loose;
 mod named;
 mod older;
@@ -72,6 +73,7 @@ pub mod embedding {
     pub use crate::error::Problem;
     pub use crate::expect::ExpectForm;
     pub use crate::latency::latency_text;
+    pub use crate::line_ends::with_lf;
     pub use crate::plan::AtForm;
 }
 
@@ -148,7 +150,7 @@ impl Scenario {
     /// # Errors
     /// As [`Self::parse`]; an error of such a value names its key.
     pub fn parse_with(file_name: &str, source: &str, overrides: &[Override]) -> Result<Self, ScenarioError> {
-        file::parse(file_name, source, overrides)
+        file::parse(file_name, &line_ends::with_lf(source), overrides)
     }
 
     /// How to write its text anew, if it is written as an older version of the format had it.

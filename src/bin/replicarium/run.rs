@@ -10,7 +10,7 @@ use replicarium::report::{
     VerdictLabel, ViolationReport, figures_csv, milliseconds, span_milliseconds,
 };
 use replicarium::session::Session;
-use replicarium::sim::Span;
+use replicarium::sim::{Span, Time};
 use serde::Serialize;
 
 use crate::course::Course;
@@ -64,6 +64,9 @@ pub struct RunReport {
     /// The variation that is on.
     variation: Option<TryReport>,
     seed: u64,
+    /// When the initial files were written, from which the text counts.
+    #[serde(skip)]
+    start: Time,
     /// When the run ended, in milliseconds since the world began.
     now_ms: f64,
     /// How long it was, counted from when the opening files were written.
@@ -113,6 +116,7 @@ impl RunReport {
             title: scenario.title().to_owned(),
             variation: scenario.tried().map(TryReport::from),
             seed: session.seed(),
+            start: session.start(),
             now_ms: milliseconds(session.now()),
             ran_ms: span_milliseconds(session.now().since(session.start())),
             asked_ms: span_milliseconds(asked),
@@ -205,7 +209,9 @@ impl RunReport {
         if !self.refusals.is_empty() {
             lines.head("Refused commands");
             let shown = self.refusals.iter().take(REFUSALS_SHOWN);
-            lines.append(&table::pairs(shown.map(|event| (seconds(event.at_ms), event.sentence.clone()))));
+            lines.append(&table::pairs(
+                shown.map(|event| (value::moment(event.at_ms, self.start), event.sentence.clone())),
+            ));
             if let more @ 1.. = self.refusals.len().saturating_sub(REFUSALS_SHOWN) {
                 lines.add(format_args!("And {more} more. Use --json to list them all."));
             }
@@ -229,7 +235,11 @@ impl RunReport {
         } else {
             lines.head("Invariant violations");
             let row = |violation: &ViolationReport| {
-                vec![seconds(violation.at_ms), violation.invariant.clone(), violation.sentence.clone()]
+                vec![
+                    value::moment(violation.at_ms, self.start),
+                    violation.invariant.clone(),
+                    violation.sentence.clone(),
+                ]
             };
             lines.append(&table::table(&["at", "invariant", "problem"], self.violations.iter().map(row)));
         }

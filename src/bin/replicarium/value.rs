@@ -1,5 +1,6 @@
 //! The values of options as people write them.
 
+use replicarium::report::milliseconds;
 use replicarium::session::{RUN_LIMIT, parse_span};
 use replicarium::sim::{Span, Time};
 use replicarium::text::quoted;
@@ -38,6 +39,12 @@ pub fn seed(text: &str) -> Result<u64, String> {
 /// A length of time for people, in seconds.
 pub fn shown(span: Span) -> String {
     (Time::ZERO + span).to_string()
+}
+
+/// A time of a report as the command line prints it: measured from `start`, when the initial files were written.
+pub fn moment(at_ms: f64, start: Time) -> String {
+    let passed_ms = at_ms - milliseconds(start);
+    if passed_ms < 0.0 { "setup".to_owned() } else { format!("{:.3} s", passed_ms / 1_000.0) }
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, bail};
 use clap::Args;
-use replicarium::report::{StepReport, TroubleLabel, WhyReport, milliseconds};
+use replicarium::report::{StepReport, TroubleLabel, WhyReport};
 use replicarium::session::{CauseSearch, Remedies, Session, WhyError};
 use replicarium::sim::{Span, Time};
 use replicarium::text;
@@ -136,11 +136,7 @@ impl Explained {
         lines.leave_one_out();
         lines.add(&report.summary);
         lines.leave_one_out();
-        let clock = |at_ms: f64| {
-            let passed_ms = at_ms - milliseconds(self.start);
-            if passed_ms < 0.0 { "setup".to_owned() } else { format!("{:.3} s", passed_ms / 1_000.0) }
-        };
-        let steps = report.steps.iter().map(|step| (clock(step.at_ms), step.sentence.clone()));
+        let steps = report.steps.iter().map(|step| (value::moment(step.at_ms, self.start), step.sentence.clone()));
         lines.append(&table::pairs(steps));
         lines.leave_one_out();
         if let Some(causes) = &report.causes {

@@ -82,7 +82,10 @@ fn control(policy: &ControlPolicy) -> Fields {
     fields.say_unusual("checksums", policy.checksums, usual.checksums, yes_or_no);
     fields.say_some("read_lease", policy.read_lease.map(span));
     fields.say_unusual("heartbeat_every", policy.heartbeat_every, usual.heartbeat_every, span);
-    fields.say_unusual("detector", policy.detector, usual.detector, |found| detector(found, policy.heartbeat_every));
+    // The default detector depends on the heartbeats.
+    if (policy.detector, policy.heartbeat_every) != (usual.detector, usual.heartbeat_every) {
+        fields.say("detector", detector(policy.detector, policy.heartbeat_every));
+    }
     fields.say_some("scrub_every", policy.scrub_every.map(span));
     fields.say_unusual("repair_after", policy.repair_after, usual.repair_after, span);
     fields.say_unusual("repairs_at_once", policy.repairs_at_once, usual.repairs_at_once, number);

@@ -19,11 +19,12 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use self::directory::Directory;
+use crate::notation::PERIOD_MIN;
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Answer, ClientMessage, Copy, Request, Sibling, Version};
+use crate::replication::{Answer, ClientMessage, Copy, Request, Sibling, Timing, Version};
 use crate::sim::{ClientId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 
-/// How often a client with pending operations looks at its clock.
+/// How often a client with pending operations checks its timeouts, unless they are very short or very long.
 const TICK: Span = Span::from_millis(25);
 
 /// Whom an operation is sent to.
@@ -119,6 +120,7 @@ pub struct Client {
     settings: ClientSettings,
     directory: Directory,
     pending: BTreeMap<OperationId, Pending>,
+    tick: Span,
     ticking: bool,
 }
 
@@ -126,7 +128,13 @@ impl Client {
     /// A client that knows no primary yet, and `coordinators` nodes to ask.
     #[must_use]
     pub fn new(id: ClientId, settings: ClientSettings, coordinators: u8) -> Self {
-        Self { id, settings, directory: Directory::new(coordinators), pending: BTreeMap::new(), ticking: false }
+        let (directory, tick) = (Directory::new(coordinators), tick(&settings, TICK));
+        Self { id, settings, directory, pending: BTreeMap::new(), tick, ticking: false }
+    }
+
+    /// The same client in a cluster with this timing. With long timeouts it checks them as rarely as the coordinator does.
+    pub(crate) fn with_timing(self, timing: Timing) -> Self {
+        Self { tick: tick(&self.settings, timing.coordinator_unit().divided_by(2)), ..self }
     }
 
     /// Its id.
@@ -364,9 +372,15 @@ impl Client {
     fn keep_ticking(&mut self, effects: &mut Vec<ClientEffect>) {
         if !self.ticking && !self.pending.is_empty() {
             self.ticking = true;
-            effects.push(ClientEffect::SetTimer { after: TICK });
+            effects.push(ClientEffect::SetTimer { after: self.tick });
         }
     }
+}
+
+/// A sixth of the shorter timeout, at most `longest`. It falls below [`TICK`] only where that would be more than half of it.
+fn tick(settings: &ClientSettings, longest: Span) -> Span {
+    let timeout = settings.time_out.min(settings.attempt_time_out).max(PERIOD_MIN);
+    timeout.divided_by(6).min(longest).max(TICK.min(timeout.divided_by(2)))
 }
 
 impl Pending {

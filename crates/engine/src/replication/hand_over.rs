@@ -4,12 +4,12 @@
 //! The coordinator sets [`Membership::hands_over`]. The primary accepts no new writes from then on, and their clients retry.
 //! Once the other members have its whole log it reports `MayLeave` about itself, and the election begins.
 
-use super::{MemberReport, Membership};
-use crate::sim::{Span, Time};
+use super::{MemberReport, Membership, Timing};
+use crate::sim::Time;
 
-/// After this time the coordinator begins the election anyway. The primary then accepts writes again, because the
+/// After so many units the coordinator begins the election anyway. The primary then accepts writes again, because the
 /// coordinator may be down.
-pub(super) const HAND_OVER_TIMEOUT: Span = Span::from_millis(1_000);
+pub(super) const HAND_OVER_UNITS: u64 = 20;
 
 /// The primary's side of a hand-over.
 #[derive(Clone, Copy, Debug, Default)]
@@ -29,8 +29,8 @@ impl HandOver {
         self.reported = None;
     }
 
-    pub fn is_under_way(&self, now: Time) -> bool {
-        self.began.is_some_and(|began| now.since(began) < HAND_OVER_TIMEOUT)
+    pub fn is_under_way(&self, now: Time, timing: Timing) -> bool {
+        self.began.is_some_and(|began| now.since(began) < timing.units(HAND_OVER_UNITS))
     }
 
     /// No update is in flight any more. Returns the report that says so, unless it was just sent.

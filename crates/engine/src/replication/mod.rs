@@ -55,6 +55,7 @@ mod stored;
 #[cfg(feature = "student")]
 #[path = "../../../../examples/student/given/mod.rs"]
 pub mod student;
+mod timing;
 #[cfg(test)]
 mod toy;
 
@@ -94,3 +95,4 @@ pub use settings::{NoRemedy, NoRule, Price, Rule, SaferSetting, Settings};
 pub use status::GroupStatus;
 pub use store::{Change, Copy, Epoch, Files, Position, Revision, Revisions, Snapshot, Store, Update, Version, WriteId};
 pub use stored::Stored;
+pub use timing::Timing;

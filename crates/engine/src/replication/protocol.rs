@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use super::{
     Answer, ConsensusLog, ConsensusState, ControlPolicy, DecidedBy, Describe, Directive, Epoch, Files, Incarnation,
     MemberReport, Note, OperatorRequest, Payload, Position, Promises, Redundancy, Request, Settings, Startup, Stored,
-    Version, WriteContext, WriteOrder,
+    Timing, Version, WriteContext, WriteOrder,
 };
 use crate::sim::{Durable, FileId, NodeId, OperationId, ServerId, Span, Time};
 
@@ -264,6 +264,11 @@ pub trait Protocol: Clone + Debug + Sized {
         Span::ZERO
     }
 
+    /// [`Protocol::patience`] in a cluster with this timing, for a protocol whose timers follow it.
+    fn patience_at(settings: &Self::Settings, _timing: Timing) -> Span {
+        Self::patience(settings)
+    }
+
     /// The bytes that a record takes on the disk.
     fn record_size_bytes(record: &RecordOf<Self>) -> u64;
 
@@ -287,6 +292,9 @@ pub trait Protocol: Clone + Debug + Sized {
 
     /// The servers that stand in for members, in the order of the ring: told right after the members.
     fn on_fallbacks(&mut self, _fallbacks: &[ServerId]) {}
+
+    /// The unit for timers that have no setting of their own. It is given right after each start.
+    fn on_timing(&mut self, _timing: Timing) {}
 
     /// An operator has changed the policy, and this is how it is from now on. What follows from that comes with
     /// [`Protocol::on_policy_changed`], at once or when the server goes on.

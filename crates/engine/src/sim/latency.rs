@@ -78,6 +78,16 @@ impl Latency {
         self.distribution(false).draw(stream)
     }
 
+    /// A time that usual draws don't exceed by much. The mean would not do, because a Pareto tail may have none.
+    pub(crate) fn typical(&self) -> Span {
+        let typical = |brings_updates| match self.distribution(brings_updates) {
+            Distribution::Constant(span) | Distribution::Uniform { most: span, .. } => span,
+            Distribution::Exponential { least, mean_above } => least + mean_above,
+            Distribution::Mixture(mixture) => mixture.least + mixture.scale.max(mixture.mean_above),
+        };
+        typical(true).max(typical(false))
+    }
+
     /// The distribution for messages that bring updates, or for the rest.
     #[must_use]
     pub fn distribution(&self, brings_updates: bool) -> Distribution {

@@ -63,6 +63,14 @@ impl Span {
     pub const fn as_micros(self) -> u64 {
         self.0
     }
+
+    pub(crate) const fn times(self, factor: u64) -> Self {
+        Self(self.0.saturating_mul(factor))
+    }
+
+    pub(crate) const fn divided_by(self, divisor: u64) -> Self {
+        Self(self.0 / divisor)
+    }
 }
 
 impl Add<Span> for Time {

@@ -184,7 +184,7 @@ pub enum Command {
     },
     /// Heals every cut and every bad link.
     HealAll,
-    /// A zone loses its power: all its servers crash.
+    /// A zone loses its power: all its servers crash, and none can start there until the power is back.
     ZoneOutage {
         /// The zone.
         zone: ZoneId,

@@ -1,5 +1,6 @@
 //! The world itself: takes what is due next and lets it happen.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::budget::ContentBudget;
@@ -49,6 +50,8 @@ pub struct World {
     pub(super) log: EventLog,
     /// The servers that are to be removed once no group that elects its own leader counts them as voters.
     pub(super) leaving: Vec<ServerId>,
+    /// The zones that have lost their power. No server starts there.
+    pub(super) zones_without_power: BTreeSet<ZoneId>,
     /// The links that lose their next message.
     pub(super) pending_drops: Vec<(NodeId, NodeId)>,
 }
@@ -76,6 +79,7 @@ impl World {
             chaos_until: None,
             log: EventLog::new(),
             leaving: Vec::new(),
+            zones_without_power: BTreeSet::new(),
             pending_drops: Vec::new(),
             settings: Arc::new(settings),
         };
@@ -102,7 +106,7 @@ impl World {
             let id = CoordinatorId(number);
             let (policy, ring) = (settings.policy, settings.ring);
             let node = Coordinator::new(id, settings.coordinators, policy, ring, servers.iter().copied());
-            self.coordinators.add(id, node);
+            self.coordinators.add(id, node.with_timing(settings.timing()));
             self.network.add(NodeId::Coordinator(id), None);
         }
         self.with_coordinators(Coordinator::on_start);

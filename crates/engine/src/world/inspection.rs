@@ -98,6 +98,15 @@ impl World {
                 .is_some_and(|node| node.groups().any(|(_, membership)| !membership.joining.is_empty()))
     }
 
+    /// Whether the coordinator could name a primary, but waits for a replica that may have more of what was acknowledged.
+    #[must_use]
+    pub fn is_failover_deferred(&self) -> bool {
+        self.coordinators
+            .running()
+            .filter_map(|node| self.coordinators.get(node))
+            .any(crate::replication::Coordinator::defers_failover)
+    }
+
     /// Whether a majority of the coordinator's nodes runs, so that it can decide anything.
     #[must_use]
     pub fn has_coordinator_majority(&self) -> bool {

@@ -21,7 +21,7 @@ impl World {
         let settings = Arc::clone(&self.settings);
         for (id, client) in (1..).map(ClientId).zip(&settings.clients) {
             self.network.add(NodeId::Client(id), client.zone);
-            self.clients.add(Client::new(id, client.clone(), settings.coordinators));
+            self.clients.add(Client::new(id, client.clone(), settings.coordinators).with_timing(settings.timing()));
         }
         self.tell_clients_their_neighbours();
     }

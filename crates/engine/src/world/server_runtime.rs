@@ -51,6 +51,7 @@ impl World {
 
     fn effects_of_start(&mut self, id: ServerId, group: GroupId) -> Vec<InstanceEffect> {
         let Some(kind) = self.catalogue.protocol(group).filter(|_| self.servers.is_up(id)) else { return Vec::new() };
+        let timing = self.settings.timing();
         let (now, streams, policy, catalogue) = (self.now, self.streams, &self.settings.policy, &self.catalogue);
         self.servers.let_work(id, |server, effects| {
             let (incarnation, local) = (server.incarnation(), server.clock.reading(now));
@@ -62,6 +63,7 @@ impl World {
                     random: streams.stream(Purpose::Protocol, owner),
                     founders: catalogue.founders(group).to_vec(),
                 };
+                instance.handle(local, Input::Timing(timing), effects);
                 instance.handle(local, Input::Fallbacks(catalogue.fallbacks(group)), effects);
                 instance.handle(local, Input::Started(startup), effects);
             }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::command::Placement;
 use crate::client::ClientSettings;
-use crate::replication::{GroupPlacement, GroupSpec, Policy, PolicyChange, ProtocolKind, RingSettings};
+use crate::replication::{GroupPlacement, GroupSpec, Policy, PolicyChange, ProtocolKind, RingSettings, Timing};
 use crate::sim::{Latency, NetworkSettings, ServerId, Span, ZoneId};
 
 /// How a disk is made.
@@ -118,7 +118,20 @@ impl WorldSettings {
     /// How long the protocols in use take to do all that they do by themselves about a silent server.
     #[must_use]
     pub fn patience(&self) -> Span {
-        self.protocols_in_use().map(|protocol| protocol.patience(&self.policy)).max().unwrap_or(Span::ZERO)
+        let timing = self.timing();
+        self.protocols_in_use().map(|protocol| protocol.patience_at(&self.policy, timing)).max().unwrap_or(Span::ZERO)
+    }
+
+    /// The unit of the timers that have no setting of their own.
+    #[must_use]
+    pub fn timing(&self) -> Timing {
+        let NetworkSettings { within_zone, between_zones, outside_zones, .. } = &self.network;
+        let slowest = within_zone.typical().max(between_zones.typical()).max(outside_zones.typical());
+        let mut timing = Timing::of_heartbeats(self.policy.control.heartbeat_every);
+        timing.round_trip = slowest.times(2) + self.disk.sync_time.typical() + self.service_time;
+        timing.coordinator_round_trip = outside_zones.typical().times(2);
+        timing.client_timeout = self.clients.iter().map(|client| client.time_out).max().unwrap_or(Span::ZERO);
+        timing
     }
 
     /// A world of so many servers, each in a zone of its own, with one client and usual values for the rest.

@@ -1,5 +1,7 @@
 //! How the faults are drawn: for each kind and each owner, one after the other.
 
+use std::collections::BTreeMap;
+
 use replicarium_engine::sim::{
     ClientId, CoordinatorId, DiskCondition, Latency, LinkQuality, NodeId, Purpose, ServerId, Span, Stream, Streams,
     Time, ZoneId,
@@ -95,7 +97,26 @@ pub(super) fn draw(chaos: &Chaos, settings: &WorldSettings, files: &[String], se
             draw_for_owner(chaos, &kind, *owner, stream, &scene, &mut faults);
         }
     }
+    wait_for_power(&mut faults, &settings.servers);
     faults
+}
+
+/// A server that is due to start during an outage of its zone starts right after it. A crashed server needs no such delay,
+/// because the returning power restarts it.
+fn wait_for_power(faults: &mut [Fault], zones: &[ZoneId]) {
+    let outage = |(begin, end): &Fault| match begin.command {
+        Command::ZoneOutage { zone } => Some(((zone, begin.at), end.as_ref()?.at)),
+        _ => None,
+    };
+    let outages: BTreeMap<(ZoneId, Time), Time> = faults.iter().filter_map(outage).collect();
+    for (begin, end) in faults {
+        let (Command::Kill { server } | Command::RemoveServer { server }) = begin.command else { continue };
+        let zone = usize::from(server.0).checked_sub(1).and_then(|index| zones.get(index));
+        let (Some(&zone), Some(end)) = (zone, end) else { continue };
+        if let Some((_, &returns)) = outages.range((zone, Time::ZERO)..=(zone, end.at)).next_back() {
+            end.at = end.at.max(returns + Span::from_micros(1));
+        }
+    }
 }
 
 fn draw_for_owner(

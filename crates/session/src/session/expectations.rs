@@ -216,7 +216,7 @@ fn examine_consistency(session: &Session, file: Option<&str>, level: Level, hold
 }
 
 fn examine_availability(session: &Session, least_hundredths: u32) -> (bool, Fact) {
-    let (ok, ended) = ended_operations(session.events());
+    let (ok, ended) = ended_operations(measured_events(session));
     let share = (ok * 10_000).checked_div(ended).unwrap_or(10_000);
     let found = u32::try_from(share).unwrap_or(0);
     let noun = if ended == 1 { "operation" } else { "operations" };
@@ -231,25 +231,41 @@ fn examine_latency(
     least: Option<Span>,
     most: Option<Span>,
 ) -> (bool, Fact) {
-    let mut latencies = latencies(session.events(), kind);
+    let mut latencies = latencies(measured_events(session), kind);
     latencies.sort_unstable();
     let rank = (latencies.len() * percentile).div_ceil(100).max(1) - 1;
     let found = latencies.get(rank).copied();
     (found.is_some_and(|found| is_within(found, least, most)), text::latency(kind, percentile, found, latencies.len()))
 }
 
-/// How many operations were told ok and got what they asked for, and how many ended at all.
+/// The events that the metrics see. The writes of the initial files are not among them.
+fn measured_events(session: &Session) -> EventList<'_> {
+    session.events().skip(session.opening_events)
+}
+
+/// Of the operations that start in these events, how many got what they asked for, and how many ended at all.
 fn ended_operations(events: EventList<'_>) -> (u64, u64) {
+    let mut started: BTreeSet<OperationId> = BTreeSet::new();
     let (mut ok, mut ended) = (0, 0);
     for event in events {
-        let is_ok = match &event.kind {
-            EventKind::OperationDone { .. } | EventKind::OperationServed { .. } => true,
-            EventKind::OperationFound { version, corrupt, .. } => version.is_some() && !corrupt,
-            EventKind::OperationRefused { .. } | EventKind::OperationUnknown { .. } => false,
+        let (operation, is_ok) = match &event.kind {
+            EventKind::OperationStarted { operation, .. } => {
+                started.insert(*operation);
+                continue;
+            }
+            EventKind::OperationDone { operation, .. } | EventKind::OperationServed { operation, .. } => {
+                (operation, true)
+            }
+            EventKind::OperationFound { operation, version, corrupt, .. } => (operation, version.is_some() && !corrupt),
+            EventKind::OperationRefused { operation, .. } | EventKind::OperationUnknown { operation, .. } => {
+                (operation, false)
+            }
             _ => continue,
         };
-        ended += 1;
-        ok += u64::from(is_ok);
+        if started.remove(operation) {
+            ended += 1;
+            ok += u64::from(is_ok);
+        }
     }
     (ok, ended)
 }

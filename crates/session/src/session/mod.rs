@@ -91,6 +91,8 @@ pub struct Session {
     pub(crate) events: Events,
     saved: SavedWorlds,
     start: Time,
+    /// How many events belong to the opening.
+    opening_events: usize,
     end: Time,
     recording: Recording,
 }
@@ -99,6 +101,7 @@ impl Session {
     /// The learner enters a world into which the opening files are written.
     fn enter(scenario: Arc<Scenario>, seed: u64, mut world: World, mut observer: Observer) -> Self {
         let mut events = Events::default();
+        let opening_events = world.fresh_events().len();
         events.happen(world.take_events());
         observer.on_taken();
         observer.begin_to_measure(&world);
@@ -127,6 +130,7 @@ impl Session {
             events,
             saved,
             start,
+            opening_events,
             end: start,
             recording: Recording::default(),
         };

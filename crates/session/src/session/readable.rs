@@ -9,7 +9,7 @@ use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::{Command, ReadFrom, World};
 
 use super::Session;
-use super::patience::{PATIENCE_LIMIT, patience};
+use super::patience::{patience, patience_limit};
 
 /// How often a read that failed is tried again.
 const ATTEMPTS: usize = 3;
@@ -98,7 +98,7 @@ fn read<'a>(world: &mut World, claims: &[&'a Claim]) -> Vec<(&'a Claim, ReadFind
             Err(_) => wrong.push((*claim, ReadFinding::NoAnswer)),
         }
     }
-    let until = world.now() + patience(world.settings().clients.first()).min(PATIENCE_LIMIT);
+    let until = world.now() + patience(world.settings().clients.first()).min(patience_limit(world));
     while !open.is_empty() && world.now() <= until && world.next_at().is_some() {
         world.step();
         world.drop_events();

@@ -41,6 +41,7 @@ impl Session {
             events: Events::default(),
             saved: SavedWorlds::for_cluster(self.scenario.settings.servers.len()),
             start: self.start,
+            opening_events: self.opening_events,
             end: self.end,
         };
         Visit { there, to, stride: Stride::default() }

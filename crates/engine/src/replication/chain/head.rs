@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Chain, ChainOut, DROP_AFTER, Fact, Link, Message, Passed, Query, RESEND_AFTER, Route, Then};
+use super::{Chain, ChainOut, DROP_UNITS, Fact, Link, Message, Passed, Query, RESEND_UNITS, Route, Then};
 use crate::replication::hand_over::HandOver;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair as _;
@@ -181,7 +181,7 @@ impl Chain {
         if let Some((index, version)) = known {
             out.note(Note::Repeated { file, operation });
             head.repeated.push(Repeated { client, operation, version, index });
-        } else if head.hand_over.is_under_way(now) {
+        } else if head.hand_over.is_under_way(now, self.timing) {
             out.answer(client, operation, Answer::NotPrimary);
         } else {
             head.queue.push(asked);
@@ -210,7 +210,9 @@ impl Chain {
 
     /// A head that is being removed is ready once the tail has acknowledged its whole log.
     fn offer_hand_over(&mut self, now: Time, out: &mut ChainOut) {
-        let Some(head) = self.head.as_mut().filter(|head| head.hand_over.is_under_way(now)) else { return };
+        let Some(head) = self.head.as_mut().filter(|head| head.hand_over.is_under_way(now, self.timing)) else {
+            return;
+        };
         if self.settled_index >= self.store.last().index
             && let Some(report) = head.hand_over.ready(&self.membership)
         {
@@ -329,8 +331,8 @@ impl Chain {
         let Some(head) = &mut self.head else { return };
         head.hand_over.on_tick();
         let is_open = self.settled_index < self.synced_index || head.learner.is_some() || head.entering.is_some();
-        let is_due = now.since(head.asked) >= RESEND_AFTER;
-        let learner = head.learner.filter(|_| now.since(head.learner_heard) >= DROP_AFTER + DROP_AFTER);
+        let is_due = now.since(head.asked) >= self.timing.units(RESEND_UNITS);
+        let learner = head.learner.filter(|_| now.since(head.learner_heard) >= self.timing.units(2 * DROP_UNITS));
         let parts = !self.membership.leaving.is_empty() || !self.membership.departed.is_empty();
         self.report_entering(out);
         self.offer_hand_over(now, out);

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use super::{CaughtUp, Chain, ChainOut, DROP_AFTER, Message, Passed, Query, RESEND_AFTER, Route, Then, WaitingQuery};
+use super::{CaughtUp, Chain, ChainOut, DROP_UNITS, Message, Passed, Query, RESEND_UNITS, Route, Then, WaitingQuery};
 use crate::replication::log_disk::LogRecord;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair as _;
 use crate::replication::{Answer, Epoch, Note, Position, Snapshot, Update};
-use crate::sim::{FileId, ServerId, Span, Time};
+use crate::sim::{FileId, ServerId, Time};
 
 impl Chain {
     /// Follows the head of this epoch, and takes its place on this route; says whether it may.
@@ -252,7 +252,7 @@ impl Chain {
                 }
                 None => sent.after_index.is_none(),
             };
-            sent.server == from && has_all && now.since(sent.at) < RESEND_AFTER
+            sent.server == from && has_all && now.since(sent.at) < self.timing.units(RESEND_UNITS)
         };
         if self.caught_up.is_some_and(is_under_way) {
             return;
@@ -405,7 +405,7 @@ impl Chain {
             return;
         }
         let (epoch, silence) = (self.epoch, now.since(self.next_heard));
-        if silence >= DROP_AFTER {
+        if silence >= self.timing.units(DROP_UNITS) {
             if self.route.head() == Some(me) {
                 self.on_silent(now, me, out);
             } else {
@@ -413,7 +413,7 @@ impl Chain {
             }
         }
         // There is time for several, since one may be lost.
-        if let Some(next) = self.route.after(me).filter(|_| silence >= Span::from_micros(DROP_AFTER.as_micros() / 2)) {
+        if let Some(next) = self.route.after(me).filter(|_| silence >= self.timing.units(DROP_UNITS / 2)) {
             out.send(next, Message::Ping { epoch });
         }
     }

@@ -61,17 +61,18 @@ use super::log_disk::{LogDisk, LogRecord};
 use super::mutation::{Mutation, broken};
 use super::{
     AckTerms, AfterSync, Answer, AskedChange, ControlPolicy, Directive, Epoch, Files, Identity, Keeps, MemberReport,
-    Membership, Note, Out, Position, Promises, Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Store, Update,
+    Membership, Note, Out, Position, Promises, Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Store, Timing,
+    Update,
 };
 use crate::replication::rot_repair::RotRepair as _;
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Span, Time};
 
-/// The head asks again for what was not acknowledged for this long.
-const RESEND_AFTER: Span = Span::from_millis(150);
-/// A member gives up on the next one if it says nothing for this long.
-const DROP_AFTER: Span = Span::from_millis(400);
-/// A read that waits for longer has no client any more.
-const QUERY_LIMIT: Span = Span::from_millis(5_000);
+/// The head asks again for what was not acknowledged for so many units.
+const RESEND_UNITS: u64 = 3;
+/// A member gives up on the next one if it says nothing for so many units.
+const DROP_UNITS: u64 = 8;
+/// A read is forgotten after so many units, unless a client may still wait for it.
+const QUERY_UNITS: u64 = 100;
 /// How many updates a log keeps at least; a server that lags further gets a full copy.
 const LOG_LIMIT: usize = 64;
 
@@ -114,6 +115,7 @@ struct CaughtUp {
 #[derive(Clone, Debug)]
 pub struct Chain {
     identity: Identity<Settings>,
+    timing: Timing,
     epoch: Epoch,
     membership: Arc<Membership>,
     /// The newest membership by which it was sent something.
@@ -239,8 +241,12 @@ impl Protocol for Chain {
         settings.rows(control)
     }
 
-    fn patience(_: &Settings) -> Span {
-        DROP_AFTER + RESEND_AFTER
+    fn patience(settings: &Settings) -> Span {
+        Self::patience_at(settings, Timing::of_heartbeats(ControlPolicy::default().heartbeat_every))
+    }
+
+    fn patience_at(_: &Settings, timing: Timing) -> Span {
+        timing.units(DROP_UNITS + RESEND_UNITS)
     }
 
     fn record_size_bytes(record: &LogRecord) -> u64 {
@@ -253,6 +259,7 @@ impl Protocol for Chain {
             out.set_timer(every, Scrub);
         }
         Self {
+            timing: Timing::of_heartbeats(identity.control.heartbeat_every),
             identity,
             epoch: disk.epoch,
             membership: Arc::default(),
@@ -377,12 +384,17 @@ impl Protocol for Chain {
         }
     }
 
+    fn on_timing(&mut self, timing: Timing) {
+        self.timing = timing;
+    }
+
     fn on_tick(&mut self, now: Time, out: &mut ChainOut) {
         if self.head.is_none() && self.membership.primary == Some(self.identity.server) {
             // Deposed for an epoch that never began: whoever looked for its head has forgotten it.
             out.report(MemberReport::Refused { current: self.epoch });
         }
-        self.queries.retain(|waiting| now.since(waiting.since) < QUERY_LIMIT);
+        let limit = self.timing.units(QUERY_UNITS).max(self.timing.client_timeout);
+        self.queries.retain(|waiting| now.since(waiting.since) < limit);
         self.watch_next(now, out);
         self.watch_chain(now, out);
     }

@@ -3,7 +3,7 @@
 use super::configuration::Configuration;
 use super::failure_detection::FailureDetection;
 use super::placement::Placer;
-use crate::replication::{Acks, ControlPolicy, Failover, GroupSpec, Incarnation};
+use crate::replication::{Acks, ControlPolicy, Failover, GroupPlacement, GroupSpec, Incarnation};
 use crate::sim::{GroupId, ServerId, Time};
 
 /// The cluster at one moment, as the leading node knows it: its rules, who is heard, and who should be in which group.
@@ -43,6 +43,11 @@ impl<'a> Cluster<'a> {
     /// Whether the members of a group keep files.
     pub fn keeps_files(self, group: GroupId) -> bool {
         self.configuration.groups.get(&group).is_some_and(GroupSpec::keeps_files)
+    }
+
+    /// Whether the ring places a group.
+    pub fn is_on_ring(self, group: GroupId) -> bool {
+        self.configuration.groups.get(&group).is_some_and(|spec| matches!(spec.placement, GroupPlacement::Ring { .. }))
     }
 
     /// The servers that should be members of a group.

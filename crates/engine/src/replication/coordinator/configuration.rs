@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::replication::{Acks, GroupSpec, Policy, ReadsForward, RingSettings};
+use crate::replication::{AckWhen, Acks, GroupSpec, Policy, ReadsForward, RingSettings, Timing};
 use crate::sim::{GroupId, ServerId, ZoneId};
 
 /// What the coordinator is told about a server by those who run the cluster.
@@ -17,6 +17,7 @@ pub(super) struct ServerPlace {
 #[derive(Clone, Debug)]
 pub(super) struct Configuration {
     pub(super) policy: Policy,
+    pub(super) timing: Timing,
     pub(super) ring: RingSettings,
     pub(super) servers: BTreeMap<ServerId, ServerPlace>,
     pub(super) groups: BTreeMap<GroupId, GroupSpec>,
@@ -26,6 +27,14 @@ impl Configuration {
     /// How many replicas acknowledge what is acknowledged in a group, and so who may have it.
     pub(super) fn acks(&self, group: GroupId) -> Acks {
         self.groups.get(&group).map_or(Acks::All, |spec| spec.protocol.promises(&self.policy).acks.by)
+    }
+
+    /// Whether an in-sync replica may have an acknowledged update that the promises of the others don't reveal.
+    pub(super) fn acknowledges_early(&self, group: GroupId) -> bool {
+        self.groups.get(&group).filter(|spec| spec.keeps_files()).is_some_and(|spec| {
+            let terms = spec.protocol.promises(&self.policy).acks;
+            terms.by == Acks::None || terms.when < AckWhen::OnDisk || terms.may_go_async
+        })
     }
 
     /// Whether clients read from the tail of a group, and not from its primary.

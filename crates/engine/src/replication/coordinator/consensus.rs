@@ -13,16 +13,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::CoordinatorOut;
+use crate::replication::timing::DEFAULT_UNIT;
 use crate::replication::{ConsensusMessage, ControlMessage, Decisions};
 use crate::sim::{CoordinatorId, NodeId, Span, Time, mixed};
 
-/// A node that hears no leader for this long wants to lead, up to twice as long: how much longer is another draw for each
+/// A node that hears no leader for so many units wants to lead, up to twice as long: how much longer is another draw for each
 /// node and term, so that they don't split the votes for ever (Raft, §3.4).
-const LEADER_SILENT_AFTER: Span = Span::from_millis(200);
+const LEADER_SILENT_UNITS: u64 = 4;
 
-/// A leader that a majority has confirmed within this time is still the only one: the others hear it, and
-/// don't vote for anyone else before [`LEADER_SILENT_AFTER`].
-const CONFIRMED_FOR: Span = Span::from_millis(150);
+/// A leader that a majority has confirmed within so many units is still the only one: the others hear it, and
+/// don't vote for anyone else before [`LEADER_SILENT_UNITS`].
+const CONFIRMED_UNITS: u64 = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum NodeRole {
@@ -41,6 +42,8 @@ enum NodeRole {
 pub(super) struct Consensus {
     id: CoordinatorId,
     node_count: u8,
+    /// The unit of its timers.
+    pub(super) unit: Span,
     /// Durable: the highest term, whom it voted for in it, the last accepted decision and the term of it.
     term: u64,
     voted_for: Option<CoordinatorId>,
@@ -60,6 +63,7 @@ impl Consensus {
         Self {
             id,
             node_count: node_count.max(1),
+            unit: DEFAULT_UNIT,
             term: 0,
             voted_for: None,
             accepted_term: 0,
@@ -92,7 +96,8 @@ impl Consensus {
     /// Whether no other node can lead at this moment.
     pub(super) fn is_confirmed(&self, now: Time) -> bool {
         let NodeRole::Leader { accepted_by } = &self.role else { return false };
-        let fresh = accepted_by.values().filter(|(_, heard)| now.since(*heard) <= CONFIRMED_FOR).count();
+        let fresh =
+            accepted_by.values().filter(|(_, heard)| now.since(*heard) <= self.unit.times(CONFIRMED_UNITS)).count();
         1 + fresh > usize::from(self.node_count) / 2
     }
 
@@ -140,7 +145,7 @@ impl Consensus {
         | ConsensusMessage::Accepted { term, .. }
         | ConsensusMessage::Outdated { term }) = message;
         // A node that has cut itself off must not depose a leader that all others hear (Raft, §4.2.3).
-        let hears_leader = now.since(self.heard_leader) < LEADER_SILENT_AFTER || self.leads();
+        let hears_leader = now.since(self.heard_leader) < self.unit.times(LEADER_SILENT_UNITS) || self.leads();
         if matches!(message, ConsensusMessage::RequestVote { .. }) && self.knows_leader && hears_leader {
             return false;
         }
@@ -203,7 +208,7 @@ impl Consensus {
     /// How long the node waits for a leader in this term.
     fn election_time_out(&self) -> Span {
         let draw = mixed((self.term << 8) | u64::from(self.id.0));
-        let least = LEADER_SILENT_AFTER.as_micros();
+        let least = self.unit.times(LEADER_SILENT_UNITS).as_micros().max(1);
         Span::from_micros(least + draw % least)
     }
 
@@ -298,7 +303,7 @@ mod tests {
         assert!(consensus.is_confirmed(now) && !consensus.knows_all(now), "decision 1 is on no other disk yet");
         hears(&mut consensus, now, 1);
         assert!(consensus.knows_all(now));
-        let later = now + CONFIRMED_FOR + Span::from_millis(1);
+        let later = now + DEFAULT_UNIT.times(CONFIRMED_UNITS) + Span::from_millis(1);
         assert!(!consensus.knows_all(later), "another node may lead by now");
     }
 }

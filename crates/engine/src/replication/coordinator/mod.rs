@@ -42,7 +42,7 @@ use self::manager::{LeaseRequest, Manager};
 use self::membership_index::MembershipIndex;
 use super::{
     ClientMessage, ControlMessage, Decisions, Directive, Epoch, Failover, GroupSpec, Incarnation, Membership, Policy,
-    RingSettings,
+    RingSettings, Timing,
 };
 use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time, ZoneId};
 
@@ -123,8 +123,9 @@ impl Coordinator {
     ) -> Self {
         let servers =
             servers.into_iter().map(|(server, zone)| (server, ServerPlace { zone, draining: false })).collect();
-        let configuration = Configuration { policy, ring, servers, groups: BTreeMap::new() };
-        Self {
+        let timing = Timing::of_heartbeats(policy.control.heartbeat_every);
+        let configuration = Configuration { policy, timing, ring, servers, groups: BTreeMap::new() };
+        let node = Self {
             configuration,
             consensus: Consensus::new(id, node_count),
             controller: None,
@@ -132,7 +133,20 @@ impl Coordinator {
             told: Arc::default(),
             published: Arc::default(),
             askers: BTreeMap::new(),
-        }
+        };
+        node.with_timing(timing)
+    }
+
+    /// The same node, with timers that also allow for the cluster's links and disks.
+    pub(crate) fn with_timing(mut self, timing: Timing) -> Self {
+        self.configuration.timing = timing;
+        self.consensus.unit = timing.coordinator_unit();
+        self
+    }
+
+    /// Whether it could name a primary, but waits for a replica that may have more of what was acknowledged.
+    pub(crate) fn defers_failover(&self) -> bool {
+        self.controller.as_ref().is_some_and(|controller| controller.manager().defers_failover())
     }
 
     /// The last decision about a group that this node knows to be made for good.

@@ -3,10 +3,10 @@
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, MapAccess};
 
-use super::{ControlPolicy, Failover};
+use super::{ControlPolicy, DEFAULT_TIMEOUT, Failover};
 use crate::notation::{AtLeastOne, Delay, Hundredths, Period, PeriodOrNever, Table, Value, alone, exact, table, words};
-use crate::replication::Detector;
 use crate::replication::settings::timed;
+use crate::replication::{Detector, Timing};
 use crate::sim::Span;
 
 words!(
@@ -134,6 +134,8 @@ table!(ControlPolicy {
 pub struct ControlForm {
     policy: ControlPolicy,
     detector: Option<DetectorForm>,
+    /// The detector of the policy that the form was made from.
+    inherited: Option<Detector>,
 }
 
 /// The name of the setting that depends on another.
@@ -144,13 +146,15 @@ impl ControlForm {
     #[must_use]
     pub fn policy(&self) -> ControlPolicy {
         let detector = self.detector.map(|form| form.detector(self.policy.heartbeat_every));
-        ControlPolicy { detector: detector.unwrap_or(self.policy.detector), ..self.policy }
+        let default =
+            Detector::TimeOut { after: Timing::of_heartbeats(self.policy.heartbeat_every).stretch(DEFAULT_TIMEOUT) };
+        ControlPolicy { detector: detector.or(self.inherited).unwrap_or(default), ..self.policy }
     }
 }
 
 impl From<ControlPolicy> for ControlForm {
     fn from(policy: ControlPolicy) -> Self {
-        Self { policy, detector: None }
+        Self { policy, detector: None, inherited: Some(policy.detector) }
     }
 }
 
@@ -176,8 +180,8 @@ impl Table for ControlForm {
         #[derive(schemars::JsonSchema)]
         #[expect(dead_code, reason = "only its schema is wanted")]
         struct Written {
-            /// How the coordinator detects a failed server: `{ time_out = "160 ms" }` (the default) or
-            /// `{ phi = { threshold = 8 } }`.
+            /// How the coordinator detects a failed server: `{ time_out = "160 ms" }` or
+            /// `{ phi = { threshold = 8 } }`. The default is a timeout of 3.2 heartbeat intervals, and at least 160 ms.
             detector: Option<DetectorForm>,
         }
 

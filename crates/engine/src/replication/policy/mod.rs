@@ -11,7 +11,11 @@ pub use form::ControlForm;
 pub use remedy::ControlRemedy;
 
 use super::Detector;
+use super::timing::DEFAULT_UNIT;
 use crate::sim::Span;
+
+/// The failure detector's timeout with the default heartbeats.
+const DEFAULT_TIMEOUT: Span = Span::from_millis(160);
 
 /// Who names a new primary when the old one is suspected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,8 +58,8 @@ impl Default for ControlPolicy {
             failover: Failover::Automatic,
             checksums: true,
             read_lease: None,
-            heartbeat_every: Span::from_millis(50),
-            detector: Detector::TimeOut { after: Span::from_millis(160) },
+            heartbeat_every: DEFAULT_UNIT,
+            detector: Detector::TimeOut { after: DEFAULT_TIMEOUT },
             scrub_every: None,
             repair_after: Span::from_millis(1_000),
             repairs_at_once: 2,

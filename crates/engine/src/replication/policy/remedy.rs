@@ -1,12 +1,14 @@
 //! Which of the rules may save a file if they are others.
 
 use super::{ControlPolicy, Failover};
+use crate::replication::Timing;
 use crate::replication::settings::{Price, SaferSetting};
 use crate::sim::Span;
 
 /// How often a server checks a copy where a remedy turns scrubbing on.
 const SCRUB_EVERY: Span = Span::from_millis(100);
-/// How long a primary may answer reads where a remedy turns leases on.
+/// How long a primary may answer reads where a remedy turns leases on. Slower heartbeats renew it less often, so it
+/// grows with them.
 const READ_LEASE: Span = Span::from_millis(200);
 
 /// A rule that may save a file.
@@ -46,7 +48,9 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
             Self::Checksums => policy.checksums = true,
             Self::AutomaticFailover => policy.failover = Failover::Automatic,
             Self::Scrub => policy.scrub_every = Some(SCRUB_EVERY),
-            Self::ReadLease => policy.read_lease = Some(READ_LEASE),
+            Self::ReadLease => {
+                policy.read_lease = Some(Timing::of_heartbeats(policy.heartbeat_every).stretch(READ_LEASE))
+            }
             Self::CleanElection => policy.unclean_election = false,
         }
     }
@@ -84,7 +88,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
             Self::Checksums => "verify the checksum on each read".to_owned(),
             Self::AutomaticFailover => "turn on automatic failover".to_owned(),
             Self::Scrub => format!("scrub one copy every {} ms", SCRUB_EVERY.as_micros() / 1_000),
-            Self::ReadLease => format!("give primaries a read lease of {} ms", READ_LEASE.as_micros() / 1_000),
+            Self::ReadLease => "give primaries a read lease".to_owned(),
             Self::CleanElection => "turn unclean election off".to_owned(),
         }
     }

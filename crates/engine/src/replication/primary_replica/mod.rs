@@ -46,6 +46,7 @@ mod rule;
 mod settings;
 mod sound;
 mod stream;
+mod timeouts;
 
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair as _;
@@ -59,12 +60,13 @@ pub use rule::SettingChange;
 pub use settings::{Settings, WhenShort};
 
 use primary::Leadership;
+use timeouts::Trigger;
 
 use super::log_disk::{LogDisk, LogRecord};
 use super::{
     AckWhen, Acks, AfterSync, Answer, AskedChange, ControlPolicy, Directive, Epoch, Files, Identity, Keeps,
     MemberReport, Membership, Note, Out, Promises, Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Store,
-    Update,
+    Timing, Update,
 };
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Span, Time};
 
@@ -75,6 +77,8 @@ pub enum Timer {
     Applied,
     /// It is time to check one copy for rot.
     Scrub,
+    /// It is time to check the primary's timeouts.
+    Timeouts,
 }
 
 /// The primary that sent an update, and its epoch.
@@ -114,6 +118,8 @@ struct Unapplied {
 #[derive(Clone, Debug)]
 pub struct PrimaryReplica {
     identity: Identity<Settings>,
+    timing: Timing,
+    has_timeout_timer: bool,
     epoch: Epoch,
     membership: Arc<Membership>,
     store: Store,
@@ -317,6 +323,8 @@ impl Protocol for PrimaryReplica {
             out.set_timer(every, Timer::Scrub);
         }
         Self {
+            timing: Timing::of_heartbeats(identity.control.heartbeat_every),
+            has_timeout_timer: false,
             identity,
             epoch: disk.epoch,
             membership: Arc::default(),
@@ -398,6 +406,7 @@ impl Protocol for PrimaryReplica {
                 }
             }
         }
+        self.set_timeout_timer(now, out);
     }
 
     fn on_directive(&mut self, now: Time, from: NodeId, directive: Directive, out: &mut RecordOut) {
@@ -409,6 +418,7 @@ impl Protocol for PrimaryReplica {
             }
             Directive::Prepare { .. } => out.report(MemberReport::Refused { current: self.epoch }),
         }
+        self.set_timeout_timer(now, out);
     }
 
     fn on_client(&mut self, now: Time, client: NodeId, operation: OperationId, request: Request, out: &mut RecordOut) {
@@ -425,9 +435,14 @@ impl Protocol for PrimaryReplica {
             Request::Change { .. } if !self.is_primary() => refuse(Answer::NotPrimary, out),
             Request::Change { file, change, write } => {
                 self.on_change(now, AskedChange { client, write, file, change }, out);
+                self.set_timeout_timer(now, out);
             }
             Request::Call => refuse(Answer::NotPrimary, out),
         }
+    }
+
+    fn on_timing(&mut self, timing: Timing) {
+        self.timing = timing;
     }
 
     fn on_tick(&mut self, now: Time, out: &mut RecordOut) {
@@ -435,8 +450,7 @@ impl Protocol for PrimaryReplica {
             // Deposed for an epoch that never began: whoever looked for its primary has forgotten it.
             out.report(MemberReport::Refused { current: self.epoch });
         }
-        self.watch_peers(now, out);
-        self.watch_clients(now, out);
+        self.check_timeouts(now, Trigger::Heartbeat, out);
     }
 
     fn on_policy_changed(&mut self, now: Time, out: &mut RecordOut) {
@@ -444,11 +458,16 @@ impl Protocol for PrimaryReplica {
             out.set_timer(every, Timer::Scrub);
         }
         self.act_on_policy(now, out);
+        self.set_timeout_timer(now, out);
     }
 
-    fn on_timer(&mut self, _: Time, timer: Timer, out: &mut RecordOut) {
+    fn on_timer(&mut self, now: Time, timer: Timer, out: &mut RecordOut) {
         match timer {
             Timer::Applied => self.apply_next(out),
+            Timer::Timeouts => {
+                self.has_timeout_timer = false;
+                self.check_timeouts(now, Trigger::Timer, out);
+            }
             Timer::Scrub => {
                 if let Some(every) = self.scrubber.go_on(&self.identity.control) {
                     self.scrub_next(out);
@@ -464,6 +483,7 @@ impl Protocol for PrimaryReplica {
             self.perform(then, out);
         }
         self.advance(now, out);
+        self.set_timeout_timer(now, out);
     }
 
     fn on_lease(&mut self, clock: Time) {

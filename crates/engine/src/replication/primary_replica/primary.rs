@@ -128,7 +128,7 @@ impl PrimaryReplica {
             }
             return;
         }
-        if leadership.hand_over.is_under_way(now) {
+        if leadership.hand_over.is_under_way(now, self.timing) {
             out.answer(client, operation, Answer::NotPrimary);
             return;
         }
@@ -194,7 +194,10 @@ impl PrimaryReplica {
 
     /// A primary that is being removed is ready once its clients have their answers and its replicas have its whole log.
     pub(super) fn offer_hand_over(&mut self, now: Time, out: &mut RecordOut) {
-        let Some(leadership) = self.leadership.as_mut().filter(|one| one.hand_over.is_under_way(now)) else { return };
+        let Some(leadership) = self.leadership.as_mut().filter(|one| one.hand_over.is_under_way(now, self.timing))
+        else {
+            return;
+        };
         let last_index = self.store.last().index;
         let lags = |peer: &Peer| peer.standing.counts() && !peer.is_silent && peer.matched_index < last_index;
         let is_idle = leadership.under_way.is_empty() && leadership.repeated.is_empty() && leadership.queue.is_empty();

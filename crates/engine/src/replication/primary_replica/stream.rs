@@ -3,6 +3,7 @@
 use core::ops::Bound;
 
 use super::peer::{Flow, Peer, Standing};
+use super::timeouts::Trigger;
 use super::{Fact, Message, PrimaryReplica, RecordOut};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair as _;
@@ -273,7 +274,8 @@ impl PrimaryReplica {
     }
 
     /// Sends again what got no answer, and gives up on in-sync servers that are silent for too long.
-    pub(super) fn watch_peers(&mut self, now: Time, out: &mut RecordOut) {
+    pub(super) fn watch_peers(&mut self, now: Time, trigger: Trigger, out: &mut RecordOut) {
+        let (is_heartbeat, has_rare_heartbeats) = (trigger == Trigger::Heartbeat, self.timeout_interval().is_some());
         let settings = self.identity.settings;
         let (epoch, membership) = (self.epoch, self.membership.number);
         if self.leadership.is_some() && !self.membership.leaving.is_empty() {
@@ -287,11 +289,15 @@ impl PrimaryReplica {
         // There is time for several, since one may be lost.
         let ping_after = Span::from_micros(settings.drop_after.as_micros() / 2);
         for (server, peer) in &mut leadership.peers {
-            if peer.standing != Standing::Joining && peer.owes_nothing() && now.since(peer.heard) >= ping_after {
-                peer.silent_since = Some(peer.heard);
+            let is_idle = peer.standing != Standing::Joining && peer.owes_nothing();
+            if is_idle && now.since(peer.heard) >= ping_after && (is_heartbeat || peer.silent_since.is_some()) {
+                // Between rare heartbeats nobody has asked it anything, so its silence counts from the first ping.
+                peer.silent_since =
+                    if has_rare_heartbeats { peer.silent_since.or(Some(now)) } else { Some(peer.heard) };
                 out.send(*server, Message::Ping { epoch });
             }
             if peer.standing == Standing::Entering
+                && is_heartbeat
                 && let Some(incarnation) = peer.incarnation
             {
                 out.report(MemberReport::CaughtUp { epoch, membership, replica: *server, incarnation });

@@ -1,7 +1,9 @@
 //! What a protocol on a server is told, and what it asks of the world.
 
 use super::{PeerMessage, ProtocolFact, ProtocolTimer};
-use crate::replication::{Answer, Directive, MemberReport, Note, OperatorRequest, Request, Startup, WriteContext};
+use crate::replication::{
+    Answer, Directive, MemberReport, Note, OperatorRequest, Request, Startup, Timing, WriteContext,
+};
 use crate::sim::{NodeId, OperationId, ServerId, Span, Time};
 
 /// What a protocol is told.
@@ -66,6 +68,8 @@ pub enum Input<'a> {
     },
     /// These servers stand in for members that don't answer.
     Fallbacks(&'a [ServerId]),
+    /// The unit for timers that have no setting of their own.
+    Timing(Timing),
 }
 
 /// What a protocol asks of the world.

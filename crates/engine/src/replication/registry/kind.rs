@@ -205,8 +205,12 @@ macro_rules! kinds {
             /// How long the members of such a group take to do all that they do by themselves about a silent server.
             #[must_use]
             pub fn patience(self, policy: &Policy) -> Span {
+                self.patience_at(policy, crate::replication::Timing::of_heartbeats(policy.control.heartbeat_every))
+            }
+
+            pub(crate) fn patience_at(self, policy: &Policy, timing: crate::replication::Timing) -> Span {
                 match self {
-                    $($(#[$on])* Self::$name(_) => $name::patience(&policy.$field)),+
+                    $($(#[$on])* Self::$name(_) => $name::patience_at(&policy.$field, timing)),+
                 }
             }
 

@@ -64,6 +64,7 @@ impl<P: Registered> Member<P> {
                 state.on_causal_client(now, from, operation, request, context, &mut out);
             }
             Input::Fallbacks(fallbacks) => state.on_fallbacks(fallbacks),
+            Input::Timing(timing) => state.on_timing(timing),
             Input::Started(startup) => state.on_started(now, startup, &mut out),
             Input::Operator(request) => state.on_operator(now, request, &mut out),
             Input::Tick => state.on_tick(now, &mut out),

@@ -236,11 +236,7 @@ fn what_would_be_safer_is_offered_from_the_cheapest_to_the_dearest_with_its_cost
             "acknowledge updates only once they are applied",
             "a disk sync and the time to apply the update on every write",
         ),
-        (
-            "policy.read_lease",
-            "give primaries a read lease of 200 ms",
-            "refused reads while the coordinator is unreachable",
-        ),
+        ("policy.read_lease", "give primaries a read lease", "refused reads while the coordinator is unreachable"),
         (
             "protocol.min_in_sync",
             "refuse writes with fewer than 2 servers in sync",

@@ -47,6 +47,8 @@ impl World {
             ServerStatus::Crashed => false,
             ServerStatus::Killed => true,
         };
+        let zone = self.server_mut(id)?.zone();
+        self.check_power(zone)?;
         self.emit_as_cause(EventKind::ServerRestarted { server: id, with_empty_disk });
         self.start_server(id);
         // It may be the spare that the shards of a killed server are waiting for.
@@ -123,11 +125,16 @@ impl World {
         found.map(|(id, _)| id).collect()
     }
 
+    pub(super) fn check_power(&self, zone: ZoneId) -> Result<(), CommandError> {
+        if self.zones_without_power.contains(&zone) { Err(CommandError::NoPower(zone)) } else { Ok(()) }
+    }
+
     pub(super) fn zone_outage(&mut self, zone: ZoneId) -> Result<(), CommandError> {
         let servers = self.servers_of(zone, |status| matches!(status, ServerStatus::Up | ServerStatus::Paused));
         if servers.is_empty() {
             return Err(CommandError::ZoneIsDown(zone));
         }
+        self.zones_without_power.insert(zone);
         let outage = self.emit_as_cause(EventKind::ZoneFailed { zone });
         for server in servers {
             self.log.set_cause(Some(outage));
@@ -138,7 +145,8 @@ impl World {
 
     pub(super) fn zone_return(&mut self, zone: ZoneId) -> Result<(), CommandError> {
         let servers = self.servers_of(zone, |status| status == ServerStatus::Crashed);
-        if servers.is_empty() {
+        let had_power = !self.zones_without_power.remove(&zone);
+        if had_power && servers.is_empty() {
             return Err(CommandError::ZoneIsUp(zone));
         }
         let power = self.emit_as_cause(EventKind::ZoneReturned { zone });

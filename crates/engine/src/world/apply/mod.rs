@@ -140,6 +140,8 @@ pub enum CommandError {
     ImpossibleSetting(String),
     #[error("{file} would be lost without {server}; wait until it has been repaired, or kill the server to lose it")]
     StillNeeded { server: ServerId, file: String },
+    #[error("no server can start in {0}, which has no power; restore its power first")]
+    NoPower(ZoneId),
 }
 
 /// What can be set of a protocol, as the end of a sentence about what can't.

@@ -15,6 +15,7 @@ impl World {
     pub(super) fn add_server(&mut self, zone: Option<ZoneId>) -> Result<(), CommandError> {
         let server = self.servers.next_id().ok_or(CommandError::TooManyServers)?;
         let zone = zone.unwrap_or_else(|| self.emptiest_zone());
+        self.check_power(zone)?;
         self.emit_as_cause(EventKind::ServerAdded { server, zone });
         self.with_coordinators(|node, now, out| node.add_server(now, server, zone, out));
         self.place_server(server, zone);
@@ -23,12 +24,16 @@ impl World {
         Ok(())
     }
 
-    /// The zone with the fewest servers, the first of equals. A zone whose servers were all taken out is still one.
+    /// The zone with the fewest servers among those that have power, the first of equals. A zone whose servers were all taken
+    /// out is still one.
     fn emptiest_zone(&self) -> ZoneId {
         let at_first = self.settings.servers.iter().copied();
         let zones: BTreeSet<ZoneId> = at_first.chain(self.servers.iter().map(|(_, server)| server.zone())).collect();
         let population = |zone: ZoneId| self.servers.iter().filter(|(_, server)| server.zone() == zone).count();
-        zones.into_iter().min_by_key(|zone| (population(*zone), *zone)).unwrap_or(ZoneId(0))
+        zones
+            .into_iter()
+            .min_by_key(|zone| (self.zones_without_power.contains(zone), population(*zone), *zone))
+            .unwrap_or(ZoneId(0))
     }
 
     pub(super) fn remove_server(&mut self, server: ServerId) -> Result<(), CommandError> {

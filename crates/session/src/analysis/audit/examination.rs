@@ -10,7 +10,7 @@ use replicarium_engine::world::{Command, EventKind, MAIN_GROUP, Placement, ReadF
 use super::asker::Asker;
 use super::probe::{Aftermath, STEPS_AT_ONCE, Subject, Subjects, losses};
 use super::reason::{self, Failure};
-use crate::session::patience::{PATIENCE_LIMIT, patience};
+use crate::session::patience::{patience, patience_limit};
 
 /// How many reads are asked for at once.
 const AT_ONCE: usize = 20;
@@ -215,7 +215,8 @@ impl Round {
             }
         }
         world.drop_events();
-        let until = world.now() + patience(asker.settings(world)).min(PATIENCE_LIMIT) + GRACE;
+        let grace = world.settings().timing().stretch(GRACE);
+        let until = world.now() + patience(asker.settings(world)).min(patience_limit(world)) + grace;
         Self { open, failed, until }
     }
 

@@ -28,12 +28,12 @@ use self::asker::CUT_OFF_LIMIT;
 pub use self::fault::Fault;
 use self::fault::Place;
 use self::harmed::{Harmed, Harms, by_reason};
-use self::probe::{SETTLING_LIMIT, Subjects, settling_time};
+use self::probe::{Subjects, settling_limit, settling_time};
 use self::report::sentence;
 pub use self::report::{AuditFindings, Finding, Harm, HarmDone};
 use self::trial::{Before, Outlook, Trial};
 use crate::session::Session;
-use crate::session::patience::{PATIENCE_LIMIT, patience};
+use crate::session::patience::{patience, patience_limit};
 
 /// How far an audit goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -173,8 +173,11 @@ impl Audit {
         let singles: Vec<&Case> = self.tried.keys().filter(|(_, second)| second.is_none()).collect();
         let harmless = singles.iter().filter(|case| self.tried.get(case).is_some_and(BTreeMap::is_empty));
         let harmless = harmless.map(|(first, _)| self.faults[*first]).collect();
-        let (survived, unsettled) =
-            if settling_time(&self.world) > SETTLING_LIMIT { (Vec::new(), harmless) } else { (harmless, Vec::new()) };
+        let (survived, unsettled) = if settling_time(&self.world) > settling_limit(&self.world) {
+            (Vec::new(), harmless)
+        } else {
+            (harmless, Vec::new())
+        };
         let pairs_tried = self.tried.len() - singles.len();
         let singles_tried = singles.len();
         let in_order = |pairs: bool| self.tried.iter().filter(move |((_, second), _)| second.is_some() == pairs);
@@ -232,16 +235,16 @@ impl Audit {
 fn shortcuts(world: &World) -> Vec<String> {
     let mut notes = Vec::new();
     let needed = settling_time(world);
-    if needed > SETTLING_LIMIT {
+    if needed > settling_limit(world) {
         notes.push(format!(
             "Each case was checked after {}, but the policy's timeouts add up to {}, so the cluster had not settled yet. It may still fail or recover later.",
-            seconds(SETTLING_LIMIT),
+            seconds(settling_limit(world)),
             seconds(needed)
         ));
     }
     let longest = world.settings().clients.iter().map(|client| patience(Some(client))).max();
-    if let Some(longest) = longest.filter(|longest| *longest > PATIENCE_LIMIT) {
-        let (limit, longest) = (seconds(PATIENCE_LIMIT), seconds(longest));
+    if let Some(longest) = longest.filter(|longest| *longest > patience_limit(world)) {
+        let (limit, longest) = (seconds(patience_limit(world)), seconds(longest));
         notes.push(format!("During the audit, clients time out after {limit} instead of the configured {longest}."));
     }
     let cut_off = world.clients().filter(|client| world.cuts_of(NodeId::Client(*client)) > 0).count();

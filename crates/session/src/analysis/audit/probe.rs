@@ -7,19 +7,24 @@
 use std::collections::BTreeMap;
 
 use replicarium_engine::check::Verdict;
+use replicarium_engine::notation::WAIT_LIMIT;
 use replicarium_engine::replication::{ControlPolicy, Detector};
 use replicarium_engine::sim::{FileId, Span, Time};
 use replicarium_engine::world::World;
 
 /// What elections take beside the waits that the policy names: the coordinator's own among its nodes, the
-/// promises, and a few messages.
+/// promises, and a few messages. Like the other waits here, it is stretched for a cluster that is slower than the default.
 const ELECTIONS: Span = Span::from_millis(1_000);
 /// The longest that a world is let go on until it is judged: an audit has many cases. A world whose policy waits for longer
 /// is judged before it has come to rest.
-pub(crate) const SETTLING_LIMIT: Span = Span::from_millis(60_000);
+const SETTLING_LIMIT: Span = Span::from_millis(60_000);
 /// How much more time is given at once, and how often, while a server is still being brought up to date.
 const EXTENSION: Span = Span::from_millis(200);
 const EXTENSIONS: usize = 20;
+/// How many more extensions cover the coordinator's longest wait for a replica.
+const FAILOVER_EXTENSIONS: usize = 50;
+/// The most scrubs of a server that a world is left to settle for. It bounds the work where heartbeats are far rarer.
+const SCRUBS_LIMIT: u64 = 60_000;
 /// How many things happen in a world between two moments at which something else can be done.
 pub(super) const STEPS_AT_ONCE: usize = 100;
 
@@ -70,7 +75,6 @@ impl Subjects {
 pub(crate) fn settling_time(world: &World) -> Span {
     let policy = &world.settings().policy;
     let ControlPolicy { heartbeat_every, detector, read_lease, repair_after, .. } = policy.control;
-    let times = |span: Span, factor: u64| Span::from_micros(span.as_micros().saturating_mul(factor));
     let suspicion = match detector {
         Detector::TimeOut { after } => after,
         Detector::PhiAccrual { deviation_min, pause_accepted, .. } => {
@@ -78,24 +82,37 @@ pub(crate) fn settling_time(world: &World) -> Span {
         }
     };
     let detection = suspicion + times(heartbeat_every, 2);
-    let repair = if world.has_ring_files() { repair_after + ELECTIONS } else { Span::ZERO };
-    detection + ELECTIONS + read_lease.unwrap_or(Span::ZERO) + world.settings().patience() + repair
+    let elections = world.settings().timing().stretch(ELECTIONS);
+    let repair = if world.has_ring_files() { repair_after + elections } else { Span::ZERO };
+    detection + elections + read_lease.unwrap_or(Span::ZERO) + world.settings().patience() + repair
+}
+
+/// The longest that this world is left to settle.
+pub(crate) fn settling_limit(world: &World) -> Span {
+    let limit = world.settings().timing().stretch(SETTLING_LIMIT);
+    let scrub_every = world.settings().policy.control.scrub_every;
+    scrub_every.map_or(limit, |every| limit.min(times(every, SCRUBS_LIMIT))).min(WAIT_LIMIT).max(SETTLING_LIMIT)
+}
+
+fn times(span: Span, factor: u64) -> Span {
+    Span::from_micros(span.as_micros().saturating_mul(factor))
 }
 
 /// A world that is left to itself until it has settled, and longer while copies are being made anew, but no longer than
-/// [`SETTLING_LIMIT`].
+/// [`settling_limit`].
 #[derive(Clone, Debug)]
 pub(crate) struct Settling {
     until: Time,
     /// How often it may be given more time.
     extensions: usize,
+    failover_extensions: usize,
 }
 
 impl Settling {
     pub(crate) fn new(world: &World) -> Self {
-        let needed = settling_time(world);
-        let extensions = if needed > SETTLING_LIMIT { 0 } else { EXTENSIONS };
-        Self { until: world.now() + needed.min(SETTLING_LIMIT), extensions }
+        let (needed, limit) = (settling_time(world), settling_limit(world));
+        let (extensions, failover_extensions) = if needed > limit { (0, 0) } else { (EXTENSIONS, FAILOVER_EXTENSIONS) };
+        Self { until: world.now() + needed.min(limit), extensions, failover_extensions }
     }
 
     /// Goes on by as little as can be done at once; whether the world has settled.
@@ -111,11 +128,14 @@ impl Settling {
         if world.now() < self.until || world.next_at().is_some_and(|at| at <= self.until) {
             return false;
         }
-        if self.extensions == 0 || !world.is_repairing() {
+        if self.failover_extensions > 0 && world.is_failover_deferred() {
+            self.failover_extensions -= 1;
+        } else if self.extensions > 0 && world.is_repairing() {
+            self.extensions -= 1;
+        } else {
             return true;
         }
-        self.extensions -= 1;
-        self.until = world.now() + EXTENSION;
+        self.until = world.now() + world.settings().timing().stretch(EXTENSION);
         false
     }
 }

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use replicarium_engine::replication::Timing;
 use replicarium_engine::sim::{CoordinatorId, FileId, NodeId, ServerId, Span, Time, ZoneId};
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
@@ -14,7 +15,8 @@ use super::{Explanation, Trouble};
 use crate::session::{Session, Subject};
 
 /// One entry for each further seed: how much later the commands come that followed the lost acknowledgement. A change
-/// that only moves the acknowledgement past the fault fails when the fault moves too.
+/// that only moves the acknowledgement past the fault fails when the fault moves too. The delays are stretched
+/// for a slower cluster.
 const DELAYS_MS: [u64; 7] = [0, 250, 0, 5, 0, 20, 80];
 /// A run with more events than this is repeated under fewer seeds.
 const LONG_RUN_EVENTS: usize = 250_000;
@@ -46,6 +48,7 @@ pub(super) struct Failure {
     /// The server that acknowledged it.
     answering: Option<ServerId>,
     further_seeds: usize,
+    timing: Timing,
     zones: Vec<ZoneId>,
     /// How many faults hit each server that ever was in the cluster.
     hits: BTreeMap<ServerId, usize>,
@@ -93,6 +96,7 @@ impl Failure {
             acknowledged: done.map(|event| since_start(event.at)),
             answering,
             further_seeds: if session.events().len() > LONG_RUN_EVENTS { LONG_RUN_SEEDS } else { DELAYS_MS.len() },
+            timing: session.scenario().settings.timing(),
             zones,
             hits,
             holders: copies.map_or_else(Vec::new, |copies| holders(session, &explanation.file, usize::from(copies))),
@@ -125,7 +129,7 @@ impl Failure {
         let retargeted = (0..rotations).filter(|_| is_altered).map(|rotation| Variation { rotation, ..original });
         let reseeded = (1..).zip(DELAYS_MS).zip((0..rotations).cycle()).map(|((offset, delay), rotation)| Variation {
             seed: self.seed.wrapping_add(offset),
-            delay: if self.acknowledged.is_some() { Span::from_millis(delay) } else { Span::ZERO },
+            delay: if self.acknowledged.is_some() { self.timing.stretch(Span::from_millis(delay)) } else { Span::ZERO },
             rotation,
             ..original
         });

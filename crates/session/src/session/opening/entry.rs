@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Command, World};
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{RUN_LIMIT, Scenario};
 
 use crate::session::Session;
 use crate::session::observer::Observer;
@@ -18,8 +18,11 @@ const SETTLED: Time = Time::from_millis(60);
 const OPENING: Time = Time::from_millis(400);
 /// How many of them are written at once.
 const OPENING_AT_ONCE: usize = 8;
-/// How long they may take at most.
-const OPENING_LIMIT: Time = Time::from_millis(60_000);
+/// How long they may take: a minute, or so many round trips if that is longer, and never longer than a run.
+const OPENING_LIMIT: Span = Span::from_millis(60_000);
+const OPENING_ROUND_TRIPS: u64 = 1_200;
+/// After so many units a primary has its first read lease, which takes the second heartbeat and the answer to it.
+const FIRST_LEASE_UNITS: u64 = 3;
 /// How far apart the moments are at which it is looked whether they are acknowledged.
 const LOOK_EVERY: Span = Span::from_millis(20);
 
@@ -103,7 +106,7 @@ impl Entry {
                 }
             }
             Next::Rest => {
-                if self.has_come_to(OPENING) {
+                if self.has_come_to(self.earliest_entry()) {
                     self.next = Next::AwaitAll(self.world.now());
                 }
             }
@@ -147,7 +150,15 @@ impl Entry {
     }
 
     fn is_worth_waiting(&self) -> bool {
-        !self.is_acknowledged() && self.world.now() < OPENING_LIMIT && self.has_room()
+        let limit = self.scenario.settings.timing().round_trips(OPENING_ROUND_TRIPS).clamp(OPENING_LIMIT, RUN_LIMIT);
+        !self.is_acknowledged() && self.world.now() < Time::ZERO + limit && self.has_room()
+    }
+
+    fn earliest_entry(&self) -> Time {
+        let settings = &self.scenario.settings;
+        let first_lease = settings.timing().units(FIRST_LEASE_UNITS).min(RUN_LIMIT);
+        let waits = settings.policy.control.read_lease.is_some() && self.has_room();
+        if waits { OPENING.max(Time::ZERO + first_lease) } else { OPENING }
     }
 
     /// Whether all files that were given to a client are acknowledged.

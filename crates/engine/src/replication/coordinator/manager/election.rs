@@ -3,11 +3,14 @@
 use crate::replication::mutation::{Mutation, broken};
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::replication::{Epoch, Incarnation, Position};
-use crate::sim::{ServerId, Span, Time};
+use crate::replication::{Epoch, Incarnation, Position, Timing};
+use crate::sim::{ServerId, Time};
 
-/// How long an election waits for in-sync servers that are not suspected and don't answer.
-const ELECTION_WAIT: Span = Span::from_millis(100);
+/// How many units an election waits for in-sync servers that are not suspected and don't answer.
+const WAIT_UNITS: u64 = 2;
+/// The same where such a server may be the only one with an acknowledged update. The wait has an end because the server's
+/// heartbeats may arrive while nothing reaches it.
+const LONG_WAIT_UNITS: u64 = 200;
 
 /// Who may become the primary that is looked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,12 +47,14 @@ pub(super) struct Election {
     /// The primary that is to be replaced, if there was one.
     old_primary: Option<ServerId>,
     without_candidate: bool,
+    /// Whether only the long wait keeps it from ending.
+    pub(super) is_deferred: bool,
 }
 
 impl Election {
     pub(super) fn new(epoch: Epoch, candidates: Candidates, old_primary: Option<ServerId>, now: Time) -> Self {
         let promises = BTreeMap::new();
-        Self { epoch, candidates, started: now, promises, old_primary, without_candidate: false }
+        Self { epoch, candidates, started: now, promises, old_primary, without_candidate: false, is_deferred: false }
     }
 
     /// The epoch of the primary that is looked for.
@@ -81,8 +86,13 @@ impl Election {
     }
 
     /// Whether it has waited long enough for those that don't answer.
-    pub(super) fn has_waited(&self, now: Time) -> bool {
-        now.since(self.started) >= ELECTION_WAIT
+    pub(super) fn has_waited(&self, now: Time, timing: Timing) -> bool {
+        now.since(self.started) >= timing.units(WAIT_UNITS)
+    }
+
+    /// Whether it has waited long enough even for a server that may have the only copy of an acknowledged update.
+    pub(super) fn has_waited_long(&self, now: Time, timing: Timing) -> bool {
+        now.since(self.started) >= timing.units(LONG_WAIT_UNITS)
     }
 
     /// Too few servers promise; says whether that is news.

@@ -56,6 +56,14 @@ impl ManagedGroup {
         self.membership.absent.insert(server, cluster.incarnation(server).disk);
     }
 
+    /// Whether a server that joins gets a new copy on the ring. One that returns with its disk only catches up.
+    fn needs_repair(&self, cluster: Cluster<'_>, group: GroupId, server: ServerId) -> bool {
+        // A new leader of the coordinator assumes the first disk until it hears the server.
+        let has_copy =
+            self.membership.absent.get(&server).is_some_and(|disk| cluster.incarnation(server).disk <= *disk);
+        cluster.is_on_ring(group) && !has_copy
+    }
+
     /// If every in-sync disk is lost, the servers that may still have some of the group's data.
     fn last_holders<'a>(&'a self, cluster: Cluster<'a>) -> impl Iterator<Item = ServerId> + 'a {
         let membership = &self.membership;
@@ -135,6 +143,11 @@ impl Manager {
     /// Whether nobody takes the place of the group's primary until an operator names a server.
     pub fn waits_for_operator(&self, group: GroupId) -> bool {
         self.groups.get(&group).is_some_and(|state| state.waits_for_operator)
+    }
+
+    /// Whether some group could get a primary, but waits for a replica that may have more of what was acknowledged.
+    pub fn defers_failover(&self) -> bool {
+        self.groups.values().filter_map(|state| state.election.as_ref()).any(|election| election.is_deferred)
     }
 
     /// The groups for which a primary is looked for, in the order of their ids.

@@ -9,11 +9,11 @@ use crate::replication::GroupPlacement;
 use crate::replication::coordinator::CoordinatorOut;
 use crate::replication::coordinator::cluster::Cluster;
 use crate::replication::coordinator::note::CoordinatorNote;
-use crate::replication::hand_over::HAND_OVER_TIMEOUT;
-use crate::sim::{GroupId, ServerId, Span};
+use crate::replication::hand_over::HAND_OVER_UNITS;
+use crate::sim::{GroupId, ServerId};
 
-/// How long a primary that is to go is left alone after it was asked to hand over.
-const HAND_OVER_PAUSE: Span = Span::from_millis(1_000);
+/// For how many units a primary that is to go is left alone after it was asked to hand over.
+const HAND_OVER_PAUSE_UNITS: u64 = 20;
 
 impl Manager {
     /// Whether the members of the group are known to be those that they should be, all of them in sync, so that there is
@@ -72,17 +72,14 @@ impl Manager {
 
     /// How many servers are being brought up to date in groups of the ring. Where nobody leads nobody is.
     fn repairs_under_way(&self, cluster: Cluster<'_>) -> usize {
-        let is_ring = |group: &GroupId| {
-            let placement = cluster.configuration.groups.get(group).map(|spec| &spec.placement);
-            matches!(placement, Some(GroupPlacement::Ring { .. }))
-        };
+        let is_ring = |group: &GroupId| cluster.is_on_ring(*group);
         let memberships = self.groups.iter().filter(|(group, _)| is_ring(group)).map(|(_, state)| &state.membership);
         memberships.filter(|membership| membership.primary.is_some()).map(|membership| membership.joining.len()).sum()
     }
 
     fn let_wanted_join(&mut self, cluster: Cluster<'_>, group: GroupId, repairs: &mut usize, out: &mut CoordinatorOut) {
         let Some(spec) = cluster.configuration.groups.get(&group) else { return };
-        let is_ring = matches!(spec.placement, GroupPlacement::Ring { .. });
+        let is_ring = cluster.is_on_ring(group);
         let is_repair = is_ring && self.has_primary(group);
         let mut changed = false;
         for server in cluster.wanted(group) {
@@ -104,8 +101,8 @@ impl Manager {
             } else {
                 // Also where nobody leads yet: who has a part hears what is decided.
                 membership.joining.insert(server);
-                if is_repair {
-                    *repairs += 1;
+                *repairs += usize::from(is_repair);
+                if is_repair && state.needs_repair(cluster, group, server) {
                     out.tell(Some(group), CoordinatorNote::RepairStarted { server });
                 }
             }
@@ -171,12 +168,12 @@ impl Manager {
             self.plan_due.insert(group);
         } else if cluster.is_draining(primary) && cluster.keeps_files(group) && !state.membership.hands_over {
             state.membership.hands_over = true;
-            state.hand_over_after = cluster.now + HAND_OVER_TIMEOUT;
+            state.hand_over_after = cluster.now + cluster.configuration.timing.units(HAND_OVER_UNITS);
             self.plan_due.insert(group);
             self.publish(cluster, group);
         } else {
             // If the others are behind, the old primary is named again, so there is a pause between two attempts.
-            state.hand_over_after = cluster.now + HAND_OVER_PAUSE;
+            state.hand_over_after = cluster.now + cluster.configuration.timing.units(HAND_OVER_PAUSE_UNITS);
             let candidates = if is_manual { Candidates::AfterHandOver(primary) } else { Candidates::InSync };
             self.start_election(cluster, group, candidates, out);
         }

@@ -264,7 +264,8 @@ impl Manager {
     pub(super) fn try_to_finish_election(&mut self, cluster: Cluster<'_>, group: GroupId, out: &mut CoordinatorOut) {
         let Some(state) = self.groups.get(&group) else { return };
         let Some(election) = &state.election else { return };
-        let waited = election.has_waited(cluster.now);
+        let timing = cluster.configuration.timing;
+        let waited = election.has_waited(cluster.now, timing);
         let membership = &state.membership;
         // Once every in-sync disk is known to be lost, the most up-to-date of the others is the best there is.
         let is_in_sync = |server: &ServerId| {
@@ -292,18 +293,15 @@ impl Manager {
         };
         let may_end = enough && is_handed_over && self.lease_is_over(cluster, membership, election);
         let best = best(&promised, &wanted, all_have_all).filter(|_| may_end);
-        match best {
-            Some((server, last)) if all_promised || waited => {
-                self.finish_election(cluster, group, server, last, out);
-            }
-            None if waited && !enough => {
-                let epoch = election.epoch();
-                let election = self.groups.get_mut(&group).and_then(|state| state.election.as_mut());
-                if election.is_some_and(Election::finds_nobody) {
-                    out.tell(Some(group), CoordinatorNote::NoCandidate { epoch });
-                }
-            }
-            _ => {}
+        let may_miss_updates = only.is_none() && cluster.configuration.acknowledges_early(group);
+        let gives_up = if may_miss_updates { election.has_waited_long(cluster.now, timing) } else { waited };
+        if let Some((server, last)) = best.filter(|_| all_promised || gives_up) {
+            return self.finish_election(cluster, group, server, last, out);
+        }
+        let Some(election) = self.groups.get_mut(&group).and_then(|state| state.election.as_mut()) else { return };
+        election.is_deferred = waited && best.is_some();
+        if waited && !enough && election.finds_nobody() {
+            out.tell(Some(group), CoordinatorNote::NoCandidate { epoch: election.epoch() });
         }
     }
 
@@ -356,11 +354,16 @@ impl Manager {
         for other in dropped {
             state.mark_absent(cluster, other);
         }
+        let joining = state.membership.joining.difference(&before);
+        let rebuilt: Vec<ServerId> = joining.copied().filter(|one| state.needs_repair(cluster, group, *one)).collect();
         let by_hand = matches!(election.candidates(), Candidates::Named(_));
         out.tell(
             Some(group),
             CoordinatorNote::Promoted { server, epoch: election.epoch(), index: last.index, by_hand },
         );
+        for server in rebuilt {
+            out.tell(Some(group), CoordinatorNote::RepairStarted { server });
+        }
         self.plan_due.insert(group);
         self.publish(cluster, group);
     }

@@ -85,7 +85,9 @@ mod tests {
         let spec = |shard| GroupSpec { placement: GroupPlacement::Ring { shard, factor: 3 }, protocol };
         let servers = places.map(|(server, zone)| (server, ServerPlace { zone, draining: false })).collect();
         let groups = (1..=20).map(|number| (GroupId(number), spec(number))).collect();
-        let mut configuration = Configuration { policy: Policy::default(), ring: settings, servers, groups };
+        let policy = Policy::default();
+        let timing = crate::replication::Timing::of_heartbeats(policy.control.heartbeat_every);
+        let mut configuration = Configuration { policy, timing, ring: settings, servers, groups };
         let mut assignments = Assignments::new(ring.clone(), &configuration);
         assert!(!assignments.knows(GroupId(21)));
         configuration.groups.insert(GroupId(21), spec(21));

@@ -1,0 +1,49 @@
+//! The primary checks its timeouts with each heartbeat. Where heartbeats are too rare for them, it also sets a timer for
+//! as long as one of them is running.
+
+use super::peer::Peer;
+use super::{PrimaryReplica, RecordOut, Timer, WhenShort};
+use crate::notation::PERIOD_MIN;
+use crate::sim::{Span, Time};
+
+/// What makes the primary check its timeouts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Trigger {
+    Heartbeat,
+    Timer,
+}
+
+impl PrimaryReplica {
+    /// The interval of the timer, unless heartbeats are frequent enough.
+    pub(super) fn timeout_interval(&self) -> Option<Span> {
+        let settings = &self.identity.settings;
+        let interval = settings.resend_after.divided_by(2).min(settings.drop_after.divided_by(4));
+        let interval = match settings.when_short {
+            WhenShort::Wait => interval,
+            WhenShort::TimeOut { after } | WhenShort::GoAsync { after } => interval.min(after),
+        };
+        Some(interval.max(PERIOD_MIN)).filter(|interval| *interval < self.identity.control.heartbeat_every)
+    }
+
+    pub(super) fn check_timeouts(&mut self, now: Time, trigger: Trigger, out: &mut RecordOut) {
+        self.watch_peers(now, trigger, out);
+        self.watch_clients(now, out);
+        self.set_timeout_timer(now, out);
+    }
+
+    pub(super) fn set_timeout_timer(&mut self, now: Time, out: &mut RecordOut) {
+        let Some(leadership) = self.leadership.as_ref().filter(|_| !self.has_timeout_timer) else { return };
+        let Some(interval) = self.timeout_interval() else { return };
+        let settings = &self.identity.settings;
+        // A replica that stays silent after that is only probed with the heartbeats.
+        let limit = settings.drop_after.max(settings.resend_after) + interval;
+        let is_awaited =
+            |peer: &Peer| peer.silent_since.map_or(peer.waiting_since.is_some(), |since| now.since(since) < limit);
+        let may_give_up =
+            settings.when_short != WhenShort::Wait && !leadership.is_async && !leadership.under_way.is_empty();
+        if may_give_up || leadership.peers.values().any(is_awaited) {
+            self.has_timeout_timer = true;
+            out.set_timer(interval, Timer::Timeouts);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! A file means the same with CRLF line ends as with LF.
+
+use replicarium::exercise::{Exercise, Submission};
+use replicarium::session::Scenario;
+
+fn crlf(text: &str) -> String {
+    text.replace('\n', "\r\n")
+}
+
+#[test]
+fn a_scenario_stores_the_same_bytes_and_keeps_an_escaped_carriage_return() {
+    let text = crlf("version = 2\n[[files]]\nname = 'a'\ntext = \"\"\"\none\ntwo\\r\n\"\"\"\n");
+    let scenario = Scenario::parse("test.toml", &text).expect("it is a scenario");
+    assert_eq!(scenario.files[0].1.bytes(), b"one\ntwo\r\n");
+    let scenario = scenario.set("files[1].text", &crlf("'''\nthree\n'''")).expect("it is a text");
+    assert_eq!(scenario.files[0].1.bytes(), b"three\n");
+}
+
+#[test]
+fn a_built_in_scenario_stays_built_in() {
+    let built_in = Scenario::by_slug("three-copies").expect("it is built in");
+    assert!(Scenario::parse("three-copies.toml", &crlf(&built_in.source)).expect("it is read").is_built_in());
+}
+
+#[test]
+fn an_exercise_is_the_same() {
+    let text = include_str!("../../../exercises/which-setting.toml").replace("\r\n", "\n");
+    let read = |text: &str| format!("{:?}", Exercise::parse("which-setting.toml", text).expect("it is an exercise"));
+    assert_eq!(read(&crlf(&text)), read(&text));
+}
+
+#[test]
+fn a_submission_is_the_same() {
+    let text = "submission = 1\nexercise = 'lose-an-ok'\nrevision = 1\nseed = 1\nengine = '0.1.0'\n\
+                [[at]]\ntime = '1 s'\nwrite = { file = 'a', text = \"\"\"\none\ntwo\n\"\"\" }\n";
+    let read = |text: &str| Submission::read("mine.toml", text).expect("it is a submission");
+    assert_eq!(read(&crlf(text)), read(text));
+}

@@ -1,0 +1,63 @@
+//! No server starts in a zone without power.
+
+use replicarium::session::command_from_line;
+use replicarium::sim::{ClientId, ZoneId};
+use replicarium::world::{Command, CommandError, ServerStatus};
+
+use super::{FILE, opened};
+
+const C: ZoneId = ZoneId(2);
+
+fn command(line: &str) -> Command {
+    command_from_line(line, 0, ClientId(1)).expect("it is a command")
+}
+
+#[test]
+fn a_start_is_refused_until_the_power_is_back() {
+    let restart = command("restart S3");
+    for (before, start) in [
+        (None, Command::AddServer { zone: Some(C) }),
+        (None, restart.clone()),
+        (Some("wipe S3"), restart.clone()),
+        (Some("kill S3"), restart),
+    ] {
+        let mut session = opened(FILE);
+        for line in ["power cut C"].into_iter().chain(before) {
+            session.apply(command(line)).expect("it can be carried out");
+        }
+        assert_eq!(session.apply(start.clone()), Err(CommandError::NoPower(C)), "{before:?}");
+        assert!(session.view().servers.iter().all(|server| server.zone != C || server.status != ServerStatus::Up));
+        session.apply(command("power back C")).expect("the zone has no power");
+        assert_ne!(session.apply(start), Err(CommandError::NoPower(C)));
+        assert!(session.view().servers.iter().all(|server| server.status == ServerStatus::Up));
+    }
+}
+
+#[test]
+fn a_server_for_any_zone_goes_to_one_with_power() {
+    let mut session = opened(FILE);
+    session.apply(command("power cut A")).expect("it has power");
+    session.apply(Command::AddServer { zone: None }).expect("other zones have power");
+    assert_eq!(session.view().servers[3].zone, ZoneId(1));
+}
+
+#[test]
+fn chaos_brings_a_killed_server_back_after_the_outage() {
+    let session = opened(
+        "chaos = { until = '60 s', kill = { per_minute = 30, lasts = '1 s' }, zone_outage = { per_minute = 30, lasts = '1 s' } }",
+    );
+    let scenario = session.scenario();
+    let (mut has_power, mut restarts) = ([true; 3], 0);
+    for timed in scenario.chaos.as_ref().expect("it has chaos").schedule(&scenario.settings, &[], 1) {
+        match timed.command {
+            Command::ZoneOutage { zone } => has_power[usize::from(zone.0)] = false,
+            Command::ZoneReturn { zone } => has_power[usize::from(zone.0)] = true,
+            Command::Restart { server } => {
+                assert!(has_power[usize::from(server.0) - 1], "{server} at {}", timed.at);
+                restarts += 1;
+            }
+            _ => {}
+        }
+    }
+    assert!(restarts > 30);
+}
