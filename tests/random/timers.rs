@@ -1,8 +1,8 @@
 //! Half of the runs have other heartbeats than the default, from every millisecond to every minute. Such a run is drawn like
 //! any other and then scaled, so it has as many heartbeats, faults and operations, and costs as much.
 
-use replicarium::replication::Detector;
 use replicarium::replication::primary_replica::WhenShort;
+use replicarium::replication::{Detector, ProtocolKind};
 use replicarium::session::RUN_LIMIT;
 use replicarium::sim::{Latency, Purpose, Span, Streams};
 use replicarium::world::WorldSettings;
@@ -50,6 +50,10 @@ impl Scale {
     }
 
     fn primary(self, settings: &mut WorldSettings) {
+        // A chain ignores these settings, so its scenario file can't have them.
+        if matches!(settings.policy.files, ProtocolKind::Chain(())) {
+            return;
+        }
         let own = &mut settings.policy.primary_replica;
         self.period(&mut own.resend_after);
         self.period(&mut own.drop_after);
