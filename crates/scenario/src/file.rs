@@ -195,7 +195,10 @@ fn check_size(source: &str, overrides: &[Override]) -> Result<(), (ScenarioPlace
 /// The name of a file without its folder and its ending.
 fn slug(file_name: &str) -> String {
     let name = file_name.rsplit(['/', '\\']).next().unwrap_or(file_name);
-    name.strip_suffix(".toml").unwrap_or(name).to_owned()
+    name.rsplit_once('.')
+        .filter(|(_, ending)| ending.eq_ignore_ascii_case("toml"))
+        .map_or(name, |(stem, _)| stem)
+        .to_owned()
 }
 
 impl ScenarioForm {

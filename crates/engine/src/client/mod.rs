@@ -128,13 +128,13 @@ impl Client {
     /// A client that knows no primary yet, and `coordinators` nodes to ask.
     #[must_use]
     pub fn new(id: ClientId, settings: ClientSettings, coordinators: u8) -> Self {
-        let (directory, tick) = (Directory::new(coordinators), tick(&settings, TICK));
+        let (directory, tick) = (Directory::new(coordinators), tick(&settings, TICK, Span::ZERO));
         Self { id, settings, directory, pending: BTreeMap::new(), tick, ticking: false }
     }
 
     /// The same client in a cluster with this timing. With long timeouts it checks them as rarely as the coordinator does.
     pub(crate) fn with_timing(self, timing: Timing) -> Self {
-        Self { tick: tick(&self.settings, timing.coordinator_unit().divided_by(2)), ..self }
+        Self { tick: tick(&self.settings, timing.coordinator_unit().divided_by(2), timing.round_trip), ..self }
     }
 
     /// Its id.
@@ -377,10 +377,12 @@ impl Client {
     }
 }
 
-/// A sixth of the shorter timeout, at most `longest`. It falls below [`TICK`] only where that would be more than half of it.
-fn tick(settings: &ClientSettings, longest: Span) -> Span {
-    let timeout = settings.time_out.min(settings.attempt_time_out).max(PERIOD_MIN);
-    timeout.divided_by(6).min(longest).max(TICK.min(timeout.divided_by(2)))
+/// A sixth of the shorter timeout, at most `longest`. It falls below [`TICK`] only for a very short timeout, and not to
+/// retry sooner than an answer can arrive.
+fn tick(settings: &ClientSettings, longest: Span, round_trip: Span) -> Span {
+    let (time_out, attempt) = (settings.time_out.max(PERIOD_MIN), settings.attempt_time_out.max(PERIOD_MIN));
+    let shortest = TICK.min(time_out.divided_by(2)).min(attempt.divided_by(2).max(round_trip));
+    time_out.min(attempt).divided_by(6).min(longest).max(shortest)
 }
 
 impl Pending {
