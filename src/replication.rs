@@ -14,9 +14,10 @@ pub use replicarium_engine::replication::{
     Observed, OperatorRequest, Out, Packet, Payload, PeerMessage, Policy, PolicyChange, PolicyForm, PolicyRemedy,
     Position, Price, Promises, Protocol, ProtocolFact, ProtocolForm, ProtocolKind, ProtocolTimer, ProtocolWord, Rank,
     ReadsAnywhere, ReadsForward, RecordOf, Redundancy, Request, RequestId, Revision, Revisions, Ring, RingSettings,
-    Rule, SaferSetting, Scrubber, Settings, Sibling, Snapshot, Startup, Station, Store, Stored, Topic, Update, Version,
-    VersionVector, Voter, Waiting, WriteContext, WriteId, WriteOrder, chain, counted, erasure, in_group, intact_shards,
-    log_disk, majority, mutation, of_group, offered, one_copy, primary_replica, quorum, raft, service, share_of_sum,
+    Rule, SaferSetting, Scrubber, Settings, Sibling, Snapshot, Startup, Station, Store, Stored, Timing, Topic, Update,
+    Version, VersionVector, Voter, Waiting, WriteContext, WriteId, WriteOrder, chain, counted, erasure, in_group,
+    intact_shards, log_disk, majority, mutation, of_group, offered, one_copy, primary_replica, quorum, raft, service,
+    share_of_sum,
 };
 // The names of earlier releases.
 pub use replicarium_engine::replication::{

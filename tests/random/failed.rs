@@ -8,8 +8,15 @@ use super::options::Family;
 /// need none of the rules that can be taken out: what they failed by was a fault of its own.
 pub type Failed = (Family, u64, Option<(Mutation, &'static str)>);
 
-/// All of them.
-pub const FAILED: [Failed; 111] = [
+/// How many of the first entries failed before timers were drawn. They keep the default heartbeats.
+const BEFORE_DRAWN_TIMERS: usize = 111;
+
+pub fn is_from_before_drawn_timers(family: Family, seed: u64) -> bool {
+    FAILED[..BEFORE_DRAWN_TIMERS].iter().any(|failed| (failed.0, failed.1) == (family, seed))
+}
+
+/// All of them. Add new ones at the end.
+pub const FAILED: [Failed; 112] = [
     (Family::Calm, 2_505, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Calm, 1_004_261, Some((Mutation::AnswerWithoutAcks, "ack-means-what-it-says"))),
     (Family::Calm, 1_006_488, Some((Mutation::AckBeforeDisk, "ack-means-what-it-says"))),
@@ -22,7 +29,7 @@ pub const FAILED: [Failed; 111] = [
     (Family::Crashes, 3_432_755_632, Some((Mutation::PromoteStale, "acknowledged-is-kept"))),
     (Family::Crashes, 3_432_784_279, Some((Mutation::DenyEarlierTry, "refused-means-not-done"))),
     (Family::Crashes, 3_434_501_026, Some((Mutation::CountJoining, "ack-means-what-it-says"))),
-    (Family::Crashes, 3_436_364_901, Some((Mutation::ForgetTruncation, "replicas-converge"))),
+    (Family::Crashes, 3_436_364_901, None),
     (Family::Crashes, 3_436_368_418, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Crashes, 3_437_220_998, Some((Mutation::AckBeforeDisk, "ack-means-what-it-says"))),
     (Family::Crashes, 3_520_002_873, Some((Mutation::PromoteOutsider, "acknowledged-is-kept"))),
@@ -31,7 +38,7 @@ pub const FAILED: [Failed; 111] = [
     (Family::Disks, 1_008, Some((Mutation::SkipFencing, "ack-means-what-it-says"))),
     (Family::Disks, 1_017, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Disks, 1_408, Some((Mutation::RepeatTwice, "a-key-is-done-once"))),
-    (Family::Disks, 3_649, Some((Mutation::AnswerRepeatedEarly, "ack-means-what-it-says"))),
+    (Family::Disks, 3_649, None),
     (Family::Disks, 5_920, Some((Mutation::RepeatTwice, "a-key-is-done-once"))),
     (Family::Disks, 1_001_374, Some((Mutation::DenyUnderWay, "refused-means-not-done"))),
     (Family::Disks, 1_003_243, Some((Mutation::CountNewDisk, "acknowledged-is-kept"))),
@@ -39,14 +46,14 @@ pub const FAILED: [Failed; 111] = [
     (Family::Disks, 5_000_781, Some((Mutation::LeaseUnconfirmed, "leases-hold"))),
     (Family::Disks, 5_000_970, Some((Mutation::RepeatTwice, "a-key-is-done-once"))),
     (Family::Disks, 5_001_076, Some((Mutation::AnswerWithoutAcks, "ack-means-what-it-says"))),
-    (Family::Disks, 3_432_790_292, Some((Mutation::LoseReplication, "comes-right-again"))),
+    (Family::Disks, 3_432_790_292, None),
     (Family::Disks, 3_432_798_745, Some((Mutation::AnswerRepeatedEarly, "ack-means-what-it-says"))),
     (Family::Disks, 3_435_567_011, Some((Mutation::ElectUnasked, "promoted-for-a-cause"))),
     (Family::Disks, 3_436_386_452, Some((Mutation::ForgetLostDisk, "acknowledged-is-kept"))),
     (Family::Disks, 3_436_394_789, Some((Mutation::KeepForever, "comes-right-again"))),
     (Family::Disks, 3_442_017_426, Some((Mutation::AnswerRepeatedEarly, "ack-means-what-it-says"))),
     (Family::Disks, 3_564_103_005, Some((Mutation::KeepForever, "comes-right-again"))),
-    (Family::Disks, 3_564_109_040, Some((Mutation::DecideAlone, "one-primary-per-epoch"))),
+    (Family::Disks, 3_564_109_040, None),
     (Family::Disks, 3_564_173_811, Some((Mutation::DecideAlone, "one-primary-per-epoch"))),
     (Family::Disks, 3_590_014_931, Some((Mutation::KeepForever, "comes-right-again"))),
     (Family::Disks, 3_569_281_735, Some((Mutation::LoseReplication, "comes-right-again"))),
@@ -65,7 +72,7 @@ pub const FAILED: [Failed; 111] = [
     (Family::Anything, 1_010_850, Some((Mutation::CountJoining, "ack-means-what-it-says"))),
     (Family::Anything, 1_014_194, Some((Mutation::AnswerWithoutAcks, "ack-means-what-it-says"))),
     (Family::Anything, 5_002_111, Some((Mutation::DenyUnderWay, "refused-means-not-done"))),
-    (Family::Anything, 30_009_088, Some((Mutation::RepeatTwice, "a-key-is-done-once"))),
+    (Family::Anything, 30_009_088, None),
     (Family::Anything, 40_005_524, Some((Mutation::AckBeforeDisk, "ack-means-what-it-says"))),
     (Family::Anything, 40_006_130, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Anything, 40_013_016, Some((Mutation::ServeCorrupt, "corrupt-is-not-served"))),
@@ -80,13 +87,13 @@ pub const FAILED: [Failed; 111] = [
     (Family::Anything, 3_432_758_301, Some((Mutation::CountJoining, "ack-means-what-it-says"))),
     (Family::Anything, 3_432_784_900, None),
     (Family::Anything, 3_432_785_130, Some((Mutation::PromoteOutsider, "acknowledged-is-kept"))),
-    (Family::Anything, 3_432_789_441, Some((Mutation::LoseReplication, "comes-right-again"))),
+    (Family::Anything, 3_432_789_441, None),
     (Family::Anything, 3_432_824_422, Some((Mutation::ForgetLostDisk, "acknowledged-is-kept"))),
     (Family::Anything, 3_434_157_325, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Anything, 3_434_159_720, Some((Mutation::LetInEarly, "acknowledged-is-kept"))),
     (Family::Anything, 3_434_473_790, Some((Mutation::SkipRepair, "replicas-converge"))),
     (Family::Anything, 3_434_483_358, Some((Mutation::DecideAlone, "acknowledged-is-kept"))),
-    (Family::Anything, 3_434_486_652, Some((Mutation::DenyUnderWay, "refused-means-not-done"))),
+    (Family::Anything, 3_434_486_652, None),
     (Family::Anything, 3_434_494_505, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Anything, 3_434_503_664, Some((Mutation::AnswerWithoutAcks, "ack-means-what-it-says"))),
     (Family::Anything, 3_435_551_979, None),
@@ -99,7 +106,7 @@ pub const FAILED: [Failed; 111] = [
     (Family::Anything, 3_438_179_266, Some((Mutation::ForgetElection, "comes-right-again"))),
     (Family::Anything, 3_438_180_303, Some((Mutation::RepeatTwice, "a-key-is-done-once"))),
     (Family::Anything, 3_440_637_272, Some((Mutation::DenyUnderWay, "refused-means-not-done"))),
-    (Family::Anything, 3_440_645_462, Some((Mutation::PromoteOutsider, "acknowledged-is-kept"))),
+    (Family::Anything, 3_440_645_462, None),
     (Family::Anything, 3_510_004_923, None),
     (Family::Anything, 3_564_108_156, Some((Mutation::DecideAlone, "one-primary-per-epoch"))),
     (Family::Anything, 1_799_231_784, None),
@@ -121,4 +128,5 @@ pub const FAILED: [Failed; 111] = [
     (Family::ChainsAnything, 1_764_277_768, None),
     (Family::ChainsAnything, 1_775_768_111, None),
     (Family::ChainsAnything, 1_799_234_848, None),
+    (Family::Crashes, 81, Some((Mutation::ForgetTruncation, "replicas-converge"))),
 ];

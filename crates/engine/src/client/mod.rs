@@ -19,11 +19,12 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use self::directory::Directory;
+use crate::notation::PERIOD_MIN;
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Answer, ClientMessage, Copy, Request, Sibling, Version};
+use crate::replication::{Answer, ClientMessage, Copy, Request, Sibling, Timing, Version};
 use crate::sim::{ClientId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 
-/// How often a client with pending operations looks at its clock.
+/// How often a client with pending operations checks its timeouts, unless they are very short or very long.
 const TICK: Span = Span::from_millis(25);
 
 /// Whom an operation is sent to.
@@ -119,6 +120,7 @@ pub struct Client {
     settings: ClientSettings,
     directory: Directory,
     pending: BTreeMap<OperationId, Pending>,
+    tick: Span,
     ticking: bool,
 }
 
@@ -126,7 +128,13 @@ impl Client {
     /// A client that knows no primary yet, and `coordinators` nodes to ask.
     #[must_use]
     pub fn new(id: ClientId, settings: ClientSettings, coordinators: u8) -> Self {
-        Self { id, settings, directory: Directory::new(coordinators), pending: BTreeMap::new(), ticking: false }
+        let (directory, tick) = (Directory::new(coordinators), tick(&settings, TICK, Span::ZERO));
+        Self { id, settings, directory, pending: BTreeMap::new(), tick, ticking: false }
+    }
+
+    /// The same client in a cluster with this timing. With long timeouts it checks them as rarely as the coordinator does.
+    pub(crate) fn with_timing(self, timing: Timing) -> Self {
+        Self { tick: tick(&self.settings, timing.coordinator_unit().divided_by(2), timing.round_trip), ..self }
     }
 
     /// Its id.
@@ -364,9 +372,17 @@ impl Client {
     fn keep_ticking(&mut self, effects: &mut Vec<ClientEffect>) {
         if !self.ticking && !self.pending.is_empty() {
             self.ticking = true;
-            effects.push(ClientEffect::SetTimer { after: TICK });
+            effects.push(ClientEffect::SetTimer { after: self.tick });
         }
     }
+}
+
+/// A sixth of the shorter timeout, at most `longest`. It falls below [`TICK`] only for a very short timeout, and not to
+/// retry sooner than an answer can arrive.
+fn tick(settings: &ClientSettings, longest: Span, round_trip: Span) -> Span {
+    let (time_out, attempt) = (settings.time_out.max(PERIOD_MIN), settings.attempt_time_out.max(PERIOD_MIN));
+    let shortest = TICK.min(time_out.divided_by(2)).min(attempt.divided_by(2).max(round_trip));
+    time_out.min(attempt).divided_by(6).min(longest).max(shortest)
 }
 
 impl Pending {
