@@ -6,7 +6,7 @@ use replicarium::check::Invariant;
 use replicarium::consistency::{Answer, Level};
 use replicarium::session::{Scenario, Session};
 
-use super::{SCRIPTED, broken, played};
+use super::{SCRIPTED, broken, play, played, scenario};
 
 fn assert_caught(rule: &str, invariant: Invariant, script: &str) {
     assert_eq!(played(SCRIPTED, script).violations(), [], "with {rule}");
@@ -113,4 +113,16 @@ fn a_timer_that_any_request_resets_never_expires() {
     assert!(
         played(without, &script).check_settled().iter().any(|found| found.invariant == Invariant::ReplicasConverge)
     );
+}
+
+#[test]
+fn a_slow_follower_that_always_truncates_still_catches_up() {
+    let writes = "write notes.txt more; 20; ".repeat(12);
+    let script = format!("partition S3; 100; {writes}500; heal all; 4000");
+    for sync_time in ["20 ms", "40 ms", "80 ms"] {
+        let slow = scenario("truncate_conflicts_only = false\nentries_per_append = 1").set("disk.sync_time", sync_time);
+        let mut session = Session::new(&Arc::new(slow.expect("the setting exists")), 61);
+        play(&mut session, &script);
+        assert_eq!(session.check_settled(), [], "{sync_time}");
+    }
 }

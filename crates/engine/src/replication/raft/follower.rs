@@ -35,7 +35,8 @@ impl Raft {
             let hint = self.log.last_possible_match(Position { index: previous.index.saturating_sub(1), ..previous });
             return AppendResult::Mismatch { previous_index: previous.index, hint };
         }
-        if !self.settings().truncate_conflicts_only {
+        // A heartbeat never truncates, or it would keep deleting the entry that a slow follower has just received.
+        if !self.settings().truncate_conflicts_only && !is_heartbeat {
             self.truncate(previous.index.max(snapshot_index) + 1, out);
         }
         for entry in entries.into_iter().filter(|entry| entry.position.index > snapshot_index) {
