@@ -172,3 +172,15 @@ fn only_a_protocol_that_needs_no_coordinator_runs_without_one() {
     let error = without.set("protocol.name", "chain").expect_err("a chain needs one").to_string();
     assert!(error.contains("this protocol needs a coordinator"), "{error}");
 }
+
+#[test]
+fn a_leader_is_replaced_when_heartbeats_are_a_minute_apart() {
+    let slow =
+        "election_timeout_min = \"3 min\"\nelection_timeout_max = \"6 min\"\n[policy]\nheartbeat_every = \"1 min\"";
+    let mut session = played(slow, "600000");
+    assert_eq!((leader(&session), view(&session).status.epoch), (Some(1), Epoch(1)));
+    play(&mut session, "crash S1; 720000; restart S1; 120000; write notes.txt two; 120000");
+    assert!(matches!(leader(&session), Some(2 | 3)));
+    assert_eq!(session.ledger().rows[0].acknowledged, Some(Version(2)));
+    assert_healthy(&session);
+}

@@ -2,7 +2,6 @@
 
 use super::settings::{Conflicts, Settings};
 use crate::replication::{Price, SaferSetting};
-use crate::sim::Span;
 
 /// A setting that may save a write or a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,7 +41,7 @@ impl SaferSetting<Settings> for Remedy {
         match self {
             Self::VersionVectors => settings.conflicts = Conflicts::VersionVectors,
             Self::KeepTombstones => settings.tombstone_lifetime = None,
-            Self::AntiEntropy => settings.anti_entropy_every = Some(Span::from_millis(1_000)),
+            Self::AntiEntropy => settings.anti_entropy_every = Some(settings.quorum_timeout + settings.quorum_timeout),
             Self::StrictQuorum => settings.sloppy = false,
             Self::ReadQuorum(count) => settings.read_quorum = count,
             Self::WriteQuorum(count) => settings.write_quorum = count,
@@ -88,7 +87,7 @@ impl SaferSetting<Settings> for Remedy {
         match self {
             Self::VersionVectors => "keep concurrent writes as siblings, with version vectors".to_owned(),
             Self::KeepTombstones => "never let tombstones expire".to_owned(),
-            Self::AntiEntropy => "run anti-entropy every second".to_owned(),
+            Self::AntiEntropy => "run anti-entropy in the background".to_owned(),
             Self::StrictQuorum => "use a strict quorum".to_owned(),
             Self::ReadQuorum(count) => format!("read from {count} replicas (R = {count})"),
             Self::WriteQuorum(count) => format!("write to {count} replicas (W = {count})"),
