@@ -133,3 +133,46 @@ fn the_commands_of_other_clients_come_back_from_their_text_and_from_a_link() {
     let opened = Session::from_link(&session.to_link()).expect("it is a link");
     assert_eq!((opened.commands(), opened.ledger()), (session.commands(), session.ledger()));
 }
+
+const EXPIRING: &str = "name = \"quorum\"\ntombstone_lifetime = \"2 s\"";
+const LOSE_ANSWERS: &str = "partition = { side = [\"client 1\"], direction = \"into\" }";
+const DELETE: &str = "delete = { file = \"notes.txt\", via = \"S1\" }";
+
+#[test]
+fn an_unacknowledged_deletion_stays_a_deletion_when_its_tombstones_expire() {
+    let plan = [(100, LOSE_ANSWERS), (200, DELETE), (600, "heal_all = true")];
+    for until_ms in [1_500, 4_000] {
+        let session = played(3, EXPIRING, &plan, until_ms);
+        assert_eq!(row(&session).reason, "It was deleted, but the deletion was not acknowledged.");
+        assert_eq!(session.check_settled(), []);
+    }
+}
+
+#[test]
+fn a_value_that_outlives_the_tombstones_of_an_unacknowledged_deletion_is_safe_again() {
+    let plan = [
+        (100, "crash = \"S3\""),
+        (100, LOSE_ANSWERS),
+        (200, DELETE),
+        (600, "heal_all = true"),
+        (3_000, "restart = \"S3\""),
+    ];
+    let session = played(3, EXPIRING, &plan, 6_000);
+    assert_eq!((row(&session).verdict, session.check_settled()), (Verdict::Safe, vec![]));
+}
+
+#[test]
+fn a_sibling_that_was_deleted_without_an_ack_is_not_lost_when_its_tombstone_expires() {
+    let settings = format!("{EXPIRING}\nwrite_quorum = 1\nhandoff_every = \"never\"\nanti_entropy_every = \"never\"");
+    let plan = [
+        (0, "cut = [\"S1\", \"S3\"]"),
+        (0, "cut = [\"S2\", \"S3\"]"),
+        (10, "write = { file = \"notes.txt\", text = \"mine\", via = \"S1\" }"),
+        (20, "write = { file = \"notes.txt\", text = \"yours\", client = \"client 2\", via = \"S3\" }"),
+        (100, LOSE_ANSWERS),
+        (200, DELETE),
+        (600, "heal_all = true"),
+    ];
+    let row = row(&played(3, &settings, &plan, 4_000));
+    assert_eq!(row.verdict, Verdict::AtRisk, "{}", row.reason);
+}

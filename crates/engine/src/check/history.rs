@@ -24,6 +24,8 @@ struct Written {
     answered_in: Epoch,
     /// Where the last writer wins: the latest timestamp that a server gave it.
     timestamp: Option<Time>,
+    /// Whether it is a deletion that a server has carried out and then forgotten.
+    is_forgotten: bool,
 }
 
 /// The history of one file.
@@ -65,7 +67,8 @@ impl WriteHistory {
         let (revision, order) = (update.revision(), history.count);
         // Without a log, epochs start again once all disks are lost, and only the order of logging says what came later.
         let answered_in = if update.position.index == 0 { Epoch(0) } else { revision.epoch };
-        let written = Written { replaces: update.replaces.clone(), deletes, order, answered_in, timestamp: None };
+        let replaces = update.replaces.clone();
+        let written = Written { replaces, deletes, order, answered_in, timestamp: None, is_forgotten: false };
         history.count += 1;
         history.written.insert(revision, written);
     }
@@ -84,6 +87,19 @@ impl WriteHistory {
         if let Some(written) = self.file(file).written.get_mut(&revision) {
             written.timestamp = written.timestamp.max(Some(timestamp));
         }
+    }
+
+    /// A server has dropped the tombstone of a deletion.
+    pub(crate) fn on_deletion_forgotten(&mut self, file: FileId, revision: Revision) {
+        if let Some(written) = self.file(file).written.get_mut(&revision) {
+            written.is_forgotten = true;
+        }
+    }
+
+    /// Whether a write was replaced by a deletion whose tombstone a server has dropped since.
+    pub(crate) fn has_forgotten_deletion(&self, file: FileId, write: Revision) -> bool {
+        let mut written = self.files.get(&file).into_iter().flat_map(|history| &history.written);
+        written.any(|(deletion, written)| written.is_forgotten && self.descends_from(file, *deletion, write))
     }
 
     /// Whether an acknowledged write has taken the place of this one.

@@ -122,4 +122,11 @@ pub enum Note {
     RepairStarted,
     /// It has restored all of it.
     RepairFinished,
+    /// The server has dropped the tombstone of a deletion, and with it everything that it had of the file.
+    DeletionForgotten {
+        /// The file.
+        file: FileId,
+        /// The deletion.
+        revision: Revision,
+    },
 }

@@ -46,6 +46,14 @@ impl World {
     ) -> FileEvidence {
         let mut holdings = self.holdings(file, group);
         holdings.retain(|holding| Some(holding.server) != without);
+        // A sibling that a client has deleted is not missing, even if no tombstone says so any more.
+        for holding in &mut holdings {
+            if let Share::Siblings(places) = &mut holding.share {
+                let writes = (0..).zip(self.history.frontier(file));
+                let deleted = writes.filter(|(_, write)| self.history.has_forgotten_deletion(file, **write));
+                places.extend(deleted.map(|(place, _)| place));
+            }
+        }
         FileEvidence {
             acknowledged: self.history.last_acknowledged(file).map(|last| last.revision.version),
             writes: self.history.frontier(file).len(),
@@ -125,8 +133,16 @@ impl World {
         // The tombstone of a concurrent deletion that has not seen a value does not keep it away.
         let are_concurrent = self.write_order(file) == WriteOrder::Concurrent;
         let returned = values.iter().find(|(_, value)| tombstones.is_empty() || (are_concurrent && !is_deleted(value)));
+        // A deletion outlasts its tombstones, unless a member still has a value that it can serve and spread again.
+        let is_forgotten = || {
+            let is_served = |(server, value): &(ServerId, &Copy)| {
+                self.catalogue.members(group).contains(server) && !is_deleted(value)
+            };
+            self.history.frontier(file).iter().all(|write| self.history.has_forgotten_deletion(file, *write))
+                && !values.iter().any(is_served)
+        };
         match (last.deletes, has_value, returned) {
-            (false, ..) => (has_tombstone && !has_value).then_some(Deletion::Untold),
+            (false, ..) => ((has_tombstone && !has_value) || is_forgotten()).then_some(Deletion::Untold),
             (true, true, _) => Some(Deletion::Rewritten),
             // Too few shards of an earlier version are left to bring it back.
             (true, false, Some((server, value))) if !has_shards => {

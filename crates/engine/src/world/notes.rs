@@ -17,6 +17,7 @@ impl World {
             Note::Timestamped { file, revision, timestamp } => {
                 self.history.on_timestamped(*file, *revision, *timestamp);
             }
+            Note::DeletionForgotten { file, revision } => self.history.on_deletion_forgotten(*file, *revision),
             Note::QuorumReached { file, is_write, version, servers, .. } => {
                 let quorum =
                     QuorumView { coordinator: server, version: *version, servers: servers.clone(), at: self.now };
@@ -110,7 +111,7 @@ impl World {
 
 fn event_of_note(server: ServerId, group: GroupId, note: Note) -> Option<EventKind> {
     Some(match note {
-        Note::Timestamped { .. } => return None,
+        Note::Timestamped { .. } | Note::DeletionForgotten { .. } => return None,
         Note::QuorumReached { file, operation, is_write, version, servers } => {
             EventKind::QuorumReached { server, file, operation, is_write, version, servers }
         }

@@ -131,6 +131,9 @@ impl Quorum {
         let expired: Vec<FileId> =
             self.entries.all.iter().filter(|(_, entry)| has_expired(entry)).map(|(file, _)| *file).collect();
         for file in expired {
+            for tombstone in self.entries.get(file).siblings.copies() {
+                out.note(Note::DeletionForgotten { file, revision: tombstone.revision() });
+            }
             self.save(file, Entry::default(), 0, out);
             out.fact(Fact::TombstoneExpired { file });
         }
