@@ -14,6 +14,7 @@ use replicarium_engine::sim::{ClientId, Content, CoordinatorId, FileId, NodeId, 
 use super::S1;
 
 pub const S4: ServerId = ServerId(4);
+pub const S5: ServerId = ServerId(5);
 pub const EPOCH: Epoch = Epoch(2);
 pub const FILE: FileId = FileId(0);
 pub const CLIENT: NodeId = NodeId::Client(ClientId(1));

@@ -1,11 +1,15 @@
-//! The state machines of primary–replica and of chains by themselves: inputs in, effects out, no world around them.
+//! The state machines of the protocols by themselves: inputs in, effects out, no world around them.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod cargo;
 mod chain;
 mod directives;
+mod erasure;
+mod group;
 mod lab;
 mod primary;
+mod quorum;
+mod raft;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -10,9 +10,7 @@ use replicarium_engine::replication::chain::{Chain, Link, Message, Passed, Query
 use replicarium_engine::replication::{Epoch, Position};
 use replicarium_engine::sim::{FileId, OperationId, ServerId};
 
-use super::lab::{self, CLIENT, Words, place, update};
-
-const S5: ServerId = ServerId(5);
+use super::lab::{self, CLIENT, S5, Words, place, update};
 
 type Member = lab::Member<Chain>;
 
