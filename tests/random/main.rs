@@ -4,8 +4,8 @@
 //! model ([`model`]) watches, and another that knows only what clients know ([`registers`]). Now and then real clients test the ledger's
 //! verdicts on a copy of the world ([`verdicts`]). In its second phase everything is
 //! healed and must come right ([`settle`]). A failure
-//! prints its seed, is made small ([`shrink`]) and written as a scenario ([`scenario_file`]). docs/testing.md tells how
-//! to run it.
+//! prints its seed, is made small ([`shrink`]) and written as a scenario ([`scenario_file`]). So is a failure of
+//! Raft, quorums or erasure coding, whose runs are [`scripted`]. docs/testing.md tells how to run it.
 #![cfg(not(target_arch = "wasm32"))]
 
 #[cfg(feature = "mutations")]
@@ -22,14 +22,17 @@ mod model;
 mod mutations;
 mod narrowed;
 mod options;
+mod pace;
 mod promised;
 mod raft;
 mod registers;
 mod run;
 mod scenario_file;
+mod scripted;
 mod seeds;
 mod settle;
 mod shrink;
+mod trial;
 mod verdicts;
 
 use options::Family;

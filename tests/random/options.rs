@@ -223,12 +223,6 @@ impl Options {
             ..Scenario::clone(built_in)
         }
     }
-
-    /// The command that repeats the run.
-    pub fn repeat(&self) -> String {
-        let (seed, family) = (self.seed, self.family.name());
-        format!("REPLICARIUM_SEED={seed} cargo test --no-default-features --test random {family} -- --exact")
-    }
 }
 
 /// In one run of three; a stream of its own leaves all other draws as they are.

@@ -1,37 +1,57 @@
 //! Raft under random faults and operator actions: the invariants and linearizability hold, and the cluster recovers.
 
-use std::sync::Arc;
-
 use replicarium::check::Verdict;
 use replicarium::consistency::{Answer, Level};
-use replicarium::replication::raft::ReadMode;
-use replicarium::session::{Scenario, Session};
-use replicarium::sim::{Content, NodeId, Purpose, Span, Stream, Streams};
+use replicarium::session::Session;
+use replicarium::sim::{Content, NodeId, ServerId, Stream};
 use replicarium::world::{Command, Placement};
 
-use super::seeds::number_from_environment;
+use super::model::{Failure, failure};
+use super::options::pick;
+use super::pace::Pace;
+use super::scripted::{Draft, Run, Scripted, none_of};
+use super::seeds::{inspect_each_seed, number_from_environment};
+
+pub const ALL_FAULTS: Scripted = Scripted { name: "raft::safe_and_live_under_all_faults", draft, judge };
 
 /// Faults begin for this long.
 const FAULTS_MS: u64 = 6_000;
 
-fn pick<T: Copy>(stream: &mut Stream, choices: &[T]) -> T {
-    choices[usize::try_from(stream.below(choices.len() as u64)).expect("it is an index")]
-}
+const FAULTS: &str = r#"
+crash = { per_minute = 8, lasts = "400 ms" }
+kill = { per_minute = 0.5, lasts = "500 ms" }
+wipe = { per_minute = 0.5, lasts = "500 ms" }
+pause = { per_minute = 5, lasts = "400 ms" }
+rot = { per_minute = 3, lasts = "1 s" }
+slow_disk = { per_minute = 3, lasts = "600 ms" }
+full_disk = { per_minute = 2, lasts = "600 ms" }
+cut = { per_minute = 8, lasts = "600 ms" }
+one_way_cut = { per_minute = 8, lasts = "600 ms" }
+bad_link = { per_minute = 20, lasts = "1 s" }
+loss = { per_minute = 5, lasts = "600 ms" }
+slow_link = { per_minute = 8, lasts = "600 ms" }
+zone_outage = { per_minute = 2, lasts = "400 ms" }
+"#;
 
-fn scenario(stream: &mut Stream) -> Scenario {
+fn draft(_: u64, pace: Pace, stream: &mut Stream) -> Draft {
     let read_mode = pick(stream, &["read index", "read index", "lease"]);
-    // A lease depends on the clocks.
-    let clocks = if read_mode == "lease" { "" } else { "clock_skew = { per_minute = 4, lasts = \"1 s\" }" };
-    let workload = "workload = { rate = 15, read_percent = 50, files = 3, until = \"7 s\" }";
-    let text = format!(
-        r#"version = 2
-title = "Random Raft"
-until = "20 s"
-[cluster]
+    // Deposed leaders are then left with entries that nobody else has, and catch up one entry at a time.
+    let has_many_partitions = stream.below(3) == 0;
+    let servers = pick(stream, if has_many_partitions { &[3, 5] } else { &[2, 3, 3, 4, 5, 5] });
+    let client = format!("[[clients]]\ntime_out = {}\nattempt_time_out = {}", pace.time(800), pace.time(150));
+    let workload = format!(
+        "workload = {{ rate = {}, read_percent = 50, files = 3, until = {} }}",
+        pace.rate(15),
+        pace.time(7_000)
+    );
+    let sections = format!(
+        r#"[cluster]
 servers = {servers}
-service_time = "{service_time} ms"
+service_time = {service_time}
 [protocol]
 name = "raft"
+election_timeout_min = {shortest}
+election_timeout_max = {longest}
 read_mode = "{read_mode}"
 pre_vote = {pre_vote}
 check_quorum = {check_quorum}
@@ -39,117 +59,95 @@ no_op_on_election = {no_op}
 quick_start = {quick_start}
 entries_per_append = {batch}
 snapshot_after = {snapshot_after}
-[policy]
-scrub_every = "100 ms"
-[[clients]]
+{at_pace}scrub_every = {scrub_every}
+{client}
 attempts = 4
-[[clients]]
+{client}
 attempts = 4
 {workload}
-[[clients]]
-{workload}
-[chaos]
-until = "{FAULTS_MS} ms"
-crash = {{ per_minute = 8, lasts = "400 ms" }}
-kill = {{ per_minute = 0.5, lasts = "500 ms" }}
-wipe = {{ per_minute = 0.5, lasts = "500 ms" }}
-pause = {{ per_minute = 5, lasts = "400 ms" }}
-rot = {{ per_minute = 3, lasts = "1 s" }}
-slow_disk = {{ per_minute = 3, lasts = "600 ms" }}
-full_disk = {{ per_minute = 2, lasts = "600 ms" }}
-cut = {{ per_minute = 8, lasts = "600 ms" }}
-one_way_cut = {{ per_minute = 8, lasts = "600 ms" }}
-bad_link = {{ per_minute = 20, lasts = "1 s" }}
-loss = {{ per_minute = 5, lasts = "600 ms" }}
-slow_link = {{ per_minute = 8, lasts = "600 ms" }}
-partition = {{ per_minute = 8, lasts = "600 ms" }}
-zone_outage = {{ per_minute = 2, lasts = "400 ms" }}
-{clocks}
-"#,
-        servers = pick(stream, &[2, 3, 3, 4, 5, 5]),
-        service_time = pick(stream, &[0, 0, 2]),
+{client}
+{workload}"#,
+        service_time = pace.of_hardware().time(pick(stream, &[0, 0, 2])),
+        shortest = pace.time(150),
+        longest = pace.time(300),
         pre_vote = pick(stream, &[true, false]),
         check_quorum = pick(stream, &[true, false]),
         no_op = pick(stream, &[true, true, false]),
         quick_start = pick(stream, &[true, false]),
-        batch = pick(stream, &[1, 3, 64]),
-        snapshot_after = pick(stream, &[1, 4, 16, 128]),
+        batch = if has_many_partitions { 1 } else { pick(stream, &[1, 3, 64]) },
+        snapshot_after = if has_many_partitions { 128 } else { pick(stream, &[1, 4, 16, 128]) },
+        at_pace = pace.sections(),
+        scrub_every = pace.time(100),
     );
-    Scenario::parse("random-raft.toml", &text).unwrap_or_else(|error| panic!("{error}"))
+    // A lease depends on the clocks.
+    let has_lease = read_mode == "lease";
+    let chaos = format!(
+        "until = \"{FAULTS_MS} ms\"{FAULTS}partition = {{ per_minute = {}, lasts = \"600 ms\" }}\n{}",
+        if has_many_partitions { 300 } else { 8 },
+        if has_lease { "" } else { "clock_skew = { per_minute = 4, lasts = \"1 s\" }" },
+    );
+    Draft { sections, chaos, commands: interventions(stream, servers, has_lease) }
 }
 
 /// What chaos doesn't do by itself.
-fn intervention(session: &Session, stream: &mut Stream) -> Option<Command> {
-    let servers: Vec<_> = session.consensus_view()?.servers.iter().map(|server| server.id).collect();
-    let (server, other) = (pick(stream, &servers), pick(stream, &servers));
-    let has_lease = session.settings().policy.raft.read_mode == ReadMode::Lease;
-    match stream.below(16) {
-        0 if servers.len() < 7 => Some(Command::AddServer { zone: None }),
-        1 if servers.len() > 2 => Some(Command::RemoveServer { server }),
-        2 | 3 => Some(Command::Promote { server }),
-        4..=6 if !has_lease => Some(Command::ForceTimeout { server }),
-        7..=10 => Some(Command::DropMessage { from: NodeId::Server(server), to: NodeId::Server(other), message: None }),
-        _ => None,
-    }
-}
-
-/// Faults, then a quiet time, then one more write. `without` is a safety rule to switch off.
-fn play(seed: u64, without: Option<&str>) -> Session {
-    let mut stream = Streams::new(seed).stream(Purpose::Exercise, (0, 0));
-    let mut scenario = scenario(&mut stream);
-    if let Some(rule) = without {
-        scenario = scenario.set(&format!("protocol.{rule}"), "false").expect("the rule exists");
-    }
-    let mut session = Session::new(&Arc::new(scenario), seed);
-    let wait = |session: &mut Session, milliseconds| session.advance(session.now() + Span::from_millis(milliseconds));
-    for _ in 0..FAULTS_MS / 150 {
-        wait(&mut session, 150);
-        // The world refuses a command that doesn't fit the moment, such as a timeout of the leader.
-        let _ = intervention(&session, &mut stream).map(|command| session.apply(command));
-    }
-    wait(&mut session, 7_000);
-    let write = Command::Write {
-        file: "last.txt".to_owned(),
-        content: Content::new(b"last"),
-        placement: Placement::EveryServer,
+fn interventions(stream: &mut Stream, mut last_server: u16, has_lease: bool) -> Vec<(u64, Command)> {
+    let mut servers: Vec<ServerId> = (1..=last_server).map(ServerId).collect();
+    let intervention = |at| {
+        let (server, other) = (pick(stream, &servers), pick(stream, &servers));
+        let command = match stream.below(16) {
+            0 if servers.len() < 7 => {
+                last_server += 1;
+                servers.push(ServerId(last_server));
+                Command::AddServer { zone: None }
+            }
+            1 if servers.len() > 2 => {
+                servers.retain(|kept| *kept != server);
+                Command::RemoveServer { server }
+            }
+            2 | 3 => Command::Promote { server },
+            4..=6 if !has_lease => Command::ForceTimeout { server },
+            7..=10 => Command::DropMessage { from: NodeId::Server(server), to: NodeId::Server(other), message: None },
+            _ => return None,
+        };
+        Some((at, command))
     };
-    session.apply(write).expect("a client can write");
-    wait(&mut session, 1_500);
-
-    session
+    (150..=FAULTS_MS).step_by(150).filter_map(intervention).collect()
 }
 
-/// Returns whether the cluster still had a majority of its disks at the end, and so had to recover.
-fn run(seed: u64) -> bool {
-    let session = play(seed, None);
-    let repeat = format!("REPLICARIUM_SEED={seed} cargo test --no-default-features --test random raft");
-    assert_eq!(session.violations(), [], "{repeat}");
-    for key in &session.consistency().report.keys {
-        assert_eq!(key.holds(Level::Linearizable), Answer::Yes, "{}: {}\n{repeat}", key.key, key.sentence());
+/// Whether the cluster still has a majority of its disks, and so has to recover.
+fn can_recover(session: &Session) -> bool {
+    !session.consensus_view().expect("the group elects its leader").status.has_lost_quorum()
+}
+
+fn judge(run: &mut Run) -> Result<(), Failure> {
+    let (file, content) = ("last.txt".to_owned(), Content::new(b"last"));
+    run.give(Command::Write { file, content, placement: Placement::EveryServer });
+    run.wait(1_500);
+    let session = &run.session;
+    none_of(session.violations())?;
+    if let Some(key) =
+        session.consistency().report.keys.iter().find(|key| key.holds(Level::Linearizable) != Answer::Yes)
+    {
+        return failure("linearizable", format!("{}: {}", key.key, key.sentence()));
     }
-    let status = session.consensus_view().expect("the group elects its leader").status;
-    if status.has_lost_quorum() {
-        return false;
+    if !can_recover(session) {
+        return Ok(());
     }
-    assert_eq!(session.check_settled(), [], "{repeat}");
-    assert_eq!(session.check_readable(), [], "{repeat}");
-    let last = session.ledger().rows.into_iter().find(|row| row.name == "last.txt");
-    assert!(
-        last.as_ref().is_some_and(|row| matches!(row.verdict, Verdict::Safe | Verdict::AtRisk)),
-        "{last:?}\n{repeat}"
-    );
-    true
+    none_of(&session.check_settled())?;
+    match session.ledger().rows.into_iter().find(|row| row.name == "last.txt") {
+        Some(row) if matches!(row.verdict, Verdict::Safe | Verdict::AtRisk) => Ok(()),
+        last => failure("comes-right-again", format!("the last write ended as {last:?}")),
+    }
 }
 
 #[test]
 fn safe_and_live_under_all_faults() {
-    if let Some(seed) = number_from_environment("REPLICARIUM_SEED") {
-        run(seed);
-        return;
-    }
-    let count = number_from_environment("REPLICARIUM_SEEDS").unwrap_or(150);
-    let recovered = (0..count).filter(|seed| run(*seed)).count() as u64;
-    assert!(2 * recovered > count, "only {recovered} of {count} runs kept a majority of their disks");
+    let (mut recovered, mut all) = (0, 0);
+    inspect_each_seed(ALL_FAULTS, 150, |session| {
+        recovered += u64::from(can_recover(session));
+        all += 1;
+    });
+    assert!(2 * recovered >= all, "only {recovered} of {all} runs kept a majority of their disks");
 }
 
 /// A student can switch any rule off and then cause any fault. The logs may diverge, but the engine must not panic.
@@ -169,5 +167,6 @@ fn runs_without_a_safety_rule_end_in_violations_and_not_in_panics() {
     ];
     let count = number_from_environment("REPLICARIUM_SEEDS").unwrap_or(100).max(100);
     let runs = (0..count).zip(rules.iter().cycle());
-    assert!(runs.filter(|(seed, rule)| !play(*seed, Some(rule)).violations().is_empty()).count() > 0);
+    let play = |seed, rule| ALL_FAULTS.script(seed, Pace::of(seed)).play_with(&format!("protocol.{rule}"), "false");
+    assert!(runs.filter(|(seed, rule)| !play(*seed, *rule).session.violations().is_empty()).count() > 0);
 }

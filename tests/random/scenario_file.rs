@@ -1,19 +1,18 @@
 //! A failing run as a scenario file: `replicarium run` reads it and meets the same events.
 
-mod commands;
 mod settings;
 mod value;
 
 use std::path::{Path, PathBuf};
 
-use replicarium::session::{SCENARIO_SIZE_LIMIT_BYTES, Session};
+use replicarium::session::{SCENARIO_SIZE_LIMIT_BYTES, Scenario, Session, TimedCommand, command_text};
 use replicarium::sim::{Span, Time};
 use replicarium::world::Placement;
 
 use self::value::{Fields, copies, quoted, span};
 use super::model::Failure;
-use super::options::Options;
 use super::run::story;
+use super::trial::Trial;
 
 /// The scenario ends at the first multiple of this after the run did.
 const ROUND_UP_TO: u64 = 100_000;
@@ -21,9 +20,9 @@ const ROUND_UP_TO: u64 = 100_000;
 const NOTE_BYTES: usize = 100;
 
 /// Where the file of a run is.
-pub fn path(options: &Options) -> PathBuf {
+pub fn path(trial: &impl Trial) -> PathBuf {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR"));
-    folder.join(format!("random-{}-{}.toml", options.family.name(), options.seed))
+    folder.join(format!("random-{}-{}.toml", trial.name().replace("::", "-"), trial.seed()))
 }
 
 /// The command that runs such a file.
@@ -32,29 +31,29 @@ pub fn command(path: &Path) -> String {
 }
 
 /// Writes a failing run to its file.
-pub fn write(options: &Options, session: &Session, failure: &Failure) -> PathBuf {
-    let path = path(options);
-    std::fs::write(&path, text(options, session, failure)).expect("the folder for temporary files can be written to");
+pub fn write(trial: &impl Trial, session: &Session, failure: &Failure) -> PathBuf {
+    let path = path(trial);
+    std::fs::write(&path, text(trial, session, failure)).expect("the folder for temporary files can be written to");
     path
 }
 
 /// The scenario, with all that is known of the failure in comments.
-fn text(options: &Options, session: &Session, failure: &Failure) -> String {
+fn text(trial: &impl Trial, session: &Session, failure: &Failure) -> String {
     let mut text = comment(&format!("{}: {}", failure.invariant, failure.detail));
     text += "#\n# This file is run by\n";
-    text += &comment(&format!("    {}", command(&path(options))));
+    text += &comment(&format!("    {}", command(&path(trial))));
     text += "# and the random run that it was made from by\n";
-    text += &comment(&format!("    {}", options.repeat()));
+    text += &comment(&format!("    {}", trial.repeat()));
     text.push('\n');
-    text += &scenario(options, session, failure);
+    text += &scenario(trial, session, failure);
     text.push('\n');
     text += &comment(&format!("What happens, by a clock on which the scenario begins at {}:", session.start()));
     text += &end_of(&story(session), SCENARIO_SIZE_LIMIT_BYTES.saturating_sub(text.len()));
     text
 }
 
-fn scenario(options: &Options, session: &Session, failure: &Failure) -> String {
-    let (family, seed) = (options.family.name(), options.seed);
+fn scenario(trial: &impl Trial, session: &Session, failure: &Failure) -> String {
+    let (family, seed) = (trial.name(), trial.seed());
     let count = session.commands().len();
     let mut top = Fields::default();
     top.say("version", 2);
@@ -64,16 +63,28 @@ fn scenario(options: &Options, session: &Session, failure: &Failure) -> String {
     top.say("invitation", quoted("Take another command away: is it needed?"));
     top.say("seed", seed);
     top.say("until", span(end(session).since(session.start())));
-    let mut text = top.lines() + &settings::sections(&options.settings);
-    for (name, content, placement) in options.scenario().files {
+    let mut text = top.lines() + &trial.sections();
+    text.extend(session.commands().iter().map(|timed| entry(timed, session.start())));
+    text
+}
+
+/// The settings and the first files of a run that was not drawn as text.
+pub fn sections(scenario: &Scenario) -> String {
+    let mut text = settings::sections(&scenario.settings);
+    for (name, content, placement) in &scenario.files {
         let mut file = Fields::default();
-        file.say("name", quoted(&name));
-        file.say("text", commands::text_of(&content));
-        file.say_unusual("copies", placement, Placement::EveryServer, copies);
+        file.say("name", quoted(name));
+        file.say("text", quoted(std::str::from_utf8(content.bytes()).expect("what is written is a text")));
+        file.say_unusual("copies", *placement, Placement::EveryServer, copies);
         text += &file.section("[[files]]");
     }
-    text.extend(session.commands().iter().map(|timed| commands::entry(timed, session.start())));
     text
+}
+
+/// The entry of a command that was given to a session which began at `start`.
+fn entry(timed: &TimedCommand, start: Time) -> String {
+    let command = command_text(&timed.command).expect("random runs give only what a scenario can say");
+    format!("\n[[at]]\ntime = {}\n{command}\n", span(timed.at.since(start)))
 }
 
 /// A little after the end of the run, so that what its last command does happens as well.
@@ -106,24 +117,23 @@ fn end_of(story: &str, room: usize) -> String {
 mod tests {
     use std::sync::Arc;
 
-    use replicarium::session::{Scenario, TimedCommand};
-
     use super::super::options::Family;
-    use super::super::run::generate;
+    use super::super::scripted;
+    use super::super::trial::Draw;
     use super::*;
 
     const SEEDS: u64 = 12;
 
-    fn is_the_same_run(family: Family, seed: u64) {
-        let options = Options::draw(family, seed);
-        let outcome = generate(&options);
+    fn is_the_same_run(family: impl Draw, seed: u64) {
+        let trial = family.draw(seed);
+        let outcome = trial.generate();
         let mut session = outcome.session.expect("the run begins");
         let failure = Failure { invariant: "none", detail: "all is \u{7} well,\nand a second line says so".to_owned() };
-        let text = text(&options, &session, &failure);
-        let file = path(&options).display().to_string();
+        let text = text(&trial, &session, &failure);
+        let file = path(&trial).display().to_string();
         let scenario = Scenario::parse(&file, &text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-        assert_eq!(scenario.settings, options.settings, "{text}");
-        assert_eq!((scenario.seed, &scenario.files), (seed, &options.scenario().files));
+        assert_eq!(scenario.settings, trial.scenario().settings, "{text}");
+        assert_eq!((scenario.seed, &scenario.files), (seed, &trial.scenario().files));
         let since_start = |timed: &TimedCommand| TimedCommand {
             at: Time::ZERO + timed.at.since(session.start()),
             command: timed.command.clone(),
@@ -135,12 +145,17 @@ mod tests {
         let mut again = Session::new(&Arc::new(scenario), seed);
         again.advance(again.start() + until);
         assert_eq!(again.refused(), 0);
-        assert_eq!(again.trace_hash(), session.trace_hash(), "{} {seed}", family.name());
+        assert_eq!(again.trace_hash(), session.trace_hash(), "{} {seed}", trial.name());
     }
 
     #[test]
     fn each_file_is_read_and_leads_to_the_same_trace() {
         for family in Family::ALL {
+            for seed in 0..SEEDS {
+                is_the_same_run(family, seed);
+            }
+        }
+        for family in scripted::ALL {
             for seed in 0..SEEDS {
                 is_the_same_run(family, seed);
             }

@@ -1,13 +1,16 @@
 //! Which seeds are run: a fixed number, one, or as many as there is time for.
 
 use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant, SystemTime};
 
-use super::options::{Family, Options};
-use super::run::generate;
-use super::scenario_file;
+use replicarium::session::Session;
+
+use super::options::Family;
 use super::shrink::shrink;
+use super::trial::{Draw, Trial};
+use super::{scenario_file, scripted};
 
 /// After how many failures a long run ends.
 const FAILURES_LIMIT: u64 = 20;
@@ -17,7 +20,12 @@ pub fn number_from_environment(name: &str) -> Option<u64> {
 }
 
 /// Runs `default_count` seeds of a family, or `REPLICARIUM_SEEDS`, or only `REPLICARIUM_SEED`.
-pub fn for_each_seed(family: Family, default_count: u64) {
+pub fn for_each_seed(family: impl Draw, default_count: u64) {
+    inspect_each_seed(family, default_count, |_| {});
+}
+
+/// The same. Unless only one seed or a tally is asked for, `inspect` sees the end of each run.
+pub fn inspect_each_seed(family: impl Draw, default_count: u64, mut inspect: impl FnMut(&Session)) {
     if let Some(seed) = number_from_environment("REPLICARIUM_SEED") {
         return run(family, seed);
     }
@@ -26,7 +34,7 @@ pub fn for_each_seed(family: Family, default_count: u64) {
         return tally(family, count);
     }
     for seed in 0..count {
-        run(family, seed);
+        inspect(&passed(&family.draw(seed)));
     }
 }
 
@@ -37,38 +45,46 @@ fn first_of_now() -> u64 {
 }
 
 /// Counts the failures of a family by invariant, with the first seeds of each: for someone who repairs several.
-fn tally(family: Family, count: u64) {
+fn tally(family: impl Draw, count: u64) {
     let mut failures: BTreeMap<&str, Vec<(u64, String)>> = BTreeMap::new();
     for seed in 0..count {
-        if let Some(failure) = generate(&Options::draw(family, seed)).failure {
+        if let Some(failure) = family.draw(seed).generate().failure {
             failures.entry(failure.invariant).or_default().push((seed, failure.detail));
         }
     }
     for (invariant, failures) in failures {
-        println!("{}: {invariant} failed {} times of {count}", family.name(), failures.len());
+        println!("{}: {invariant} failed {} times of {count}", family.draw(0).name(), failures.len());
         for (seed, detail) in failures.iter().take(12) {
             println!("    seed {seed}: {detail}");
         }
     }
 }
 
-/// Runs one seed; a failure is made small and told.
-pub fn run(family: Family, seed: u64) {
-    let options = Options::draw(family, seed);
-    let outcome = generate(&options);
-    let Some(failure) = outcome.failure else { return };
-    eprintln!("seed {seed} of {}, before it is made small: {}", family.name(), failure.detail);
-    let shrunk = shrink(&options, outcome.commands, failure);
+pub fn run(family: impl Draw, seed: u64) {
+    passed(&family.draw(seed));
+}
+
+/// The end of a run that passes. A failure is shrunk, written as a scenario and reported.
+pub fn passed(trial: &impl Trial) -> Session {
+    let (outcome, seed) = (trial.generate(), trial.seed());
+    let Some(failure) = outcome.failure else { return outcome.session.expect("a run that passes has begun") };
+    eprintln!("seed {seed} of {}, before it is made small: {}", trial.name(), failure.detail);
+    let shrunk = shrink(trial, outcome.commands, failure);
     let path = shrunk.write();
     panic!(
         "{}: {}\nseed {seed} failed; repeat it with\n{}\n{} commands are left of it in {}, which is run by\n{}",
         shrunk.failure.invariant,
         shrunk.failure.detail,
-        options.repeat(),
+        trial.repeat(),
         shrunk.commands.len(),
         path.display(),
         scenario_file::command(&path),
     );
+}
+
+/// In how many of these families a seed fails.
+fn failures(families: &[impl Draw], seed: u64) -> u64 {
+    families.iter().filter(|family| catch_unwind(AssertUnwindSafe(|| run(**family, seed))).is_err()).count() as u64
 }
 
 /// Runs seeds of all families on all processors for `REPLICARIUM_DEEP_SECONDS`, from `REPLICARIUM_DEEP_FROM` on, or
@@ -80,13 +96,7 @@ pub fn deep() {
     let next = AtomicU64::new(first);
     let failed = AtomicU64::new(0);
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let one = |seed| {
-        for family in Family::ALL {
-            if std::panic::catch_unwind(|| run(family, seed)).is_err() {
-                failed.fetch_add(1, Ordering::Relaxed);
-            }
-        }
-    };
+    let one = |seed| failed.fetch_add(failures(&Family::ALL, seed) + failures(&scripted::ALL, seed), Ordering::Relaxed);
     std::thread::scope(|scope| {
         for _ in 0..threads {
             scope.spawn(|| {
@@ -97,7 +107,7 @@ pub fn deep() {
         }
     });
     let count = next.load(Ordering::Relaxed) - first;
-    eprintln!("{count} seeds from {first} on, of each of {} families", Family::ALL.len());
+    eprintln!("{count} seeds from {first} on, of each of {} families", Family::ALL.len() + scripted::ALL.len());
     let failed = failed.load(Ordering::Relaxed);
     assert_eq!(failed, 0, "runs failed; see above");
 }

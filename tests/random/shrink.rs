@@ -4,31 +4,28 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use replicarium::replication::Acks;
 use replicarium::session::{Session, TimedCommand};
-use replicarium::sim::Span;
 
 use super::model::Failure;
-use super::options::Options;
-use super::run::replay;
 use super::scenario_file;
+use super::trial::Trial;
 
 /// How long shrinking may take.
 const PATIENCE: Duration = Duration::from_secs(20);
 
 /// A failing run in its smallest known form.
-pub struct Shrunk {
-    pub options: Options,
+pub struct Shrunk<T> {
+    pub trial: T,
     pub commands: Vec<TimedCommand>,
     pub failure: Failure,
 }
 
 /// Takes away what is not needed to fail.
-pub fn shrink(options: &Options, commands: Vec<TimedCommand>, failure: Failure) -> Shrunk {
+pub fn shrink<T: Trial>(trial: &T, commands: Vec<TimedCommand>, failure: Failure) -> Shrunk<T> {
     let began = Instant::now();
-    let mut smallest = Shrunk { options: options.clone(), commands, failure };
+    let mut smallest = Shrunk { trial: trial.clone(), commands, failure };
     // Replayed, the run must fail as it did when it was drawn; else there is nothing to compare with.
-    if !smallest.try_instead(options.clone(), smallest.commands.clone()) {
+    if !smallest.try_instead(trial.clone(), smallest.commands.clone()) {
         return smallest;
     }
     let mut size = smallest.commands.len().div_ceil(2);
@@ -37,7 +34,7 @@ pub fn shrink(options: &Options, commands: Vec<TimedCommand>, failure: Failure) 
         while from < smallest.commands.len() && began.elapsed() < PATIENCE {
             let mut fewer = smallest.commands.clone();
             fewer.drain(from..(from + size).min(fewer.len()));
-            if !smallest.try_instead(smallest.options.clone(), fewer) {
+            if !smallest.try_instead(smallest.trial.clone(), fewer) {
                 from += size;
             }
         }
@@ -47,41 +44,54 @@ pub fn shrink(options: &Options, commands: Vec<TimedCommand>, failure: Failure) 
     smallest
 }
 
-impl Shrunk {
-    fn try_instead(&mut self, options: Options, commands: Vec<TimedCommand>) -> bool {
-        let found = replay(&options, &commands).1.filter(|found| found.invariant == self.failure.invariant);
+impl<T: Trial> Shrunk<T> {
+    fn try_instead(&mut self, trial: T, commands: Vec<TimedCommand>) -> bool {
+        let found = trial.replay(&commands).1.filter(|found| found.invariant == self.failure.invariant);
         let Some(failure) = found else { return false };
-        *self = Self { options, commands, failure };
+        *self = Self { trial, commands, failure };
         true
     }
 
     fn simplify_settings(&mut self) {
-        let simpler: [fn(&mut Options); 6] = [
-            |options| options.settings.servers.truncate(options.settings.servers.len().saturating_sub(1)),
-            |options| options.settings.coordinators = 1,
-            |options| options.settings.clients.iter_mut().for_each(|client| client.workload = None),
-            |options| options.settings.service_time = Span::ZERO,
-            |options| options.settings.policy.primary_replica.apply_time = Span::ZERO,
-            |options| options.settings.policy.control.scrub_every = None,
-        ];
-        for change in simpler {
-            let mut options = self.options.clone();
-            change(&mut options);
-            // With fewer servers than acks nothing could ever be acknowledged.
-            let most_acks = options.settings.servers.len().saturating_sub(1);
-            let policy = &options.settings.policy;
-            let can_be_acknowledged = !matches!(policy.primary_replica.acks, Acks::Count(count) if count > most_acks)
-                && policy.primary_replica.min_in_sync <= options.settings.servers.len();
-            if !options.settings.servers.is_empty() && can_be_acknowledged {
-                self.try_instead(options, self.commands.clone());
+        for change in T::SIMPLIFICATIONS {
+            let mut trial = self.trial.clone();
+            change(&mut trial);
+            if trial.is_possible() {
+                self.try_instead(trial, self.commands.clone());
             }
         }
     }
 
     /// Writes the run as a scenario file, and says where it is.
     pub fn write(&self) -> PathBuf {
-        let from_start = || Session::new(&Arc::new(self.options.scenario()), self.options.seed);
-        let session = replay(&self.options, &self.commands).0.unwrap_or_else(from_start);
-        scenario_file::write(&self.options, &session, &self.failure)
+        let from_start = || Session::new(&Arc::new(self.trial.scenario()), self.trial.seed());
+        let session = self.trial.replay(&self.commands).0.unwrap_or_else(from_start);
+        scenario_file::write(&self.trial, &session, &self.failure)
     }
+}
+
+#[cfg(feature = "mutations")]
+#[test]
+fn a_failure_of_a_scripted_run_is_shrunk_to_a_scenario_that_shows_it() {
+    use replicarium::replication::mutation::{Mutation, break_on_purpose};
+    use replicarium::session::Scenario;
+
+    use super::leaderless::quorum::CARTS;
+    use super::trial::Draw as _;
+
+    break_on_purpose(Some(Mutation::DropSibling));
+    let failing = |seed| {
+        let trial = CARTS.draw(seed);
+        let outcome = trial.generate();
+        let failure = outcome.failure.filter(|failure| failure.invariant == "acknowledged-is-kept")?;
+        Some(shrink(&trial, outcome.commands, failure))
+    };
+    let shrunk = (0..20).find_map(failing).expect("siblings are common");
+    assert!(shrunk.commands.len() <= 10, "{} commands are left", shrunk.commands.len());
+    let text = std::fs::read_to_string(shrunk.write()).expect("it was written");
+    let scenario = Arc::new(Scenario::parse("shrunk.toml", &text).unwrap_or_else(|error| panic!("{error}")));
+    let mut session = Session::new(&scenario, scenario.seed);
+    session.advance(session.start() + scenario.until);
+    break_on_purpose(None);
+    assert_eq!(session.violations().first().map(|violation| violation.invariant.name()), Some("acknowledged-is-kept"));
 }

@@ -2,13 +2,22 @@
 
 use replicarium::replication::mutation::{Mutation, break_on_purpose};
 
-use super::erasure::{even_split, interrupted_commit, overwrites};
-use super::quorum::carts;
-use super::{Complaint, Run};
+use super::erasure::{OVERWRITES, even_split, interrupted_commit};
+use super::quorum::CARTS;
+use crate::model::Failure;
+use crate::trial::{Draw as _, Trial as _};
 
 const SEEDS_AT_MOST: u64 = 1_000;
 
-type Family = fn(u64) -> Result<Run, Complaint>;
+type Family = fn(u64) -> Result<(), Failure>;
+
+fn carts(seed: u64) -> Result<(), Failure> {
+    CARTS.draw(seed).generate().failure.map_or(Ok(()), Err)
+}
+
+fn overwrites(seed: u64) -> Result<(), Failure> {
+    OVERWRITES.draw(seed).generate().failure.map_or(Ok(()), Err)
+}
 
 const RULES: [(Mutation, Family, &str); 14] = [
     (Mutation::StoreAckBeforeDisk, carts, "ack-means-what-it-says"),
@@ -34,7 +43,7 @@ fn each_rule_is_missed_by_its_check() {
     for (rule, family, check) in RULES {
         break_on_purpose(Some(rule));
         let mut others = std::collections::BTreeSet::new();
-        let complaints = (0..SEEDS_AT_MOST).filter_map(|seed| Some((seed, family(seed).err()?.0)));
+        let complaints = (0..SEEDS_AT_MOST).filter_map(|seed| Some((seed, family(seed).err()?.invariant)));
         match complaints.inspect(|(_, found)| others.extend([*found])).find(|(_, found)| *found == check) {
             Some((seed, _)) => println!("{rule:?}: {check} with seed {seed}"),
             None => unnoticed.push(format!("{rule:?}: not {check}, but {others:?}")),

@@ -2,145 +2,173 @@
 
 use std::collections::BTreeSet;
 
+use replicarium::check::LedgerRow;
 use replicarium::sim::{Stream, Time};
 use replicarium::world::{EventKind, FileRequest};
 
-use super::{Complaint, FILES, Observed, Run, check_seeds, pick};
+use super::{FILES, Success, check_seeds, draft, has_all_faults};
+use crate::model::{Failure, failure};
+use crate::options::pick;
+use crate::pace::Pace;
+use crate::scripted::{Run, Scripted};
+use crate::seeds::passed;
 
-/// What the models must know of the settings.
-#[derive(Clone, Copy)]
-struct Design {
-    has_overlap: bool,
-    has_anti_entropy: bool,
-}
+pub const CARTS: Scripted = Scripted {
+    name: "leaderless::quorum::carts",
+    draft: |seed, pace, stream| draft(seed, sections(stream, pace, "version vectors", None), stream, 40, add_line),
+    judge: no_acknowledged_line_is_lost,
+};
 
-fn sections(stream: &mut Stream, conflicts: &str, tombstones: &str) -> (String, Design) {
+pub const TIMESTAMPS: Scripted = Scripted {
+    name: "leaderless::quorum::timestamps",
+    draft: |seed, pace, stream| draft(seed, sections(stream, pace, "last writer wins", None), stream, 40, add_line),
+    judge: dropped_writes_are_reported,
+};
+
+pub const DELETIONS: Scripted = Scripted {
+    name: "leaderless::quorum::deletions",
+    draft: |seed, pace, stream| {
+        let conflicts = if seed % 4 < 2 { "version vectors" } else { "last writer wins" };
+        let sections = sections(stream, pace, conflicts, (seed % 8 >= 4).then_some(400));
+        draft(seed, sections, stream, 120, delete_or_add_line)
+    },
+    judge: |run| run.check_invariants(),
+};
+
+fn sections(stream: &mut Stream, pace: Pace, conflicts: &str, tombstones_ms: Option<u64>) -> String {
     let (replicas, write, read) =
         pick(stream, &[(3, 2, 2), (3, 2, 2), (3, 1, 1), (3, 3, 1), (3, 1, 3), (2, 1, 2), (4, 2, 2), (5, 3, 3)]);
-    let (sloppy, anti_entropy) = (pick(stream, &[false, true]), pick(stream, &["500 ms", "500 ms", "500 ms", "never"]));
-    let text = format!(
-        "[cluster]\nservers = {}\n[protocol]\nname = \"quorum\"\nreplication_factor = {replicas}\nwrite_quorum = {write}\n\
-         read_quorum = {read}\nsloppy = {sloppy}\nread_repair = {}\nhandoff_every = \"{}\"\n\
-         anti_entropy_every = \"{anti_entropy}\"\nconflicts = \"{conflicts}\"\ntombstone_lifetime = \"{tombstones}\"",
-        replicas + pick(stream, &[0, 1, 3]),
-        pick(stream, &[false, true]),
-        pick(stream, &["100 ms", "100 ms", "never"]),
+    let cluster = format!(
+        r#"[cluster]
+servers = {servers}
+[protocol]
+name = "quorum"
+replication_factor = {replicas}
+write_quorum = {write}
+read_quorum = {read}
+conflicts = "{conflicts}"
+sloppy = {sloppy}
+read_repair = {read_repair}
+handoff_every = {handoff}
+anti_entropy_every = {anti_entropy}
+tombstone_lifetime = {tombstones}
+fallback_after = {fallback}
+quorum_timeout = {timeout}"#,
+        sloppy = pick(stream, &[false, true]),
+        anti_entropy = pace.period(pick(stream, &[Some(500), Some(500), Some(500), None])),
+        servers = replicas + pick(stream, &[0, 1, 3]),
+        read_repair = pick(stream, &[false, true]),
+        handoff = pace.period(pick(stream, &[Some(100), Some(100), None])),
+        tombstones = pace.period(tombstones_ms),
+        fallback = pace.time(60),
+        timeout = pace.time(500),
     );
-    (text, Design { has_overlap: read + write > replicas && !sloppy, has_anti_entropy: anti_entropy != "never" })
-}
-
-fn start(seed: u64, conflicts: &str, tombstones: &str) -> (Run, Design) {
-    let mut design = Design { has_overlap: false, has_anti_entropy: false };
-    let run = Run::new(seed, |stream| {
-        let text;
-        (text, design) = sections(stream, conflicts, tombstones);
-        (text, pick(stream, &[1, 3]))
-    });
-    (run, design)
+    super::sections(&cluster, pick(stream, &[1, 3]), pace)
 }
 
 fn add_line(_: &mut Stream, file: String, step: u64) -> FileRequest {
     FileRequest::Merge { file, add: format!("item {step}") }
 }
 
+fn delete_or_add_line(stream: &mut Stream, file: String, step: u64) -> FileRequest {
+    if stream.below(2) == 0 { FileRequest::Delete { file } } else { add_line(stream, file, step) }
+}
+
 /// A line that was acknowledged before a time and is in none of these values.
-fn missing_line<'a>(run: &'a Run, file: &'a str, before: Time, values: &[Vec<u8>]) -> Option<&'a str> {
+fn missing_line<'a>(successes: &'a [Success], before: Time, values: &[Vec<u8>]) -> Option<&'a str> {
     let lines: BTreeSet<&[u8]> = values.iter().flat_map(|value| value.split(|byte| *byte == b'\n')).collect();
-    run.successes(file).filter(|one| one.succeeded < Some(before)).find_map(|one| match &one.request {
+    successes.iter().filter(|one| one.ended < before).find_map(|one| match &one.request {
         FileRequest::Merge { add, .. } if !lines.contains(add.as_bytes()) => Some(add.as_str()),
         _ => None,
     })
 }
 
-pub(super) fn carts(seed: u64) -> Result<Run, Complaint> {
-    let (mut run, design) = start(seed, "version vectors", "never");
-    run.play(40, add_line);
+fn no_acknowledged_line_is_lost(run: &mut Run) -> Result<(), Failure> {
     run.check_invariants()?;
+    let (settings, keeps_disks) = (run.session.settings().policy.quorum, !has_all_faults(run.seed));
+    let has_overlap = settings.read_quorum + settings.write_quorum > settings.replication_factor && !settings.sloppy;
     for file in FILES {
-        let is_read = |one: &&Observed| matches!(one.request, FileRequest::Read { .. });
-        for read in run.successes(file).filter(is_read).filter(|_| design.has_overlap && !run.has_all_faults) {
-            if let Some(line) = missing_line(&run, file, read.started, &read.values) {
-                return Err(("quorums-overlap", format!("the read of {file} at {} misses {line}", read.started)));
+        let successes = run.successes(file);
+        let is_read = |one: &&Success| matches!(one.request, FileRequest::Read { .. });
+        for read in successes.iter().filter(is_read).filter(|_| has_overlap && keeps_disks) {
+            if let Some(line) = missing_line(&successes, read.started, &read.values) {
+                return failure("quorums-overlap", format!("the read of {file} at {} misses {line}", read.started));
             }
         }
         let is_lost = run.is_lost(file);
-        if is_lost && !run.has_all_faults {
-            return Err(("no-line-is-lost", format!("the ledger calls {file} lost, though no disk was")));
+        if is_lost && keeps_disks {
+            return failure("no-line-is-lost", format!("the ledger calls {file} lost, though no disk was"));
         }
         // A fallback server may keep a write for ever if hints are never delivered, but its coordinator is a replica.
-        if design.has_anti_entropy && !is_lost {
+        if settings.anti_entropy_every.is_some() && !is_lost {
             let values = run.read(file);
-            if let Some(line) = values.and_then(|values| missing_line(&run, file, run.session.now(), &values)) {
-                return Err((
+            if let Some(line) = values.and_then(|values| missing_line(&successes, run.session.now(), &values)) {
+                return failure(
                     "no-line-is-lost",
                     format!("{file} lacks {line} in the end, and the ledger doesn't say so"),
-                ));
+                );
             }
         }
     }
-    Ok(run)
-}
-
-#[test]
-fn with_version_vectors_no_acknowledged_line_is_lost() {
-    check_seeds("quorum::with_version", 120, carts);
+    Ok(())
 }
 
 /// Clocks differ, so which write wins is open. But an acknowledged write that came after the winner was dropped in silence.
-#[test]
-fn the_ledger_reports_each_write_that_an_earlier_one_has_beaten() {
-    check_seeds("quorum::the_ledger", 80, |seed| {
-        let (mut run, design) = start(seed, "last writer wins", "never");
-        run.play(40, add_line);
-        run.check_invariants()?;
-        for file in FILES.into_iter().filter(|_| design.has_anti_entropy) {
-            let Some(values) = run.read(file) else { continue };
-            let version_of = |kind: &EventKind| match kind {
-                EventKind::OperationDone { file: of, version, .. } if run.session.file_name(*of) == file => {
-                    Some(*version)
-                }
-                _ => None,
-            };
-            let last_acknowledged = run.session.events().iter().filter_map(|event| version_of(&event.kind)).max();
-            let found = run.session.events().iter().filter_map(|event| match event.kind {
-                EventKind::OperationFound { version, .. } => Some(version),
-                _ => None,
-            });
-            if values.len() > 1 || (found.last().flatten() < last_acknowledged && !run.is_lost(file)) {
-                return Err(("drops-are-reported", format!("{file} is older than {last_acknowledged:?}")));
-            }
+fn dropped_writes_are_reported(run: &mut Run) -> Result<(), Failure> {
+    run.check_invariants()?;
+    let has_anti_entropy = run.session.settings().policy.quorum.anti_entropy_every.is_some();
+    for file in FILES.into_iter().filter(|_| has_anti_entropy) {
+        let Some(values) = run.read(file) else { continue };
+        let version_of = |kind: &EventKind| match kind {
+            EventKind::OperationDone { file: of, version, .. } if run.session.file_name(*of) == file => Some(*version),
+            _ => None,
+        };
+        let last_acknowledged = run.session.events().iter().filter_map(|event| version_of(&event.kind)).max();
+        let found = run.session.events().iter().filter_map(|event| match event.kind {
+            EventKind::OperationFound { version, .. } => Some(version),
+            _ => None,
+        });
+        if values.len() > 1 || (found.last().flatten() < last_acknowledged && !run.is_lost(file)) {
+            return failure("drops-are-reported", format!("{file} is older than {last_acknowledged:?}"));
         }
-        Ok(run)
-    });
-}
-
-fn deletions(seed: u64) -> Result<Run, Complaint> {
-    let conflicts = if seed % 4 < 2 { "version vectors" } else { "last writer wins" };
-    let (mut run, _) = start(seed, conflicts, if seed % 8 < 4 { "never" } else { "400 ms" });
-    run.play(
-        120,
-        |stream, file, step| {
-            if stream.below(2) == 0 { FileRequest::Delete { file } } else { add_line(stream, file, step) }
-        },
-    );
-    run.check_invariants().map(|()| run)
+    }
+    Ok(())
 }
 
 #[test]
-fn deletions_keep_the_invariants_whether_tombstones_expire_or_not() {
-    check_seeds("quorum::deletions", 120, deletions);
+fn carts() {
+    check_seeds(CARTS, 120);
+}
+
+#[test]
+fn timestamps() {
+    check_seeds(TIMESTAMPS, 80);
+}
+
+#[test]
+fn deletions() {
+    check_seeds(DELETIONS, 120);
+}
+
+fn row_after_deletions(seed: u64) -> LedgerRow {
+    let ledger = passed(&DELETIONS.script(seed, Pace::DEFAULT)).ledger();
+    ledger.rows.into_iter().find(|row| row.name == "a.txt").expect("it was written")
 }
 
 #[test]
 fn a_value_that_returns_beside_another_deletions_tombstone_is_reported() {
-    let run = deletions(420).unwrap_or_else(|(_, found)| panic!("{found}"));
-    let ledger = run.session.ledger();
-    let row = ledger.rows.iter().find(|row| row.name == "a.txt").expect("it was written");
-    assert!(row.reason.contains("undone"), "{}", row.reason);
+    let reason = row_after_deletions(420).reason;
+    assert!(reason.contains("undone"), "{reason}");
 }
 
 #[test]
 fn an_unacknowledged_deletion_of_one_sibling_is_no_loss() {
-    let run = deletions(405).unwrap_or_else(|(_, found)| panic!("{found}"));
-    assert!(!run.is_lost("a.txt"));
+    assert!(row_after_deletions(405).verdict.is_intact());
+}
+
+#[test]
+fn a_deletion_whose_tombstones_expired_stands_although_a_former_replica_has_the_value() {
+    for seed in [2_863, 3_677] {
+        passed(&DELETIONS.script(seed, Pace::DEFAULT));
+    }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use replicarium::sim::{ClientId, CoordinatorId, NodeId, Span, ZoneId};
+use replicarium::sim::{Span, ZoneId};
 use replicarium::world::Placement;
 
 /// A text in quotation marks.
@@ -34,26 +34,8 @@ pub fn span(span: Span) -> String {
     })
 }
 
-/// A length of time that may be negative, in microseconds.
-pub fn offset(microseconds: i64) -> String {
-    let sign = if microseconds < 0 { "-" } else { "" };
-    quoted(&format!("{sign}{} us", microseconds.unsigned_abs()))
-}
-
 pub fn zone(zone: ZoneId) -> String {
     quoted(&char::from(b'A' + zone.0).to_string())
-}
-
-pub fn coordinator(CoordinatorId(number): CoordinatorId) -> String {
-    if number == 1 { quoted("coordinator") } else { quoted(&format!("coordinator {number}")) }
-}
-
-pub fn node(node: NodeId) -> String {
-    match node {
-        NodeId::Server(server) => quoted(&server.to_string()),
-        NodeId::Coordinator(node) => coordinator(node),
-        NodeId::Client(ClientId(number)) => quoted(&format!("client {number}")),
-    }
 }
 
 pub fn copies(placement: Placement) -> String {
