@@ -10,7 +10,7 @@ use super::model::{Failure, failure};
 use super::options::pick;
 use super::pace::Pace;
 use super::scripted::{Draft, Run, Scripted, none_of};
-use super::seeds::{inspect_each_seed, number_from_environment};
+use super::seeds::{inspect_each_seed, number_from_environment, passed};
 
 pub const ALL_FAULTS: Scripted = Scripted { name: "raft::safe_and_live_under_all_faults", draft, judge };
 
@@ -120,9 +120,13 @@ fn can_recover(session: &Session) -> bool {
 }
 
 fn judge(run: &mut Run) -> Result<(), Failure> {
-    let (file, content) = ("last.txt".to_owned(), Content::new(b"last"));
-    run.give(Command::Write { file, content, placement: Placement::EveryServer });
-    run.wait(1_500);
+    // Without a no-op, the first write may commit the leader's own removal, and its successor needs another write.
+    let writes = if run.session.settings().policy.raft.no_op_on_election { 1 } else { 2 };
+    for _ in 0..writes {
+        let (file, content) = ("last.txt".to_owned(), Content::new(b"last"));
+        run.give(Command::Write { file, content, placement: Placement::EveryServer });
+        run.wait(1_500);
+    }
     let session = &run.session;
     none_of(session.violations())?;
     if let Some(key) =
@@ -169,4 +173,9 @@ fn runs_without_a_safety_rule_end_in_violations_and_not_in_panics() {
     let runs = (0..count).zip(rules.iter().cycle());
     let play = |seed, rule| ALL_FAULTS.script(seed, Pace::of(seed)).play_with(&format!("protocol.{rule}"), "false");
     assert!(runs.filter(|(seed, rule)| !play(*seed, *rule).session.violations().is_empty()).count() > 0);
+}
+
+#[test]
+fn a_removal_that_waits_for_the_next_write_is_finished_before_the_run_is_judged() {
+    passed(&ALL_FAULTS.script(1_436, Pace::DEFAULT));
 }
