@@ -172,3 +172,8 @@ fn a_deletion_whose_tombstones_expired_stands_although_a_former_replica_has_the_
         passed(&DELETIONS.script(seed, Pace::DEFAULT));
     }
 }
+
+#[test]
+fn a_new_sibling_does_not_count_as_the_repair_of_a_corrupt_one() {
+    passed(&CARTS.script(1_723, Pace::DEFAULT));
+}

@@ -248,6 +248,7 @@ impl Durability {
         // A good copy in memory mends nothing as long as the disk still has the corrupt one.
         let is_mended = |server: ServerId| {
             world.copy_on_disk(server, group, file).is_some_and(|copy| !is_corrupt(copy))
+                && !world.held_on_disk(server, group, file).committed().iter().any(is_corrupt)
                 && !world.copy_in_memory(server, group, file).is_some_and(is_corrupt)
         };
         let is_corrupt = |server: &&ServerId| !is_mended(**server);
