@@ -1,13 +1,12 @@
-// Version 1 of the embedding protocol, as a program written against the release fa610d4f uses it.
+// Version 1 of the embedding protocol, as programs written against the releases use it.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit, within } from "./browser.mjs";
 import { handIn } from "./records.mjs";
+import { fixture, matches } from "./released.mjs";
 
-const released = JSON.parse(readFileSync(new URL("../fixtures/released/fa610d4f/embedding.json", import.meta.url)));
 /** The test ids by which today's page shows that a route has opened. */
 const VIEWS = { playground: "stage", map: "course", exercise: "exercise", editor: "editor" };
 
@@ -15,22 +14,11 @@ const site = await serve({ "/site/": folder(dist) });
 const SITE = `${site.origin}/site/`;
 const host = await serve({ "/": () => "<!doctype html><title>Course</title><body>" });
 
-/** Whether a value has everything in a pattern. `<string>` and `<number>` stand for any value of that type. */
-function matches(value, pattern) {
-  if (Array.isArray(pattern)) {
-    return Array.isArray(value) && pattern.every((part) => value.some((item) => matches(item, part)));
-  }
-  if (pattern !== null && typeof pattern === "object") {
-    return Object.entries(pattern).every(([name, part]) => matches(value?.[name], part));
-  }
-  return value === pattern || pattern === `<${typeof value}>`;
-}
-
 const showFrame = (page, src, name) => page.evaluate((properties) => {
   document.body.replaceChildren(Object.assign(document.createElement("iframe"), { width: 1200, height: 760, ...properties }));
 }, { src, name });
 
-test("protocol 1: the released messages get the released replies, in order", async () => {
+async function checkMessages(released) {
   const page = await visit(host.origin, { allowed: /404/ });
   await page.evaluate(() => {
     window.received = [];
@@ -57,11 +45,11 @@ test("protocol 1: the released messages get the released replies, in order", asy
   }
   assert.deepEqual(page.complaints, []);
   await page.context().close();
-});
+}
 
-test("protocol 1: the released routes open in a frame", async () => {
+async function checkRoutes(routes) {
   const page = await visit(host.origin);
-  for (const { fragment, shows, server } of released.routes) {
+  for (const { fragment, shows, server } of routes) {
     await showFrame(page, SITE + fragment, "progress = 1\n");
     const find = within(page.frameLocator("iframe"));
     await find(VIEWS[shows]).waitFor();
@@ -72,9 +60,9 @@ test("protocol 1: the released routes open in a frame", async () => {
   }
   assert.deepEqual(page.complaints, []);
   await page.context().close();
-});
+}
 
-test("protocol 1: the released files, functions and saved records still work", async () => {
+async function checkFiles(released) {
   const files = folder(dist);
   assert.deepEqual(released.files.filter((path) => files(path) === null), []);
 
@@ -97,4 +85,17 @@ test("protocol 1: the released files, functions and saved records still work", a
   assert.deepEqual(Object.keys(found.progress.exercises).filter((id) => found.progress.exercises[id].done), done);
   assert.deepEqual(page.complaints, []);
   await page.context().close();
+}
+
+const RELEASES = ["fa610d4f", "44d605f6"];
+
+for (const release of RELEASES) {
+  const released = fixture(`${release}/embedding.json`);
+  test(`protocol 1 of ${release}: the messages get their replies, in order`, () => checkMessages(released));
+  test(`protocol 1 of ${release}: the files, functions and saved records still work`, () => checkFiles(released));
+}
+
+test("protocol 1: the released routes open in a frame", () => {
+  const routes = RELEASES.flatMap((release) => fixture(`${release}/embedding.json`).routes);
+  return checkRoutes([...new Map(routes.map((route) => [route.fragment, route])).values()]);
 });

@@ -1,0 +1,193 @@
+// <replicarium-figure> and the site's addresses, as a page written against the release 44d605f6 uses them.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { dist, folder, serve, until, visit } from "./browser.mjs";
+import { fixture, matches } from "./released.mjs";
+import { says } from "./simple.mjs";
+
+const released = fixture("44d605f6/figure.json");
+const site = await serve({ "/site/": folder(dist) });
+const SITE = `${site.origin}/site/`;
+const blog = await serve({ "/": () => `<!doctype html><title>Article</title><script type="module" src="${SITE}${released.script}"></script><body>` });
+
+/** Opens a page of another origin that records the events of its figures, and the messages of its frames. */
+async function article() {
+  const page = await visit(blog.origin);
+  await page.evaluate((types) => {
+    window.events = [];
+    types.forEach((type) => document.addEventListener(type, ({ detail }) => window.events.push({ type, detail })));
+    addEventListener("message", ({ data }) => window.events.push(data));
+  }, Object.keys(released.events));
+  return page;
+}
+
+async function close(page) {
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
+}
+
+/** Waits for an event with this type and detail, and forgets it. Every event must have its released fields. */
+async function receive(page, type, detail = {}) {
+  let events;
+  const find = async () => {
+    events = await page.evaluate(() => window.events);
+    return events.findIndex((event) => matches(event, { type, detail }) || event.type === "replicarium-error") + 1;
+  };
+  const index = (await until(find, `${type} comes with ${JSON.stringify(detail)}`)) - 1;
+  assert.equal(events[index].type, type, events[index].detail.message);
+  assert.deepEqual(events.filter((event) => !matches(event.detail, released.events[event.type] ?? {})), []);
+  await page.evaluate((index) => window.events.splice(index, 1), index);
+}
+
+/** Replaces the page's figure, and waits for the event with which it starts. */
+async function show(page, { attributes, toml }, event = "replicarium-ready") {
+  await page.evaluate(([name, attributes, toml]) => {
+    const figure = document.createElement(name);
+    Object.entries(attributes).forEach((attribute) => figure.setAttribute(...attribute));
+    if (toml) {
+      figure.append(Object.assign(document.createElement("script"), { type: "application/toml", textContent: toml }));
+    }
+    document.body.replaceChildren(figure);
+    window.events = [];
+  }, [released.element, attributes, toml]);
+  await receive(page, event);
+  return page.locator(released.element);
+}
+
+/** The test ids of today's controls, where they differ from the released names of buttons and actions. */
+function control(name, server = "S1") {
+  const ofServer = `button-${server}`;
+  const ids = { kill: ofServer, crash: ofServer, restart: ofServer, resume: ofServer, timeout: `timeout-${server}`, settings: "read_quorum", open: "open-lab" };
+  return ids[name] ?? name;
+}
+
+function perform(figure, { action, server }) {
+  const target = figure.getByTestId(control(action, server));
+  if (action === "picture") {
+    return target.setInputFiles({ name: "mine.txt", mimeType: "text/plain", buffer: Buffer.from("Mine.") });
+  }
+  return action === "settings" ? target.selectOption({ index: 0 }) : target.press("Enter");
+}
+
+test("figure: the released attributes have their effects", async () => {
+  const page = await article();
+  const observed = await page.evaluate((name) => customElements.get(name).observedAttributes, released.element);
+  assert.ok(matches(observed, released.observedAttributes), String(observed));
+  for (const one of released.figures) {
+    const figure = await show(page, one);
+    const { buttons = [], server, caption, colorScheme, history, opens } = one.expect;
+    for (const id of [...buttons.map((name) => control(name, "S3")), server && `server-${server}`, history && "history-answer"].filter(Boolean)) {
+      await figure.getByTestId(id).waitFor({ state: "attached" });
+    }
+    if (caption) {
+      await says(figure.getByTestId("caption"), new RegExp(`^${caption}$`));
+    }
+    if (colorScheme) {
+      assert.equal(await figure.locator(".player").evaluate((player) => getComputedStyle(player).colorScheme), colorScheme);
+    }
+    if (opens) {
+      assert.ok((await figure.getByTestId("open-lab").getAttribute("href")).startsWith(opens));
+    }
+  }
+  await show(page, released.refused, "replicarium-error");
+  await close(page);
+});
+
+test("figure: the released methods work", async () => {
+  const page = await article();
+  const exports = await page.evaluate(async (address) => Object.keys(await import(address)), SITE + released.script);
+  assert.ok(matches(exports, released.exports), String(exports));
+  const figure = await show(page, { attributes: { scenario: "at-work", autoplay: "false" } });
+  const call = (name) => figure.evaluate((element, name) => element[name](), name);
+  assert.deepEqual(await figure.evaluate((element, names) => names.filter((name) => typeof element[name] !== "function"), released.methods), []);
+  await call("play");
+  await says(figure.getByTestId("play"), /Pause/);
+  await call("pause");
+  await says(figure.getByTestId("play"), /Play/);
+  await call("replay");
+  await receive(page, "replicarium-action", { action: "replay" });
+  await show(page, { attributes: { link: await call("currentLink") } });
+  await close(page);
+});
+
+test("figure: every released action and caption topic is reported", async () => {
+  const page = await article();
+  for (const one of released.actions) {
+    const figure = await show(page, one);
+    if (one.fromTheEnd) {
+      await figure.getByTestId("timeline").press("End");
+      await receive(page, "replicarium-end");
+    }
+    for (const detail of one.details) {
+      await perform(figure, detail);
+      await receive(page, "replicarium-action", detail);
+    }
+  }
+  for (const one of released.captions) {
+    const figure = await show(page, one);
+    await figure.getByTestId("timeline").evaluate(async (timeline, topics) => {
+      const isComplete = () => topics.every((topic) => window.events.some(({ detail }) => detail.topic === topic));
+      for (let step = 0; step <= timeline.max && !isComplete(); step++) {
+        timeline.value = step;
+        timeline.dispatchEvent(new Event("input", { bubbles: true }));
+        await new Promise((resolve) => setTimeout(resolve));
+        await globalThis.probe.idle();
+      }
+    }, one.topics);
+    const topics = await page.evaluate(() => window.events.map(({ detail }) => detail.topic));
+    assert.deepEqual(one.topics.filter((topic) => !topics.includes(topic)), [], JSON.stringify(one.attributes));
+  }
+  await close(page);
+});
+
+test("figure: the iframe takes the released parameters, and posts its events", async () => {
+  const page = await article();
+  for (const { address, server } of released.frames) {
+    await page.evaluate((src) => {
+      document.body.replaceChildren(Object.assign(document.createElement("iframe"), { width: 700, height: 600, src }));
+    }, SITE + address);
+    await receive(page, "replicarium-ready");
+    const kill = { action: "kill", server };
+    await perform(page.frameLocator("iframe"), kill);
+    await receive(page, "replicarium-action", kill);
+    await receive(page, "replicarium-caption", released.events["replicarium-caption"]);
+  }
+  await close(page);
+});
+
+/** How today's page shows that a view has opened. */
+const VIEWS = {
+  front: "#front [data-testid=stage]",
+  gallery: "#front .gallery",
+  lab: "#app [data-testid=log]",
+  map: "#app [data-testid=course]",
+  exercise: "#app [data-testid=exercise]",
+  "student ID": "#app [data-testid=student-id]",
+  editor: "#app [data-testid=editor]",
+  article: "article replicarium-figure [data-testid=stage]",
+};
+
+test("the released addresses of the site open their views", async () => {
+  const page = await visit("about:blank");
+  // The offline worker would fetch the whole site.
+  await page.addInitScript("delete Navigator.prototype.serviceWorker");
+  for (const { address, shows, server, text, seed } of fixture("44d605f6/routes.json")) {
+    await page.goto(SITE + address);
+    await page.locator(VIEWS[shows]).first().waitFor();
+    if (server) {
+      // Only the address's scenario has this server.
+      await page.getByTestId(`server-${server}`).waitFor();
+    }
+    if (text) {
+      await page.getByText(text).first().waitFor();
+    }
+    if (seed) {
+      await until(() => page.evaluate((line) => localStorage.getItem("replicarium-course")?.includes(line), `\nseed = ${seed}\n`), `${address} has its variant`);
+    }
+    await page.evaluate(() => localStorage.clear());
+    await page.goto("about:blank");
+  }
+  await close(page);
+});
