@@ -20,6 +20,29 @@ seed = 7
 zones = ["A", "B"]
 "#;
 
+/// How long anything on the page may take before a test gives up.
+const PATIENCE_MS: f64 = 60_000.0;
+
+/// Repeats a probe until it succeeds. Fails with its last complaint when patience runs out.
+async fn eventually<T>(probe: impl Fn() -> Result<T, String>) -> T {
+    let began_ms = js_sys::Date::now();
+    loop {
+        match probe() {
+            Ok(found) => return found,
+            Err(complaint) => assert!(js_sys::Date::now() - began_ms < PATIENCE_MS, "{complaint}"),
+        }
+        TimeoutFuture::new(10).await;
+    }
+}
+
+/// Waits for the browser's next frame.
+async fn next_frame() {
+    let has_come = std::rc::Rc::new(std::cell::Cell::new(false));
+    let flag = has_come.clone();
+    let _request = gloo::render::request_animation_frame(move |_| flag.set(true));
+    eventually(|| has_come.get().then_some(()).ok_or("no frame is drawn".to_owned())).await;
+}
+
 fn document() -> Document {
     web_sys::window().and_then(|window| window.document()).expect("a document")
 }
@@ -31,7 +54,7 @@ async fn mounted() {
         let play = old.query_selector("[data-testid='play'][data-playing='true']").expect("a valid selector");
         if let Some(play) = play {
             play.unchecked_into::<HtmlElement>().click();
-            TimeoutFuture::new(50).await;
+            found("[data-testid='play'][data-playing='false']").await;
         }
         old.remove();
     }
@@ -45,12 +68,7 @@ async fn mounted() {
     found("[data-testid='server-S1']").await;
     // The cluster with which the page opens is at work; what these tests do is to be all that happens.
     choose("[data-testid='scenario']", "three-copies").await;
-    for _ in 0..400 {
-        if text("h1").await == "Three copies, and one" {
-            break;
-        }
-        TimeoutFuture::new(10).await;
-    }
+    expect("h1", |title| title == "Three copies, and one").await;
     // This build is too slow to wait for what happens at a speed that people can follow.
     choose("[data-testid='speed']", "5").await;
 }
@@ -65,15 +83,13 @@ async fn choose(css: &str, value: &str) {
     list.dispatch_event(&chosen).expect("the event is dispatched");
 }
 
+fn find_now(css: &str) -> Result<Element, String> {
+    document().query_selector(&format!("#app {css}")).expect("a valid selector").ok_or(format!("nothing matches {css}"))
+}
+
 /// The element, as soon as it is there.
 async fn found(css: &str) -> Element {
-    for _ in 0..400 {
-        if let Some(element) = document().query_selector(&format!("#app {css}")).expect("a valid selector") {
-            return element;
-        }
-        TimeoutFuture::new(10).await;
-    }
-    panic!("nothing matches {css}")
+    eventually(|| find_now(css)).await
 }
 
 async fn click(css: &str) {
@@ -108,14 +124,15 @@ async fn a_key_on_a_server_kills_it() {
 async fn pausing_stops_the_clock_and_a_step_moves_it() {
     mounted().await;
     click("[data-testid='play']").await;
-    TimeoutFuture::new(50).await;
-    let clock = || async { found("[data-testid='clock']").await.text_content().unwrap_or_default() };
-    let paused = clock().await;
-    TimeoutFuture::new(300).await;
-    assert_eq!(clock().await, paused, "the clock stands still");
+    found("[data-testid='play'][data-playing='false']").await;
+    let clock = "[data-testid='clock']";
+    let paused = text(clock).await;
+    for _ in 0..10 {
+        next_frame().await;
+    }
+    assert_eq!(text(clock).await, paused, "the clock stands still");
     click("[data-testid='step']").await;
-    TimeoutFuture::new(50).await;
-    assert_ne!(clock().await, paused, "a step moves the clock");
+    expect(clock, |now| now != paused).await;
 }
 
 #[wasm_bindgen_test]
@@ -132,14 +149,11 @@ async fn text(css: &str) -> String {
 
 /// Waits until an element's text is one that will do.
 async fn expect(css: &str, will_do: impl Fn(&str) -> bool) -> String {
-    for _ in 0..400 {
-        let text = text(css).await;
-        if will_do(&text) {
-            return text;
-        }
-        TimeoutFuture::new(10).await;
-    }
-    panic!("{css} says {}", text(css).await)
+    eventually(|| {
+        let text = find_now(css)?.text_content().unwrap_or_default();
+        if will_do(&text) { Ok(text) } else { Err(format!("{css} says {text}")) }
+    })
+    .await
 }
 
 #[wasm_bindgen_test]
@@ -154,8 +168,8 @@ async fn a_figure_is_a_dash_with_a_reason_until_it_is_measured() {
     click("[data-testid='read-notes.txt']").await;
     click("[data-testid='tab-figures']").await;
     expect(availability, |text| text == "100.00").await;
-    let latency = text("[data-testid='figure-latency-p50-read']").await;
-    assert!(latency.parse::<f64>().is_ok_and(|milliseconds| milliseconds > 0.0), "{latency}");
+    let is_measured = |latency: &str| latency.parse::<f64>().is_ok_and(|milliseconds| milliseconds > 0.0);
+    expect("[data-testid='figure-latency-p50-read']", is_measured).await;
     let after = document().query_selector_all("#app .figures tr").expect("a valid selector").length();
     assert_eq!(after, rows, "no row came or went");
 }
@@ -217,12 +231,9 @@ async fn a_broken_invariant_is_told_with_a_way_to_its_moment() {
     assert_eq!(line, "✕1 of 9 invariants was violated");
     found("[data-testid='invariant-ack-means-what-it-says'][data-state='broken']").await;
     let jump = text("[data-testid='violation-jump']").await;
-    assert!(
-        text("[data-testid='toast']")
-            .await
-            .contains("An invariant was violated: The write of notes.txt v2 was acknowledged")
-    );
-    assert_eq!(text("[data-testid='tab-ledger']").await, "Ledger✕");
+    let told = "An invariant was violated: The write of notes.txt v2 was acknowledged";
+    expect("[data-testid='toast']", |toast| toast.contains(told)).await;
+    expect("[data-testid='tab-ledger']", |tab| tab == "Ledger✕").await;
     click("[data-testid='violation-jump']").await;
     expect("[data-testid='clock']", |clock| jump == format!("Go to {clock}")).await;
     found("[data-testid='play'][data-playing='false']").await;
@@ -305,16 +316,12 @@ async fn two_worlds_are_compared_and_the_table_says_what_is_better() {
     click("[data-testid='pick-here']").await;
     found("[data-testid='world-b']").await;
     // The worlds are set up one after the other, in turns of their own, and run to their end in slices.
-    let judged = || document().query_selector_all("#app [data-judgement]").expect("a valid selector");
-    for _ in 0..400 {
-        if text("[data-testid='compare-different']").await == "nothing" && judged().length() > 3 {
-            break;
-        }
-        TimeoutFuture::new(20).await;
-    }
-    assert_eq!(text("[data-testid='compare-different']").await, "nothing");
-    let rows = judged();
-    assert!(rows.length() > 3);
+    expect("[data-testid='compare-different']", |different| different == "nothing").await;
+    let rows = eventually(|| {
+        let rows = document().query_selector_all("#app [data-judgement]").expect("a valid selector");
+        if rows.length() > 3 { Ok(rows) } else { Err("the outcomes are missing".to_owned()) }
+    })
+    .await;
     for index in 0..rows.length() {
         let row = rows.item(index).expect("a row").unchecked_into::<Element>();
         assert_eq!(row.get_attribute("data-judgement").as_deref(), Some("same"), "{:?}", row.text_content());

@@ -19,17 +19,46 @@ const TYPES = {
   html: "text/html; charset=utf-8", js: "text/javascript; charset=utf-8", css: "text/css; charset=utf-8",
   wasm: "application/wasm", svg: "image/svg+xml",
 };
-/** How long anything in a page may take; the machines are shared. */
-const PATIENCE_MS = 30_000;
+/** How many times slower than usual the browser runs a page. */
+const THROTTLE = Number(process.env.REPLICARIUM_THROTTLE ?? 1);
+if (!Number.isInteger(THROTTLE) || THROTTLE < 1 || THROTTLE > 20) {
+  throw new Error(`REPLICARIUM_THROTTLE is "${process.env.REPLICARIUM_THROTTLE}", but it must be a whole number from 1 to 20`);
+}
+/** How long anything in a page may take before the test gives up. */
+const PATIENCE_MS = 60_000 * THROTTLE;
+const PROBE = readFileSync(new URL("../page/probe.js", import.meta.url), "utf8");
+
+/** Runs in each page. A caption may be over between two looks of a test, so each shadow tree keeps what it has said. */
+function recordTexts() {
+  const { attachShadow } = Element.prototype;
+  Element.prototype.attachShadow = function (options) {
+    const root = attachShadow.call(this, options);
+    root.said = { caption: new Set(), "rebuilt-state": new Set() };
+    const record = () => Object.entries(root.said).forEach(([id, texts]) => texts.add(root.querySelector(`[data-testid=${id}]`)?.textContent ?? ""));
+    new MutationObserver(record).observe(root, { subtree: true, childList: true, characterData: true });
+    return root;
+  };
+}
 
 const browser = await chromium.launch({ executablePath: process.env.CHROME_BINARY, args: flags });
 after(() => browser.close());
+
+/** Slows a tab and its frames down, if that is asked for. */
+export async function throttle(page) {
+  if (THROTTLE > 1) {
+    const devtools = await page.context().newCDPSession(page);
+    await devtools.send("Emulation.setCPUThrottlingRate", { rate: THROTTLE });
+  }
+}
 
 /** A window of its own in the browser, which has kept nothing yet. Its pages may complain only as `allowed` has it. */
 export async function visit(address, { allowed = /^$/, context = undefined, width = 1280, height = 800 } = {}) {
   const own = context ?? (await browser.newContext({ viewport: { width, height } }));
   own.setDefaultTimeout(PATIENCE_MS);
   const page = await own.newPage();
+  await page.addInitScript(PROBE);
+  await page.addInitScript(recordTexts);
+  await throttle(page);
   page.complaints = [];
   page.on("console", (message) => {
     if (["error", "warning"].includes(message.type()) && !allowed.test(message.text())) {
@@ -101,16 +130,16 @@ export async function takeLesson(frame) {
   await find("judged-vanished").waitFor();
 }
 
-/** Waits until something is so, and gives it back; `patience_ms` is how long it may take. */
-export async function until(find, what, patience_ms = PATIENCE_MS) {
+/** Waits until something is so, and gives it back. */
+export async function until(find, what) {
   const began = Date.now();
   for (;;) {
     const found = await find();
     if (found) {
       return found;
     }
-    if (Date.now() - began > patience_ms) {
-      throw new Error(`it did not come to it that ${what}`);
+    if (Date.now() - began > PATIENCE_MS) {
+      throw new Error(`timed out waiting until ${what}`);
     }
     await new Promise((resolve) => setTimeout(resolve, 50));
   }

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { dist, folder, serve, until, visit } from "./browser.mjs";
-import { assertAccessible, misplaced, says, tabTo } from "./simple.mjs";
+import { dist, folder, serve, throttle, until, visit } from "./browser.mjs";
+import { assertAccessible, hasSaid, misplaced, says, tabTo } from "./simple.mjs";
 
 const files = folder(dist);
 const requested = [];
@@ -49,14 +49,18 @@ async function close(page) {
 /** Whether a figure's time moves within some frames. */
 async function moves(locator) {
   const before = await linkOf(locator);
-  await locator.page().waitForTimeout(400);
+  await locator.evaluate(async () => {
+    for (let frame = 0; frame < 20; frame++) {
+      await new Promise(requestAnimationFrame);
+    }
+  });
   return before !== (await linkOf(locator));
 }
 
 test("one script and one element make a figure that works by mouse and keyboard, and reports events", async () => {
   const page = await article(figure('scenario="three-copies"'), { css: "button, p, div { display: none }" });
   await page.getByRole("button", { name: "Kill S1" }).click();
-  await says(page.getByTestId("caption"), /draft.txt is lost/);
+  await hasSaid(page.getByTestId("caption"), /draft.txt is lost/);
   await assertAccessible(page);
   await tabTo(page, "replay");
   await page.keyboard.press("Enter");
@@ -68,6 +72,7 @@ test("one script and one element make a figure that works by mouse and keyboard,
 
   await page.getByRole("button", { name: "Kill S2" }).click();
   const [lab] = await Promise.all([page.context().waitForEvent("page"), page.getByTestId("open-lab").click()]);
+  await throttle(lab);
   await lab.locator("[data-testid=server-S2][data-status=killed]").waitFor();
   await close(page);
 });
@@ -107,7 +112,6 @@ test("the whole cluster is in sight at every size from 340×400 up", async () =>
   for (const [width, height] of [[340, 400], [340, 700], [500, 400], [700, 450], [1200, 400], [1200, 900]]) {
     const resize = (all, size) => all.forEach(({ style }) => Object.assign(style, size));
     await page.locator("replicarium-figure").evaluateAll(resize, { width: `${width}px`, height: `${height}px` });
-    await page.waitForTimeout(200);
     for (const [index, one] of figures.entries()) {
       assert.deepEqual(await misplaced(one), [], `${scenarios[index]} at ${width}×${height}`);
     }
@@ -184,6 +188,7 @@ test("each figure of the article shows what its text says", async () => {
   const page = await visit(`${site.origin}/article.html`, { width: 390, height: 844 });
   const figures = await page.locator("replicarium-figure").all();
   const toEnd = async (one) => {
+    await page.evaluate(() => globalThis.probe.idle());
     await one.getByTestId("timeline").focus();
     await page.keyboard.press("End");
   };
@@ -199,7 +204,7 @@ test("each figure of the article shows what its text says", async () => {
   assert.equal(figures.length, steps.length);
   for (const [index, [act, outcome]] of steps.entries()) {
     await act(figures[index]);
-    await says(figures[index].getByTestId("caption"), outcome);
+    await hasSaid(figures[index].getByTestId("caption"), outcome);
     assert.deepEqual(await misplaced(figures[index]), [], `figure ${index + 1}`);
   }
   await figures[4].getByTestId("variations").selectOption("Wait for the acks");
@@ -210,8 +215,9 @@ test("each figure of the article shows what its text says", async () => {
 });
 
 test("a figure with a history draws the operations, and names the anomaly once it happens", async () => {
-  const page = await article(figure('scenario="stale-reads" history autoplay'), { height: 800 });
-  await page.locator("[data-testid=history-answer][data-answer=no]").waitFor({ timeout: 90_000 });
+  const page = await article(figure('scenario="stale-reads" history autoplay buttons="speed"'), { height: 800 });
+  await page.getByTestId("speed").selectOption("Fast");
+  await page.locator("[data-testid=history-answer][data-answer=no]").waitFor();
   assert.ok((await page.locator(".history-bar.blamed").count()) >= 2);
   await assertAccessible(page);
   await close(page);
@@ -225,7 +231,7 @@ test("a Raft figure shows its timers and logs, and takes a forced timeout and a 
   await assertAccessible(page);
   await tabTo(page, "timeout-S3");
   await page.keyboard.press("Enter");
-  await says(page.getByTestId("caption"), /S3 times out and asks for votes in term 2/);
+  await hasSaid(page.getByTestId("caption"), /S3 times out and asks for votes in term 2/);
   await page.getByRole("button", { name: "Drop a message" }).click();
   await page.getByTestId("log-S3").and(page.locator(".leading")).waitFor();
   assert.deepEqual((await events(page, "action")).map(({ action }) => action), ["timeout", "drop"]);
@@ -247,7 +253,7 @@ test("only the figures that need it get the full program, once, and they play as
   await until(() => moves(playing), "the Raft figure plays");
   assert.equal(await moves(paused), false);
   await small.getByRole("button", { name: "Kill S1" }).click();
-  await says(small.getByTestId("caption"), /^S1 is gone|draft.txt is lost/);
+  await hasSaid(small.getByTestId("caption"), /^S1 is gone/);
 
   await small.evaluate((element, link) => {
     element.removeAttribute("scenario");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
-import { assertAccessible, misplaced, says, tabTo } from "./simple.mjs";
+import { assertAccessible, hasSaid, misplaced, says, tabTo } from "./simple.mjs";
 
 const files = folder(dist);
 const requested = [];
@@ -46,14 +46,14 @@ test("following the caption by mouse shows update, ack, loss, survival, failover
   const page = await open();
   const [caption, suggestion] = [page.getByTestId("caption"), page.getByTestId("suggestion")];
   await page.getByTestId("speed").selectOption("Fast");
-  await says(caption, /allows the next update: notes.txt v3/);
-  await says(caption, /notes.txt has 3 copies/);
+  await hasSaid(caption, /allows the next update: notes.txt v3/);
+  await hasSaid(caption, /notes.txt has 3 copies/);
   await assertAccessible(page);
   await says(suggestion, /^Kill S1/);
   await page.locator(".next button").click();
-  await says(caption, /notes.txt survives on S2 and S3. draft.txt is lost: S1 had the only copy/);
+  await hasSaid(caption, /notes.txt survives on S2 and S3. draft.txt is lost: S1 had the only copy/);
   await says(suggestion, /^Write a file/);
-  assert.match(await page.locator(".server.leader").innerText(), /^S[23]\s+primary/);
+  assert.match(await page.locator(".server.leader").innerText(), /^S2\s+primary/);
   await page.locator("button.next").click();
   await says(suggestion, /^Add a server/);
   await page.locator("button.next").click();
@@ -117,9 +117,9 @@ test("by keyboard everything can be killed, and the caption then offers to start
   for (const server of ["S1", "S2", "S3"]) {
     await tabTo(page, `button-${server}`);
     await page.keyboard.press("Enter");
-    await says(page.getByTestId("caption"), new RegExp(`^${server} is gone`));
+    await hasSaid(page.getByTestId("caption"), new RegExp(`^${server} is gone`));
   }
-  await says(page.getByTestId("caption"), /notes.txt and draft.txt are lost/);
+  await hasSaid(page.getByTestId("caption"), /notes.txt and draft.txt are lost/);
   await says(page.getByTestId("suggestion"), /^Start over/);
   await tabTo(page, "undo");
   await page.keyboard.press("Space");
@@ -156,7 +156,7 @@ test("three to eight servers fit every screen with their buttons, and there are 
 test("a dropped picture shows on each server that has a copy, and goes along to the lab", async () => {
   const page = await open();
   await page.getByTestId("speed").selectOption("Fast");
-  await says(page.getByTestId("caption"), /notes.txt has 3 copies/);
+  await hasSaid(page.getByTestId("caption"), /notes.txt has 3 copies/);
   await dropPicture(page, 700);
   await says(page.getByTestId("notice"), /me.png was scaled down/);
   const widths = () => page.locator(".server img").evaluateAll((images) => images.map((image) => image.naturalWidth));
@@ -171,7 +171,7 @@ test("a dropped picture shows on each server that has a copy, and goes along to 
   await page.getByTestId("read-me.jpg").click();
   await page.getByTestId("speed").selectOption({ label: "1×" });
   await page.getByTestId("tab-client").click();
-  await page.getByRole("button", { name: /^Open/ }).last().click();
+  await page.locator("[data-testid=operation][data-kind=read][data-outcome=ok]").getByRole("button", { name: /^Open/ }).click();
   await until(() => page.locator("dialog img").evaluate((image) => image.naturalWidth === 700), "the lab has the real bytes");
   await close(page);
 });
@@ -192,7 +192,7 @@ test("the gallery has a thumbnail for each example, and incidents name their sou
   assert.equal(await examples.filter({ hasText: /Source: .+ Simplified: .+/ }).count(), 4);
   await assertAccessible(page);
   await page.getByTestId("example-github-2018").click();
-  await says(page.getByTestId("caption"), /GitHub/);
+  await hasSaid(page.getByTestId("caption"), /GitHub/);
   await page.getByTestId("about").click();
   assert.match(await page.getByRole("dialog").getByRole("link").getAttribute("href"), /^https:\/\/github.blog/);
   await page.keyboard.press("Escape");

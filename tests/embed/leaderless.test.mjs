@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
-import { assertAccessible, misplaced, says, tabTo } from "./simple.mjs";
+import { assertAccessible, hasSaid, misplaced, says, tabTo } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 
@@ -20,7 +20,11 @@ async function open(scenario) {
 }
 
 /** @param {import("playwright-core").Page} page */
-const skipToTheEnd = (page) => page.getByTestId("timeline").press("End");
+async function skipToTheEnd(page) {
+  // A replay opens its run in slices, and the timeline moves the old run until then.
+  await page.evaluate(() => globalThis.probe.idle());
+  await page.getByTestId("timeline").press("End");
+}
 
 /**
  * Checks the figure at its size and on a phone, and closes it.
@@ -30,7 +34,8 @@ async function checkAndClose(page) {
   await assertAccessible(page);
   assert.deepEqual(await misplaced(page.locator("replicarium-figure")), []);
   await page.setViewportSize({ width: 390, height: 844 });
-  await until(async () => (await misplaced(page.locator("replicarium-figure"))).length === 0, "it fits a phone");
+  await page.waitForFunction(() => innerWidth === 390);
+  assert.deepEqual(await misplaced(page.locator("replicarium-figure")), []);
   assert.deepEqual(page.complaints, []);
   await page.context().close();
 }
@@ -48,11 +53,11 @@ test("a dropped photo comes back byte for byte after two kills, and is lost afte
     dataTransfer.items.add(new File([new Uint8Array(bytes)], "me.png", { type: "image/png" }));
     stage.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true, composed: true }));
   }, [...photo]);
-  await says(state, /^me.png, being written$/);
+  await hasSaid(state, /^me.png, being written$/);
   await skipToTheEnd(page);
   await page.getByTestId("button-S1").click();
   await page.getByTestId("button-S3").click();
-  await says(caption, /me.png is intact/);
+  await hasSaid(caption, /me.png is intact/);
   await says(page.getByTestId("cost"), /^Stored: 1.5×. Three copies: 3×.$/);
   await until(() => page.locator(".rebuilt img").evaluate((image) => image.naturalWidth === 700), "the photo shows");
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("download").press("Enter")]);
@@ -74,12 +79,13 @@ test("the brackets show the overlap, and another R replays the story", async () 
   await skipToTheEnd(page);
   await says(caption, /\(W = 2\).*\(R = 2\). They overlap in S2, so the client gets v2./);
   assert.equal(await brackets.getAttribute("aria-label"), "Written: S1 and S2. Read: S2 and S3. Overlap: S2.");
+  await page.evaluate(() => globalThis.probe.settled());
   const [band, card] = [await page.getByTestId("overlap-S2").boundingBox(), await page.getByTestId("server-S2").boundingBox()];
   assert.ok(Math.abs(band.y - card.y) < 2 && band.x > card.x, "the overlap is marked beside S2");
 
   await tabTo(page, "read_quorum");
   await page.keyboard.press("ArrowUp");
-  await says(caption, /N = 3, W = 2 and R = 1/);
+  await hasSaid(caption, /N = 3, W = 2 and R = 1/);
   await skipToTheEnd(page);
   await says(caption, /\(R = 1\). They don't overlap, so the client gets the stale v1./);
   assert.equal(await brackets.getAttribute("aria-label"), "Written: S1 and S2. Read: S3. No overlap.");

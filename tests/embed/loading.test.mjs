@@ -1,11 +1,12 @@
 // The progress bar while the program downloads, and the messages when it can't be loaded.
 
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { test } from "node:test";
 import { constants, gunzipSync, gzipSync } from "node:zlib";
 
-import { dist, folder, require, serve, until, visit, within } from "./browser.mjs";
+import { dist, folder, serve, until, visit, within } from "./browser.mjs";
+import { assertAccessible } from "./simple.mjs";
 
 const files = folder(dist);
 const WASM = `figure/${readdirSync(`${dist}/figure`).find((name) => /^playground.*wasm$/.test(name))}`;
@@ -39,16 +40,6 @@ async function gatedSite(body, sent, headers = {}) {
 const bar = (page) => page.getByRole("progressbar", { name: "Loading the simulator" });
 const reaches = (page, percent) =>
   until(async () => (await bar(page).evaluate((element) => element.value)) === percent, `the bar shows ${percent} %`);
-
-async function assertAccessible(page) {
-  await page.evaluate(readFileSync(require.resolve("axe-core/axe.min.js"), "utf8"));
-  const options = {
-    runOnly: ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa"],
-    rules: { "label-content-name-mismatch": { enabled: true } },
-  };
-  const { violations } = await page.evaluate((options) => globalThis.axe.run(options), options);
-  assert.deepEqual(violations.map(({ id }) => id), []);
-}
 
 const part = Math.ceil(wasm.length * 0.405);
 

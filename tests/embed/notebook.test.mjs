@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { dist, folder, serve, takeLesson, until, visit, within } from "./browser.mjs";
+import { ifFinished } from "./records.mjs";
 
 test("anywidget: a cell shows an exercise, and the model gets state and result", async () => {
   const site = await serve({ "/site/": folder(dist) }, { hasIndex: false });
@@ -23,7 +24,7 @@ test("anywidget: a cell shows an exercise, and the model gets state and result",
   const window = await visit(notebook.origin);
   const frame = window.frameLocator("iframe");
   await takeLesson(frame);
-  await until(() => window.evaluate(() => saved?.result?.passed && saved.state.startsWith("progress = 1")), "the model is saved");
+  await until(() => window.evaluate(() => window.saved?.result?.passed && saved.state.startsWith("progress = 1")), "the model is saved");
   await window.evaluate(() => model.set("exercise", "lose-an-ok"));
   await within(frame)("hand-in").waitFor();
   await window.evaluate(() => leave());
@@ -63,17 +64,14 @@ test("JSInput: the platform gets a grade and a state, and gives the state back",
   await takeLesson(frame);
   const grade = await until(async () => { const grade = JSON.parse(await call("getGrade")); return grade.passed && grade; }, "there is a grade");
   assert.deepEqual([grade.score, grade.complete, grade.submissions.length], [1, true, 1]);
-  const state = await until(() => call("getState"), "there is a state");
+  const state = await until(async () => ifFinished(await call("getState")), "the state has the result");
   // The platform decodes it as if it were part of an address.
   assert.equal(unescape(state), state);
   await window.context().close();
 
   const again = await visit(`${site.origin}/problem`);
-  await again.evaluate((state) => {
-    // The platform tries five times.
-    const attempt = (left) => { try { document.querySelector("iframe").contentWindow.setState(state); } catch { if (left) { setTimeout(attempt, 200, left - 1); } } };
-    attempt(4);
-  }, state);
+  // The frame has loaded, so it has its functions, although its own page may not have started.
+  await again.evaluate((state) => document.querySelector("iframe").contentWindow.setState(state), state);
   await within(again.frameLocator("iframe").frameLocator("iframe"))("judged-vanished").waitFor();
   assert.equal(JSON.parse(await again.evaluate(() => document.querySelector("iframe").contentWindow.getGrade())).score, 1);
   assert.deepEqual(again.complaints, []);
@@ -101,7 +99,7 @@ test("JSInput: from another origin the platform asks by messages", async () => {
   assert.ok(await window.evaluate(() => heard.some(({ method, params }) => method === "JSInput::__ready" && params === "pong")));
   await takeLesson(frame);
   await until(async () => JSON.parse(decodeURI(await ask(window, Date.now(), "getGrade"))).passed, "there is a grade");
-  const state = await until(() => ask(window, Date.now(), "getState"), "there is a state");
+  const state = await until(async () => ifFinished(await ask(window, Date.now(), "getState")), "the state has the result");
   await window.context().close();
 
   // The state may come when the page has long been there.

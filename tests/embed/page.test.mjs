@@ -40,12 +40,11 @@ test("a page of another origin is told, and its reader's progress is what it hol
   const result = await until(() => window.evaluate(() => told.results[0]), "a result is told");
   assert.deepEqual([result.exercise, result.score, result.maximum, result.passed], ["waiting-for-some", 1, 1, true]);
   assert.match(result.submission, /^submission = 1/);
-  const progress = await window.evaluate(() => told.progress.at(-1));
-  assert.equal(progress.exercises["waiting-for-some"].done, true);
+  await until(() => window.evaluate(() => told.progress.at(-1).exercises["waiting-for-some"].done), "the lesson is done");
   // The browser has kept nothing: the page that embeds it does.
   assert.equal(await window.frames()[1].evaluate(() => localStorage.getItem("replicarium-course")), null);
   // It is there again after a reload of the frame alone.
-  await window.frames()[1].evaluate(() => location.reload());
+  await Promise.all([window.waitForEvent("framenavigated"), window.frames()[1].evaluate(() => location.reload())]);
   await within(frame)("judged-vanished").waitFor();
   await window.evaluate(() => page.open("lose-an-ok"));
   await within(frame)("hand-in").waitFor();
@@ -63,7 +62,7 @@ test("a frame further down takes nobody away from what she reads", async () => {
     document.querySelector("input").focus();`);
   await within(window.frameLocator("iframe"))("answer-v2").waitFor();
   // The page moves the focus a moment after it has drawn the exercise.
-  await window.waitForTimeout(500);
+  await window.frames()[1].evaluate(() => probe.settled());
   assert.deepEqual(await window.evaluate(() => [scrollY, document.activeElement.tagName]), [0, "INPUT"]);
   await window.context().close();
 });

@@ -20,6 +20,12 @@ export const savedRecord = (record) => `r1:${deflateRawSync(JSON.stringify({ bes
 /** The content of such a text. */
 export const readRecord = (text) => JSON.parse(inflateRawSync(Buffer.from(text.slice("r1:".length), "base64")));
 
+/** Such a text if it has the finished lesson of `takeLesson`. The platform gets the earlier steps first. */
+export function ifFinished(text) {
+  const { best = {}, progress = "" } = text ? readRecord(text) : {};
+  return best["waiting-for-some"] === 1 && progress.includes("done = true") && text;
+}
+
 /** Hands in the open challenge and waits for its grade. */
 export async function handIn(frame) {
   await within(frame)("hand-in").click();

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { folder, packages, require, serve, takeLesson, until, visit, within } from "./browser.mjs";
+import { ifFinished } from "./records.mjs";
 
 const { unzipSync, strFromU8 } = require("fflate");
 const { validateXML } = require("xmllint-wasm");
@@ -76,7 +77,7 @@ for (const version of VERSIONS) {
     await until(async () => (await read(window, status)) !== "incomplete", "the lesson is completed");
     assert.equal(await read(window, score), "100");
     assert.match(await window.evaluate((name) => told[name], time), version.name === "1.2" ? /^\d{4}:\d\d:\d\d\.\d\d$/ : /^PT\d+\.\d\dS$/);
-    const text = await until(() => read(window, "cmi.suspend_data"), "the progress is saved");
+    const text = await until(async () => ifFinished(await read(window, "cmi.suspend_data")), "the progress is saved");
     assert.ok(text.length <= version.limit, `${text.length} characters`);
     state.saved = await window.evaluate((api) => window[api].renderCMIToJSONObject(), version.api);
     assert.deepEqual(window.complaints, []);

@@ -9,23 +9,31 @@ import { require, until } from "./browser.mjs";
 export const says = (locator, pattern) =>
   until(async () => pattern.test(await locator.textContent()), `${locator} says ${pattern}`);
 
+/** Waits until a caption has matched, even if another one has replaced it since. */
+export async function hasSaid(locator, pattern) {
+  let texts;
+  const hasMatched = async () => {
+    texts = await locator.evaluate((element) => [...element.getRootNode().said[element.dataset.testid]]);
+    return texts.some((text) => pattern.test(text));
+  };
+  await until(hasMatched, `${locator} has said ${pattern}`).catch((error) => assert.fail(`${error.message}\n${texts?.join("\n")}`));
+}
+
+/** Runs axe-core on the final colours. The simulation stands still meanwhile, since it would start new transitions. */
 export async function assertAccessible(page) {
   await page.evaluate(readFileSync(require.resolve("axe-core/axe.min.js"), "utf8"));
   const options = {
     runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"],
     rules: { "label-content-name-mismatch": { enabled: true } },
   };
-  // The colours of a button that has just changed are still in transition.
-  await page.waitForTimeout(300);
-  const { violations } = await page.evaluate((options) => globalThis.axe.run(options), options);
+  const { violations } = await page.evaluate((options) => globalThis.probe.settled(() => globalThis.axe.run(options)), options);
   assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map(({ target }) => `${id}: ${target}`)), []);
 }
 
 /** The servers, controls and captions of a shadow host that are cut off by it, or that cover each other. */
 export function misplaced(host) {
   return host.evaluate(async (element) => {
-    await new Promise((resolve) => setTimeout(resolve, 50));
-    await Promise.all(element.shadowRoot.getAnimations().map((animation) => animation.finished.catch(() => {})));
+    await globalThis.probe.settled();
     const frame = element.getBoundingClientRect();
     const selector = ".server, .client, .caption [data-testid], .controls :is(button, select, .button, .timeline), header :is(button, a)";
     const parts = [...element.shadowRoot.querySelectorAll(selector)].filter((part) => part.getClientRects().length > 0);
@@ -55,7 +63,7 @@ export function misplaced(host) {
 /** Presses Tab until the element with this test id has the focus. */
 export async function tabTo(page, id) {
   for (let presses = 0; presses < 40; presses++) {
-    if (await page.getByTestId(id).evaluate((element) => element.matches(":focus"))) {
+    if (await page.getByTestId(id).evaluate((element) => globalThis.probe.idle().then(() => element.matches(":focus")))) {
       return;
     }
     await page.keyboard.press("Tab");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { dist, folder, require, serve, takeLesson, until, visit, within } from "./browser.mjs";
-import { CHALLENGE, handIn, readRecord, savedRecord, solvedAttempt } from "./records.mjs";
+import { CHALLENGE, handIn, ifFinished, readRecord, savedRecord, solvedAttempt } from "./records.mjs";
 
 const { default: validate } = require("@learninglocker/xapi-validation");
 
@@ -68,7 +68,7 @@ test("what a learner does is told in valid statements, and she goes on where she
   const window = await visit(at, { allowed: /404/ });
   await takeLesson(window.frameLocator("iframe"));
   await until(() => verbs(kept).includes("passed"), "the store hears of the result");
-  await until(() => kept.state, "the store hears of the progress");
+  await until(() => ifFinished(kept.state), "the store hears of the progress");
   await window.goto("about:blank");
   await until(() => verbs(kept).includes("terminated"), "the store hears of the end");
   assert.deepEqual(verbs(kept), ["initialized", "passed", "terminated"]);

@@ -69,8 +69,8 @@ async fn problems_at(page: &Page, what: &str, sizes: &[(u32, u32)]) -> Vec<Strin
     let was_playing = page.script(PAUSE, Vec::new()).await == true;
     let mut found = Vec::new();
     for &(width, height) in sizes {
-        page.resize(width, height).await;
-        if let Value::Array(problems) = page.script(&measure, Vec::new()).await {
+        page.set_size(width, height).await;
+        if let Value::Array(problems) = page.measure(&measure, Vec::new()).await {
             found.extend(problems.into_iter().map(|problem| format!("{what} at {width}×{height}: {problem}")));
         }
     }
@@ -129,11 +129,9 @@ fn what_was_tried_is_in_sight_and_covers_nothing() {
             page.resize(1280, 720).await;
             page.click("try-1").await;
             page.find("tree").await;
-            page.after_timers(300).await;
-            page.settle().await;
             let is_seen = "const outcome = document.querySelector('.story [data-testid=outcome-1]').getBoundingClientRect();\
                            return outcome.bottom <= document.querySelector('.story > .hint').getBoundingClientRect().top + 1;";
-            assert_eq!(page.script(is_seen, Vec::new()).await, json!(true), "the answer of {scenario}");
+            assert_eq!(page.measure(is_seen, Vec::new()).await, json!(true), "the answer of {scenario}");
             found.extend(problems(&page, &format!("what was tried in {scenario}")).await);
         }
         assert!(found.is_empty(), "{}", found.join("\n"));

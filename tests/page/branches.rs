@@ -46,17 +46,13 @@ fn the_future_is_kept_undone_and_there_after_a_reload() {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_run_that_was_only_watched_goes_on_after_a_reload() {
-    const WATCHED_US: f64 = 1_500_000.0;
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
-        let clock = "return +document.querySelector('[data-testid=clock]').dataset.micros;";
-        let mut before = 0.0;
-        while before < WATCHED_US {
-            before = page.script(clock, Vec::new()).await.as_f64().expect("a number");
-        }
+        page.run_for(Duration::from_millis(1_500)).await;
+        let before = page.clock().await;
         page.client.refresh().await.expect("the page loads again");
         page.expect("server-S1", "data-role", "primary").await;
-        let after = page.script(clock, Vec::new()).await.as_f64().expect("a number");
+        let after = page.clock().await;
         assert!(after >= before, "it began again at {after} µs, after {before} µs");
     });
 }
@@ -89,8 +85,7 @@ fn the_playhead_is_on_the_current_branch_under_its_time_on_the_ruler() {
         page.expect("play", "data-playing", "false").await;
         for (width, height) in [(1440, 900), (1024, 768), (1920, 1080)] {
             page.resize(width, height).await;
-            page.settle().await;
-            let found = page.script(PLAYHEAD, Vec::new()).await;
+            let found = page.measure(PLAYHEAD, Vec::new()).await;
             assert!(found[0].as_f64().is_some_and(|off| off < 4.0) && found[1] == true, "{width}×{height}: {found}");
         }
     });

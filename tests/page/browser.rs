@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use url::Url;
 
 use crate::pool::{Browser, environment};
-use crate::wait::{PATIENCE, POLL, eventually};
+use crate::wait::{POLL, eventually, patience, throttle};
 
 /// How many pages the tests have opened.
 static OPENED: AtomicU32 = AtomicU32::new(0);
@@ -22,8 +22,7 @@ static OPENED: AtomicU32 = AtomicU32::new(0);
 ///
 /// Which control is half behind a phone's sticky footer depends on the font and the scroll position, so the size of such
 /// a control is judged after scrolling to it.
-const FIND_VIOLATIONS: &str = "const done = arguments[0];
-    const footer = document.querySelector('.page > footer');
+const FIND_VIOLATIONS: &str = "const footer = document.querySelector('.page > footer');
     const isBehindFooter = element => footer && getComputedStyle(footer).position === 'sticky' && !footer.contains(element)
         && element.getBoundingClientRect().bottom > footer.getBoundingClientRect().top;
     const isTooSmallInView = async element => {
@@ -34,7 +33,7 @@ const FIND_VIOLATIONS: &str = "const done = arguments[0];
         const { width, height } = element.getBoundingClientRect();
         return violations.length > 0 || Math.min(width, height) < 24;
     };
-    (async () => {
+    return (async () => {
         const runOnly = ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa'];
         const { violations } = await axe.run(document, { runOnly, resultTypes: ['violations'], elementRef: true });
         const found = [];
@@ -46,7 +45,7 @@ const FIND_VIOLATIONS: &str = "const done = arguments[0];
             }
         }
         return found;
-    })().then(done, error => done([String(error)]));";
+    })();";
 
 /// The size of a screen and how it is drawn.
 #[derive(Clone, Copy, Debug)]
@@ -127,8 +126,11 @@ fn in_browser<F: Future<Output = ()>>(screen: Screen, fragment: &str, kind: Kind
     let result = browser.runtime.block_on(futures_catch(async {
         let first_tab = page.open_tab().await.expect("a tab opens");
         if kind == Kind::Plain {
-            let script = json!({ "source": "delete Navigator.prototype.serviceWorker;" });
-            page.devtools("Page.addScriptToEvaluateOnNewDocument", script).await.expect("the tab takes a script");
+            page.add_script("delete Navigator.prototype.serviceWorker;").await;
+        }
+        // A measurement is of the page as visitors have it.
+        if kind != Kind::Traced {
+            page.add_script(include_str!("probe.js")).await;
         }
         page.show(screen, fragment).await.expect("the page is shown");
         test(Rc::clone(&page)).await;
@@ -195,6 +197,7 @@ impl Page {
         let scheme = if dark { "dark" } else { "light" };
         let media = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
         self.devtools("Emulation.setEmulatedMedia", media).await?;
+        self.devtools("Emulation.setCPUThrottlingRate", json!({ "rate": throttle() })).await?;
         // A new tab has its focus in the address bar, and its page would get no focus events.
         self.devtools("Emulation.setFocusEmulationEnabled", json!({ "enabled": true })).await?;
         let downloads = json!({ "behavior": "allow", "downloadPath": self.folder.join("downloads") });
@@ -206,7 +209,7 @@ impl Page {
             self.client.goto(&address).await?;
             // A page that begins with a link is there a moment after it was loaded.
             let there = Locator::Css("#app > :not(.shell), [data-testid='opening']");
-            self.client.wait().at_most(PATIENCE).every(POLL).for_element(there).await
+            self.client.wait().at_most(patience()).every(POLL).for_element(there).await
         };
         opened.await.map(|_| ()).map_err(|error: CmdError| format!("the page does not open: {error}"))
     }
@@ -236,9 +239,15 @@ impl Page {
         parsed.filter(is_of_trace).map(|mut message| message["message"]["params"].take()).collect()
     }
 
+    /// Has a script run before each page that the tab loads from now on.
+    pub async fn add_script(&self, script: &str) {
+        let added = self.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script })).await;
+        added.expect("the tab takes a script");
+    }
+
     /// Reads the page anew with a script that runs before it.
     pub async fn begin_again_with(&self, script: &str) -> Result<(), String> {
-        self.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script })).await?;
+        self.add_script(script).await;
         self.client.refresh().await.map_err(|error| format!("the page does not open again: {error}"))
     }
 
@@ -257,8 +266,14 @@ impl Page {
     }
 
     pub async fn find_css(&self, css: &str) -> Element {
-        let found = self.client.wait().at_most(PATIENCE).every(POLL).for_element(Locator::Css(css)).await;
-        found.unwrap_or_else(|error| panic!("nothing matches {css}: {error}"))
+        eventually(async || self.find_now(css).await.ok_or(format!("nothing matches {css}"))).await
+    }
+
+    async fn find_now(&self, css: &str) -> Option<Element> {
+        let found = self.script("return document.querySelector(arguments[0]);", vec![css.into()]).await;
+        // WebDriver's form of an element is an object with one field.
+        let id = found.as_object()?.values().next()?.as_str()?;
+        Some(Element::from_element_id(self.client.clone(), id.to_owned().into()))
     }
 
     pub async fn click(&self, id: &str) {
@@ -271,14 +286,15 @@ impl Page {
 
     /// Presses keys where the focus is.
     pub async fn keys(&self, keys: &str) {
+        self.idle().await;
         let active = self.client.active_element().await.expect("something has the focus");
         active.send_keys(keys).await.expect("keys can be pressed");
     }
 
     /// An attribute of an element, or nothing while the element or the attribute isn't there.
     pub async fn attribute(&self, id: &str, name: &str) -> Option<String> {
-        let element = self.client.find(Locator::Css(&format!("[data-testid='{id}']"))).await.ok()?;
-        element.attr(name).await.ok()?
+        let script = "return document.querySelector(`[data-testid='${arguments[0]}']`)?.getAttribute(arguments[1]);";
+        self.script(script, vec![id.into(), name.into()]).await.as_str().map(str::to_owned)
     }
 
     /// Waits until an attribute has a value.
@@ -294,17 +310,10 @@ impl Page {
         self.find(id).await.text().await.expect("an element has text")
     }
 
-    /// All that an element holds, scrolled out of sight or not: the log is laid out from its end, and the driver takes what
-    /// is above for hidden.
-    pub async fn content(&self, id: &str) -> String {
-        let element = serde_json::to_value(self.find(id).await).expect("an element is JSON");
-        let content = self.script("return arguments[0].textContent;", vec![element]).await;
-        content.as_str().expect("an element has text").to_owned()
-    }
-
-    /// Runs JavaScript with the arguments and returns what it returns.
+    /// Runs JavaScript with the arguments once the page is idle, and returns what it returns.
     pub async fn script(&self, script: &str, arguments: Vec<Value>) -> Value {
-        self.client.execute(script, arguments).await.expect("the script runs")
+        let script = format!("return Promise.resolve(window.probe?.idle()).then(() => {{ {script}\n}});");
+        self.client.execute(&script, arguments).await.expect("the script runs")
     }
 
     /// Sets the speed of the simulation, so that a test need not wait.
@@ -319,22 +328,27 @@ impl Page {
             let axe = std::fs::read_to_string(environment("AXE_CORE")).expect("axe-core is readable");
             self.script(&axe, Vec::new()).await;
         }
-        let found = self.client.execute_async(FIND_VIOLATIONS, Vec::new()).await.expect("axe-core runs");
+        let found = self.measure(FIND_VIOLATIONS, Vec::new()).await;
         assert_eq!(found, json!([]), "axe-core found violations");
     }
 
     /// Gives the window another size while the page runs.
     pub async fn resize(&self, width: u32, height: u32) {
+        self.set_size(width, height).await;
+        self.settle().await;
+    }
+
+    /// The same without waiting for the new layout.
+    pub async fn set_size(&self, width: u32, height: u32) {
         let metrics = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": false });
         self.devtools("Emulation.setDeviceMetricsOverride", metrics).await.expect("the window takes a size");
         self.until(&format!("matchMedia('(width: {width}px) and (height: {height}px)').matches"), "the size stays")
             .await;
-        self.settle().await;
     }
 
     /// Fails when the page is wider than the screen.
     pub async fn check_nothing_is_cut_off(&self) {
         let over = "return document.documentElement.scrollWidth - document.documentElement.clientWidth;";
-        assert_eq!(self.script(over, Vec::new()).await, json!(0), "the page is wider than the screen");
+        assert_eq!(self.measure(over, Vec::new()).await, json!(0), "the page is wider than the screen");
     }
 }

@@ -13,11 +13,6 @@ async fn judgement(page: &Page, row: &str) -> String {
     found.await.as_str().unwrap_or_default().to_owned()
 }
 
-async fn micros(page: &Page) -> u64 {
-    let micros = page.find("clock").await.attr("data-micros").await.expect("an attribute can be read");
-    micros.and_then(|micros| micros.parse().ok()).expect("the clock has a time")
-}
-
 /// Two writes in a row and a kill after the ok, with acks of nobody and of all.
 async fn compare_acks(page: &Page) {
     page.click("compare").await;
@@ -45,13 +40,13 @@ fn a_student_sees_what_the_acks_buy_and_where_the_two_part() {
         assert_eq!(page.text("compare-different").await, "protocol.acks");
         assert_eq!(judgement(&page, "lost").await, "better");
         assert_eq!(judgement(&page, "promotions").await, "same");
-        let first = micros(&page).await;
+        let first = page.clock().await;
         assert!(first > 0, "it opens where the two part");
         page.keys("n").await;
-        let next = micros(&page).await;
+        let next = page.clock().await;
         assert!(next > first, "{next} after {first}");
         page.keys("N").await;
-        assert_eq!(micros(&page).await, first);
+        assert_eq!(page.clock().await, first);
         // Dragging the cursor moves both worlds.
         page.script(
             "const seek = document.querySelector(\"[data-testid='seek']\");
@@ -88,7 +83,7 @@ fn on_a_phone_the_worlds_are_stacked_and_the_table_follows() {
     with_page(PHONE, "", async |page| {
         page.click("compare").await;
         page.find("world-b").await;
-        let places = page.script(
+        let places = page.measure(
             "return ['world-a', 'world-b', 'outcomes'].map(id => document.querySelector(`[data-testid='${id}']`).getBoundingClientRect().top)",
             Vec::new(),
         );

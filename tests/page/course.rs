@@ -72,8 +72,7 @@ fn a_challenge_is_solved_and_a_reload_loses_nothing() {
         page.expect("operation", "data-outcome", "ok").await;
         page.client.refresh().await.expect("the page loads again");
         page.expect("exercise", "data-step", "work").await;
-        let log = page.content("log").await;
-        assert!(log.contains("a.txt"), "what was done is done again: {log}");
+        page.expect_text("log", "a.txt").await;
         let is_graded = "return document.querySelector('[data-testid=grade]') !== null;";
         assert_eq!(page.script(is_graded, vec![]).await, false, "this was not handed in");
         page.check_accessibility().await;
@@ -112,7 +111,7 @@ fn what_is_asked_is_seen_without_scrolling() {
             let below = "const card = document.querySelector('[data-testid=exercise]');
                 const button = card.querySelector('form.ask [type=submit], [data-testid=hand-in]');
                 return Math.round(button.getBoundingClientRect().bottom - card.getBoundingClientRect().bottom);";
-            let below = page.script(below, vec![]).await;
+            let below = page.measure(below, vec![]).await;
             if below.as_i64().is_none_or(|pixels| pixels > 0) {
                 hidden.push(format!("{}: {below} pixels below", entry.id));
             }

@@ -99,7 +99,7 @@ fn a_teacher_makes_an_exercise_from_a_run_and_a_learner_solves_it() {
 
         page.script("location.hash = '#/course'", Vec::new()).await;
         open_course(&page, &[(&name, &exercise)]).await;
-        assert!(page.text("origin").await.contains("take-the-draft.toml"));
+        page.expect_text("origin", "take-the-draft.toml").await;
         page.check_accessibility().await;
         page.click("challenge-take-the-draft").await;
         page.expect("exercise", "data-step", "work").await;
@@ -171,8 +171,7 @@ fn what_is_wrong_with_a_course_from_elsewhere_is_told_and_nothing_changes() {
             (vec![("a.toml", "hello")], "a.toml, line 1: invalid TOML"),
         ] {
             open_course(&page, &files).await;
-            let told = page.text("toast").await;
-            assert!(told.contains(said), "{told}");
+            page.expect_text("toast", said).await;
             page.find("lesson-one-copy").await;
             page.find_css(".toast button").await.click().await.expect("it can be dismissed");
         }

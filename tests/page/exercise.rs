@@ -33,7 +33,7 @@ kill = "S1"
 async fn below(page: &Page, selector: &str) -> f64 {
     let script = "return document.querySelector(arguments[0]).getBoundingClientRect().bottom
         - document.querySelector('footer').getBoundingClientRect().top;";
-    page.script(script, vec![selector.into()]).await.as_f64().unwrap_or_else(|| panic!("{selector} is not there"))
+    page.measure(script, vec![selector.into()]).await.as_f64().unwrap_or_else(|| panic!("{selector} is not there"))
 }
 
 #[test]
@@ -50,7 +50,7 @@ fn a_challenge_waits_to_be_begun_and_a_late_command_has_a_way_back() {
         assert_eq!(page.clock().await - began, 5_000_000, "the run ends where its scenario says");
         page.click("server-S1").await;
         page.click("action-kill").await;
-        assert!(page.text("toast").await.contains("Too late"), "{}", page.text("toast").await);
+        page.expect_text("toast", "Too late").await;
         page.expect("server-S1", "data-status", "up").await;
         page.click("toast-way").await;
         assert_eq!(page.clock().await, began);
@@ -166,7 +166,7 @@ fn what_is_locked_has_no_control_and_what_is_allowed_is_a_click_away() {
             const own = label.getBoundingClientRect(), other = label.nextElementSibling.getBoundingClientRect();
             return own.right > other.left + 1 && own.left < other.right && own.bottom > other.top + 1 && own.top < other.bottom - 1;
         }).map(label => label.textContent);";
-        assert_eq!(page.script(covered, vec![]).await, json!([]));
+        assert_eq!(page.measure(covered, vec![]).await, json!([]));
     });
 }
 

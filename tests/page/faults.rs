@@ -34,8 +34,9 @@ fn a_corrupt_copy_is_cracked_and_repaired_when_it_is_read() {
         page.click("tab-client").await;
         page.expect("operation", "data-outcome", "ok").await;
         page.expect("copy-S1-notes.txt", "data-health", "fresh").await;
-        let log = page.content("log").await;
-        assert!(log.contains("replaced its corrupt copy of notes.txt"), "{log}");
+        // Only a paused log has all its lines.
+        page.click("play").await;
+        page.expect_text("log", "replaced its corrupt copy of notes.txt").await;
     });
 }
 
@@ -157,14 +158,14 @@ fn the_page_says_that_it_waits_for_an_operator() {
         page.expect("server-S1", "data-status", "up").await;
         page.click("play").await;
         page.find("next").await;
-        let sentence = page.text("hint").await;
-        assert!(sentence.contains("Failover is manual, and you are the operator"), "{sentence}");
-        // The log has its last lines only, and time goes on.
-        let log = page.content("log").await;
-        assert!(log.contains("S1, the primary, has restarted with an empty disk"), "{log}");
+        page.expect_text("hint", "Failover is manual, and you are the operator").await;
+        // Only a paused log has all its lines.
+        page.click("play").await;
+        page.expect_text("log", "S1, the primary, has restarted with an empty disk").await;
         page.check_nothing_is_cut_off().await;
         page.check_accessibility().await;
         page.click("next").await;
+        page.click("play").await;
         page.expect("server-S2", "data-role", "primary").await;
     });
 }

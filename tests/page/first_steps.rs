@@ -1,7 +1,5 @@
 //! The README's first steps, one by one, on the page as it opens.
 
-use fantoccini::Locator;
-
 use crate::browser::{DESKTOP, Page, with_front_page};
 
 /// Presses a key as somebody does who has clicked nothing.
@@ -128,9 +126,7 @@ fn everything_on_the_stage_has_a_menu_and_every_line_of_text_is_taken() {
             press(&page, ":").await;
             page.find("command-line").await.send_keys(line).await.expect("a line can be typed");
             page.keys("\u{e007}").await;
-            let closed = page.client.wait().at_most(std::time::Duration::from_secs(10));
-            let closed = closed.for_element(Locator::Css("body:not(:has([data-testid=command-line]))")).await;
-            assert!(closed.is_ok(), "{line} is not taken: {}", page.text("command-note").await);
+            page.until("!document.querySelector('[data-testid=command-line]')", &format!("{line} is not taken")).await;
         }
     });
 }

@@ -28,7 +28,7 @@ fn each_question_of_a_challenge_fits_a_phone_beside_the_stage() {
                     const stage = document.querySelector('.stage-room').getBoundingClientRect();
                     return stage.top < -1 || form.getBoundingClientRect().height > bottom - stage.bottom;
                 }).map(form => form.textContent);";
-            assert_eq!(page.script(too_high, Vec::new()).await, json!([]), "{}", challenge.id);
+            assert_eq!(page.measure(too_high, Vec::new()).await, json!([]), "{}", challenge.id);
         }
     });
 }
@@ -40,7 +40,7 @@ fn a_phone_shows_the_primary_and_its_copies_at_once() {
         page.find("copy-S1-draft.txt").await;
         let below = "return document.querySelector('[data-testid=server-S1] .vessel').getBoundingClientRect().bottom
             - document.querySelector('footer').getBoundingClientRect().top;";
-        let below = page.script(below, Vec::new()).await.as_f64().expect("a distance");
+        let below = page.measure(below, Vec::new()).await.as_f64().expect("a distance");
         assert!(below < 0.0, "S1 ends {below} pixels below the edge");
     });
 }
@@ -100,11 +100,11 @@ fn no_server_moves_because_another_one_lost_its_copies() {
     with_page(LAPTOP, "", async |page| {
         page.find("copy-S1-draft.txt").await;
         let places = "return [...document.querySelectorAll('[data-server] .vessel')].map(vessel => [vessel.getAttribute('x'), vessel.getAttribute('y')]);";
-        let before = page.script(places, Vec::new()).await;
+        let before = page.measure(places, Vec::new()).await;
         page.click("server-S1").await;
         page.click("action-kill").await;
         page.expect("server-S1", "data-status", "killed").await;
         page.expect("ledger-row-draft.txt", "data-verdict", "lost-acknowledged").await;
-        assert_eq!(page.script(places, Vec::new()).await, before);
+        assert_eq!(page.measure(places, Vec::new()).await, before);
     });
 }

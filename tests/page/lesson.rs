@@ -27,7 +27,7 @@ async fn out_of_sight(page: &Page, selector: &str) -> serde_json::Value {
             const box = part.getBoundingClientRect();
             return box.top < panel.top || box.bottom > Math.min(panel.bottom, innerHeight, way) + 1;
         }).map(part => part.textContent);";
-    page.script(script, vec![selector.into()]).await
+    page.measure(script, vec![selector.into()]).await
 }
 
 #[test]
@@ -138,8 +138,10 @@ fn a_lesson_is_taken_by_keyboard_and_only_the_first_try_counts_as_right() {
         page.script("document.querySelector('[data-testid=answer-v2] input').focus()", vec![]).await;
         page.keys(&format!(" {ENTER}")).await;
         page.find_css(".lesson-go:focus").await;
-        while page.attribute("exercise", "data-step").await.as_deref() == Some("observe") {
-            page.find_css(".lesson-go:focus").await;
+        // The run may also reach its end by itself.
+        let focus =
+            "document.querySelector('.lesson-go:focus, [data-step=happened] [data-testid=step-body]:focus')?.tagName";
+        while page.until(focus, "the focus is lost").await == "BUTTON" {
             page.keys(ENTER).await;
         }
         page.find_css("[data-testid=step-body]:focus").await;
@@ -188,7 +190,7 @@ fn progress_and_submissions_of_an_earlier_revision_still_open() {
         page.click("again").await;
         page.expect("exercise", "data-step", "predict").await;
         answer(&page, "predict", "one-copy").await;
-        assert_eq!(page.text("go-on").await, "Kill S1");
+        page.expect_text("go-on", "Kill S1").await;
         page.click("go-on").await;
         page.until(
             "document.querySelector('[data-testid=caption]').textContent.startsWith('S1 is gone')",

@@ -7,11 +7,14 @@ use crate::browser::{DESKTOP, with_page};
 fn a_forced_timeout_elects_another_leader() {
     with_page(DESKTOP, "", async |page| {
         page.find("scenario").await.select_by_value("raft-election").await.expect("the scenario is in the list");
+        // This pauses at the start, so that the commands come at the same moment on every machine.
+        page.click("back").await;
         assert!(page.text("log-S1").await.contains("leader"));
         page.check_accessibility().await;
         page.click("drop-S2").await;
         page.click("timeout-S3").await;
         page.speed("1×").await;
+        page.click("play").await;
         page.until(
             "document.querySelector('[data-testid=log-S3].leading .term')?.textContent === '2'",
             "S3 doesn't lead",

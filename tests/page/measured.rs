@@ -57,7 +57,7 @@ fn no_figure_moves_when_values_change() {
             let places = "return [...document.querySelectorAll('.figures tr, .figures h2')].map(element => {
                 const box = element.getBoundingClientRect(), top = document.querySelector('.figures').getBoundingClientRect().top;
                 return [Math.round(box.top - top), Math.round(box.width)]; });";
-            let before = page.script(places, Vec::new()).await;
+            let before = page.measure(places, Vec::new()).await;
             page.click("tab-ledger").await;
             page.speed("1×").await;
             page.click("overwrite-notes.txt").await;
@@ -67,12 +67,12 @@ fn no_figure_moves_when_values_change() {
             page.expect("operation", "data-outcome", "ok").await;
             page.click("tab-figures").await;
             figure(&page, "figure-availability-write", is_number).await;
-            let after = page.script(places, Vec::new()).await;
+            let after = page.measure(places, Vec::new()).await;
             assert_eq!(before, after, "rows have moved");
             let cut =
                 "return [...document.querySelectorAll('.figures th, .figures td, .tabs button')].filter(element =>
                 element.scrollWidth > element.clientWidth + 1).map(element => element.textContent);";
-            assert_eq!(page.script(cut, Vec::new()).await, json!([]), "something is cut off");
+            assert_eq!(page.measure(cut, Vec::new()).await, json!([]), "something is cut off");
             page.check_nothing_is_cut_off().await;
             // At the end of the page nothing is half below the footer or a notice, which axe takes for a small target.
             let aside = "document.querySelector('[data-testid=toast] button')?.click();
@@ -93,11 +93,8 @@ fn the_invariants_hold_through_a_failover_and_are_named() {
             page.click("action-kill").await;
             page.expect("server-S2", "data-role", "primary").await;
             page.expect("invariants", "data-broken", "0").await;
-            let line = page.text("invariants-summary").await;
-            assert!(
-                line.contains("8 invariants hold, but this policy does not guarantee that draft.txt will survive"),
-                "{line}"
-            );
+            let line = "8 invariants hold, but this policy does not guarantee that draft.txt will survive";
+            page.expect_text("invariants-summary", line).await;
             // By keyboard alone.
             page.script("document.querySelector('[data-testid=invariants-summary]').focus();", Vec::new()).await;
             page.keys("\u{e007}").await;

@@ -4,15 +4,13 @@ use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 
-const FIND_MISMATCHES: &str = "const done = arguments[0];
-    axe.run(document, { runOnly: ['label-content-name-mismatch'] })
-        .then(({ violations }) => violations.flatMap(({ nodes }) => nodes.map(({ html }) => html)))
-        .then(done, error => done([String(error)]));";
+const FIND_MISMATCHES: &str = "return axe.run(document, { runOnly: ['label-content-name-mismatch'] })
+        .then(({ violations }) => violations.flatMap(({ nodes }) => nodes.map(({ html }) => html)));";
 
 async fn check_names(page: &Page) {
     // This also loads axe-core.
     page.check_accessibility().await;
-    let found = page.client.execute_async(FIND_MISMATCHES, Vec::new()).await.expect("axe-core runs");
+    let found = page.measure(FIND_MISMATCHES, Vec::new()).await;
     assert_eq!(found, json!([]), "names that lack their visible label");
 }
 
@@ -31,7 +29,6 @@ fn every_name_contains_its_visible_label() {
             check_names(&page).await;
             for slug in ["three-coordinators", "zone-outage-repair", "active-standby"] {
                 page.find("scenario").await.select_by_value(slug).await.expect("the scenario is in the list");
-                page.settle().await;
                 check_names(&page).await;
             }
             page.click("view-spacetime").await;

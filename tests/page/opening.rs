@@ -7,18 +7,12 @@ use replicarium::sim::{ClientId, Span};
 use replicarium::world::Command;
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
+use crate::wait::eventually;
 
-/// Counts the frames that are drawn, and keeps for each waiting card how many there were while it stood.
-const WATCH: &str = "
-    window.frames = 0; window.bars = []; window.told = new Set();
-    const watch = () => {
-        const card = document.querySelector('[data-testid=opening]');
-        if (card) { window.frames += 1; window.bars.push(Number(card.querySelector('progress').value)); }
-        const spoken = document.querySelector('[data-testid=spoken]');
-        if (spoken) window.told.add(spoken.textContent);
-        requestAnimationFrame(watch);
-    };
-    requestAnimationFrame(watch);";
+/// Records what a screen reader is told.
+const LISTEN: &str = "window.told = new Set();
+    const spoken = document.querySelector('[data-testid=spoken]');
+    new MutationObserver(() => told.add(spoken.textContent)).observe(spoken, { subtree: true, childList: true, characterData: true });";
 
 /// The link of a run in which a client writes as much as it may for some time.
 fn heavy_link(seconds: u64) -> String {
@@ -33,8 +27,32 @@ fn heavy_link(seconds: u64) -> String {
     session.to_link()
 }
 
-async fn put_into_address(page: &Page, link: &str) {
-    page.script(&format!("location.hash = '{link}';"), Vec::new()).await;
+/// Begins to open a link, and holds the work as soon as the page shows its progress.
+async fn begin_to_open(page: &Page, link: &str) {
+    page.script(&format!("probe.holdSlices(); location.hash = '{link}';"), Vec::new()).await;
+    progress_above(page, -1.0).await;
+}
+
+/// Lets the held work advance a slice at a time until the progress bar shows more than this; returns what it shows.
+async fn progress_above(page: &Page, before: f64) -> f64 {
+    eventually(async || {
+        let step =
+            "probe.step(); return probe.idle().then(() => document.querySelector('[data-testid=opening-bar]')?.value);";
+        let shown = page.script(step, Vec::new()).await.as_f64();
+        assert!(shown.is_none_or(|shown| shown >= before), "the bar goes back from {before} to {shown:?}");
+        shown.filter(|shown| *shown > before).ok_or(format!("the bar stays at {shown:?}"))
+    })
+    .await
+}
+
+/// Lets the page do all work that it still wants to do.
+async fn release(page: &Page) {
+    page.script("probe.releaseSlices();", Vec::new()).await;
+    page.idle().await;
+}
+
+async fn is_opening(page: &Page) -> bool {
+    page.attribute("opening", "role").await.is_some()
 }
 
 async fn is_said(page: &Page, text: &str) {
@@ -48,27 +66,23 @@ fn a_heavy_link_shows_how_far_it_is_and_can_be_cancelled_with_all_as_it_was() {
     let link = heavy_link(6);
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
-            page.script(WATCH, Vec::new()).await;
-            // The failover is to be over before the other run is open.
+            page.script(LISTEN, Vec::new()).await;
             page.speed("1×").await;
             page.click("server-S1").await;
             page.click("action-kill").await;
             page.expect("server-S1", "data-status", "killed").await;
-            put_into_address(&page, &link).await;
-            page.find("opening-bar").await;
+            begin_to_open(&page, &link).await;
             // The run at hand goes on, and can be used.
             page.expect("server-S2", "data-role", "primary").await;
             page.check_accessibility().await;
             page.check_nothing_is_cut_off().await;
-            page.until("window.frames > 20", "few frames are drawn while it is opened").await;
-            let is_slow = "const bars = window.bars; return bars.at(-1) > bars[0] && bars.every((bar, at) => at === 0 || bar >= bars[at - 1]);";
-            assert_eq!(page.script(is_slow, Vec::new()).await, true, "the bar goes on and never back");
+            let mut shown = -1.0;
+            for _ in 0..4 {
+                shown = progress_above(&page, shown).await;
+            }
             page.click("opening-cancel").await;
-            page.script(
-                "if (document.querySelector('[data-testid=opening]')) throw new Error('it still stands');",
-                Vec::new(),
-            )
-            .await;
+            assert!(!is_opening(&page).await, "the card is still there");
+            release(&page).await;
             is_said(&page, "Opening the linked run").await;
             is_said(&page, "Cancelled").await;
             page.expect("server-S1", "data-status", "killed").await;
@@ -85,21 +99,26 @@ fn a_heavy_link_shows_how_far_it_is_and_can_be_cancelled_with_all_as_it_was() {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_page_that_begins_with_a_heavy_link_has_a_way_out_and_one_that_waits_gets_there() {
-    with_page(DESKTOP, &format!("#{}", heavy_link(6)), async |page| {
-        page.find("opening-bar").await;
+    with_page(DESKTOP, "", async |page| {
+        let mut address = page.client.current_url().await.expect("the page has an address");
+        address.set_fragment(Some(&heavy_link(6)));
+        page.client.goto("about:blank").await.expect("the page is left");
+        page.add_script("probe.holdSlices();").await;
+        page.client.goto(address.as_str()).await.expect("the link opens");
+        progress_above(&page, -1.0).await;
         page.click("opening-cancel").await;
+        release(&page).await;
         page.expect("server-S1", "data-status", "up").await;
         assert!(page.text("toast").await.contains("opening scenario instead"));
     });
     let link = heavy_link(2);
     with_page(DESKTOP, "", async |page| {
-        page.script(WATCH, Vec::new()).await;
-        put_into_address(&page, &link).await;
-        page.find("opening").await;
+        page.script(LISTEN, Vec::new()).await;
+        begin_to_open(&page, &link).await;
+        release(&page).await;
         page.find_css("[data-testid='undo'][aria-label='Undo: again']").await;
         is_said(&page, "Opened the linked run").await;
-        let events = page.script("return document.querySelector('[data-testid=opening]') === null;", Vec::new()).await;
-        assert_eq!(events, true);
+        assert!(!is_opening(&page).await, "the card is still there");
     });
 }
 
@@ -108,21 +127,17 @@ fn a_page_that_begins_with_a_heavy_link_has_a_way_out_and_one_that_waits_gets_th
 fn another_opening_takes_the_place_of_the_first_and_escape_ends_one() {
     let link = heavy_link(6);
     with_page(DESKTOP, "", async |page| {
-        put_into_address(&page, &link).await;
-        page.find("opening").await;
+        begin_to_open(&page, &link).await;
         let list = page.find("scenario").await;
         list.select_by_value("split-brain").await.expect("the scenario is in the list");
+        release(&page).await;
         let title = &Scenario::by_slug("split-brain").expect("it is built in").title;
-        page.find_css(&format!("[data-testid='undo'][aria-label='Undo: {title}']")).await;
-        page.after_timers(600).await;
-        let waits = page.script("return document.querySelector('[data-testid=opening]') !== null;", Vec::new()).await;
-        assert_eq!(waits, false, "the first one was given up");
-        put_into_address(&page, &link).await;
-        page.find("opening").await;
+        page.expect("undo", "aria-label", &format!("Undo: {title}")).await;
+        assert!(!is_opening(&page).await, "the first one was given up");
+        begin_to_open(&page, &link).await;
         page.keys("\u{e00c}").await;
-        page.find_css("[data-testid='toast']").await;
-        let waits = page.script("return document.querySelector('[data-testid=opening]') !== null;", Vec::new()).await;
-        assert_eq!(waits, false, "Press Escape to cancel");
+        page.find("toast").await;
+        assert!(!is_opening(&page).await, "Escape cancels");
     });
 }
 

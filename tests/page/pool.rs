@@ -3,15 +3,13 @@
 //! They end with ChromeDriver, which `cargo xtask test` stops after the last test.
 
 use std::sync::Mutex;
-use std::time::Duration;
 
 use fantoccini::{Client, ClientBuilder};
 use hyper_util::client::legacy::connect::HttpConnector;
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
-/// How often a browser is started before the test gives up; on a busy machine a start can fail.
-const STARTS: usize = 3;
+use crate::wait::patience;
 
 /// The browsers that no test is using. There are never more browsers than test threads.
 static IDLE: Mutex<Vec<Browser>> = Mutex::new(Vec::new());
@@ -54,14 +52,8 @@ impl Browser {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
         let mut builder = ClientBuilder::new(HttpConnector::new());
         builder.capabilities(capabilities(is_traced));
-        for _ in 0..STARTS {
-            match runtime.block_on(builder.connect(&environment("WEBDRIVER_URL"))) {
-                Ok(client) => return Self { runtime, client, is_traced },
-                Err(error) => eprintln!("the driver starts no browser: {error}"),
-            }
-            std::thread::sleep(Duration::from_secs(1));
-        }
-        panic!("the browser did not start {STARTS} times in a row");
+        let client = runtime.block_on(builder.connect(&environment("WEBDRIVER_URL")));
+        Self { client: client.expect("the driver starts a browser"), runtime, is_traced }
     }
 }
 
@@ -81,6 +73,7 @@ fn capabilities(is_traced: bool) -> serde_json::Map<String, Value> {
     }
     capabilities.insert("goog:loggingPrefs".to_owned(), logs);
     // A browser that hangs while it opens the page would hold everything up for five minutes.
-    capabilities.insert("timeouts".to_owned(), json!({ "pageLoad": 60_000, "script": 60_000 }));
+    let patience_ms = patience().as_secs() * 1_000;
+    capabilities.insert("timeouts".to_owned(), json!({ "pageLoad": patience_ms, "script": patience_ms }));
     capabilities
 }

@@ -22,7 +22,7 @@ async fn hidden(page: &Page, parts: &str, foot: &str) -> Value {
             const box = part.getBoundingClientRect();
             return box.top < top - 1 || box.bottom > foot + 1 || box.right > innerWidth + 1;
         }).map(part => part.dataset.testid ?? part.textContent);";
-    page.script(script, vec![json!(parts), json!(foot)]).await
+    page.measure(script, vec![json!(parts), json!(foot)]).await
 }
 
 #[test]
@@ -44,7 +44,7 @@ fn the_smallest_phone_shows_the_primary_and_the_clock_beside_its_buttons() {
         assert_eq!(hidden(&page, "[data-testid=server-S1] .vessel", "footer").await, json!([]));
         let apart = "const middle = id => { const box = document.querySelector(`[data-testid=${id}]`).getBoundingClientRect(); return (box.top + box.bottom) / 2; };
             return Math.abs(middle('clock') - middle('play'));";
-        let apart = page.script(apart, Vec::new()).await.as_f64().expect("a distance");
+        let apart = page.measure(apart, Vec::new()).await.as_f64().expect("a distance");
         assert!(apart < 4.0, "the clock is {apart} pixels above or below");
     });
 }
@@ -60,7 +60,7 @@ fn the_names_of_the_lines_stay_over_a_diagram_that_is_scrolled() {
                 room.scrollTop = room.scrollHeight;
                 const name = document.querySelector('[data-testid=spacetime-heads] .lane-name').getBoundingClientRect();
                 return [room.scrollTop, name.top - room.getBoundingClientRect().top];";
-            let found: [f64; 2] = serde_json::from_value(page.script(under, Vec::new()).await).expect("two distances");
+            let found: [f64; 2] = serde_json::from_value(page.measure(under, Vec::new()).await).expect("two distances");
             assert!(
                 found[0] > 50.0 && (0.0..60.0).contains(&found[1]),
                 "scrolled by, and the name stands at: {found:?}"
@@ -79,7 +79,6 @@ fn two_worlds_and_what_is_true_of_them_are_seen_at_once() {
             page.click("compare").await;
             page.find("world-b").await;
             page.find("compare-summary").await;
-            page.settle().await;
             assert_eq!(hidden(&page, parts, "footer").await, json!([]));
         });
     }
@@ -98,7 +97,7 @@ fn what_was_survived_is_told_within_the_stage() {
             page.resize(width, height).await;
             let out = "const [bar, room] = ['.chaos-bar', '.stage-room'].map(part => document.querySelector(part).getBoundingClientRect());
                 return [bar.left < room.left, bar.right > room.right, document.querySelector('.chaos-bar b').scrollWidth > document.querySelector('.chaos-bar b').clientWidth];";
-            assert_eq!(page.script(out, Vec::new()).await, json!([false, false, false]), "{width}×{height}");
+            assert_eq!(page.measure(out, Vec::new()).await, json!([false, false, false]), "{width}×{height}");
         }
     });
 }
@@ -117,7 +116,7 @@ fn the_ledger_tells_the_whole_name_of_a_file_beside_many_copies() {
             page.find(&format!("server-S{servers}")).await;
             page.find("ledger-row-holiday-plan.md").await;
             let cut = "const name = document.querySelector('.rowname'); return name.scrollWidth > name.clientWidth || name.textContent;";
-            assert_eq!(page.script(cut, Vec::new()).await, json!("holiday-plan.md"), "{servers} servers");
+            assert_eq!(page.measure(cut, Vec::new()).await, json!("holiday-plan.md"), "{servers} servers");
         }
     });
 }

@@ -58,8 +58,7 @@ fn a_teacher_opens_a_scenario_of_their_own_and_shares_it() {
             choose(&page, "slow.toml", OWN).await;
             page.expect("server-S4", "data-role", "replica").await;
             assert_eq!(page.text("kicker").await, "Scenario from slow.toml");
-            let toast = page.text("toast").await;
-            assert!(toast.contains("acks now belongs in [protocol] instead of [policy]"), "{toast}");
+            page.expect_text("toast", "acks now belongs in [protocol] instead of [policy]").await;
             page.check_nothing_is_cut_off().await;
             page.check_accessibility().await;
             page.click_in_bar("share").await;

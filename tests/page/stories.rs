@@ -32,9 +32,10 @@ fn a_newcomer_kills_the_primary_and_sees_which_file_survives() {
         page.click("read-notes.txt").await;
         page.click("tab-client").await;
         page.expect("operation", "data-outcome", "ok").await;
-        let log = page.content("log").await;
-        assert!(log.contains("S1 was killed"), "{log}");
-        assert!(log.contains("S2 is now the primary in epoch 2"), "{log}");
+        // Only a paused log has all its lines.
+        page.click("play").await;
+        page.expect_text("log", "S1 was killed").await;
+        page.expect_text("log", "S2 is now the primary in epoch 2").await;
     });
 }
 
@@ -46,7 +47,7 @@ fn a_written_file_reaches_every_server() {
         write(&page, "plan.txt", "Keep three copies.").await;
         for server in ["S1", "S2", "S3"] {
             page.expect(&format!("copy-{server}-plan.txt"), "data-health", "fresh").await;
-            assert!(page.content(&format!("copy-{server}-plan.txt")).await.contains("v1"), "{server}");
+            page.expect_text(&format!("copy-{server}-plan.txt"), "v1").await;
         }
         page.expect("ledger-row-plan.txt", "data-verdict", "safe").await;
     });

@@ -157,7 +157,7 @@ fn a_clock_that_is_behind_says_so_and_frames_go_on() {
             page.expect("behind", "data-behind", "true").await;
             let shown = "const box = document.querySelector('[data-testid=behind]');
                 return getComputedStyle(box).visibility === 'visible' && box.getBoundingClientRect().width > 20;";
-            assert_eq!(page.script(shown, Vec::new()).await, json!(true), "it can't be read");
+            assert_eq!(page.measure(shown, Vec::new()).await, json!(true), "it can't be read");
             page.check_accessibility().await;
             page.check_nothing_is_cut_off().await;
             let passed_us = page.client.execute_async(FRAMES_OF_A_SLOW_MACHINE, Vec::new()).await;
@@ -197,6 +197,8 @@ fn a_full_run_stops_and_offers_two_ways_on() {
         page.find("full").await;
         assert!(page.clock().await > back, "it went on before");
 
+        // At this speed no machine gets far before the clock is read.
+        page.speed("1/1000×").await;
         page.click("full-again").await;
         is_gone().await;
         assert!(page.clock().await < full_at / 2, "it has begun again");

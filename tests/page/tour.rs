@@ -1,7 +1,5 @@
 //! The README's first steps as a film strip, for people to look at: `cargo xtask shots` saves it.
 
-use std::time::Duration;
-
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::json;
@@ -18,7 +16,7 @@ struct Film<'a> {
 impl Film<'_> {
     /// Takes a picture as soon as the page has come to rest.
     async fn take(&mut self, caption: &str) {
-        tokio::time::sleep(Duration::from_millis(350)).await;
+        self.page.settle().await;
         let picture = self.page.client.screenshot().await.expect("the browser takes a picture");
         write(&format!("tour-{:02}", self.frames.len() + 1), &picture);
         self.frames.push((caption.to_owned(), format!("data:image/png;base64,{}", STANDARD.encode(&picture))));
@@ -43,11 +41,10 @@ impl Film<'_> {
             }";
         page.resize(1_800, 900).await;
         page.script(sheet, vec![json!(frames)]).await;
-        tokio::time::sleep(Duration::from_millis(400)).await;
+        page.script("return Promise.all([...document.images].map(image => image.decode()));", Vec::new()).await;
         let height = page.script("return document.documentElement.scrollHeight;", Vec::new()).await;
         let height = height.as_u64().and_then(|height| u32::try_from(height).ok()).expect("a sheet has a height");
         page.resize(1_800, height).await;
-        tokio::time::sleep(Duration::from_millis(200)).await;
         write("tour", &page.client.screenshot().await.expect("the browser takes a picture"));
     }
 }

@@ -2,14 +2,25 @@
 
 use std::time::{Duration, Instant};
 
-use serde_json::json;
+use serde_json::Value;
 
 use crate::browser::Page;
 
-/// How long anything on the page may take before the test gives up.
-pub const PATIENCE: Duration = Duration::from_secs(60);
 /// How often a condition is checked.
 pub const POLL: Duration = Duration::from_millis(25);
+
+/// How many times slower than usual the browser runs the page.
+pub fn throttle() -> u32 {
+    std::env::var("REPLICARIUM_THROTTLE").map_or(1, |text| {
+        let rate = text.parse().ok().filter(|rate| (1..=20).contains(rate));
+        rate.unwrap_or_else(|| panic!("REPLICARIUM_THROTTLE is {text:?}, but it must be a whole number from 1 to 20"))
+    })
+}
+
+/// How long anything on the page may take before the test gives up.
+pub fn patience() -> Duration {
+    Duration::from_secs(60) * throttle()
+}
 
 /// Repeats a probe until it succeeds. Fails with its last complaint when patience runs out.
 pub async fn eventually<T>(mut probe: impl AsyncFnMut() -> Result<T, String>) -> T {
@@ -17,7 +28,7 @@ pub async fn eventually<T>(mut probe: impl AsyncFnMut() -> Result<T, String>) ->
     loop {
         match probe().await {
             Ok(found) => return found,
-            Err(complaint) => assert!(began.elapsed() < PATIENCE, "{complaint}"),
+            Err(complaint) => assert!(began.elapsed() < patience(), "{complaint}"),
         }
         tokio::time::sleep(POLL).await;
     }
@@ -25,7 +36,7 @@ pub async fn eventually<T>(mut probe: impl AsyncFnMut() -> Result<T, String>) ->
 
 impl Page {
     /// Waits until a JavaScript expression is truthy, and returns its value.
-    pub async fn until(&self, expression: &str, complaint: &str) -> serde_json::Value {
+    pub async fn until(&self, expression: &str, complaint: &str) -> Value {
         let script = format!("return ({expression}) || null;");
         eventually(async || {
             Some(self.script(&script, Vec::new()).await).filter(|value| !value.is_null()).ok_or(complaint.to_owned())
@@ -33,22 +44,36 @@ impl Page {
         .await
     }
 
-    /// Waits until the page has laid itself out for its size, and ends the transitions that this began.
-    pub async fn settle(&self) {
-        // A resize is observed in one frame, and what it changes may be observed again in the next.
-        let script = "const done = arguments[0];
-            const frame = () => new Promise(requestAnimationFrame);
-            frame().then(frame).then(frame).then(() => {
-                document.getAnimations().filter(one => one instanceof CSSTransition).forEach(one => one.finish());
-                done();
-            });";
-        self.client.execute_async(script, Vec::new()).await.expect("frames are drawn");
+    /// Waits until an element's text contains this, even where it is scrolled out of sight. While time runs, the log and
+    /// the panes follow the stage a few frames later.
+    pub async fn expect_text(&self, id: &str, part: &str) {
+        eventually(async || {
+            let script = "return document.querySelector(`[data-testid='${arguments[0]}']`)?.textContent ?? null;";
+            let text = self.script(script, vec![id.into()]).await;
+            let is_there = text.as_str().is_some_and(|text| text.contains(part));
+            is_there.then_some(()).ok_or(format!("{id} should say {part:?}, but says {text}"))
+        })
+        .await;
     }
 
-    /// Waits until the page's pending timers of up to this delay have fired.
+    /// Waits until the page has finished the work that it has begun. Every helper that looks at the page does this first.
+    pub async fn idle(&self) {
+        self.script("", Vec::new()).await;
+    }
+
+    /// Waits until the layout and the colours are final.
+    pub async fn settle(&self) {
+        self.measure("", Vec::new()).await;
+    }
+
+    /// Like [`Self::script`], once the layout and the colours are final. They stay so until the script's promise settles.
+    pub async fn measure(&self, script: &str, arguments: Vec<Value>) -> Value {
+        self.script(&format!("return probe.settled(() => {{ {script}\n}});"), arguments).await
+    }
+
+    /// Waits until the page has no pending timer of up to this delay.
     pub async fn after_timers(&self, delay_ms: u32) {
-        let timer = self.client.execute_async("setTimeout(arguments[1], arguments[0]);", vec![json!(delay_ms)]);
-        timer.await.expect("timers fire");
+        self.script("return probe.idle(arguments[0]);", vec![delay_ms.into()]).await;
     }
 
     /// The simulated time on the clock, in microseconds.

@@ -49,6 +49,9 @@ const PAGE_WORKERS: &str = "--test-threads=2";
 /// Seconds that the tests of one Wasm file may take. They block the page, so `webdriver.json` has the same script timeout.
 const BROWSER_TEST_SECONDS: &str = "300";
 
+/// Seconds that the driver may take to start. The runner's own limit of five is too short on a busy machine.
+const DRIVER_START_SECONDS: &str = "60";
+
 /// One suite's name, count and time.
 struct Outcome {
     name: &'static str,
@@ -108,12 +111,12 @@ fn run_suite(project: &Project, suite: Suite, filter: Option<&str>, ready: Optio
         Suite::Chrome => {
             let mut cargo = wasm_tests(&PORTABLE)?;
             in_browser(&mut cargo, project, browser()?)?;
-            browser_test(cargo.env("WASM_BINDGEN_USE_BROWSER", "1"))
+            cargo_test(cargo.env("WASM_BINDGEN_USE_BROWSER", "1"))
         }
         Suite::Components => {
             let mut cargo = wasm_tests(&["--test", "components"])?;
             in_browser(&mut cargo, project, browser()?)?;
-            browser_test(&mut cargo)
+            cargo_test(&mut cargo)
         }
         Suite::Page => {
             let arguments: Vec<&str> = PAGE_TESTS.into_iter().chain([PAGE_WORKERS]).chain(filter).collect();
@@ -150,7 +153,7 @@ pub fn student(project: &Project, ready: &Ready, in_chrome: bool) -> Result<bool
     cargo.args(["--package", "student"]).env("NODE_OPTIONS", "--stack-trace-limit=0").env("RUST_BACKTRACE", "0");
     let tally = if in_chrome {
         in_browser(&mut cargo, project, ready.browser.as_ref().context("there is no browser with its driver")?)?;
-        browser_test(cargo.env("WASM_BINDGEN_USE_BROWSER", "1"))?
+        cargo_test(cargo.env("WASM_BINDGEN_USE_BROWSER", "1"))?
     } else {
         cargo_test(&mut cargo)?
     };
@@ -222,36 +225,18 @@ pub fn page_command(project: &Project, browser: &Browser, filter: &[&str]) -> Re
     Ok(PageCommand { command: cargo, _site: site, _driver: driver })
 }
 
+/// Runs a test command and counts its tests.
 fn cargo_test(cargo: &mut Command) -> Result<Tally> {
-    let (tally, ended_well) = counted(cargo)?;
-    if ended_well && tally.passed + tally.failed == 0 {
-        println!("error: this suite ran no test");
-    }
-    Ok(tally.of_suite(ended_well))
-}
-
-/// A suite in a browser that a test runner starts.
-///
-/// On a machine that others use too a browser does not start every time: a suite that ended badly although no test of
-/// it failed is run once more.
-fn browser_test(cargo: &mut Command) -> Result<Tally> {
-    let (tally, ended_well) = counted(cargo)?;
-    if ended_well || tally.failed > 0 {
-        return Ok(tally.of_suite(ended_well));
-    }
-    println!("no test failed, and yet the suite ended badly: it is run once more");
-    cargo_test(cargo)
-}
-
-/// Runs a test command; counts its tests and tells whether it ended well.
-fn counted(cargo: &mut Command) -> Result<(Tally, bool)> {
     let mut tally = Tally::default();
     let status = tee(cargo, |line| {
         if let Some(more) = Tally::of_line(line) {
             tally.add(more);
         }
     })?;
-    Ok((tally, status.success()))
+    if status.success() && tally.passed + tally.failed == 0 {
+        println!("error: this suite ran no test");
+    }
+    Ok(tally.of_suite(status.success()))
 }
 
 /// `cargo test` for Wasm in Node.
@@ -272,6 +257,7 @@ fn in_browser(cargo: &mut Command, project: &Project, browser: &Browser) -> Resu
         cargo.env_remove(name).env_remove(format!("{name}_REMOTE"));
     }
     cargo.env("CHROMEDRIVER", &browser.driver).env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", browser.capabilities(project)?);
+    cargo.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", DRIVER_START_SECONDS);
     Ok(())
 }
 
