@@ -62,7 +62,7 @@ test("a frame further down takes nobody away from what she reads", async () => {
     document.querySelector("input").focus();`);
   await within(window.frameLocator("iframe"))("answer-v2").waitFor();
   // The page moves the focus a moment after it has drawn the exercise.
-  await window.frames()[1].evaluate(() => probe.settled());
+  await window.frames()[1].evaluate(() => probe.idle());
   assert.deepEqual(await window.evaluate(() => [scrollY, document.activeElement.tagName]), [0, "INPUT"]);
   await window.context().close();
 });
