@@ -20,7 +20,11 @@ fn a_run_is_saved_as_json_lines_and_its_figures_as_csv() {
     let rows = report["metrics"]["rows"].as_array().expect("rows");
     assert_eq!(table.matches("\r\n").count(), rows.len() + 1);
     assert!(table.starts_with("figure,value,unit\r\n"), "{table}");
-    assert!(table.contains("\r\nWrites: ok,7,\r\n") || table.contains("\r\nWrites: ok,8,\r\n"), "{table}");
+    // The client begins a write every 125 ms. The eighth begins 63 ms before the end, and has no answer yet.
+    let count = |kind: &str| events.iter().filter(|event| event["kind"] == kind).count();
+    let initial_files = 3;
+    assert_eq!((count("OperationStarted"), count("OperationDone")), (initial_files + 8, initial_files + 7));
+    assert!(table.contains("\r\nWrites: ok,7,\r\n"), "{table}");
 }
 
 #[test]

@@ -208,6 +208,7 @@ mod tests {
     use replicarium_scenario::Scenario;
 
     use super::*;
+    use crate::policy::fit_tests::set_if_it_fits;
     use crate::policy::rows::{self, Live, Look};
 
     fn pair(key: &str, value: &str) -> (String, String) {
@@ -245,13 +246,7 @@ mod tests {
                     scenario.slug()
                 );
                 for choice in &setting.choices {
-                    let set = protocol::set(scenario, &setting.key, &choice.value);
-                    // Some values are refused where the cluster is too small for them, with a sentence.
-                    let is_of_size = matches!(setting.key.as_str(), "protocol.acks" | "protocol.min_in_sync")
-                        || setting.key.rsplit('.').next() == Some("copies")
-                        || set.as_ref().is_err_and(protocol::is_misfit);
-                    assert!(set.is_ok() || is_of_size, "{} = {}: {set:?}", setting.key, choice.value);
-                    if let Ok(set) = &set {
+                    if let Some(set) = &set_if_it_fits(scenario, &setting.key, &choice.value) {
                         let shown = rows::sections(&set.settings, set).into_iter().flat_map(|one| one.settings);
                         let now = shown.into_iter().find(|one| one.key == setting.key).map(|one| one.now);
                         assert_eq!(now.as_deref(), Some(choice.value.as_str()), "{}", setting.key);

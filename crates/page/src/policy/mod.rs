@@ -3,6 +3,8 @@
 pub(crate) mod chaos;
 pub(crate) mod control;
 pub(crate) mod drawer;
+#[cfg(test)]
+pub(crate) mod fit_tests;
 pub(crate) mod protocol;
 pub(crate) mod reading;
 pub(crate) mod rows;
