@@ -43,6 +43,33 @@ fn the_future_is_kept_undone_and_there_after_a_reload() {
     }
 }
 
+/// Makes the next update look slow, so that Yew defers all later ones to a timer. No timer fires, as in a page that is unloading.
+const SLOW_FRAME: &str = "let now_ms = Date.now();
+    Date.now = () => now_ms += 20;
+    window.setTimeout = () => 0;
+    dispatchEvent(new Event('resize'));";
+
+#[test]
+#[ignore = "needs the built page: run `cargo xtask test`"]
+fn an_action_just_before_a_reload_is_kept_on_a_slow_machine() {
+    for (fragment, view) in [("", "stage"), ("#/course/lose-an-ok", "exercise")] {
+        with_page(DESKTOP, fragment, async |page| {
+            page.find(view).await;
+            page.click("server-S1").await;
+            page.find("action-kill").await;
+            // The timer that would save the run in a moment doesn't fire.
+            let kill = "const set = setTimeout; window.setTimeout = (run, delay) => delay ? 0 : set(run);
+                document.querySelector('[data-testid=action-kill]').click();";
+            page.script(kill, Vec::new()).await;
+            page.expect("server-S1", "data-status", "killed").await;
+            page.script(SLOW_FRAME, Vec::new()).await;
+            page.client.refresh().await.expect("the page loads again");
+            page.find(view).await;
+            page.expect("server-S1", "data-status", "killed").await;
+        });
+    }
+}
+
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_run_that_was_only_watched_goes_on_after_a_reload() {
@@ -50,6 +77,7 @@ fn a_run_that_was_only_watched_goes_on_after_a_reload() {
         page.speed("1×").await;
         page.run_for(Duration::from_millis(1_500)).await;
         let before = page.clock().await;
+        page.script(SLOW_FRAME, Vec::new()).await;
         page.client.refresh().await.expect("the page loads again");
         page.expect("server-S1", "data-role", "primary").await;
         let after = page.clock().await;

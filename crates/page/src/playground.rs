@@ -284,7 +284,7 @@ impl Component for Playground {
             watched: None,
             canvas: NodeRef::default(),
             painter: Painter::default(),
-            _listeners: outside::listen(&act),
+            _listeners: outside::listen(&act).into_iter().chain(shelf::keep_when_hidden(ctx.link())).collect(),
             act,
         };
         if let Some((text, is_error)) = told {

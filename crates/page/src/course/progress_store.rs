@@ -9,7 +9,7 @@ use crate::course::progress::Progress;
 const HELD_PREFIX: &str = "progress = ";
 
 /// The progress of one course in the browser's storage, or in the frame if an embedding page holds it.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct ProgressStore {
     /// The key in local storage. A draft has none, and is not stored.
     key: Option<String>,

@@ -22,7 +22,7 @@ use super::Playground;
 use super::opening::Way;
 use crate::act::{Act, BranchAct, Dialog, ShelfAct};
 use crate::browser::{dom, files, history};
-use crate::course::progress::Progress;
+use crate::course::progress::{Kept, Progress};
 use crate::course::source::Source;
 use crate::course::state::{CourseState, JUST_AFTER, Opened};
 use crate::course::{CourseAct, Place, addressed, assignment};
@@ -335,15 +335,28 @@ impl Playground {
 
     /// Has the browser keep how the exercise stands.
     pub(super) fn keep_course(&mut self) {
-        // What somebody else handed in is not the learner's own progress.
-        let Some(opened) = self.opened().filter(|opened| opened.submitted.is_none()) else { return };
-        let (id, kept) = (opened.exercise.id.clone(), opened.kept(self.attempt()));
+        let Some((id, kept)) = self.unsaved_attempt() else { return };
         self.with_course(|course| {
-            if course.progress.kept.get(&id) != Some(&kept) {
-                course.progress.kept.insert(id, kept);
-                course.store();
-            }
+            course.progress.kept.insert(id, kept);
+            course.store();
         });
+    }
+
+    /// Stores the same as [`Self::keep_course`], for a caller that can't change the page.
+    pub(super) fn store_attempt(&self) {
+        if let (Some(course), Some((id, kept))) = (&self.course, self.unsaved_attempt()) {
+            let mut progress = course.progress.clone();
+            progress.kept.insert(id, kept);
+            course.progress_store.clone().save(&progress);
+        }
+    }
+
+    /// The open exercise and the learner's work on it, unless the progress has that already.
+    fn unsaved_attempt(&self) -> Option<(String, Kept)> {
+        // What somebody else handed in is not the learner's own progress.
+        let opened = self.opened().filter(|opened| opened.submitted.is_none())?;
+        let (id, kept) = (opened.exercise.id.clone(), opened.kept(self.attempt()));
+        (self.course.as_ref()?.progress.kept.get(&id) != Some(&kept)).then_some((id, kept))
     }
 
     /// Closes the exercise; the runs of the playground are at hand again.

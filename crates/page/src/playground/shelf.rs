@@ -1,13 +1,15 @@
 //! Keeping the runs: what was done is kept by the browser a moment later, and comes back after a reload.
 
+use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::Content;
 use replicarium_session::{Branches, StoredBranches};
+use yew::html::Scope;
 
 use super::Playground;
 use crate::act::{Act, Dialog, Kept, ShelfAct, Specimen, UnreadableRun};
 use crate::browser::shelf::{self, Entry};
-use crate::browser::{history, tab};
+use crate::browser::{crash, dom, history, tab};
 use crate::opening::reason;
 
 /// How long after the last action a run is kept, in milliseconds.
@@ -27,6 +29,20 @@ impl Shelf {
     pub(super) fn new(id: String) -> Self {
         Self { id, keeping: None, is_missing: false }
     }
+}
+
+/// Saves the work when the page is hidden, since the visitor may not come back.
+///
+/// This sends no message: after a slow frame Yew defers messages to a timer, which never fires in a page that is unloading.
+pub(super) fn keep_when_hidden(page: &Scope<Playground>) -> Option<EventListener> {
+    let (page, document) = (page.clone(), dom::document()?);
+    Some(EventListener::new(&document, "visibilitychange", move |_| {
+        match page.get_component().filter(|_| !crash::stopped()) {
+            Some(page) if page.parked.is_some() => page.store_attempt(),
+            Some(page) => page.keep_runs(),
+            None => {}
+        }
+    }))
 }
 
 impl Playground {
@@ -99,8 +115,12 @@ impl Playground {
         if self.parked.is_some() {
             // The runs at hand are those of an exercise, which is kept with the progress in the course.
             self.keep_course();
-            return;
+        } else {
+            self.keep_runs();
         }
+    }
+
+    fn keep_runs(&self) {
         if self.runs.is_untouched() {
             // It follows from the address and the clock, so the shelf needs no room for it.
             return tab::remember_watched(self.session().now().since(self.session().start()));
