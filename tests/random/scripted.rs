@@ -155,7 +155,9 @@ impl Trial for Script {
 
 impl Run {
     pub fn new(scenario: &Arc<Scenario>, seed: u64, pace: Pace) -> Self {
-        Self { session: Session::new(scenario, seed), seed, pace, requests: Vec::new() }
+        let mut session = Session::new(scenario, seed);
+        session.stop_saving_worlds();
+        Self { session, seed, pace, requests: Vec::new() }
     }
 
     /// Gives a command. The world refuses one that doesn't fit the moment, such as a timeout of the leader.

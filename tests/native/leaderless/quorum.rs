@@ -1,8 +1,10 @@
 //! Leaderless quorums.
 
+use std::sync::Arc;
+
 use replicarium::check::{CopyHealth, Verdict};
 use replicarium::consistency::{Answer, Level};
-use replicarium::session::{Session, command_from_text, command_text};
+use replicarium::session::{Scenario, Session, command_from_text, command_text};
 use replicarium::sim::{ServerId, Span};
 use replicarium::world::{Command, EventKind};
 
@@ -175,4 +177,21 @@ fn a_sibling_that_was_deleted_without_an_ack_is_not_lost_when_its_tombstone_expi
     ];
     let row = row(&played(3, &settings, &plan, 4_000));
     assert_eq!(row.verdict, Verdict::AtRisk, "{}", row.reason);
+}
+
+/// S2, the only replica with the write, loses its disk. The fallback servers S1 and S3 still have the write.
+#[test]
+fn a_sloppy_quorum_promises_eventual_consistency_only_with_handoffs() {
+    for (handoff_every, converges) in [("200 ms", true), ("never", false)] {
+        let scenario = Scenario::by_slug("quorum-sloppy").expect("it is built in");
+        let scenario = scenario.set("protocol.anti_entropy_every", "300 ms").expect("it is sound");
+        let scenario = scenario.set("protocol.handoff_every", handoff_every).expect("it is sound");
+        let mut session = Session::new(&Arc::new(scenario), 61);
+        session.advance(session.start() + Span::from_millis(1_000));
+        session.apply(Command::Wipe { server: ServerId(2) }).expect("it runs");
+        session.advance(session.start() + Span::from_millis(10_000));
+        let is_fresh = row(&session).copies.contains(&(ServerId(4), CopyHealth::Fresh));
+        let promise = session.view().contracts[0].sentences().join(" ");
+        assert_eq!((is_fresh, promise.contains("eventually consistent")), (converges, converges), "{promise}");
+    }
 }

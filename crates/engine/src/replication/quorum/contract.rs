@@ -17,7 +17,8 @@ impl Settings {
             copies if copies > 1 && control.checksums => Keeps::LostDisks(copies - 1),
             _ => Keeps::Crashes,
         };
-        let converges = self.anti_entropy_every.is_some();
+        // Anti-entropy runs among the replicas, so only a handoff brings them a write that a fallback server took.
+        let converges = self.anti_entropy_every.is_some() && (!self.sloppy || self.handoff_every.is_some());
         Promises {
             keeps,
             reads: ReadsForward::Never,
