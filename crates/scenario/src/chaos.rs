@@ -8,8 +8,8 @@
 //!
 //! **Promises**: every kind of fault and every server, zone and node of the coordinator draws from a stream of
 //! its own, so that another rate for one kind leaves the times of all others as they are, and a further server
-//! changes nothing for those before it. What begins also ends, even if that is after the last beginning. A killed
-//! or removed server that is due back during an outage of its zone returns right after that outage.
+//! changes nothing for those before it. What begins also ends, even if that is after the last beginning. A server
+//! that is due back during an outage of its zone returns right after that outage.
 //! **Does not promise** that two faults which overlap end apart: a restart after a crash also starts a server
 //! that was killed meanwhile, and the end of a partition heals every cut and bad link.
 

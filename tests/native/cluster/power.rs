@@ -13,23 +13,19 @@ fn command(line: &str) -> Command {
 }
 
 #[test]
-fn a_start_is_refused_until_the_power_is_back() {
-    let restart = command("restart S3");
-    for (before, start) in [
-        (None, Command::AddServer { zone: Some(C) }),
-        (None, restart.clone()),
-        (Some("wipe S3"), restart.clone()),
-        (Some("kill S3"), restart),
-    ] {
-        let mut session = opened(FILE);
-        for line in ["power cut C"].into_iter().chain(before) {
-            session.apply(command(line)).expect("it can be carried out");
+fn a_new_server_is_refused_until_the_power_is_back() {
+    let add = Command::AddServer { zone: Some(C) };
+    for before in [None, Some("wipe S3"), Some("kill S3")] {
+        for cure in ["power back C", "restart S3"] {
+            let mut session = opened(FILE);
+            for line in ["power cut C"].into_iter().chain(before) {
+                session.apply(command(line)).expect("it can be carried out");
+            }
+            assert_eq!(session.apply(add.clone()), Err(CommandError::NoPower(C)), "{before:?}");
+            session.apply(command(cure)).expect("the zone has no power");
+            assert_eq!(session.apply(add.clone()), Ok(None), "{before:?}, {cure}");
+            assert_eq!(session.view().servers[3].status, ServerStatus::Up);
         }
-        assert_eq!(session.apply(start.clone()), Err(CommandError::NoPower(C)), "{before:?}");
-        assert!(session.view().servers.iter().all(|server| server.zone != C || server.status != ServerStatus::Up));
-        session.apply(command("power back C")).expect("the zone has no power");
-        assert_ne!(session.apply(start), Err(CommandError::NoPower(C)));
-        assert!(session.view().servers.iter().all(|server| server.status == ServerStatus::Up));
     }
 }
 
@@ -42,9 +38,9 @@ fn a_server_for_any_zone_goes_to_one_with_power() {
 }
 
 #[test]
-fn chaos_brings_a_killed_server_back_after_the_outage() {
+fn chaos_brings_a_server_back_after_the_outage() {
     let session = opened(
-        "chaos = { until = '60 s', kill = { per_minute = 30, lasts = '1 s' }, zone_outage = { per_minute = 30, lasts = '1 s' } }",
+        "chaos = { until = '60 s', crash = { per_minute = 30, lasts = '1 s' }, kill = { per_minute = 30, lasts = '1 s' }, zone_outage = { per_minute = 30, lasts = '1 s' } }",
     );
     let scenario = session.scenario();
     let (mut has_power, mut restarts) = ([true; 3], 0);

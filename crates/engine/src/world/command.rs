@@ -184,7 +184,7 @@ pub enum Command {
     },
     /// Heals every cut and every bad link.
     HealAll,
-    /// A zone loses its power: all its servers crash, and none can start there until the power is back.
+    /// A zone loses its power: all its servers crash. None can be added there until the zone returns or one is restarted.
     ZoneOutage {
         /// The zone.
         zone: ZoneId,

@@ -101,8 +101,7 @@ pub(super) fn draw(chaos: &Chaos, settings: &WorldSettings, files: &[String], se
     faults
 }
 
-/// A server that is due to start during an outage of its zone starts right after it. A crashed server needs no such delay,
-/// because the returning power restarts it.
+/// A server that is due to start during an outage of its zone starts right after it.
 fn wait_for_power(faults: &mut [Fault], zones: &[ZoneId]) {
     let outage = |(begin, end): &Fault| match begin.command {
         Command::ZoneOutage { zone } => Some(((zone, begin.at), end.as_ref()?.at)),
@@ -110,7 +109,10 @@ fn wait_for_power(faults: &mut [Fault], zones: &[ZoneId]) {
     };
     let outages: BTreeMap<(ZoneId, Time), Time> = faults.iter().filter_map(outage).collect();
     for (begin, end) in faults {
-        let (Command::Kill { server } | Command::RemoveServer { server }) = begin.command else { continue };
+        let (Command::Crash { server } | Command::Kill { server } | Command::RemoveServer { server }) = begin.command
+        else {
+            continue;
+        };
         let zone = usize::from(server.0).checked_sub(1).and_then(|index| zones.get(index));
         let (Some(&zone), Some(end)) = (zone, end) else { continue };
         if let Some((_, &returns)) = outages.range((zone, Time::ZERO)..=(zone, end.at)).next_back() {

@@ -42,14 +42,14 @@ fn what_rotted_stays_corrupt_when_another_update_is_cut_off() {
 #[test]
 fn rot_is_shown_only_in_the_copy_that_has_it() {
     let mut store = store(&[(1, 1)], 64);
-    let mut shown = store.files().clone();
+    let mut shown = store.file_map().clone();
     store.append(update(1, 2), 64);
     store.rot_shown(&mut shown, FileId(0), 5);
-    assert!(shown[&FileId(0)].is_sound() && !store.files()[&FileId(0)].is_sound());
+    assert!(shown.as_files()[&FileId(0)].is_sound() && !store.files()[&FileId(0)].is_sound());
     store.truncate(2);
-    shown.clone_from(store.files());
+    shown.clone_from(store.file_map());
     store.rot_shown(&mut shown, FileId(0), 5);
-    assert!(!shown[&FileId(0)].is_sound() && !store.files()[&FileId(0)].is_sound());
+    assert!(!shown.as_files()[&FileId(0)].is_sound() && !store.files()[&FileId(0)].is_sound());
 }
 
 #[test]
@@ -133,19 +133,22 @@ fn a_corrupt_copy_is_repaired_only_from_a_copy_of_the_same_write() {
 fn a_corrupt_copy_repairs_nothing() {
     let (mut own, mut other) = (store(&[(1, 1)], 64), store(&[(1, 1)], 64));
     assert!(own.rot(FileId(0), 5) && other.rot(FileId(0), 6));
-    let (before, mut shown) = (own.clone(), own.files().clone());
+    let (before, mut shown) = (own.clone(), own.file_map().clone());
     assert!(!mend(&mut own, &mut shown, FileId(0), &other.files()[&FileId(0)]));
-    assert_eq!((&own, &shown), (&before, before.files()));
+    assert_eq!((&own, &shown), (&before, before.file_map()));
 }
 
 #[test]
 fn a_repair_leaves_the_earlier_version_that_readers_still_see() {
     let mut store = store(&[(1, 1)], 64);
-    let mut shown = store.files().clone();
+    let mut shown = store.file_map().clone();
     store.append(update(1, 2), 64);
     assert!(store.rot(FileId(0), 5));
     assert!(mend(&mut store, &mut shown, FileId(0), &update(1, 2).copy()));
-    assert_eq!((&store.files()[&FileId(0)], &shown[&FileId(0)]), (&update(1, 2).copy(), &update(1, 1).copy()));
+    assert_eq!(
+        (&store.files()[&FileId(0)], &shown.as_files()[&FileId(0)]),
+        (&update(1, 2).copy(), &update(1, 1).copy())
+    );
 }
 
 #[test]

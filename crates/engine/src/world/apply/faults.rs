@@ -48,7 +48,8 @@ impl World {
             ServerStatus::Killed => true,
         };
         let zone = self.server_mut(id)?.zone();
-        self.check_power(zone)?;
+        // Stored runs and the simple view end an outage one server at a time.
+        self.zones_without_power.remove(&zone);
         self.emit_as_cause(EventKind::ServerRestarted { server: id, with_empty_disk });
         self.start_server(id);
         // It may be the spare that the shards of a killed server are waiting for.
@@ -123,10 +124,6 @@ impl World {
     pub(super) fn servers_of(&self, zone: ZoneId, wanted: impl Fn(ServerStatus) -> bool) -> Vec<ServerId> {
         let found = self.servers.iter().filter(|(_, server)| server.zone() == zone && wanted(server.status()));
         found.map(|(id, _)| id).collect()
-    }
-
-    pub(super) fn check_power(&self, zone: ZoneId) -> Result<(), CommandError> {
-        if self.zones_without_power.contains(&zone) { Err(CommandError::NoPower(zone)) } else { Ok(()) }
     }
 
     pub(super) fn zone_outage(&mut self, zone: ZoneId) -> Result<(), CommandError> {

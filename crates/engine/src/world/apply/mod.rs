@@ -140,7 +140,7 @@ pub enum CommandError {
     ImpossibleSetting(String),
     #[error("{file} would be lost without {server}; wait until it has been repaired, or kill the server to lose it")]
     StillNeeded { server: ServerId, file: String },
-    #[error("no server can start in {0}, which has no power; restore its power first")]
+    #[error("{0} has no power; restore it, or restart one of its servers, before you add a server there")]
     NoPower(ZoneId),
 }
 

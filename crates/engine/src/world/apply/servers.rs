@@ -15,7 +15,9 @@ impl World {
     pub(super) fn add_server(&mut self, zone: Option<ZoneId>) -> Result<(), CommandError> {
         let server = self.servers.next_id().ok_or(CommandError::TooManyServers)?;
         let zone = zone.unwrap_or_else(|| self.emptiest_zone());
-        self.check_power(zone)?;
+        if self.zones_without_power.contains(&zone) {
+            return Err(CommandError::NoPower(zone));
+        }
         self.emit_as_cause(EventKind::ServerAdded { server, zone });
         self.with_coordinators(|node, now, out| node.add_server(now, server, zone, out));
         self.place_server(server, zone);
