@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replicarium::session::{Scenario, Session};
 use replicarium::sim::{Content, Span};
-use replicarium::world::{Command, Placement};
+use replicarium::world::{Command, Placement, ReadFrom};
 
 const PROTOCOLS: [&str; 5] = ["primary-replica", "chain", "raft", "quorum", "erasure"];
 
@@ -18,7 +18,7 @@ fn cluster(protocol: &str, files: usize) -> Session {
     let mut session = Session::new(&Arc::new(Scenario::parse("a.toml", &text).expect("it is sound")), 1);
     session.stop_saving_worlds();
     for file in 0..files {
-        let read = Command::Read { file: format!("file {file}"), from: replicarium::world::ReadFrom::Primary };
+        let read = Command::Read { file: format!("file {file}"), from: ReadFrom::Primary };
         for command in [write(file), read] {
             session.apply(command).expect("it is accepted");
             session.advance(session.now() + Span::from_millis(60));
@@ -35,12 +35,17 @@ fn bytes_of_changed_clone(session: &Session, files: usize) -> i64 {
         let world = clone.insert(session.copy_of_world());
         for file in [7, files] {
             world.apply(write(file)).expect("it is accepted");
-            world.advance(world.now() + Span::from_millis(100));
+            world.advance(world.now() + Span::from_millis(500));
         }
         world.take_events();
     });
     let rows = clone.expect("it was made").ledger().rows;
-    assert_eq!(rows.iter().filter_map(|row| Some(row.acknowledged?.0)).sum::<u64>(), files as u64 + 2);
+    assert_eq!(
+        rows.iter().filter_map(|row| Some(row.acknowledged?.0)).sum::<u64>(),
+        files as u64 + 2,
+        "{}",
+        session.scenario().source
+    );
     measured.bytes_current
 }
 

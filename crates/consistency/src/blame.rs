@@ -89,6 +89,9 @@ fn pattern(history: &History, problem: &Problem, core: &[Action]) -> Option<(Bla
         [earlier, later] | [_, earlier, later]
             if core.windows(2).all(|pair| pair[0].end < pair[1].start) && !later.optional =>
         {
+            if let Some(write) = missed_write(problem, earlier, later) {
+                return Some((BlameKind::StaleRead, after(operation(earlier), operation(write)) + "."));
+            }
             let kind = match (earlier.effect, later.effect) {
                 (_, Effect::Write(_) | Effect::Append(_)) => return None,
                 (Effect::Read(first), Effect::Read(second)) if first != second => BlameKind::ReadInversion,
@@ -100,4 +103,15 @@ fn pattern(history: &History, problem: &Problem, core: &[Action]) -> Option<(Bla
         }
         _ => None,
     }
+}
+
+/// The write that the later of two reads saw, if the earlier read should have seen it too. The two are then in the right
+/// order, and the earlier one is stale.
+fn missed_write<'a>(problem: &'a Problem, earlier: &Action, later: &Action) -> Option<&'a Action> {
+    let (Effect::Read(old), Effect::Read(new)) = (earlier.effect, later.effect) else { return None };
+    let writes_of = |state| problem.actions.iter().filter(move |action| action.effect.written() == Some(state));
+    let last_old_write = writes_of(old).map(|write| write.end).max();
+    writes_of(new)
+        .find(|write| !write.optional && write.end < earlier.start && last_old_write < Some(write.start))
+        .filter(|_| old != new && !problem.register.has_appends)
 }

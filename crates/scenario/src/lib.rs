@@ -150,7 +150,7 @@ impl Scenario {
     /// # Errors
     /// As [`Self::parse`]; an error of such a value names its key.
     pub fn parse_with(file_name: &str, source: &str, overrides: &[Override]) -> Result<Self, ScenarioError> {
-        file::parse(file_name, &line_ends::with_lf(source), overrides)
+        file::parse(file_name, source, overrides)
     }
 
     /// How to write its text anew, if it is written as an older version of the format had it.

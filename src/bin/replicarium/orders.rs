@@ -8,6 +8,7 @@ use replicarium::text::quoted;
 
 use crate::course::{self, Course};
 use crate::interruption::Interruption;
+use crate::value;
 
 /// A command with its time, counted from when the opening files are written.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,7 +50,8 @@ pub fn run(
     let typed = (1..).zip(orders).map(|(number, order)| (start + order.at, Due::Typed(number, order)));
     let mut all: Vec<(Time, Due<'_>)> = of_link.filter(|(at, _)| *at <= until).chain(typed).collect();
     all.sort_by_key(|(at, _)| *at);
-    let refusal = |order: &Order, reason: &str| anyhow!("--do {}: {reason}", quoted(&order.line));
+    let refusal =
+        |order: &Order, reason: &str| anyhow!("--do {} at {}: {reason}", quoted(&order.line), value::shown(order.at));
     for (at, due) in all {
         if let Due::Typed(_, order) = due
             && at > until

@@ -1,6 +1,9 @@
 //! Conditions on latency and availability measure what the metrics do.
 
-use super::{FILE, played};
+use replicarium::session::command_from_line;
+use replicarium::sim::{ClientId, Span};
+
+use super::{FILE, opened, played};
 
 #[test]
 fn latency_leaves_out_the_initial_files() {
@@ -23,4 +26,17 @@ fn availability_leaves_out_the_initial_files() {
     ));
     let sentence = &session.check_expectations()[0].sentence;
     assert!(sentence.contains("(1 of 2 operations succeeded)"), "{sentence}");
+}
+
+#[test]
+fn a_latency_that_was_never_measured_is_a_dash() {
+    let mut session = opened(FILE);
+    for line in ["crash S1", "crash S2", "crash S3", "write a"] {
+        let command = command_from_line(line, 0, ClientId(1));
+        session.apply(command.expect("it is a command")).expect("it can be carried out");
+    }
+    session.advance(session.now() + Span::from_millis(2_000));
+    let rows = session.metrics().rows();
+    let median = rows.iter().find(|row| row.label == "Writes: latency, median").expect("a write was tried");
+    assert_eq!(median.value, "–");
 }

@@ -17,9 +17,13 @@ fn a_scenario_stores_the_same_bytes_and_keeps_an_escaped_carriage_return() {
 }
 
 #[test]
-fn a_built_in_scenario_stays_built_in() {
-    let built_in = Scenario::by_slug("three-copies").expect("it is built in");
-    assert!(Scenario::parse("three-copies.toml", &crlf(&built_in.source)).expect("it is read").is_built_in());
+fn every_built_in_scenario_differs_only_in_its_source() {
+    for built_in in Scenario::all() {
+        let source = crlf(&built_in.source.replace("\r\n", "\n"));
+        let read = Scenario::parse(&built_in.file_name(), &source).expect("it is read");
+        assert_eq!(*read.source, source);
+        assert_eq!(Scenario { source: built_in.source.clone(), ..read }, **built_in);
+    }
 }
 
 #[test]

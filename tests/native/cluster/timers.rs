@@ -1,5 +1,6 @@
 //! Every timer follows the settings.
 
+use replicarium::check::Verdict;
 use replicarium::session::{Audit, AuditFindings, AuditSettings, Fault, Remedies, Session};
 use replicarium::sim::{ServerId, Span};
 use replicarium::world::EventKind;
@@ -161,4 +162,15 @@ fn the_lease_that_why_suggests_outlasts_slow_heartbeats() {
     let mut policy = opened("policy.heartbeat_every = '2 s'").scenario().settings.policy;
     PolicyRemedy::Control(ControlRemedy::ReadLease).apply(&mut policy);
     assert_eq!(policy.control.read_lease, Some(Span::from_millis(8_000)));
+}
+
+#[test]
+fn reading_from_the_primary_is_no_remedy_where_every_read_goes_there() {
+    let mut session = opened(&format!("policy = {{ heartbeat_every = '2 s', read_lease = '150 ms' }}\n{FILE}"));
+    session.advance(session.start() + Span::from_millis(3_000));
+    assert_eq!(session.ledger().rows[0].verdict, Verdict::Unavailable);
+    let mut search = Remedies::new(&session, "a").expect("something is wrong");
+    while search.step().is_some() {}
+    let found = search.finish();
+    assert!(!format!("{found:?}").contains("ReadFromPrimary"), "{found:?}");
 }

@@ -68,7 +68,7 @@ fn every_new_public_struct_can_gain_a_field() {
     let internal = ["Document", "Problem", "ExpectForm", "AtForm"];
     let mut structs: Vec<&str> = sources.iter().flat_map(|(_, source)| exhaustive_structs(source)).collect();
     structs.retain(|name| exported.contains(name) && !internal.contains(name));
-    assert!(structs.contains(&"LedgerRow") && structs.contains(&"ServerId") && !structs.contains(&"Session"));
+    assert!(structs.contains(&"LedgerRow") && structs.contains(&"Epoch") && !structs.contains(&"Session"));
     structs.retain(|name| !released.contains(&format!("::{name} as _;")));
     assert!(structs.is_empty(), "{structs:?} need `#[non_exhaustive]` or a private field");
 }

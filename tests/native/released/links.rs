@@ -25,7 +25,7 @@ fn check(release: &str, runs: Vec<RecordedRun>, check_notice: impl Fn(Option<Str
 }
 
 fn assert_earlier_engine(notice: Option<String>) {
-    assert_eq!(notice, Some(EARLIER_ENGINE.to_owned()));
+    assert_eq!(notice.expect("there is a notice"), EARLIER_ENGINE);
 }
 
 #[test]

@@ -4,79 +4,13 @@ use std::collections::BTreeMap;
 
 use super::Format;
 use super::datum::Datum;
-use super::edn::Form;
+use super::entry::{Entry, Event, Function, Kind};
 use super::error::ReadError;
 use super::file::{HistoryFile, Notation};
 use super::input::{OPERATIONS_MAX, Size, no_operations, push, too_many};
 use super::models::{self, Additions};
 use crate::history::{Call, History, Moment, Operation, Outcome, TimeUnit, Value};
 use crate::wording::count;
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kind {
-    Invoke,
-    Ok,
-    Fail,
-    Info,
-}
-
-impl Kind {
-    pub fn parse(name: &str) -> Option<Self> {
-        let kinds = [("invoke", Self::Invoke), ("ok", Self::Ok), ("fail", Self::Fail), ("info", Self::Info)];
-        kinds.into_iter().find(|(known, _)| *known == name).map(|(_, kind)| kind)
-    }
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Function {
-    Read,
-    Write,
-    Cas,
-    Delete,
-    Get,
-    Put,
-    Append,
-}
-
-impl Function {
-    fn parse(name: &str) -> Option<Self> {
-        Some(match name {
-            "read" => Self::Read,
-            "write" => Self::Write,
-            "cas" => Self::Cas,
-            "delete" => Self::Delete,
-            "get" => Self::Get,
-            "put" => Self::Put,
-            "append" => Self::Append,
-            _ => return None,
-        })
-    }
-
-    pub fn is_read(self) -> bool {
-        matches!(self, Self::Read | Self::Get)
-    }
-}
-
-/// A client's event as the file has it.
-pub(super) struct Entry<'a> {
-    pub line: usize,
-    pub process: i64,
-    pub kind: Kind,
-    pub function: &'a str,
-    pub key: Option<&'a Form<'a>>,
-    pub value: Option<&'a Form<'a>>,
-    pub has_error: bool,
-}
-
-pub(super) struct Event {
-    pub line: usize,
-    process: i64,
-    kind: Kind,
-    pub function: Function,
-    key: Option<Datum>,
-    pub value: Datum,
-    has_error: bool,
-}
 
 #[derive(Default)]
 pub(super) struct Events {
@@ -228,7 +162,7 @@ impl Events {
                     {
                         let line = invocation.line;
                         return error(format!(
-                            "invoked a different operation on line {line}. Check for missing lines."
+                            "invoked a different operation on line {line}. Check for missing lines, or a completion that changes the value."
                         ));
                     }
                     completions[start] = Some(index);

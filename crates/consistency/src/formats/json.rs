@@ -13,6 +13,7 @@ use super::input::{NOT_TEXT, Window};
 
 /// Whether the first object has Jepsen's fields and not ours, unless it is damaged.
 pub(super) fn is_jepsen(text: &str) -> Option<bool> {
+    #[expect(clippy::zero_sized_map_values, reason = "a JSON object can't be read into a set")]
     let fields: BTreeMap<String, IgnoredAny> = Deserializer::from_str(text).into_iter().next()?.ok()?;
     let has_any = |names: &[&str]| names.iter().any(|name| fields.contains_key(*name));
     Some(has_any(&["process", "type", "f"]) && !has_any(&["op", "format", "initial"]))

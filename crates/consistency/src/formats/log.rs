@@ -1,8 +1,9 @@
 //! Reads Jepsen's log and `history.txt`: after any prefix, a process, a type, a function, a value and perhaps an error.
 
 use super::decoder::INVALID;
+use super::entry::{Entry, Kind};
 use super::error::ReadError;
-use super::events::{Entry, Events, Kind};
+use super::events::Events;
 use super::file::HistoryFile;
 use super::input::{NOT_TEXT, Size, Window, too_long};
 use super::{Format, edn};
@@ -12,6 +13,8 @@ const LEVELS: [&str; 6] = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"];
 /// The loggers of operations, in older and newer versions of Jepsen.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 const TYPE_COLUMNS: [&str; 4] = ["\t:invoke\t", "\t:ok\t", "\t:fail\t", "\t:info\t"];
+/// About how many characters the shortest operation has.
+const SHORTEST_OPERATION: usize = 12;
 
 /// What a line without an operation may be, given the lines before it.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -44,6 +47,10 @@ pub(super) struct Log {
     first_stray_line: Option<usize>,
     first_invalid_line: Option<usize>,
     second_test: Option<usize>,
+    /// The first ignored line that may have had an operation before it was overwritten, as by a crash.
+    first_blanked_line: Option<usize>,
+    /// The last line, if it ends in a read's result without a line end.
+    unterminated_read: Option<usize>,
 }
 
 /// A line that has a process, a type and a function in a row.
@@ -62,6 +69,10 @@ impl Log {
         let (text, is_complete) = window.first_line();
         if !std::mem::replace(&mut self.is_in_long_line, !is_complete) && !text.trim().is_empty() {
             self.add(text.trim_end(), window.line, is_complete)?;
+            let is_result = |line: Columns| line.kind == Kind::Ok && matches!(line.function, "read" | "get");
+            if is_complete && !text.ends_with(char::is_whitespace) && columns(text).is_some_and(is_result) {
+                self.unterminated_read = Some(window.line);
+            }
         }
         if !self.is_jepsen {
             self.first_invalid_line = self.first_invalid_line.or(text.contains(INVALID).then_some(window.line));
@@ -85,7 +96,13 @@ impl Log {
         let quotes = self.first_quote.map(|line| {
             format!("Ignored {} that other loggers quoted, the first on line {line}.", count(self.quotes, "operation"))
         });
-        self.events.finish(Format::JepsenLog, others.into_iter().chain(quotes).collect())
+        let blanked = self.first_blanked_line.map(|line| {
+            format!("Line {line} has bytes that are not text. If they replaced operations, the verdict may be wrong.")
+        });
+        let cut = self
+            .unterminated_read
+            .map(|line| format!("Line {line} has no line end, so the value that it read may be cut off."));
+        self.events.finish(Format::JepsenLog, others.into_iter().chain(quotes).chain(blanked).chain(cut).collect())
     }
 
     fn not_recognized(&self) -> ReadError {
@@ -148,6 +165,9 @@ impl Log {
         }
         self.other_lines += 1;
         self.last_other_line = line;
+        if text.matches(INVALID).count() >= SHORTEST_OPERATION {
+            self.first_blanked_line.get_or_insert(line);
+        }
         let mut start = text.split_whitespace().take(4).map(|word| word.trim_matches(['[', ']', ':']));
         if start.any(|word| LEVELS.contains(&word)) {
             self.context = Context::Log;

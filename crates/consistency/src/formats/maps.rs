@@ -2,8 +2,9 @@
 
 use super::datum::ODD_MAP;
 use super::edn::{self, Form};
+use super::entry::{Entry, Kind};
 use super::error::ReadError;
-use super::events::{Entry, Events, Kind};
+use super::events::Events;
 use super::file::HistoryFile;
 use super::input::{Window, too_long};
 use super::{Format, json, models};

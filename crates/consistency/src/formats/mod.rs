@@ -3,6 +3,7 @@
 mod datum;
 mod decoder;
 mod edn;
+mod entry;
 mod error;
 mod events;
 mod file;

@@ -2,8 +2,8 @@
 
 use super::datum::Datum;
 use super::edn::Form;
+use super::entry::{Entry, Event, Function, Kind};
 use super::error::ReadError;
-use super::events::{Entry, Event, Function, Kind};
 use crate::wording::shown;
 
 #[derive(Clone, Copy)]
@@ -14,6 +14,7 @@ enum Model {
     Counter,
     SetOrCounter,
     Bank,
+    Records,
     Queue,
     Lock,
     MessageLog,
@@ -30,6 +31,7 @@ impl Model {
             Self::Counter => ("a counter", "Jepsen's counter checker"),
             Self::SetOrCounter => ("a set or a counter", "Jepsen's checker for that model"),
             Self::Bank => ("a bank", "Jepsen's bank checker"),
+            Self::Records => ("records, such as versioned values", "a checker for that model"),
             Self::Queue => ("a queue", "Jepsen's queue checker"),
             Self::Lock => ("a lock", "Knossos's mutex model"),
             Self::MessageLog => ("a message log", "Jepsen's Kafka checker"),
@@ -121,7 +123,7 @@ impl Additions {
 
 /// Refuses models that use only a register's function names. `reads` has the two events of each successful read.
 pub(super) fn refuse_other_reads<'a>(
-    mut invocations: impl Iterator<Item = &'a Event>,
+    invocations: impl Iterator<Item = &'a Event>,
     reads: impl Iterator<Item = (&'a Event, &'a Event)>,
 ) -> Result<(), ReadError> {
     let (mut first_collection, mut has_scalar_result) = (None, false);
@@ -140,9 +142,12 @@ pub(super) fn refuse_other_reads<'a>(
             has_scalar_result = true;
         }
     }
+    let writes: Vec<&Event> = invocations.filter(|invocation| !invocation.function.is_read()).collect();
+    let is_written = writes.iter().copied().any(writes_collection);
     match first_collection {
-        Some(result) if !has_scalar_result && !invocations.any(writes_collection) => Err(if result.value.is_map() {
-            Model::Bank.refusal(result.line, "its reads return maps and no operation writes one")
+        Some(result) if !has_scalar_result && !is_written => Err(if result.value.is_map() {
+            let model = if writes.is_empty() { Model::Bank } else { Model::Records };
+            model.refusal(result.line, "its reads return maps and no operation writes one")
         } else {
             Model::Set.refusal(result.line, "its reads return collections and no operation writes one")
         }),

@@ -296,3 +296,39 @@ fn an_initial_value_is_written_as_in_the_file() {
     }
     assert!(file(FIXTURE).with_initial("0").unwrap_err().message.contains("its own"));
 }
+
+#[test]
+fn damage_that_can_change_the_verdict_gets_a_note() {
+    let whole = "0 :invoke :write 12\n0 :ok :write 12\n1 :invoke :read nil\n1 :ok :read 12\n";
+    assert_eq!(file(whole).notes, [""; 0]);
+    let cut = file(&whole[..whole.len() - 2]);
+    assert_eq!(cut.notes, ["Line 4 has no line end, so the value that it read may be cut off."]);
+
+    let blanked = file(&WHOLE_LOG.replace("java.net.SocketTimeoutException", &"\0".repeat(40)));
+    assert!(
+        blanked.notes.iter().any(|note| note.starts_with("Line 10 has bytes that are not text")),
+        "{:?}",
+        blanked.notes
+    );
+}
+
+#[test]
+fn a_stale_read_is_blamed_rather_than_the_fresh_read_after_it() {
+    let blame = |reads: [&str; 2]| {
+        let calls = [("write", "1", "1"), ("write", "2", "2"), ("read", "nil", reads[0]), ("read", "nil", reads[1])];
+        let history = file(&sequence(&calls)).history;
+        check(&history).to_text(&history)
+    };
+    assert!(
+        blame(["1", "2"]).contains("Not linearizable. P0 read 1 after its own write of 2"),
+        "{}",
+        blame(["1", "2"])
+    );
+    assert!(blame(["2", "1"]).contains("Not linearizable. P0 read 1 after"), "{}", blame(["2", "1"]));
+}
+
+#[test]
+fn versioned_values_are_not_called_a_bank() {
+    let error = refusal(&sequence(&[("write", "3", "3"), ("read", "nil", "{:value 3 :version 1}")]));
+    assert!(error.to_string().contains("a history of records"), "{error}");
+}

@@ -59,6 +59,7 @@ pub mod student;
 mod timing;
 #[cfg(test)]
 mod toy;
+mod update;
 
 pub use acks::{AckTerms, AckWhen, Acks};
 pub use after_sync::AfterSync;
@@ -96,6 +97,7 @@ pub use ring::{Ring, RingSettings};
 pub use scrubber::Scrubber;
 pub use settings::{NoRemedy, NoRule, Price, Rule, SaferSetting, Settings};
 pub use status::GroupStatus;
-pub use store::{Change, Copy, Epoch, Files, Position, Revision, Revisions, Snapshot, Store, Update, Version, WriteId};
+pub use store::{Snapshot, Store};
 pub use stored::Stored;
 pub use timing::Timing;
+pub use update::{Change, Copy, Epoch, Files, Position, Revision, Revisions, Update, Version, WriteId};

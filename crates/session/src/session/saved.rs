@@ -147,7 +147,7 @@ mod tests {
 
     #[test]
     fn a_run_that_stops_saving_keeps_a_world_for_each_expectation_and_seeks_all_the_same() {
-        let text = "version = 2\nuntil = \"9 s\"\n[[expect]]\nat = \"5.01 s\"\nverdict = \"safe\"\n";
+        let text = "version = 2\nuntil = \"9 s\"\n[[expect]]\ntime = \"5.01 s\"\nverdict = \"safe\"\n";
         let mut saving = Session::new(&Arc::new(Scenario::parse("a.toml", text).expect("it is sound")), 7);
         let mut session = saving.clone();
         session.stop_saving_worlds();

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Metrics, Operations};
+use super::{Metrics, Operations, Times};
 use crate::sim::Span;
 
 /// One line of a table of metrics.
@@ -24,6 +24,11 @@ fn row(label: impl Into<String>, value: impl Into<String>, unit: &'static str) -
 fn milliseconds(span: Span) -> String {
     let micros = span.as_micros();
     format!("{}.{:03}", micros / 1_000, micros % 1_000)
+}
+
+/// One of these times, or a dash if there were none.
+fn measured(times: &Times, span: Span) -> String {
+    if times.count == 0 { "–".to_owned() } else { milliseconds(span) }
 }
 
 fn hundredths(value: u64) -> String {
@@ -60,7 +65,7 @@ impl Metrics {
         for (name, repairs) in [("Copies recreated", &self.repairs), ("Corrupt copies found", &self.rot_repairs)] {
             if repairs.started > 0 {
                 rows.push(row(name, repairs.started.to_string(), ""));
-                rows.push(row(format!("{name}: longest repair"), milliseconds(repairs.time.most), "ms"));
+                rows.push(row(format!("{name}: longest repair"), measured(&repairs.time, repairs.time.most), "ms"));
             }
         }
         rows.push(row("Messages sent", self.messages_sent.to_string(), ""));
@@ -81,8 +86,8 @@ fn operation_rows(name: &str, operations: &Operations, rows: &mut Vec<Row>) {
     rows.push(row(format!("{name}: refused"), operations.refused.to_string(), ""));
     rows.push(row(format!("{name}: outcome unknown"), operations.unknown.to_string(), ""));
     rows.push(row(format!("{name}: throughput"), hundredths(operations.per_second_hundredths), "per second"));
-    rows.push(row(format!("{name}: latency, median"), milliseconds(operations.latency.median), "ms"));
-    rows.push(row(format!("{name}: latency, p99"), milliseconds(operations.latency.p99), "ms"));
+    rows.push(row(format!("{name}: latency, median"), measured(&operations.latency, operations.latency.median), "ms"));
+    rows.push(row(format!("{name}: latency, p99"), measured(&operations.latency, operations.latency.p99), "ms"));
     rows.push(row(format!("{name}: longest gap for a client"), milliseconds(operations.longest_gap), "ms"));
 }
 

@@ -1,6 +1,8 @@
 //! The log and the files that it makes, with updates that are dropped, repeated and damaged.
 
 use super::*;
+use crate::replication::{Change, Revisions};
+use crate::sim::{Content, OperationId};
 
 fn update(epoch: u64, index: u64) -> Arc<Update> {
     Arc::new(Update {

@@ -5,7 +5,7 @@ use replicarium_engine::client::ReadTarget;
 use replicarium_engine::replication::{ControlRemedy, Policy, PolicyChange, PolicyRemedy, Price, Redundancy};
 use replicarium_engine::sim::{ServerId, ZoneId};
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, WorldSettings};
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Scenario, TimedCommand};
 
 use super::Trouble;
 
@@ -113,6 +113,16 @@ impl RemedyChange {
                 settings.servers.push(zone);
             }
         }
+    }
+
+    /// Whether the changed run can differ from the original. Reads that all go to the primary can't be moved there.
+    pub(super) fn has_effect(self, scenario: &Scenario, commands: &[TimedCommand], file: &str) -> bool {
+        let is_changed = |timed: &TimedCommand| {
+            self.translate(timed.command.clone(), file, scenario).as_ref() != Some(&timed.command)
+        };
+        self != Self::ReadFromPrimary
+            || scenario.settings.clients.iter().any(|client| client.read_from != ReadTarget::Primary)
+            || scenario.plan.iter().chain(commands).any(is_changed)
     }
 
     /// The command as it is given in the changed run; none if it has no place there.

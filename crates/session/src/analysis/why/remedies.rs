@@ -112,6 +112,7 @@ impl Remedies {
             session.events().incidents().iter().any(|event| matches!(event.kind, EventKind::CopyRotted { .. }));
         let mut singles = RemedyChange::candidates(&scenario, &weakest_since(session, file, since), copies);
         singles.retain(|change| change.can_help(trouble, has_rot));
+        singles.retain(|change| change.has_effect(&scenario, &commands, file));
         let mut waiting = by_cost(&singles);
         waiting.reverse();
         Ok(Self {
