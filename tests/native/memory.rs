@@ -24,6 +24,7 @@ fn cluster(protocol: &str, files: usize) -> Session {
             session.advance(session.now() + Span::from_millis(60));
         }
     }
+    session.advance(session.now() + Span::from_millis(1_000));
     assert_eq!(session.ledger().rows.iter().filter(|row| row.acknowledged.is_some()).count(), files, "{protocol}");
     session
 }

@@ -12,7 +12,8 @@ fn sources(folder: &Path) -> Vec<(PathBuf, String)> {
     let paths = fs::read_dir(folder).expect("it is a folder").map(|entry| entry.expect("it can be read").path());
     let read = |path: PathBuf| match path.extension() {
         Some(extension) if extension == "rs" => vec![(path.clone(), fs::read_to_string(&path).expect("it is text"))],
-        _ if path.is_dir() => sources(&path),
+        // The toy protocol is compiled only into the engine's own tests.
+        _ if path.is_dir() && !path.ends_with("toy") => sources(&path),
         _ => Vec::new(),
     };
     paths.flat_map(read).collect()

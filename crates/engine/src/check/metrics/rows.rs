@@ -127,13 +127,14 @@ mod tests {
         assert_eq!(labels(&metrics)[..5], always);
         assert_eq!(labels(&metrics).len(), 7);
         metrics.reads = Operations { started: 1, ok: 1, availability_hundredths: Some(9_950), ..Operations::default() };
-        metrics.reads.latency.median = Span::from_micros(14_002);
+        metrics.reads.latency = Times { count: 1, median: Span::from_micros(14_002), ..Times::default() };
         metrics.repairs.started = 1;
         let rows = metrics.rows();
         let value = |label: &str| rows.iter().find(|row| row.label == label).map(|row| row.value.as_str());
         assert_eq!(value("Reads: availability"), Some("99.50"));
         assert_eq!(value("Reads: latency, median"), Some("14.002"));
         assert_eq!((value("Stale reads"), value("Copies recreated")), (Some("0"), Some("1")));
+        assert_eq!(value("Copies recreated: longest repair"), Some("–"));
         assert_eq!((value("Writes: ok"), value("Corrupt copies found")), (None, None));
     }
 }
