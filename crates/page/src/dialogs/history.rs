@@ -179,10 +179,11 @@ impl Component for HistoryDialog {
         html! {
             <Modal {title} wide=true act={act.clone()}>
                 <div class="history-dialog">
-                    { body }
-                    { for file_of(ctx).map(|file| self.options_form(ctx, file)) }
-                    { for self.notes.iter().map(|note| html! { <p class="quiet-note">{ note }</p> }) }
-                    <div class="ways">
+                    // Without keys, a new result recreates the form, and its field loses the focus.
+                    <key="result">{ body }</>
+                    <key="options">{ for file_of(ctx).map(|file| self.options_form(ctx, file)) }</>
+                    <key="notes">{ for self.notes.iter().map(|note| html! { <p class="quiet-note">{ note }</p> }) }</>
+                    <div key="ways" class="ways">
                         if self.shown().is_some() {
                             <button data-testid="history-save" onclick={ctx.link().callback(|_| Msg::SaveHistory)}>{ "Save as JSON lines" }</button>
                             <button data-testid="history-svg" onclick={ctx.link().callback(|_| Msg::SavePicture)}>{ "Save as SVG" }</button>
