@@ -181,6 +181,8 @@ new ResizeObserver(soon).observe(document.body);
 
 function ready() {
   post("*", { event: "ready" });
+  // On a slow machine the first height was sent before this, when the embedding page may not have listened yet.
+  lastHeight = 0;
   soon();
 }
 
