@@ -26,7 +26,7 @@ type NarrowedValues<Pairs> = {
 /** A session among the arguments is one of today's, whichever release the caller was written for. */
 type Arguments<Old extends unknown[]> = { [Index in keyof Old]: Old[Index] extends { free(): void } ? Current.Session : Old[Index] };
 
-type Keeps<Old, New> = Old extends (...old: infer OldArguments) => infer OldResult
+type Keeps<Old, New> = [Old] extends [(...old: infer OldArguments) => infer OldResult]
   ? New extends (...now: Arguments<OldArguments>) => (OldResult extends { free(): void } ? Current.Session : Widened<OldResult>)
     ? true
     : [OldResult] extends [void]
@@ -69,6 +69,8 @@ export type Noticed = [
   None<NarrowedValues<{ Label: ["a" | "b", "a" | "c"] }>>,
   // @ts-expect-error: an argument is new and required
   None<ChangedMembers<{ call(a: number): void }, { call(a: number, b: number): void }>>,
+  // @ts-expect-error: a property may now be missing
+  None<ChangedMembers<{ name: string }, { name: string | undefined }>>,
   // @ts-expect-error: a result has another type
   None<ChangedMembers<{ call(): number }, { call(): string }>>,
 ];
