@@ -99,8 +99,12 @@ fn no_acknowledged_line_is_lost(run: &mut Run) -> Result<(), Failure> {
         if is_lost && keeps_disks {
             return failure("no-line-is-lost", format!("the ledger calls {file} lost, though no disk was"));
         }
-        // A fallback server may keep a write for ever if hints are never delivered, but its coordinator is a replica.
-        if settings.anti_entropy_every.is_some() && !is_lost {
+        // Without handoffs a write stays on its fallback server. Once its replicas' disks are lost, the ledger must say so.
+        let is_stranded = settings.sloppy
+            && settings.handoff_every.is_none()
+            && !keeps_disks
+            && run.session.ledger().rows.iter().any(|row| row.name == file && !row.is_reachable);
+        if settings.anti_entropy_every.is_some() && !is_lost && !is_stranded {
             let values = run.read(file);
             if let Some(line) = values.and_then(|values| missing_line(&successes, run.session.now(), &values)) {
                 return failure(
