@@ -25,6 +25,24 @@ struct Written {
     timestamp: Option<Time>,
     /// Whether it is a deletion that a server has carried out and then forgotten.
     is_forgotten: bool,
+    /// Whether no server had it when the last write of its file began.
+    is_missing: bool,
+    /// Whether its loss is recorded.
+    is_lost: bool,
+}
+
+/// An acknowledged write that is lost.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LostWrite {
+    /// The version that it made.
+    pub version: Version,
+    /// The operation that made it.
+    pub operation: OperationId,
+    /// Whether it deleted the file.
+    pub deletes: bool,
+    /// The write with a later timestamp that is kept in its place, if that is why it is lost.
+    pub outranked_by: Option<Version>,
 }
 
 /// The history of one file.
@@ -38,6 +56,10 @@ struct FileHistory {
     frontier: Revisions,
     /// Acknowledged versions that were lost and replaced by others since.
     lost: Vec<Version>,
+    /// The same in more detail.
+    losses: Vec<LostWrite>,
+    /// Whether any deletion was ever forgotten, which spares most reads the search for one.
+    has_forgotten: bool,
 }
 
 /// An acknowledged write.
@@ -67,7 +89,16 @@ impl WriteHistory {
         // Without a log, epochs start again once all disks are lost, and only the order of logging says what came later.
         let answered_in = if update.position.index == 0 { Epoch(0) } else { revision.epoch };
         let replaces = update.replaces.clone();
-        let written = Written { replaces, deletes, order, answered_in, timestamp: None, is_forgotten: false };
+        let written = Written {
+            replaces,
+            deletes,
+            order,
+            answered_in,
+            timestamp: None,
+            is_forgotten: false,
+            is_missing: false,
+            is_lost: false,
+        };
         history.count += 1;
         history.written.insert(revision, written);
     }
@@ -81,6 +112,36 @@ impl WriteHistory {
         }
     }
 
+    /// Exactly these writes of a file's frontier are on no server now.
+    pub(crate) fn mark_missing(&mut self, file: FileId, missing: &[Revision]) {
+        let Some(history) = self.files.get(&file) else { return };
+        let is_wrong = |write: &&Revision| history.is_missing(**write) != missing.contains(write);
+        for write in history.frontier.as_slice().iter().filter(is_wrong).copied().collect::<Vec<_>>() {
+            self.file(file).written.entry(write).and_modify(|written| written.is_missing = !written.is_missing);
+        }
+    }
+
+    /// A server took a write. The missing writes that it claims to replace stay lost.
+    pub(crate) fn on_taken(&mut self, file: FileId, revision: Revision) {
+        let Some(history) = self.files.get(&file) else { return };
+        let is_hidden = |write: &&Revision| {
+            history.is_missing(**write) && **write != revision && history.descends_from(revision, **write)
+        };
+        for write in history.frontier.as_slice().iter().filter(is_hidden).copied().collect::<Vec<_>>() {
+            self.file(file).lose(write, None);
+        }
+    }
+
+    /// The acknowledged writes that were lost and replaced by other writes.
+    pub(crate) fn losses(&self, file: FileId) -> &[LostWrite] {
+        self.files.get(&file).map_or(&[], |history| &history.losses)
+    }
+
+    pub(crate) fn as_lost(&self, file: FileId, write: Revision) -> LostWrite {
+        let deletes = self.files.get(&file).is_some_and(|history| history.deletes(write));
+        LostWrite { version: write.version, operation: write.write.operation, deletes, outranked_by: None }
+    }
+
     /// A server gave a write a timestamp.
     pub fn on_timestamped(&mut self, file: FileId, revision: Revision, timestamp: Time) {
         if let Some(written) = self.file(file).written.get_mut(&revision) {
@@ -90,14 +151,16 @@ impl WriteHistory {
 
     /// A server has dropped the tombstone of a deletion.
     pub(crate) fn on_deletion_forgotten(&mut self, file: FileId, revision: Revision) {
-        if let Some(written) = self.file(file).written.get_mut(&revision) {
-            written.is_forgotten = true;
+        let history = self.file(file);
+        if let Some(written) = history.written.get_mut(&revision) {
+            (written.is_forgotten, history.has_forgotten) = (true, true);
         }
     }
 
     /// Whether a write was replaced by a deletion whose tombstone a server has dropped since.
     pub(crate) fn has_forgotten_deletion(&self, file: FileId, write: Revision) -> bool {
-        let mut written = self.files.get(&file).into_iter().flat_map(|history| &history.written);
+        let histories = self.files.get(&file).into_iter().filter(|history| history.has_forgotten);
+        let mut written = histories.flat_map(|history| &history.written);
         written.any(|(deletion, written)| written.is_forgotten && self.descends_from(file, *deletion, write))
     }
 
@@ -204,10 +267,10 @@ impl FileHistory {
         {
             if self.came_before(revision, last) {
                 // A primary that was replaced, or lost its disk, has told its client late: this is what is lost.
-                self.lost.push(revision.version);
+                self.lose(revision, None);
                 return;
             }
-            self.lost.push(last.version);
+            self.lose(last, None);
         }
         concurrent.push(revision);
         // A value beside a concurrent deletion means that the file exists, and the tombstone is free to expire.
@@ -223,10 +286,22 @@ impl FileHistory {
         let (winner, loser) = if self.wins_over(last, revision) { (last, revision) } else { (revision, last) };
         let is_rewritten = self.deletes(loser) && loser.version < winner.version;
         if !self.descends_from(winner, loser) && !is_rewritten {
-            self.lost.push(loser.version);
+            self.lose(loser, (!self.is_missing(loser)).then_some(winner.version));
         }
         self.frontier = Revisions::One(winner);
         self.forget_ancestors(winner);
+    }
+
+    fn lose(&mut self, write: Revision, outranked_by: Option<Version>) {
+        let (version, operation, deletes) = (write.version, write.write.operation, self.deletes(write));
+        if !self.written.get_mut(&write).is_some_and(|written| core::mem::replace(&mut written.is_lost, true)) {
+            self.lost.push(version);
+            self.losses.push(LostWrite { version, operation, deletes, outranked_by });
+        }
+    }
+
+    fn is_missing(&self, write: Revision) -> bool {
+        self.written.get(&write).is_some_and(|written| written.is_missing)
     }
 
     /// Whether both have timestamps, and that of the first is later.

@@ -3,21 +3,26 @@
 //! The survival ledger is asked by the world itself. The invariants and the metrics watch a world from outside: they read its
 //! events and ask it for the truth through [`Oracle`].
 
+mod claim;
 mod history;
 mod invariants;
-mod leaderless;
 mod ledger;
 mod metrics;
 mod oracle;
+mod quorums;
 mod reach;
+mod statement;
+mod verdict;
 
-pub use history::{Acknowledged, WriteHistory};
+pub use claim::Claim;
+pub use history::{Acknowledged, LostWrite, WriteHistory};
 pub use invariants::{Checker, Invariant, VIOLATIONS_LIMIT, Violation, check_converged};
-pub use leaderless::QuorumEvidence;
 pub use ledger::{CopyHealth, Deletion, FileEvidence, Holding, Ledger, LedgerRow, ServedBy, Share, Verdict};
 pub use metrics::{
     COPIES_FILES_LIMIT, COPIES_POINTS_LIMIT, CopiesAt, CopiesOverTime, FAILOVERS_LIMIT, FailoverTimes, Meter, Metrics,
     Operations, Repairs, ReplicaLag, Row, Times,
 };
 pub use oracle::{ByteCounts, Oracle};
+pub use quorums::QuorumEvidence;
 pub use reach::{Obstacle, Reach, Votes};
+pub use statement::{Phrase, Statement};

@@ -1,8 +1,8 @@
 //! What the checks ask of a world: the truth, which no server and no client can see as a whole.
 
 use crate::replication::{
-    ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Epoch, GroupSpec, GroupStatus, Held, Membership,
-    Promises, Revision, Version,
+    ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Description, Epoch, GroupSpec, GroupStatus, Held,
+    Membership, Promises, Revision, Version,
 };
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
 
@@ -28,6 +28,11 @@ pub trait Oracle {
     /// The promises in a group's contract.
     fn promises(&self, group: GroupId) -> Promises {
         self.contract(group).promises
+    }
+
+    /// How the protocol of a group describes itself.
+    fn description(&self, group: GroupId) -> Description {
+        Description::of_contract(&self.contract(group))
     }
 
     /// Every group.
@@ -128,6 +133,11 @@ pub trait Oracle {
 
     /// The bytes sent, written and stored until now.
     fn bytes(&self) -> ByteCounts;
+
+    /// Whether a read may rightly find no such file, although no server has a tombstone to show for it.
+    fn may_be_absent(&self, _file: FileId) -> bool {
+        false
+    }
 
     /// The version that a read found, 0 if there was no copy; a deleted file has one. None before its end.
     fn version_found(&self, operation: OperationId) -> Option<Version>;

@@ -70,7 +70,7 @@ pub const fn refusal(refusal: Refusal) -> &'static str {
     match refusal {
         Refusal::NoPrimary => "no primary was found in time, so the request had no effect",
         Refusal::SteppedDown => "the primary stepped down, so the request had no effect",
-        Refusal::NoAnswer => "no server answered in time",
+        Refusal::NoAnswer => "it got no result in time",
         Refusal::TooFewInSync => "too few servers are in sync, so the request had no effect",
         Refusal::DiskFull => "the server's disk is full, so the request had no effect",
         Refusal::Corrupt => "the copy is corrupt, so the server refuses to serve it",

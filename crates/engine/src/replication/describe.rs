@@ -5,6 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Version;
 use crate::sim::{FileId, GroupId, ServerId};
 
 /// The group of all servers, which every world has.
@@ -67,6 +68,21 @@ pub trait Describe {
     /// The same for who gives the file another number.
     fn file_mut(&mut self) -> Option<&mut FileId> {
         None
+    }
+
+    /// The version of its file that the server has deliberately discarded, if it has.
+    fn discards(&self) -> Option<Version> {
+        None
+    }
+
+    /// Whether the server no longer remembers that its file was deleted.
+    fn forgets_deletion(&self) -> bool {
+        false
+    }
+
+    /// Whether the server has restored the current version of its file on its disk.
+    fn restores(&self) -> bool {
+        false
     }
 
     /// What an update waits for from now on until the next one is sent, in a few words, if one does.

@@ -13,6 +13,7 @@ mod control;
 pub mod coordinator;
 mod decisions;
 mod describe;
+mod description;
 mod detector;
 #[cfg(feature = "all-protocols")]
 pub mod erasure;
@@ -74,6 +75,7 @@ pub use control::{ControlMessage, Directive, MemberReport};
 pub use coordinator::{Coordinator, CoordinatorNote, FailoverReason};
 pub use decisions::{ConsensusMessage, Decisions};
 pub use describe::{Describe, FileNames, Importance, MAIN_GROUP, NoFact, Topic, counted, in_group, of_group};
+pub use description::{Description, Inquiry, Layout, Quorums, Roles, Wait};
 pub use detector::{Detector, HeartbeatHistory};
 pub use file_map::FileMap;
 pub(crate) use file_map::FilesRef;

@@ -129,4 +129,11 @@ pub enum Note {
         /// The deletion.
         revision: Revision,
     },
+    /// The server gives up on an operation. This is no event; it explains the failure if the client gets no result.
+    GaveUp {
+        /// The operation.
+        operation: OperationId,
+        /// What the server was waiting for.
+        wait: super::Wait,
+    },
 }

@@ -1,6 +1,6 @@
 //! What a protocol promises under its policy, so that nothing is blamed for what it never promised.
 
-use super::{AckTerms, Acks, Redundancy};
+use super::{AckTerms, Acks, Description, Redundancy, Roles};
 
 /// What an acknowledged write survives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,6 +114,11 @@ impl Contract {
     #[must_use]
     pub fn is_leaderless(&self) -> bool {
         Redundancy::HAS_LEADERLESS && self.members == DecidedBy::Nobody && self.promises.acks.by != Acks::All
+    }
+
+    /// The roles in the group, if a server leads it.
+    pub(crate) const fn roles(&self) -> Option<Roles> {
+        Description::implied(self.members, Redundancy::Replicas).roles()
     }
 
     /// Which consistency is promised under these settings.

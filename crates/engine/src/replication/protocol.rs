@@ -6,9 +6,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::{
-    Answer, ConsensusLog, ConsensusState, ControlPolicy, DecidedBy, Describe, Directive, Epoch, FileMap, Files,
-    FilesRef, Incarnation, MemberReport, Note, OperatorRequest, Payload, Position, Promises, Redundancy, Request,
-    Settings, Startup, Stored, Timing, Version, WriteContext, WriteOrder,
+    Answer, ConsensusLog, ConsensusState, ControlPolicy, DecidedBy, Describe, Description, Directive, Epoch, FileMap,
+    Files, FilesRef, Incarnation, Inquiry, MemberReport, Note, OperatorRequest, Payload, Position, Promises,
+    Redundancy, Request, Settings, Startup, Stored, Timing, Version, Wait, WriteContext, WriteOrder,
 };
 use crate::sim::{Durable, FileId, NodeId, OperationId, ServerId, Span, Time};
 
@@ -238,7 +238,13 @@ pub trait Protocol: Clone + Debug + Sized {
         Self::WRITE_ORDER
     }
 
-    /// How it spreads a file over servers.
+    /// How it keeps a file, what an operation needs, and what it calls things. The default follows from
+    /// [`Protocol::DECIDED_BY`] and [`Protocol::redundancy`].
+    fn description(settings: &Self::Settings) -> Description {
+        Description::implied(Self::DECIDED_BY, Self::redundancy(settings))
+    }
+
+    /// How it spreads a file over servers. [`Protocol::description`] says more.
     fn redundancy(_settings: &Self::Settings) -> Redundancy {
         Redundancy::Replicas
     }
@@ -413,6 +419,11 @@ pub trait Observed: Protocol {
     /// What waits here, if anything does.
     fn waiting(&self) -> Option<Waiting> {
         None
+    }
+
+    /// Why it can't finish a request that it has received, if it knows.
+    fn wait(&self, _now: Time, inquiry: Inquiry) -> Option<Wait> {
+        self.waiting().filter(|_| inquiry.is_write).map(Wait::from)
     }
 
     /// Whether it would answer a client's read now, as the primary or as the tail of a chain.

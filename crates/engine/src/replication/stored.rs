@@ -1,6 +1,6 @@
 //! What those who watch may see of a disk, whom no server and no client can ask.
 
-use super::{ConsensusLog, Epoch, FileMap, Files, FilesRef, Held, Position};
+use super::{ConsensusLog, Epoch, FileMap, Files, FilesRef, Held, Position, Version, VersionVector};
 use crate::sim::{Durable, FileId, ServerId};
 
 /// What a protocol has on a disk.
@@ -18,6 +18,11 @@ pub trait Stored: Durable {
     /// What there is of a file, if that is not one whole copy.
     fn held(&self, file: FileId) -> Held<'_> {
         Held::Copy(FilesRef::new(self.file_map(), || self.files()).and_then(|files| files.get(file)))
+    }
+
+    /// What the writer of a stored version had seen, if the protocol keeps that.
+    fn vector(&self, _file: FileId, _version: Version) -> Option<&VersionVector> {
+        None
     }
 
     /// One bit of a copy flips. Returns whether there was one.

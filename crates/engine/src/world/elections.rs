@@ -46,7 +46,7 @@ impl World {
         {
             let members = self.catalogue.members(group).to_vec();
             self.with_instance(id, group, Input::Members(&members));
-            if self.is_spread(group) {
+            if self.has_quorums(group) {
                 let fallbacks = self.catalogue.fallbacks(group).to_vec();
                 self.with_instance(id, group, Input::Fallbacks(&fallbacks));
             }

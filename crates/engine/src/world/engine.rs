@@ -15,9 +15,9 @@ use super::records::OperationRecords;
 use super::servers::Servers;
 use super::settings::WorldSettings;
 use crate::check::WriteHistory;
-use crate::client::{Client, Contexts};
+use crate::client::{Client, Contexts, Refusal};
 use crate::event::{Event, EventKind, sentence};
-use crate::replication::{Coordinator, GroupPlacement, GroupSpec, MAIN_GROUP, Redundancy, in_group, of_group};
+use crate::replication::{Coordinator, GroupPlacement, GroupSpec, MAIN_GROUP, Roles, in_group, of_group};
 use crate::sim::{
     ClientId, CoordinatorId, EventId, FileId, GroupId, Network, NodeId, Queue, ServerId, Streams, Time, ZoneId,
 };
@@ -162,21 +162,26 @@ impl World {
     #[must_use]
     pub fn sentence(&self, event: &Event) -> String {
         let told =
-            self.shard_sentence(&event.kind).unwrap_or_else(|| sentence(&event.kind, &|file| self.file_name(file)));
-        let told = if self.elects_leader(MAIN_GROUP) { self.in_consensus_words(told) } else { told };
+            self.own_sentence(&event.kind).unwrap_or_else(|| sentence(&event.kind, &|file| self.file_name(file)));
+        let told = match self.description(MAIN_GROUP).roles() {
+            Some(roles) if roles != Roles::PRIMARY => self.in_words_of(roles, told),
+            _ => told,
+        };
         // A group that runs a service has its name.
         self.catalogue.services().fold(told, |told, (name, group)| {
             told.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}"))
         })
     }
 
-    /// The sentence of an event about a copy, where that is a shard.
-    fn shard_sentence(&self, kind: &EventKind) -> Option<String> {
-        let name = |file: &FileId| {
-            let redundancy = self.redundancy(self.catalogue.group(*file)?);
-            matches!(redundancy, Redundancy::Shards { .. }).then(|| self.file_name(*file))
-        };
+    /// The sentence of an event, where the usual one would speak of copies or of an in-sync set that the file lacks.
+    fn own_sentence(&self, kind: &EventKind) -> Option<String> {
+        let description = |file: &FileId| Some(self.description(self.catalogue.group(*file)?));
+        let name = |file: &FileId| description(file)?.shards_needed().map(|_| self.file_name(*file));
         Some(match kind {
+            EventKind::OperationRefused { client, file, refusal: Refusal::TooFewInSync, .. } => {
+                let name = description(file)?.quorums().map(|_| self.file_name(*file))?;
+                format!("The request from {client} for {name} failed: it did not get a quorum, so it had no effect.")
+            }
             EventKind::UpdateOnDisk { server, file, version, .. } => {
                 format!("{server} has its shard of {} {version} on disk.", name(file)?)
             }
@@ -189,16 +194,16 @@ impl World {
             EventKind::RotRepaired { server, file, .. } => {
                 format!("{server} replaced its corrupt shard of {}.", name(file)?)
             }
-            EventKind::RepairStarted { server, group } if self.is_spread(*group) => {
+            EventKind::RepairStarted { server, group } if self.has_quorums(*group) => {
                 format!("{server} starts to rebuild the shards that it lacks.")
             }
             _ => return None,
         })
     }
 
-    /// Consensus protocols call a primary a leader, and an epoch a term. A file's name is left as it is.
-    fn in_consensus_words(&self, sentence: String) -> String {
-        [("primary", "leader"), ("epoch", "term")].into_iter().fold(sentence, |sentence, (word, synonym)| {
+    /// A sentence with the protocol's own words for a primary and an epoch. A file's name is left as it is.
+    fn in_words_of(&self, roles: Roles, sentence: String) -> String {
+        [("primary", roles.leader), ("epoch", roles.epoch)].into_iter().fold(sentence, |sentence, (word, synonym)| {
             let is_in_name = |(file, _)| self.file_name(file).contains(word) && sentence.contains(self.file_name(file));
             let is_replaced = sentence.contains(word) && !self.catalogue.entries().any(is_in_name);
             if is_replaced { sentence.replace(word, synonym) } else { sentence }
@@ -267,7 +272,7 @@ impl World {
         } else {
             self.settle_members(id);
             self.found_group(id);
-            if self.is_spread(id) {
+            if self.has_quorums(id) {
                 self.announce_members(id);
             }
         }

@@ -7,13 +7,23 @@ use super::engine::World;
 use super::reach::ReadPaths;
 use super::view::ServerStatus;
 use crate::check::{
-    CopyHealth, Deletion, FileEvidence, Holding, Ledger, LedgerRow, Obstacle, Oracle as _, Reach, ServedBy, Share,
-    Verdict,
+    Claim, CopyHealth, Deletion, FileEvidence, Holding, Ledger, LedgerRow, LostWrite, Obstacle, Oracle as _, Reach,
+    ServedBy, Share, Statement, Verdict,
 };
 use crate::event::{MAIN_GROUP, OperationKind};
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Copy, GroupPlacement, GroupStatus, Held, Instance, Revision};
+use crate::replication::{Copy, GroupPlacement, GroupStatus, Held, Instance, Roles};
+use crate::say;
 use crate::sim::{Content, FileId, GroupId, ServerId};
+
+/// The verdict on a file, and what it rests on.
+struct Assessment {
+    evidence: FileEvidence,
+    verdict: Verdict,
+    reason: Statement,
+    is_reachable: bool,
+    obstacle: Option<Obstacle>,
+}
 
 impl World {
     /// The survival ledger of this moment.
@@ -31,7 +41,7 @@ impl World {
             let group = self.group_of_row(file);
             let instances = instances.get(&group).map_or(&[][..], Vec::as_slice);
             let paths = paths.entry(group).or_insert_with(|| self.paths_of(group, instances));
-            self.row(file, instances, paths, under_way.contains(&file))
+            self.row(file, self.assess(file, instances, paths, under_way.contains(&file), self.history.losses(file)))
         };
         Ledger { rows: self.history.files().map(row).collect() }
     }
@@ -44,10 +54,7 @@ impl World {
     /// One file's line in the ledger.
     #[must_use]
     pub fn ledger_row(&self, file: FileId) -> LedgerRow {
-        let group = self.group_of_row(file);
-        let instances: Vec<ServerId> = self.servers.instances_of(group).map(|(id, _)| id).collect();
-        let paths = self.paths_of(group, &instances);
-        self.row(file, &instances, &paths, self.files_under_way().any(|changed| changed == file))
+        self.row(file, self.assess_file(file, self.history.losses(file)))
     }
 
     fn paths_of(&self, group: GroupId, instances: &[ServerId]) -> ReadPaths {
@@ -58,13 +65,90 @@ impl World {
         self.catalogue.group(file).unwrap_or(MAIN_GROUP)
     }
 
-    /// One file's line, given the servers with an instance of its group, and whether a change of it is under way.
-    fn row(&self, file: FileId, instances: &[ServerId], paths: &ReadPaths, under_way: bool) -> LedgerRow {
+    /// The verdict on a file, and its reason with the claims that it makes.
+    #[must_use]
+    pub fn ledger_reason(&self, file: FileId) -> (Verdict, Statement) {
+        let Assessment { verdict, reason, .. } = self.assess_file(file, self.history.losses(file));
+        (verdict, reason)
+    }
+
+    /// Whether what was acknowledged last is lost, whatever became of earlier writes.
+    pub(super) fn is_data_lost(&self, file: FileId) -> bool {
+        self.assess_file(file, &[]).verdict == Verdict::LostAcknowledged
+    }
+
+    fn assess_file(&self, file: FileId, lost: &[LostWrite]) -> Assessment {
         let group = self.group_of_row(file);
-        let placement = self.catalogue.entry(file).and_then(|entry| entry.placement);
-        if self.is_spread(group) {
-            return self.leaderless_row(file, group, under_way);
+        let instances: Vec<ServerId> = self.servers.instances_of(group).map(|(id, _)| id).collect();
+        let paths = self.paths_of(group, &instances);
+        self.assess(file, &instances, &paths, self.files_under_way().any(|changed| changed == file), lost)
+    }
+
+    fn row(&self, file: FileId, assessment: Assessment) -> LedgerRow {
+        let Assessment { evidence, verdict, reason, is_reachable, obstacle } = assessment;
+        let (last, lost) = (self.history.last_acknowledged(file), self.history.losses(file));
+        // Under last-writer-wins, the last acknowledged write may be one that was dropped.
+        let outranked = lost.iter().filter(|lost| lost.outranked_by.is_some()).map(|lost| lost.version).max();
+        LedgerRow {
+            file,
+            name: self.file_name(file).to_owned(),
+            acknowledged: evidence.acknowledged.max(outranked),
+            copies: evidence.holdings.iter().map(|holding| (holding.server, holding.health)).collect(),
+            verdict,
+            reason: reason.to_string(),
+            is_reachable,
+            obstacle,
+            is_deletion: lost.first().map_or(last.is_some_and(|last| last.deletes), |lost| lost.deletes),
         }
+    }
+
+    /// Judges a file, given the servers with an instance of its group, whether a change of it is under way, and the earlier
+    /// losses that count.
+    fn assess(
+        &self,
+        file: FileId,
+        instances: &[ServerId],
+        paths: &ReadPaths,
+        under_way: bool,
+        lost: &[LostWrite],
+    ) -> Assessment {
+        let group = self.group_of_row(file);
+        // The reason names only the first.
+        let lost_before = lost.iter().take(1).map(|lost| lost.version).collect();
+        if self.has_quorums(group) {
+            let evidence = FileEvidence { lost_before, ..self.evidence_on_disks(file, group, under_way, None) };
+            let quorums = self.quorum_evidence(file, group);
+            let (verdict, reason) = quorums.assess(&evidence);
+            let is_reachable = verdict != Verdict::Unavailable && quorums.is_reachable(&evidence);
+            return Assessment { evidence, verdict, reason, is_reachable, obstacle: None };
+        }
+        let roles = self.description(group).roles().unwrap_or(Roles::PRIMARY);
+        let reach = self.reach(file, group, self.current_primary(group).map(|(id, _)| id), paths);
+        let readers = if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) };
+        let evidence = FileEvidence { lost_before, readers, ..self.evidence(file, group, instances, under_way) };
+        let (mut verdict, mut reason) = match &paths.votes {
+            Some(votes) => evidence.assess_votes(roles, reach, *votes),
+            None => evidence.assess_reach(roles, reach),
+        };
+        if verdict == Verdict::Safe {
+            let mut in_reach = evidence.running_holders().into_iter().filter(|server| paths.in_reach.contains(server));
+            if let (Some(only), None) = (in_reach.next(), in_reach.next()) {
+                verdict = Verdict::AtRisk;
+                reason = say![evidence.intact(), ", but clients can reach only ", Claim::OnlyInReach(only), "."];
+            }
+        }
+        let is_served = !matches!(reach, Reach::Blocked(_)) || !evidence.readers.is_empty();
+        let is_reachable = is_served && verdict != Verdict::Unavailable;
+        let obstacle = match reach {
+            Reach::Blocked(obstacle) if obstacle != Obstacle::NoServer && !is_reachable => Some(obstacle),
+            _ => None,
+        };
+        Assessment { evidence, verdict, reason, is_reachable, obstacle }
+    }
+
+    /// What the servers have of a file whose writes are in one log, or on one server.
+    fn evidence(&self, file: FileId, group: GroupId, instances: &[ServerId], under_way: bool) -> FileEvidence {
+        let placement = self.catalogue.entry(file).and_then(|entry| entry.placement);
         let holding = |id: ServerId| {
             let server = self.servers.get(id)?;
             let held = server.instance(group).map_or(Held::Copy(None), |instance| instance.held_on_disk(file));
@@ -80,7 +164,6 @@ impl World {
         let primary = self.current_primary(group);
         let primary_id = primary.map(|(id, _)| id);
         self.count_memory(file, group, primary_id, &mut holdings);
-        let reach = self.reach(file, group, primary_id, paths);
         let held = primary.map(|(id, instance)| (id, instance.copies().and_then(|files| files.get(file))));
         let is_corrupt = |id: &ServerId| {
             let copy = self.servers.instance(*id, group).and_then(|instance| instance.copies()?.get(file));
@@ -99,7 +182,7 @@ impl World {
             CopyHealth::Corrupt if !self.has_acknowledged(file, copy) => CopyHealth::Stale,
             health => health,
         };
-        let evidence = FileEvidence {
+        FileEvidence {
             ahead: if under_way { Vec::new() } else { instances.iter().filter_map(ahead).collect() },
             acknowledged: last.map(|last| last.revision.version),
             deletion: self.deletion(file, group, primary_id, &holdings),
@@ -109,42 +192,14 @@ impl World {
             paused,
             served_by: match (placement, self.catalogue.protocol(group)) {
                 (Some(Placement::OneServer(_)), _) => ServedBy::OnlyServer,
-                (_, Some(kind)) if !kind.is_managed() && !kind.elects_leader() => {
+                (_, Some(kind)) if self.description(group).roles().is_none() => {
                     ServedBy::Members { needed: kind.members_needed(&self.settings.policy) }
                 }
                 _ => ServedBy::Primary(held.map(|(id, copy)| (id, health(copy)))),
             },
-            readers: if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) },
+            readers: Vec::new(),
             corrupt_reader: primary.map(|(id, instance)| instance.reader().unwrap_or(id)).filter(is_corrupt),
-            lost_before: self.history.overwritten_by_loss(file).to_vec(),
-        };
-        let (verdict, reason) = match &paths.votes {
-            Some(votes) => evidence.judge_with_votes(reach, *votes),
-            None => evidence.judge_with(reach),
-        };
-        let is_served = !matches!(reach, Reach::Blocked(_)) || !evidence.readers.is_empty();
-        let is_reachable = is_served && verdict != Verdict::Unavailable;
-        let obstacle = match reach {
-            Reach::Blocked(obstacle) if obstacle != Obstacle::NoServer && !is_reachable => Some(obstacle),
-            Reach::Blocked(_)
-            | Reach::Served
-            | Reach::FormerPrimary(_)
-            | Reach::FormerTail(_)
-            | Reach::TailAlone(_) => None,
-        };
-        let is_deletion = last.is_some_and(|last| last.deletes);
-        let copies = evidence.holdings.iter().map(|holding| (holding.server, holding.health)).collect();
-        let name = self.file_name(file).to_owned();
-        LedgerRow {
-            file,
-            name,
-            acknowledged: evidence.acknowledged,
-            copies,
-            verdict,
-            reason,
-            is_reachable,
-            obstacle,
-            is_deletion,
+            lost_before: Vec::new(),
         }
     }
 
@@ -199,56 +254,6 @@ impl World {
         undone.filter(|_| !broken(Mutation::LedgerIgnoresUndoneDeletions)).or(Some(Deletion::Acknowledged))
     }
 
-    /// Whether a copy is of the last acknowledged change or a later one, corrupt or not.
-    pub(super) fn has_acknowledged(&self, file: FileId, copy: Option<&Copy>) -> bool {
-        let writes = self.history.frontier(file);
-        copy.is_some_and(|copy| writes.iter().all(|write| self.history.descends_from(file, copy.revision(), *write)))
-    }
-
-    /// How many servers, up or down, have the last acknowledged version on disk, intact.
-    #[must_use]
-    pub fn fresh_copies(&self, file: FileId) -> usize {
-        let Some(group) = self.catalogue.group(file) else { return 0 };
-        if self.is_spread(group) {
-            return self.holdings(file, group).iter().filter(|holding| holding.health == CopyHealth::Fresh).count();
-        }
-        let instances = self.servers.instances_of(group);
-        instances.filter(|(_, instance)| self.share(file, instance.held_on_disk(file)).0 == CopyHealth::Fresh).count()
-    }
-
-    /// How what a disk has of a file compares with what was acknowledged, and what of that it can give.
-    pub(super) fn share(&self, file: FileId, held: Held<'_>) -> (CopyHealth, Share) {
-        match held {
-            Held::Copy(copy) => {
-                let health = self.health(file, copy);
-                (health, if health == CopyHealth::Fresh { Share::All } else { Share::Nothing })
-            }
-            Held::Shard { copy, index, needed } => {
-                let health = self.health(file, Some(copy));
-                (health, if health == CopyHealth::Fresh { Share::Shard { index, needed } } else { Share::Nothing })
-            }
-            Held::Shards { index, needed, .. } => match held.committed().first() {
-                Some(copy) => self.share(file, Held::Shard { copy, index, needed }),
-                None => (CopyHealth::Missing, Share::Nothing),
-            },
-            Held::Siblings(copies) => {
-                let intact = || copies.iter().filter(|copy| !copy.content.as_ref().is_some_and(Content::is_corrupt));
-                let has =
-                    |write: &Revision| intact().any(|copy| self.history.descends_from(file, copy.revision(), *write));
-                let writes = self.history.frontier(file);
-                let places: Vec<usize> =
-                    (0..).zip(writes).filter(|(_, write)| has(write)).map(|(place, _)| place).collect();
-                match (intact().count(), copies.len()) {
-                    (_, 0) => (CopyHealth::Missing, Share::Nothing),
-                    (0, _) => (CopyHealth::Corrupt, Share::Nothing),
-                    _ if places.len() == writes.len() => (CopyHealth::Fresh, Share::All),
-                    _ if places.is_empty() => (CopyHealth::Stale, Share::Nothing),
-                    _ => (CopyHealth::Stale, Share::Siblings(places)),
-                }
-            }
-        }
-    }
-
     /// Whether a server would answer a client's read of the group of all servers as its primary.
     #[must_use]
     pub fn answers_reads(&self, server: ServerId) -> bool {
@@ -278,7 +283,7 @@ impl World {
     }
 
     /// The primary that the coordinator named or the members elected, if it is up and knows it.
-    fn current_primary(&self, group: GroupId) -> Option<(ServerId, &Instance)> {
+    pub(super) fn current_primary(&self, group: GroupId) -> Option<(ServerId, &Instance)> {
         let status = self.group_status(group).filter(|_| !self.is_electing(group))?;
         let id = status.leader?;
         let server = self.servers.get(id).filter(|server| server.is_up())?;

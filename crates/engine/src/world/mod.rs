@@ -23,19 +23,23 @@ mod clients;
 mod command;
 mod consensus_view;
 mod coordinators;
+mod description;
+mod diagnosis;
 mod divergence;
 mod due;
 mod elections;
 mod engine;
 mod envelope;
 mod event_log;
+mod holdings;
 mod inspection;
-mod leaderless_ledger;
 mod ledger;
+mod losses;
 mod notes;
 mod operations;
 mod oracle;
 mod picture;
+mod quorum_ledger;
 mod quorums;
 mod random_fault;
 mod reach;
@@ -46,7 +50,6 @@ mod server;
 mod server_runtime;
 mod servers;
 mod settings;
-mod spread;
 mod traffic;
 mod unmanaged;
 mod view;
@@ -55,12 +58,12 @@ pub use apply::{CLOCK_OFFSET_LIMIT_US, CommandError, FILE_SIZE_LIMIT_BYTES, FILE
 pub use budget::CONTENTS_LIMIT_BYTES;
 pub use command::{Command, FileRequest, Placement, ReadFrom};
 pub use consensus_view::{ConsensusServerView, ConsensusView, LogEntryView};
+pub use description::{FileDescription, HolderView, SpreadView};
 pub use engine::World;
 pub use quorums::QuorumView;
 pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 pub use ripple::{Ripple, RippleStep};
 pub use settings::{DiskSettings, ServiceSettings, WorldSettings};
-pub use spread::{HolderView, SpreadView};
 pub use view::{
     ClientView, CoordinatorNodeView, CoordinatorView, CopyView, Duty, GroupRoleView, GroupView, InstanceView, LinkView,
     MessageView, OperationView, OutcomeView, Role, ServerStatus, ServerView, ServiceView, Traffic, View, WaitingView,

@@ -10,10 +10,15 @@ impl World {
     /// A protocol on a server tells something that can happen in any group.
     pub(super) fn emit_note(&mut self, server: ServerId, group: GroupId, note: Note) {
         match &note {
-            Note::Logged(update) if self.write_order(update.file) == WriteOrder::OneLine => {
-                self.history.on_logged(update);
+            Note::Logged(update) => {
+                if self.write_order(update.file) == WriteOrder::OneLine {
+                    self.history.on_logged(update);
+                } else {
+                    self.history.on_coordinated(update);
+                }
+                self.history.on_taken(update.file, update.revision());
             }
-            Note::Logged(update) => self.history.on_coordinated(update),
+            Note::GaveUp { operation, wait } => self.operations.on_given_up(*operation, server, wait.clone()),
             Note::Timestamped { file, revision, timestamp } => {
                 self.history.on_timestamped(*file, *revision, *timestamp);
             }
@@ -24,7 +29,7 @@ impl World {
                 self.quorums.record(*file, *is_write, quorum);
             }
             Note::Answered { update, .. } => {
-                if self.is_spread(group) {
+                if self.has_quorums(group) {
                     self.quorums.record_size(update.file, update.copy().size_bytes());
                 }
                 let rank = self.servers.instance(server, group).and_then(Instance::rank);
@@ -111,7 +116,7 @@ impl World {
 
 fn event_of_note(server: ServerId, group: GroupId, note: Note) -> Option<EventKind> {
     Some(match note {
-        Note::Timestamped { .. } | Note::DeletionForgotten { .. } => return None,
+        Note::Timestamped { .. } | Note::DeletionForgotten { .. } | Note::GaveUp { .. } => return None,
         Note::QuorumReached { file, operation, is_write, version, servers } => {
             EventKind::QuorumReached { server, file, operation, is_write, version, servers }
         }

@@ -6,14 +6,12 @@ use super::apply::FILES_LIMIT;
 use super::command::Placement;
 use super::due::Due;
 use super::engine::World;
-use super::records::Operation;
+use super::records::{Operation, Trail};
 use crate::client::{
     Client, ClientEffect, Outcome, PlannedKind, ReadTarget, Target, content_bytes, workload_file_name,
 };
 use crate::event::{EventKind, MAIN_GROUP, OperationKind};
-use crate::replication::{
-    Change, ClientMessage, Copy, Redundancy, Request, Sibling, Update, WriteContext, WriteId, WriteOrder,
-};
+use crate::replication::{Change, ClientMessage, Copy, Request, Sibling, Update, WriteContext, WriteId, WriteOrder};
 use crate::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId, Time, ZoneId};
 
 impl World {
@@ -52,7 +50,8 @@ impl World {
             Change::Put(content) => (OperationKind::Write, Some(content.clone())),
             Change::Delete => (OperationKind::Delete, None),
         };
-        let is_causal = Redundancy::HAS_LEADERLESS && self.write_order(file) != WriteOrder::OneLine;
+        self.mark_missing_writes(file);
+        let is_causal = self.write_order(file) != WriteOrder::OneLine;
         let context = is_causal.then(|| self.contexts.next_write(client, file));
         // The history learns of such a write from its client, since later ones replace it even if no server ever gets it.
         let update = context.as_ref().map(|(context, replaces)| {
@@ -117,6 +116,9 @@ impl World {
             context,
             siblings: Vec::new(),
             tombstones: Vec::new(),
+            is_directed: matches!(target, Target::Server(_)),
+            trail: Trail::default(),
+            failure: None,
         };
         self.operations.begin(operation, record);
         self.with_client(client, |client, now, effects| client.start(now, operation, request, target, effects));
@@ -143,9 +145,13 @@ impl World {
     /// Whom a client asks in a group: its protocol says whether any member takes what only a primary could.
     pub(super) fn member(&self, group: GroupId, read_target: ReadTarget) -> Target {
         let Some(protocol) = self.catalogue.protocol(group) else { return Target::Group(group, read_target) };
-        let read_target = match (read_target, protocol.redundancy(&self.settings.policy)) {
-            (ReadTarget::Primary, Redundancy::Quorums { .. }) => ReadTarget::Nearest,
-            (ReadTarget::Primary, _) if protocol.all_answer() => ReadTarget::Any,
+        let description = protocol.description(&self.settings.policy);
+        let read_target = match read_target {
+            // Coordinating a split file takes work, which clients spread over all members.
+            ReadTarget::Primary if description.quorums().is_some() && description.shards_needed().is_none() => {
+                ReadTarget::Nearest
+            }
+            ReadTarget::Primary if protocol.all_answer() => ReadTarget::Any,
             _ => read_target,
         };
         Target::Group(group, read_target)
@@ -186,8 +192,7 @@ impl World {
     }
 
     fn on_siblings(&mut self, client: ClientId, operation: OperationId, siblings: &[Sibling]) {
-        let found = self.operations.get(operation).filter(|_| Redundancy::HAS_LEADERLESS);
-        let Some(file) = found.map(|found| found.file) else { return };
+        let Some(file) = self.operations.get(operation).map(|found| found.file) else { return };
         let history = &self.history;
         self.contexts.on_siblings(client, file, siblings, |revision| history.is_superseded(file, revision));
         let copies = siblings.iter().map(|sibling| &sibling.copy);
@@ -210,6 +215,9 @@ impl World {
     }
 
     fn end_operation(&mut self, client: ClientId, operation: OperationId, outcome: Outcome) {
+        if let (Outcome::Refused(_) | Outcome::Unknown, Some(failed)) = (&outcome, self.operations.get(operation)) {
+            self.operations.set_failure(operation, self.diagnose(operation, failed, &outcome));
+        }
         let ended = self.operations.end(operation, self.now, outcome.clone());
         let Some((kind, file, started_event)) = ended else { return };
         if let Outcome::Found(copy) = &outcome

@@ -4,8 +4,8 @@ use super::engine::World;
 use crate::check::{ByteCounts, Oracle};
 use crate::client::Outcome;
 use crate::replication::{
-    ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Epoch, GroupSpec, GroupStatus, Held, Incarnation,
-    Instance, Membership, Revision, Version, intact_shards,
+    ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Description, Epoch, GroupSpec, GroupStatus, Held,
+    Incarnation, Instance, Membership, Revision, Version, intact_shards,
 };
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
 
@@ -31,6 +31,10 @@ impl Oracle for World {
     fn contract(&self, group: GroupId) -> Contract {
         let protocol = self.catalogue.protocol(group);
         protocol.map_or(Contract::NONE, |protocol| protocol.contract(&self.settings.policy))
+    }
+
+    fn description(&self, group: GroupId) -> Description {
+        World::description(self, group)
     }
 
     fn groups(&self) -> Vec<GroupId> {
@@ -163,7 +167,7 @@ impl Oracle for World {
 
     fn coordinated_bytes(&self, operation: OperationId) -> Option<u64> {
         let found = self.operations.get(operation)?;
-        self.is_spread(self.catalogue.group(found.file)?).then_some(found.size_bytes)
+        self.has_quorums(self.catalogue.group(found.file)?).then_some(found.size_bytes)
     }
 
     fn bytes(&self) -> ByteCounts {
@@ -172,6 +176,11 @@ impl Oracle for World {
             written: self.servers.written_bytes(),
             stored: self.servers.used_bytes(),
         }
+    }
+
+    fn may_be_absent(&self, file: FileId) -> bool {
+        self.history.last_acknowledged(file).is_some_and(|last| last.deletes)
+            || self.history.frontier(file).iter().all(|write| self.history.has_forgotten_deletion(file, *write))
     }
 
     fn version_found(&self, operation: OperationId) -> Option<Version> {

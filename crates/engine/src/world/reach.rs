@@ -7,7 +7,7 @@ use super::engine::World;
 use crate::check::{CopyHealth, Obstacle, Oracle as _, Reach, Votes};
 use crate::client::Client;
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Coordinator, Instance, ProtocolKind, ReadsForward};
+use crate::replication::{Coordinator, Instance, ReadsForward};
 use crate::sim::{FileId, GroupId, NodeId, ServerId};
 
 /// The loss rate of a link that delivers nothing, per mille.
@@ -24,16 +24,19 @@ pub(super) struct ReadPaths {
     any_member: Vec<ServerId>,
     /// The voters, if the group decides by majority.
     pub votes: Option<Votes>,
+    /// The running servers that some client can reach.
+    pub in_reach: Vec<ServerId>,
 }
 
 impl World {
     /// The read paths of a group, given the servers with an instance of it and its current primary.
     pub(super) fn read_paths(&self, group: GroupId, instances: &[ServerId], primary: Option<ServerId>) -> ReadPaths {
         let running = || instances.iter().copied().filter(|server| self.servers.is_up(*server));
-        if !self.catalogue.protocol(group).is_some_and(ProtocolKind::is_managed) && !self.elects_leader(group) {
+        let in_reach = running().filter(|server| self.has_client(*server)).collect();
+        if self.description(group).roles().is_none() {
             let obstacle = if running().next().is_some() { Obstacle::MembersCut } else { Obstacle::NoServer };
             let regular = running().find(|server| self.has_client(*server)).ok_or(obstacle);
-            return ReadPaths { regular, former: Vec::new(), any_member: Vec::new(), votes: None };
+            return ReadPaths { regular, former: Vec::new(), any_member: Vec::new(), votes: None, in_reach };
         }
         let path = |server| Some((server, self.read_path(group, server).ok()?));
         let answers_anyone = |server: &ServerId| {
@@ -46,17 +49,18 @@ impl World {
             former: running().filter(|server| Some(*server) != named).filter_map(path).collect(),
             any_member: running().filter(answers_anyone).collect(),
             votes: self.votes(group),
+            in_reach,
         }
     }
 
-    fn votes(&self, group: GroupId) -> Option<Votes> {
+    pub(super) fn votes(&self, group: GroupId) -> Option<Votes> {
         let status = self.group_status(group)?;
         let running = status.members.iter().filter(|server| self.servers.is_up(**server)).count();
         Some(Votes { running, left: status.members.len(), quorum: status.quorum? })
     }
 
     /// Whether a server leads, and a majority would answer its heartbeats.
-    fn reaches_majority(&self, leader: ServerId, group: GroupId) -> bool {
+    pub(super) fn reaches_majority(&self, leader: ServerId, group: GroupId) -> bool {
         let (supporters, quorum) = self.supporters(leader, group);
         let answers = |server: &&ServerId| {
             **server == leader || (self.servers.is_up(**server) && self.talks(leader.into(), (**server).into()))
@@ -143,7 +147,7 @@ impl World {
             return Err(Obstacle::ReaderDown(primary));
         }
         if self.answers_reads_in(primary, group).is_none() {
-            if !self.elects_leader(group) {
+            if self.is_appointed(group) {
                 return Err(Obstacle::NotReady(primary));
             }
             if !self.reaches_majority(primary, group) {
@@ -178,7 +182,7 @@ impl World {
             return known == primary;
         }
         // Without a coordinator a client tries the members in turn.
-        self.elects_leader(group) || self.coordinators_of(client).any(|node| node.reader(group) == Some(primary))
+        !self.is_appointed(group) || self.coordinators_of(client).any(|node| node.reader(group) == Some(primary))
     }
 
     /// Whether a client that asks any member of a group can get an answer from this one.

@@ -1,11 +1,13 @@
 //! What clients have asked for: all that is under way, and the last that has ended.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
+use crate::check::Statement;
 use crate::client::Outcome;
 use crate::event::OperationKind;
-use crate::replication::{Copy, WriteContext};
-use crate::sim::{ClientId, EventId, FileId, OperationId, Time};
+use crate::replication::{Answer, ClientMessage, Copy, Incarnation, Wait, WriteContext};
+use crate::sim::{ClientId, EventId, FileId, NodeId, OperationId, ServerId, Time};
 
 /// How many ended operations are remembered for the picture; the events remember all.
 const OPERATIONS_SHOWN: usize = 200;
@@ -31,6 +33,45 @@ pub(super) struct Operation {
     pub siblings: Vec<Copy>,
     /// The tombstones that it has read beside them.
     pub tombstones: Vec<Copy>,
+    /// Whether its client asks one particular server, and no other.
+    pub is_directed: bool,
+    pub trail: Trail,
+    /// Why it failed, once it has.
+    pub failure: Option<Arc<Statement>>,
+}
+
+/// How far an operation got.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Trail {
+    /// The server to which its client sent it last.
+    pub asked: Option<ServerId>,
+    /// The server that received it last.
+    pub received: Option<(ServerId, Incarnation)>,
+    /// The last answer that a server sent, or the first one with a result.
+    pub reply: Option<(ServerId, Reply)>,
+    /// What the last server that gave up on it was waiting for.
+    pub wait: Option<Arc<(ServerId, Wait)>>,
+}
+
+/// The kind of an answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Reply {
+    Result,
+    NotLeader { redirects: bool },
+    SteppedDown,
+    Failure,
+}
+
+impl From<&Answer> for Reply {
+    fn from(answer: &Answer) -> Self {
+        match answer {
+            Answer::Done { .. } | Answer::Found(_) | Answer::Siblings(_) | Answer::Served => Self::Result,
+            Answer::NotPrimary => Self::NotLeader { redirects: false },
+            Answer::Redirect { .. } => Self::NotLeader { redirects: true },
+            Answer::SteppedDown => Self::SteppedDown,
+            Answer::TooFewInSync | Answer::DiskFull | Answer::Corrupt | Answer::NotConfirmed => Self::Failure,
+        }
+    }
 }
 
 /// The operations of all clients.
@@ -77,6 +118,38 @@ impl OperationRecords {
     /// Forgets what has not ended: its clients hear nothing any more.
     pub fn forget_open(&mut self) {
         self.all.retain(|_, operation| operation.ended.is_some());
+    }
+
+    /// A client or a server has sent a message.
+    pub fn on_sent(&mut self, from: NodeId, to: NodeId, message: &ClientMessage) {
+        if let (ClientMessage::Answer { operation, answer, .. }, NodeId::Server(server)) = (message, from) {
+            let trail = self.trail(*operation).filter(|trail| !matches!(trail.reply, Some((_, Reply::Result))));
+            trail.into_iter().for_each(|trail| trail.reply = Some((server, answer.into())));
+        } else if let (Some((operation, ..)), NodeId::Server(server)) = (message.request(), to) {
+            self.trail(operation).into_iter().for_each(|trail| trail.asked = Some(server));
+        }
+    }
+
+    pub fn on_received(&mut self, id: OperationId, server: ServerId, incarnation: Incarnation) {
+        if let Some(trail) = self.trail(id) {
+            trail.received = Some((server, incarnation));
+        }
+    }
+
+    pub fn on_given_up(&mut self, id: OperationId, server: ServerId, wait: Wait) {
+        if let Some(trail) = self.trail(id) {
+            trail.wait = Some(Arc::new((server, wait)));
+        }
+    }
+
+    fn trail(&mut self, id: OperationId) -> Option<&mut Trail> {
+        self.all.get_mut(&id).map(|operation| &mut operation.trail)
+    }
+
+    pub fn set_failure(&mut self, id: OperationId, failure: Statement) {
+        if let Some(operation) = self.all.get_mut(&id) {
+            operation.failure = Some(Arc::new(failure));
+        }
     }
 
     pub fn mark_commanded(&mut self, id: OperationId) {

@@ -73,7 +73,7 @@ impl WorldSettings {
     pub fn group_of_file(&self, name: &str, placement: Placement) -> GroupSpec {
         let protocol = self.protocols.get(name).copied().unwrap_or(self.policy.files);
         let placement = match placement {
-            Placement::EveryServer => match protocol.redundancy(&self.policy).servers() {
+            Placement::EveryServer => match protocol.description(&self.policy).servers() {
                 Some(factor) => GroupPlacement::Ring { shard: self.ring.shard_of(name), factor },
                 None => GroupPlacement::Everyone,
             },

@@ -16,6 +16,9 @@ use crate::sim::{CoordinatorId, EventId, GroupId, MessageId, Network, NodeId, Se
 
 impl World {
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, group: Option<GroupId>, packet: Packet) {
+        if let Packet::Client(message) = &packet {
+            self.operations.on_sent(from, to, message);
+        }
         let cargo = packet.cargo(group);
         let cargo = self.labelled_ack(from, cargo).unwrap_or(cargo);
         let size_bytes = packet.size_bytes();
@@ -150,6 +153,11 @@ impl World {
         let (now, service_time) = (self.now, self.settings.service_time);
         let Some(server) = self.servers.get_mut(id) else { return };
         let incarnation = server.incarnation();
+        if let Packet::Client(message) = &delivery.packet
+            && let Some((operation, ..)) = message.request()
+        {
+            self.operations.on_received(operation, id, incarnation);
+        }
         if server.status() == ServerStatus::Paused {
             server.comes_to(|| Due::Served { server: id, incarnation, delivery: Box::new(delivery) });
             return;

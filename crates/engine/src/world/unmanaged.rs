@@ -4,7 +4,7 @@ use super::due::Due;
 use super::engine::World;
 use super::server::Server;
 use super::view::ServerStatus;
-use crate::replication::{GroupPlacement, Incarnation, Input, Redundancy, Ring};
+use crate::replication::{GroupPlacement, Incarnation, Input, Ring};
 use crate::sim::{GroupId, ServerId};
 
 impl World {
@@ -18,7 +18,7 @@ impl World {
                 let staying = self.servers.iter().filter(|(id, _)| !self.leaving.contains(id));
                 let servers = staying.map(|(id, server)| (id, server.zone()));
                 let (ring, factor) = (Ring::new(self.settings.ring, servers), *factor);
-                if Redundancy::HAS_LEADERLESS && matches!(self.redundancy(group), Redundancy::Shards { .. }) {
+                if self.description(group).shards_needed().is_some() {
                     self.shard_holders(group, &ring.members(*shard, usize::MAX), factor)
                 } else if spec.protocol.uses_fallbacks(&self.settings.policy) {
                     let mut members = ring.members(*shard, 2 * factor);
@@ -31,24 +31,6 @@ impl World {
         };
         self.clients.set_members(group, &members);
         self.catalogue.set_members(group, members);
-    }
-
-    /// How the files of a group are spread, with the group's own number of copies.
-    pub(super) fn redundancy(&self, group: GroupId) -> Redundancy {
-        let Some(spec) = self.catalogue.spec(group) else { return Redundancy::Replicas };
-        match (spec.protocol.redundancy(&self.settings.policy), &spec.placement) {
-            (Redundancy::Quorums { read, write, .. }, GroupPlacement::Ring { factor, .. }) => {
-                Redundancy::Quorums { replicas: *factor, read, write }
-            }
-            (redundancy, _) => redundancy,
-        }
-    }
-
-    /// Whether a group keeps files without a leader.
-    pub(super) fn is_spread(&self, group: GroupId) -> bool {
-        let is_on_ring =
-            self.catalogue.spec(group).is_some_and(|spec| matches!(spec.placement, GroupPlacement::Ring { .. }));
-        Redundancy::HAS_LEADERLESS && is_on_ring && self.redundancy(group).is_leaderless()
     }
 
     /// The server of each shard, given all servers in the order of the ring. A shard moves only once its disk is gone, so
@@ -84,7 +66,7 @@ impl World {
         let policy = &self.settings.policy;
         let mut protocols = self.settings.protocols.values().chain([&policy.files]);
         if let Some(server) = self.servers.get(id)
-            && protocols.any(|protocol| matches!(protocol.redundancy(policy), Redundancy::Shards { .. }))
+            && protocols.any(|protocol| protocol.description(policy).shards_needed().is_some())
         {
             self.queue.push(
                 self.now + policy.control.repair_after,
@@ -114,7 +96,7 @@ impl World {
             let members = self.catalogue.members(group).to_vec();
             let takes_part =
                 |world: &Self, id: ServerId| world.servers.is_up(id) && world.servers.instance(id, group).is_some();
-            if self.elects_leader(group) || self.is_spread(group) {
+            if self.elects_leader(group) || self.has_quorums(group) {
                 self.announce_members(group);
                 continue;
             }

@@ -2,6 +2,7 @@
 //! tests and every other program go through it.
 
 mod branches;
+mod description;
 pub(crate) mod events;
 mod expectation_text;
 mod expectations;
@@ -41,8 +42,7 @@ use replicarium_engine::check::{Ledger, Metrics, Violation};
 use replicarium_engine::replication::Epoch;
 use replicarium_engine::sim::{FileId, GroupId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::{
-    Command, CommandError, ConsensusView, Event, EventKind, MAIN_GROUP, MessageView, SpreadView, View, World,
-    WorldSettings,
+    Command, CommandError, ConsensusView, Event, EventKind, MAIN_GROUP, MessageView, View, World, WorldSettings,
 };
 use replicarium_scenario::{Expectation, Scenario, TimedCommand};
 pub use run::{Run, StoredError};
@@ -294,12 +294,6 @@ impl Session {
         self.world.consensus_view()
     }
 
-    /// How a file is spread over the servers; none if its protocol has a leader.
-    #[must_use]
-    pub fn spread(&self, file: FileId) -> Option<SpreadView> {
-        self.world.spread(file)
-    }
-
     /// All values that a read returned, if there were several.
     #[must_use]
     pub fn siblings(&self, operation: OperationId) -> Vec<replicarium_engine::replication::Copy> {
@@ -403,7 +397,7 @@ impl Session {
     pub(crate) fn appointment(&self, kind: &EventKind) -> Option<(GroupId, Epoch)> {
         match *kind {
             EventKind::Promoted { group, epoch, .. } => Some((group, epoch)),
-            EventKind::BecamePrimary { group, epoch, .. } if self.world.elects_leader(group) => Some((group, epoch)),
+            EventKind::BecamePrimary { group, epoch, .. } if !self.world.is_appointed(group) => Some((group, epoch)),
             _ => None,
         }
     }

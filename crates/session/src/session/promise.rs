@@ -2,7 +2,7 @@
 
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::client::ReadTarget;
-use replicarium_engine::replication::{Consistency, Contract, DecidedBy, ReadsAnywhere, ReadsForward};
+use replicarium_engine::replication::{Consistency, Contract, ReadsAnywhere, ReadsForward};
 use replicarium_engine::sim::GroupId;
 use replicarium_engine::world::{Command, Event, EventKind, ReadFrom};
 
@@ -40,12 +40,13 @@ impl Session {
             return Some("at all, only eventual consistency");
         }
         // Without a leader, every server that is asked consults the others.
-        let reads_replicas = !contract.is_leaderless() && self.reads_from_replicas(file);
+        let has_quorums = self.world.description(group).quorums().is_some();
+        let reads_replicas = !has_quorums && self.reads_from_replicas(file);
         if reads_replicas && promises.reads_anywhere == ReadsAnywhere::Unpromised {
             return Some("for reads from replicas");
         }
         let survives_failover = consistency == Consistency::Linearizable;
-        let is_managed = contract.members != DecidedBy::Protocol;
+        let is_managed = self.world.description(group).roles().is_none_or(|roles| roles.is_appointed);
         let mut incidents = self.events().incidents().iter().filter(|event| event.at >= self.start());
         let is_election = |event: &Event| matches!(event.kind, EventKind::ElectionStarted { group: of, .. } | EventKind::BecameCandidate { group: of, .. } if of == group);
         if !survives_failover && incidents.clone().any(is_election) {
@@ -73,7 +74,7 @@ impl Session {
             _ => None,
         });
         let is_retry = |event: Event| matches!(event.kind, EventKind::OperationRetried { file: of, .. } if self.file_name(of) == file);
-        if after_fault.is_none() && contract.is_leaderless() && self.events().iter().any(is_retry) {
+        if after_fault.is_none() && has_quorums && self.events().iter().any(is_retry) {
             return Some("for writes that are retried through another server");
         }
         after_fault.or_else(|| self.repeats_writes(file).then_some("for writes that are retried without a request ID"))

@@ -66,7 +66,7 @@ impl Setbacks {
             // It was logged under another policy, or nobody knows under which.
             return None;
         }
-        if state.contract.is_leaderless() {
+        if world.description(told.group).quorums().is_some() {
             return self.fault_of_quorum(world, state, told);
         }
         let terms = state.contract.promises.acks;

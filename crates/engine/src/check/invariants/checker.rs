@@ -117,7 +117,7 @@ impl Checker {
             EventKind::EntryOnDisk { server, group, index, .. } => self.on_disk(world, event, *server, *group, *index),
             EventKind::UpdateOnDisk { server, group, file, index, .. } => {
                 self.on_disk(world, event, *server, *group, *index);
-                if self.groups.get(group).is_some_and(|state| state.contract.is_leaderless()) {
+                if world.description(*group).quorums().is_some() {
                     // It may have taken the place of a write that is still needed.
                     self.check_kept(world, event, *group, *file);
                 }
@@ -221,6 +221,9 @@ impl Checker {
                 if let Some(group) = world.group_of(*file) {
                     self.group(world, group).durability.on_rot(id, *server, *file);
                     self.check_kept(world, event, group, *file);
+                    let state = self.group(world, group);
+                    let hosts: Vec<ServerId> = state.logs.keys().copied().collect();
+                    state.durability.give_up_unpromised(world, group, *file, &hosts);
                 }
             }
             EventKind::RotRepaired { file, .. } => {

@@ -278,6 +278,18 @@ impl Durability {
         logged < self.void_before
     }
 
+    /// Corruption beyond the promise ends it for good, even if a later write takes the place of the corrupt copies.
+    pub fn give_up_unpromised(&mut self, world: &impl Oracle, group: GroupId, file: FileId, hosts: &[ServerId]) {
+        let is_gone = |revision, kept: &AcknowledgedWrite| {
+            !self.holds(world, group, file, kept) && !world.have_together(hosts.iter().copied(), group, file, revision)
+        };
+        let gone: Vec<Revision> =
+            self.of(file).filter(|(revision, kept)| is_gone(*revision, kept)).map(|(revision, _)| revision).collect();
+        for revision in gone {
+            self.give_up(file, revision);
+        }
+    }
+
     /// Tells nothing more of this write.
     pub fn give_up(&mut self, file: FileId, revision: Revision) {
         if let Some(kept) = self.writes.get_mut(&(file, revision)) {

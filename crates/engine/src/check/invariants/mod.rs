@@ -20,7 +20,7 @@ use core::fmt;
 pub use checker::{Checker, VIOLATIONS_LIMIT};
 pub use converged::check_converged;
 
-use crate::replication::{Contract, DecidedBy, Keeps, ReadsAnywhere, ReadsForward};
+use crate::replication::{Contract, Keeps, ReadsAnywhere, ReadsForward};
 use crate::sim::{EventId, Time};
 
 /// Something that must hold.
@@ -151,13 +151,13 @@ impl Invariant {
             Self::CorruptIsNotServed => promises.corrupt_unserved,
             Self::ReadsNeverGoBack => promises.reads != ReadsForward::Never,
             // Where nobody leads, nobody is replaced.
-            Self::OnePrimaryPerEpoch => contract.members != DecidedBy::Nobody,
-            Self::LeasesHold => contract.members != DecidedBy::Nobody && promises.reads == ReadsForward::UnderLease,
+            Self::OnePrimaryPerEpoch => contract.roles().is_some(),
+            Self::LeasesHold => contract.roles().is_some() && promises.reads == ReadsForward::UnderLease,
             // Members that decide by themselves don't ask by which rules the coordinator handles failures.
-            Self::PromotedForACause => contract.members == DecidedBy::Manager,
+            Self::PromotedForACause => contract.roles().is_some_and(|roles| roles.is_appointed),
             // These stay checked when a safety rule is switched off, to show what the rule is for.
             Self::LeaderAppendOnly | Self::LogMatching | Self::LeaderCompleteness | Self::StateMachineSafety => {
-                contract.members == DecidedBy::Protocol
+                contract.roles().is_some_and(|roles| !roles.is_appointed)
             }
             // Two primaries may write into one log, and nobody knows what comes out.
             Self::ReplicasConverge => promises.acks.is_fenced && promises.reads_anywhere != ReadsAnywhere::MayStayStale,

@@ -12,7 +12,7 @@ use super::repair::RepairGatherer;
 use crate::check::{ByteCounts, Oracle};
 use crate::event::{Event, EventKind, OperationKind};
 use crate::replication::{Copy, Version};
-use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Time};
+use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, SharedMap, Time};
 
 /// Measures one run. A clone shares what both know.
 #[derive(Clone, Debug)]
@@ -22,8 +22,10 @@ pub struct Meter {
     writes: Arc<Gatherer>,
     reads: Arc<Gatherer>,
     calls: Arc<Gatherer>,
-    /// The last version that was acknowledged when a read began.
-    floors: Arc<BTreeMap<OperationId, Version>>,
+    /// The last version that was acknowledged when a read began, and whether the file was deleted then.
+    floors: Arc<BTreeMap<OperationId, (Version, bool)>>,
+    /// The stale reads, each with the acknowledged version that it missed.
+    stale: SharedMap<OperationId, Version>,
     stale_reads: u64,
     corrupt_reads: u64,
     messages_sent: u64,
@@ -55,6 +57,7 @@ impl Meter {
             reads: Arc::default(),
             calls: Arc::default(),
             floors: Arc::default(),
+            stale: SharedMap::default(),
             stale_reads: 0,
             corrupt_reads: 0,
             messages_sent: 0,
@@ -133,7 +136,7 @@ impl Meter {
                 self.gatherer(*kind).on_started(at, *client, *operation);
                 let acknowledged = world.frontier(*file).iter().map(|revision| revision.version);
                 if let Some(floor) = acknowledged.min().filter(|_| *kind == OperationKind::Read) {
-                    Arc::make_mut(&mut self.floors).insert(*operation, floor);
+                    Arc::make_mut(&mut self.floors).insert(*operation, (floor, world.may_be_absent(*file)));
                 }
             }
             EventKind::OperationRetried { operation, .. } => Arc::make_mut(&mut self.writes).on_retried(*operation),
@@ -143,8 +146,10 @@ impl Meter {
                     Arc::make_mut(&mut self.failovers).on_acknowledged(at, group);
                 }
             }
-            EventKind::OperationFound { operation, client, corrupt, .. } => {
-                self.on_found(world, at, *client, *operation, *corrupt);
+            EventKind::OperationFound { operation, client, file, version, corrupt } => {
+                self.gatherer(OperationKind::Read).on_ended(at, *client, *operation, Ending::Ok);
+                self.corrupt_reads += u64::from(*corrupt);
+                self.judge_read(world, *operation, *file, version.is_none());
             }
             EventKind::OperationServed { operation, client, .. } => {
                 self.gatherer(OperationKind::Call).on_ended(at, *client, *operation, Ending::Ok);
@@ -202,12 +207,19 @@ impl Meter {
         }
     }
 
-    fn on_found(&mut self, world: &impl Oracle, at: Time, client: NodeId, operation: OperationId, corrupt: bool) {
-        self.gatherer(OperationKind::Read).on_ended(at, client, operation, Ending::Ok);
-        self.corrupt_reads += u64::from(corrupt);
-        let floor = self.forget_floor(operation);
-        let is_stale = floor.is_some_and(|floor| world.version_found(operation).is_some_and(|found| found < floor));
-        self.stale_reads += u64::from(is_stale);
+    fn judge_read(&mut self, world: &impl Oracle, operation: OperationId, file: FileId, is_absent: bool) {
+        let Some((floor, was_deleted)) = self.forget_floor(operation) else { return };
+        let is_rightly_absent = is_absent && (was_deleted || world.may_be_absent(file));
+        if !is_rightly_absent && world.version_found(operation).is_some_and(|found| found < floor) {
+            self.stale.insert(operation, floor);
+            self.stale_reads += 1;
+        }
+    }
+
+    /// The acknowledged version that a read missed, if it was stale.
+    #[must_use]
+    pub fn missed_by(&self, read: OperationId) -> Option<Version> {
+        self.stale.get(&read).copied()
     }
 
     fn on_failed(&mut self, at: Time, client: NodeId, operation: OperationId, kind: OperationKind, ending: Ending) {
@@ -215,7 +227,7 @@ impl Meter {
         self.forget_floor(operation);
     }
 
-    fn forget_floor(&mut self, operation: OperationId) -> Option<Version> {
+    fn forget_floor(&mut self, operation: OperationId) -> Option<(Version, bool)> {
         if self.floors.contains_key(&operation) { Arc::make_mut(&mut self.floors).remove(&operation) } else { None }
     }
 

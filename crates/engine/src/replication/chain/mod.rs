@@ -60,9 +60,9 @@ use head::Head;
 use super::log_disk::{LogDisk, LogRecord};
 use super::mutation::{Mutation, broken};
 use super::{
-    AckTerms, AfterSync, Answer, AskedChange, ControlPolicy, Directive, Epoch, FileMap, Identity, Keeps, MemberReport,
-    Membership, Note, Out, Position, Promises, Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Store, Timing,
-    Update,
+    AckTerms, AfterSync, Answer, AskedChange, ControlPolicy, Description, Directive, Epoch, FileMap, Identity, Keeps,
+    Layout, MemberReport, Membership, Note, Out, Position, Promises, Protocol, ReadsAnywhere, ReadsForward, Request,
+    Roles, Scrubber, Store, Timing, Update,
 };
 use crate::replication::rot_repair::RotRepair as _;
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Span, Time};
@@ -224,6 +224,10 @@ impl Protocol for Chain {
 
     fn title((): ()) -> &'static str {
         "chain replication"
+    }
+
+    fn description(_: &Settings) -> Description {
+        Description::new(Layout::Line).with_roles(Roles::PRIMARY.led_by("head"))
     }
 
     fn promises(control: &ControlPolicy, settings: &Settings) -> Promises {

@@ -1,7 +1,7 @@
 //! What those who watch may see of a member of a chain.
 
 use super::{Chain, Message};
-use crate::replication::{FileMap, Observed, Position, Rank, Station, Version, Waiting};
+use crate::replication::{FileMap, Inquiry, Observed, Position, Rank, Station, Version, Wait, Waiting};
 use crate::sim::{FileId, ServerId, Time};
 
 impl Observed for Chain {
@@ -38,6 +38,17 @@ impl Observed for Chain {
 
     fn waiting(&self) -> Option<Waiting> {
         self.on_its_way()
+    }
+
+    fn wait(&self, now: Time, inquiry: Inquiry) -> Option<Wait> {
+        if inquiry.is_write {
+            return self.on_its_way().map(Wait::from);
+        }
+        let is_reader = self.route.reader == Some(self.identity.server);
+        if is_reader && self.identity.control.read_lease.is_some() && now >= self.lease_until {
+            return Some(Wait::Rule("serve reads without a current read lease from the coordinator"));
+        }
+        self.holds_back(inquiry.file).then_some(Wait::Rule("serve a version before the whole chain has confirmed it"))
     }
 
     fn answers_reads(&self, now: Time) -> bool {

@@ -38,8 +38,8 @@ use self::code::Code;
 use self::read::{Read, Reader};
 use self::write::Write;
 use super::{
-    AfterSync, Answer, ControlPolicy, FileMap, Identity, Note, Observed, Out, Promises, Protocol, Redundancy, Request,
-    RequestId, Scrubber, Startup, Stored as _,
+    AfterSync, Answer, ControlPolicy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out, Promises,
+    Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Wait,
 };
 use crate::sim::{Content, Durable as _, FileId, NodeId, OperationId, ServerId, SharedMap, Span, Stream, Time};
 
@@ -144,6 +144,11 @@ impl Erasure {
         }
     }
 
+    /// The servers of the shards for which `has_replied` is false.
+    fn silent(&self, has_replied: impl Fn(u8) -> bool) -> Vec<ServerId> {
+        self.indices().filter(|index| !has_replied(*index)).map(|index| self.members[usize::from(index)]).collect()
+    }
+
     fn resend_after(&self) -> Span {
         Span::from_micros(self.settings.request_timeout.as_micros().div_ceil(SENDINGS))
     }
@@ -178,8 +183,15 @@ impl Protocol for Erasure {
         settings.rows(control)
     }
 
+    fn description(settings: &Settings) -> Description {
+        let needed = settings.data_shards;
+        Description::new(Layout::Row)
+            .with_quorums(settings.shards(), needed, settings.write_quorum())
+            .with_shards(needed)
+    }
+
     fn redundancy(settings: &Settings) -> Redundancy {
-        Redundancy::Shards { data: settings.data_shards, parity: settings.parity_shards }
+        Self::description(settings).redundancy()
     }
 
     fn members_needed(settings: &Settings) -> usize {
@@ -305,6 +317,15 @@ impl Protocol for Erasure {
 impl Observed for Erasure {
     fn file_map(&self) -> Option<&FileMap> {
         Some(&self.store.committed)
+    }
+
+    fn wait(&self, _: Time, inquiry: Inquiry) -> Option<Wait> {
+        let operation = inquiry.operation?;
+        let is_its_read = |read: &&Read| matches!(read.reader, Reader::Client(_, of) if of == operation);
+        let read = self.reads.values().find(is_its_read).map(|read| self.wait_of_read(read));
+        read.or_else(|| {
+            self.writes.iter().find(|write| write.operation() == operation).map(|write| self.wait_of_write(write))
+        })
     }
 
     fn lines(&self) -> Vec<(&'static str, String)> {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::shards::{Shards, Stripe};
 use super::{Ask, Erasure, Fact, Reply, Timer};
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Answer, Copy, Note, Out, RequestId};
+use crate::replication::{Answer, Copy, Note, Out, RequestId, Wait};
 use crate::sim::{Content, FileId, NodeId, OperationId, ServerId};
 
 /// Who gets the file.
@@ -190,10 +190,21 @@ impl Erasure {
         out.answer(client, operation, Answer::Found(whole));
     }
 
+    pub(super) fn wait_of_read(&self, read: &Read) -> Wait {
+        let newest = read.replies.values().map(|(_, shards)| shards.committed_round()).max().unwrap_or(0);
+        let (has, needed) = (self.usable(read, newest).count(), self.settings.data_shards);
+        if read.write_back.is_some() || has >= needed {
+            return Wait::Rule("return a version before enough servers have committed it");
+        }
+        let missing = self.silent(|index| read.replies.contains_key(&index) || !read.asked.contains(&index));
+        Wait::Replies { one: "intact shard", many: "intact shards", has, needed, missing }
+    }
+
     /// The client gets no refusal, since it may be getting the file from another coordinator.
     pub(super) fn give_up_read(&mut self, request: RequestId, out: &mut Out<Self>) {
         let Some(read) = self.reads.remove(&request) else { return };
         let Reader::Client(client, operation) = read.reader else { return self.finish_rebuild(read.file, None, out) };
+        out.note(Note::GaveUp { operation, wait: self.wait_of_read(&read) });
         let newest = read.replies.values().map(|(_, shards)| shards.committed_round()).max().unwrap_or(0);
         let (found, needed) = (self.usable(&read, newest).count(), self.settings.data_shards);
         if found < needed {

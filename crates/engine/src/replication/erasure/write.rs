@@ -6,9 +6,9 @@ use std::sync::Arc;
 use super::shards::{Ballot, Stripe};
 use super::{Ask, Erasure, Fact, Reply, Timer};
 use crate::replication::{
-    Answer, Change, Copy, Epoch, Note, Out, Position, RequestId, Revision, Update, Version, WriteId,
+    Answer, Change, Copy, Epoch, Note, Out, Position, RequestId, Revision, Update, Version, Wait, WriteId,
 };
-use crate::sim::{Content, FileId, NodeId, ServerId};
+use crate::sim::{Content, FileId, NodeId, OperationId, ServerId};
 
 #[derive(Clone, Debug)]
 enum Phase {
@@ -45,7 +45,22 @@ pub(super) struct Write {
     update: Option<Update>,
 }
 
+impl Write {
+    pub(super) const fn operation(&self) -> OperationId {
+        self.id.operation
+    }
+}
+
 impl Erasure {
+    pub(super) fn wait_of_write(&self, write: &Write) -> Wait {
+        let (has, needed) = (write.replies.len(), self.settings.write_quorum());
+        match write.phase {
+            Phase::Queued | Phase::BackingOff => Wait::Rule("get ahead of another write of the same file"),
+            _ if has < needed => Wait::replies(has, needed, self.silent(|index| write.replies.contains_key(&index))),
+            _ => Wait::Rule("commit before the slower servers have had time to store their shards"),
+        }
+    }
+
     pub(super) fn begin_write(
         &mut self,
         client: NodeId,
@@ -242,7 +257,9 @@ impl Erasure {
 
     pub(super) fn give_up_write(&mut self, first_request: RequestId, out: &mut Out<Self>) {
         let Some(place) = self.writes.iter().position(|write| write.first_request == first_request) else { return };
-        let Write { client, file, id, phase, replies, update, .. } = self.writes.remove(place);
+        let write = self.writes.remove(place);
+        out.note(Note::GaveUp { operation: write.operation(), wait: self.wait_of_write(&write) });
+        let Write { client, file, id, phase, replies, update, .. } = write;
         let needed = self.settings.write_quorum();
         if !matches!(phase, Phase::Queued | Phase::BackingOff) && replies.len() < needed {
             out.fact(Fact::TooFewServers { file, replies: replies.len(), needed });

@@ -2,7 +2,7 @@
 
 use super::peer::Peer;
 use super::{Message, PrimaryReplica};
-use crate::replication::{FileMap, Observed, Position, Rank, Version, Waiting};
+use crate::replication::{FileMap, Inquiry, Observed, Position, Rank, Version, Wait, Waiting};
 use crate::sim::{FileId, ServerId, Time};
 
 impl Observed for PrimaryReplica {
@@ -28,6 +28,25 @@ impl Observed for PrimaryReplica {
 
     fn waiting(&self) -> Option<Waiting> {
         self.waiting()
+    }
+
+    fn wait(&self, now: Time, inquiry: Inquiry) -> Option<Wait> {
+        if inquiry.is_write {
+            let waiting = self.waiting()?;
+            let has_too_few = waiting.acks + waiting.missing.len() < waiting.acks_needed
+                && self.leadership.as_ref()?.peers.len() < waiting.acks_needed;
+            return Some(if has_too_few {
+                Wait::Rule("collect more acks than the file has replicas")
+            } else {
+                waiting.into()
+            });
+        }
+        let rule = if self.identity.control.read_lease.is_some() && now >= self.lease_until {
+            "serve reads without a current read lease from the coordinator"
+        } else {
+            "serve reads before enough replicas have the updates from earlier epochs"
+        };
+        (self.is_primary() && !self.may_answer_reads(now)).then_some(Wait::Rule(rule))
     }
 
     fn answers_reads(&self, now: Time) -> bool {

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use super::siblings::{Clock, Siblings};
-use super::{Conflicts, Fact, Message, Quorum, Timer};
+use super::{Conflicts, Fact, Message, Quorum, Settings, Timer};
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Answer, Note, Out, RequestId, Update, VersionVector};
+use crate::replication::{Answer, Note, Out, RequestId, Update, VersionVector, Wait};
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Time};
 
 /// An operation under way.
@@ -34,6 +34,17 @@ impl Coordination {
             Some(_) => Message::Put { request, owner, file, value: Arc::clone(&self.value) },
             None => Message::Get { request, owner, file },
         }
+    }
+
+    /// What it still needs, if it is this operation and has no quorum.
+    pub(super) fn wait_for(&self, operation: OperationId, settings: &Settings) -> Option<Wait> {
+        let (has, missing) = (self.replies.len(), self.silent.clone());
+        let wait = match self.update {
+            Some(_) => Wait::acks(has, settings.write_quorum, missing),
+            None if has < settings.read_quorum => Wait::replies(has, settings.read_quorum, missing),
+            None => Wait::Rule("answer without an intact copy of the newest version"),
+        };
+        (self.operation == operation && !self.is_answered).then_some(wait)
     }
 
     fn quorum(&self) -> Note {
@@ -202,6 +213,9 @@ impl Quorum {
 
     pub(super) fn on_timeout(&mut self, request: RequestId, out: &mut Out<Self>) {
         let Some(coordination) = self.coordinations.remove(&request) else { return };
+        if let Some(wait) = coordination.wait_for(coordination.operation, &self.settings) {
+            out.note(Note::GaveUp { operation: coordination.operation, wait });
+        }
         let Coordination { client, operation, file, update, value, silent, replies, is_answered, .. } = coordination;
         if !is_answered {
             let needed = if update.is_some() { self.settings.write_quorum } else { self.settings.read_quorum };

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::siblings::Siblings;
-use crate::replication::{FileMap, Held, Stored};
+use crate::replication::{FileMap, Held, Stored, Version, VersionVector};
 use crate::sim::{Durable, FileId, ServerId, SharedMap};
 
 /// What a server has of one file.
@@ -66,6 +66,11 @@ impl Stored for Entries {
 
     fn held(&self, file: FileId) -> Held<'_> {
         Held::Siblings(self.all.get(&file).map_or(&[], |entry| entry.siblings.copies()))
+    }
+
+    fn vector(&self, file: FileId, version: Version) -> Option<&VersionVector> {
+        let (_, clock) = self.all.get(&file)?.siblings.iter().find(|(copy, _)| copy.version == version)?;
+        Some(&clock.vector)
     }
 
     fn rot(&mut self, file: FileId, bit: u64) -> bool {

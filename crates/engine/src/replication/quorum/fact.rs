@@ -101,6 +101,14 @@ impl Describe for Fact {
         }
     }
 
+    fn discards(&self) -> Option<Version> {
+        if let Self::WriteDropped { loser, .. } = self { Some(*loser) } else { None }
+    }
+
+    fn forgets_deletion(&self) -> bool {
+        matches!(self, Self::TombstoneExpired { .. })
+    }
+
     fn file(&self) -> Option<FileId> {
         self.clone().file_mut().copied()
     }

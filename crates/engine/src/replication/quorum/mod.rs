@@ -31,8 +31,8 @@ pub use siblings::Siblings;
 
 use self::coordinator::Coordination;
 use super::{
-    AfterSync, Answer, ControlPolicy, FileMap, Identity, Note, Observed, Out, Promises, Protocol, Redundancy, Request,
-    RequestId, Scrubber, Startup, Stored as _, WriteContext, WriteOrder, counted,
+    AfterSync, Answer, ControlPolicy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out, Promises,
+    Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Wait, WriteContext, WriteOrder, counted,
 };
 use crate::sim::{Durable as _, FileId, NodeId, OperationId, ServerId, Span, Time};
 use crate::text::listed;
@@ -160,12 +160,13 @@ impl Protocol for Quorum {
         }
     }
 
+    fn description(settings: &Settings) -> Description {
+        let Settings { replication_factor, read_quorum, write_quorum, .. } = *settings;
+        Description::new(Layout::Column).with_quorums(replication_factor, read_quorum, write_quorum)
+    }
+
     fn redundancy(settings: &Settings) -> Redundancy {
-        Redundancy::Quorums {
-            replicas: settings.replication_factor,
-            read: settings.read_quorum,
-            write: settings.write_quorum,
-        }
+        Self::description(settings).redundancy()
     }
 
     fn uses_fallbacks(settings: &Settings) -> bool {
@@ -310,6 +311,13 @@ impl Protocol for Quorum {
 impl Observed for Quorum {
     fn file_map(&self) -> Option<&FileMap> {
         Some(&self.entries.newest)
+    }
+
+    fn wait(&self, _: Time, inquiry: Inquiry) -> Option<Wait> {
+        self.coordinations
+            .values()
+            .rev()
+            .find_map(|coordination| coordination.wait_for(inquiry.operation?, &self.settings))
     }
 
     fn hints(&self, file: FileId) -> &[ServerId] {

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use super::leadership::{Caller, Leadership, PendingRead, PendingWrite};
 use super::log::Seen;
 use super::{Fact, Operation, Raft, RaftOut, ReadMode, Round};
-use crate::replication::{Answer, Change, ConsensusLog as _, Note, Request, Update, WriteId};
+use crate::replication::{
+    Answer, Change, ConsensusLog as _, Inquiry, Note, Observed as _, Request, Update, Wait, WriteId,
+};
 use crate::sim::{FileId, NodeId, Span, Time};
 
 /// The lease lasts this share of the minimum election timeout, in percent. The rest allows for clock drift.
@@ -113,6 +115,36 @@ impl Raft {
             }
             self.leadership_mut().and_then(|leadership| leadership.reads.pop_front());
             self.read_applied(read.caller, read.file, out);
+        }
+    }
+
+    /// What keeps the leader from answering a request.
+    pub(super) fn wait_for(&self, inquiry: Inquiry) -> Option<Wait> {
+        let leadership = self.leadership()?;
+        let is_asked = |operation| inquiry.operation == Some(operation);
+        if inquiry.is_write {
+            let write = leadership.writes.iter().find(|write| is_asked(write.update.write.operation))?;
+            let waiting = self.waiting().filter(|waiting| waiting.acks < waiting.acks_needed);
+            return Some(match waiting {
+                None if write.update.position.epoch < self.term => {
+                    Wait::Rule("commit an entry from an earlier term before one from its own term")
+                }
+                None => Wait::Rule("commit an entry before its own disk has it"),
+                Some(waiting) => waiting.into(),
+            });
+        }
+        if !self.has_committed_in_term() {
+            return Some(Wait::Rule("serve reads before it has committed an entry of its own term"));
+        }
+        let is_pending = leadership.reads.iter().any(|read| is_asked(read.caller.1));
+        is_pending.then_some(Wait::Rule("answer a read before a majority has confirmed its leadership"))
+    }
+
+    /// A leader that steps down leaves its pending writes undecided.
+    pub(super) fn give_up_writes(&self, out: &mut RaftOut) {
+        for PendingWrite { update, .. } in self.leadership().into_iter().flat_map(|leadership| &leadership.writes) {
+            let wait = Wait::Rule("commit the write before it stepped down");
+            out.note(Note::GaveUp { operation: update.write.operation, wait });
         }
     }
 

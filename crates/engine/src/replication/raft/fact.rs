@@ -71,6 +71,9 @@ impl Describe for Fact {
                 let vote = if *is_pre_vote { "pre-vote" } else { "vote" };
                 format!("receives a {vote} from {voter} and has {votes} of the {needed} it needs")
             }
+            Self::ElectionTimedOut { term, votes, needed } if votes >= needed => {
+                format!("did not win term {term}: its own vote was not on disk in time")
+            }
             Self::ElectionTimedOut { term, votes, needed } => {
                 format!("did not win term {term}: it got {votes} of the {needed} votes it needed")
             }

@@ -152,6 +152,7 @@ impl Raft {
 
     /// Converts to follower, in this term or a later one. A running election timer is not reset.
     fn become_follower(&mut self, now: Time, term: Epoch, out: &mut RaftOut) {
+        self.give_up_writes(out);
         if let Role::Leader(leadership) = core::mem::replace(&mut self.role, Role::Follower) {
             out.note(Note::SteppedDown { epoch: self.term, newer: term });
             leadership.refuse_reads(out);

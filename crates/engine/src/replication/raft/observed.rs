@@ -2,7 +2,7 @@
 
 use super::{Entry, Message, Raft, Role, Rpc};
 use crate::replication::{
-    ConsensusLog, ConsensusRole, ConsensusState, FileMap, Observed, Position, Rank, Version, Waiting,
+    ConsensusLog, ConsensusRole, ConsensusState, FileMap, Inquiry, Observed, Position, Rank, Version, Wait, Waiting,
 };
 use crate::sim::{FileId, Time};
 
@@ -70,6 +70,10 @@ impl Observed for Raft {
             missing: missing.map(|voter| voter.server).collect(),
             window: self.settings().entries_per_append,
         })
+    }
+
+    fn wait(&self, _: Time, inquiry: Inquiry) -> Option<Wait> {
+        self.wait_for(inquiry)
     }
 
     fn answers_reads(&self, now: Time) -> bool {

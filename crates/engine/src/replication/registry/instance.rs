@@ -3,8 +3,8 @@
 use super::member::Member;
 use super::{Input, InstanceEffect, PeerMessage, Policy};
 use crate::replication::{
-    ConsensusLog, ConsensusState, Copy, Epoch, Files, FilesRef, Held, Incarnation, Observed, Position, Protocol, Rank,
-    Station, Version, Waiting,
+    ConsensusLog, ConsensusState, Copy, Epoch, Files, FilesRef, Held, Incarnation, Inquiry, Observed, Position,
+    Protocol, Rank, Station, Version, VersionVector, Wait, Waiting,
 };
 use crate::sim::{FileId, ServerId, Time};
 
@@ -218,6 +218,16 @@ impl Instance {
     #[must_use]
     pub fn waiting(&self) -> Option<Waiting> {
         with_member!(self, member => member.state().and_then(Observed::waiting))
+    }
+
+    /// Why it can't finish a request, while it runs; `now` is what the server's own clock shows.
+    pub(crate) fn wait(&self, now: Time, inquiry: Inquiry) -> Option<Wait> {
+        with_member!(self, member => member.state().and_then(|state| Observed::wait(state, now, inquiry)))
+    }
+
+    /// What the writer of a version on the disk had seen.
+    pub(crate) fn vector_on_disk(&self, file: FileId, version: Version) -> Option<&VersionVector> {
+        with_member!(self, member => member.vector_on_disk(file, version))
     }
 
     /// Whether it would answer a client's read as the primary; `now` is what the server's own clock shows.

@@ -8,7 +8,7 @@ use super::{Policy, PolicyChange, ProtocolKind};
 use crate::notation::{Table as _, Value};
 use crate::replication::offered::Offered;
 use crate::replication::{
-    Contract, DecidedBy, GroupPlacement, Promises, Protocol, Redundancy, Settings as _, WriteOrder,
+    Contract, DecidedBy, Description, GroupPlacement, Promises, Protocol, Redundancy, Settings as _, WriteOrder,
 };
 use crate::sim::Span;
 
@@ -147,8 +147,14 @@ macro_rules! kinds {
             /// How it spreads a file over servers under a policy.
             #[must_use]
             pub fn redundancy(self, policy: &Policy) -> Redundancy {
+                self.description(policy).redundancy()
+            }
+
+            /// How it keeps a file under a policy, what an operation needs, and what it calls things.
+            #[must_use]
+            pub fn description(self, policy: &Policy) -> Description {
                 match self {
-                    $($(#[$on])* Self::$name(_) => $name::redundancy(&policy.$field)),+
+                    $($(#[$on])* Self::$name(_) => $name::description(&policy.$field)),+
                 }
             }
 
@@ -300,6 +306,12 @@ impl ProtocolKind {
 }
 
 impl Policy {
+    /// How the protocol of the files describes itself.
+    #[must_use]
+    pub fn description(&self) -> Description {
+        self.files.description(self)
+    }
+
     /// The rules of files that are on several servers, as rows of a label and a value, for people.
     #[must_use]
     pub fn rows(&self) -> Vec<(&'static str, String)> {

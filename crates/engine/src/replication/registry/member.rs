@@ -4,7 +4,8 @@ use super::types::Registered;
 use super::{Input, InstanceEffect, Policy};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{
-    ConsensusLog, Effect, Epoch, FilesRef, Held, Identity, Incarnation, Out, Position, Stored as _,
+    ConsensusLog, Effect, Epoch, FilesRef, Held, Identity, Incarnation, Out, Position, Stored as _, Version,
+    VersionVector,
 };
 use crate::sim::{Durable as _, FileId, ServerId, Time, Volume};
 
@@ -142,6 +143,10 @@ impl<P: Registered> Member<P> {
 
     pub fn held_on_disk(&self, file: FileId) -> Held<'_> {
         self.volume.durable().held(file)
+    }
+
+    pub(super) fn vector_on_disk(&self, file: FileId, version: Version) -> Option<&VersionVector> {
+        self.volume.durable().vector(file, version)
     }
 
     pub(super) fn files(&self) -> Option<FilesRef<'_>> {

@@ -154,6 +154,24 @@ macro_rules! words {
                 }
             }
 
+            fn discards(&self) -> Option<crate::replication::Version> {
+                match self {
+                    $($(#[$on])* Self::$name(own) => own.discards()),+
+                }
+            }
+
+            fn forgets_deletion(&self) -> bool {
+                match self {
+                    $($(#[$on])* Self::$name(own) => own.forgets_deletion()),+
+                }
+            }
+
+            fn restores(&self) -> bool {
+                match self {
+                    $($(#[$on])* Self::$name(own) => own.restores()),+
+                }
+            }
+
             fn order(&self) -> Option<&[ServerId]> {
                 match self {
                     $($(#[$on])* Self::$name(own) => own.order()),+

@@ -1,0 +1,206 @@
+//! Claims: what a sentence says about one file, as data that a test can check against the world.
+
+use std::fmt;
+
+use super::{CopyHealth, Obstacle};
+use crate::replication::{Version, Wait, counted};
+use crate::sim::{EventId, NodeId, ServerId};
+use crate::text::listed;
+
+/// One fact about a file, its servers or an operation on it. "The data" is what was acknowledged last.
+///
+/// A claim that carries a server, a version or a count prints it, so no sentence can name one without claiming
+/// something about it. The others are worded by their [`Statement`](super::Statement).
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+#[allow(missing_docs, reason = "each variant's comment covers its fields")]
+pub enum Claim {
+    /// This version was acknowledged last, and so many acknowledged writes are concurrent with each other.
+    Acknowledged { version: Version, writes: usize },
+    /// Each of these servers has the data or its part of it, intact, on disk or in memory.
+    Holders(Vec<ServerId>),
+    /// The same, and no other server has any of it on disk.
+    OnlyHolders(Vec<ServerId>),
+    /// These servers have the data in memory, but not on disk.
+    InMemory(Vec<ServerId>),
+    /// These servers have the data on disk and don't run. So many of them are paused.
+    StoppedHolders { servers: Vec<ServerId>, paused: usize },
+    /// What these servers have of the file is in this state.
+    Copies { servers: Vec<ServerId>, health: CopyHealth },
+    /// This server does not have the data.
+    Lacks(ServerId),
+    /// This server has this version.
+    Has { server: ServerId, version: Version },
+    /// So many intact shards of the data are on disks, of so many that there should be.
+    Shards { left: usize, all: usize },
+    /// So many shards rebuild the file.
+    ShardsNeeded(usize),
+    /// A read waits for so many servers.
+    ReadNeeds(usize),
+    /// A read can use at most so many servers.
+    ReadReaches(usize),
+    /// A client can read the data from each of these servers.
+    Readers(Vec<ServerId>),
+    /// No client can reach any other running server that has the data.
+    OnlyInReach(ServerId),
+    /// No client gets the data from the server that is meant to answer.
+    Obstacle(Obstacle),
+    /// This version was acknowledged, and no server had it any more when another write replaced it.
+    Replaced(Version),
+    /// This version was acknowledged, but another one has a later timestamp.
+    Outranked { version: Version, winner: Version },
+    /// The disks no longer have the data, not even together.
+    Gone,
+    /// The data outlives the loss of any one disk.
+    SurvivesOneLoss,
+    /// A client can still read the data after any one server has stopped.
+    SurvivesOneFailure,
+    /// The loss of one particular disk would lose the data.
+    CouldLose,
+    /// The failure of one particular server would make the data unreadable.
+    CouldBlock,
+
+    /// This server is down, or paused.
+    Stopped { server: ServerId, is_paused: bool },
+    /// The link between these nodes is cut in at least one direction.
+    Cut(NodeId, NodeId),
+    /// The file's group has no working leader.
+    NoLeader,
+    /// A majority takes so many voters, and so many are running.
+    Voters { needed: usize, running: usize },
+    /// Too few voters have their disks to form a majority.
+    VotersLost,
+    /// Too few nodes of the coordinator run for it to decide anything.
+    CoordinatorDown,
+    /// The coordinator does not suspect the leader.
+    Undetected,
+    /// The coordinator waits for an operator.
+    WaitsForOperator,
+    /// This client has no working link to a running node of the coordinator.
+    CutFromCoordinator(NodeId),
+    /// This client sent its request to no server.
+    NothingSent(NodeId),
+    /// This client's last request did not arrive at this server.
+    NotDelivered { client: NodeId, server: ServerId },
+    /// This server received the request.
+    Received(ServerId),
+    /// This server sent the client an answer.
+    Answered(ServerId),
+    /// This server's own account of what held up the operation.
+    Waited { server: ServerId, wait: Wait },
+
+    /// This version was written.
+    Written(Version),
+    /// At this event, the write in question was on exactly these disks.
+    WasOnDisks { at: EventId, servers: Vec<ServerId> },
+    /// At this event, these servers had the write in question in memory, but no disk had it.
+    WasInMemory { at: EventId, servers: Vec<ServerId> },
+    /// At this event, these servers did not have the write in question.
+    Lacked { at: EventId, servers: Vec<ServerId> },
+    /// Each of these servers had the write in question, and lost it with the event beside it.
+    LostAt(Vec<(ServerId, EventId)>),
+    /// These servers supplied the answer to the operation that ended or reached its quorum at this event.
+    Sources { at: EventId, servers: Vec<ServerId> },
+}
+
+impl fmt::Display for Claim {
+    /// The claim's part of a sentence. The alternate form is in the past tense.
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let past = formatter.alternate();
+        let tense = |now, then| if past { then } else { now };
+        let is = tense("is", "was");
+        match self {
+            Self::Acknowledged { version, writes: 0 | 1 } | Self::Replaced(version) | Self::Written(version) => {
+                write!(formatter, "{version}")
+            }
+            Self::Acknowledged { writes, .. } => write!(formatter, "{writes} concurrent writes"),
+            Self::Holders(servers)
+            | Self::OnlyHolders(servers)
+            | Self::InMemory(servers)
+            | Self::Copies { servers, .. }
+            | Self::Readers(servers)
+            | Self::WasOnDisks { servers, .. }
+            | Self::WasInMemory { servers, .. }
+            | Self::Lacked { servers, .. }
+            | Self::Sources { servers, .. } => formatter.write_str(&named(servers)),
+            Self::LostAt(losses) => {
+                formatter.write_str(&named(&losses.iter().map(|(server, _)| *server).collect::<Vec<_>>()))
+            }
+            Self::StoppedHolders { servers, paused } => {
+                let state = match *paused {
+                    0 => "down",
+                    all if all == servers.len() => "paused",
+                    _ => "down or paused",
+                };
+                match servers.as_slice() {
+                    [one] => write!(formatter, "the disk of {one}, which is {state}"),
+                    more => write!(formatter, "the disks of {}, which are {state}", named(more)),
+                }
+            }
+            Self::Lacks(server) | Self::OnlyInReach(server) | Self::Received(server) | Self::Answered(server) => {
+                write!(formatter, "{server}")
+            }
+            Self::Has { server, version } => write!(formatter, "{server} has {version}"),
+            Self::Shards { left: 0, all } => write!(formatter, "none of its {all} shards"),
+            Self::Shards { left, all } => write!(formatter, "{left} of its {all} shards"),
+            Self::ShardsNeeded(count) | Self::ReadReaches(count) => write!(formatter, "{count}"),
+            Self::ReadNeeds(count) => write!(formatter, "a read needs {}", counted(*count as u64, "server")),
+            Self::Obstacle(Obstacle::NoQuorum(leader)) if past => {
+                write!(formatter, "the leader {leader} could not reach a majority")
+            }
+            Self::Obstacle(obstacle) => write!(formatter, "{obstacle}"),
+            Self::Outranked { version, winner } => write!(
+                formatter,
+                "{version} was acknowledged, but last-writer-wins keeps {winner}, which has a later timestamp"
+            ),
+            Self::Stopped { server, is_paused } => {
+                write!(formatter, "{server} {is} {}", if *is_paused { "paused" } else { "down" })
+            }
+            Self::Cut(first, second) => write!(formatter, "the link between {first} and {second} {is} cut"),
+            Self::Voters { needed, running } => {
+                let (needs, has) = (tense("needs", "needed"), tense("has", "had"));
+                write!(formatter, "a majority {needs} {needed} running voters and {has} {running}")
+            }
+            Self::CutFromCoordinator(client) => {
+                write!(formatter, "{client} {} reach the coordinator", tense("can't", "could not"))
+            }
+            Self::NothingSent(client) => {
+                write!(formatter, "{client} {} which server to ask", tense("does not know", "did not know"))
+            }
+            Self::NotDelivered { client, server } => {
+                write!(formatter, "the request from {client} {} reach {server}", tense("does not", "did not"))
+            }
+            Self::Waited { server, wait: Wait::Rule(rule) } => {
+                write!(formatter, "{server} {} {rule}", tense("can't", "could not"))
+            }
+            Self::Waited { server, wait: Wait::Replies { one, many, has, needed, missing } } => {
+                let (gets, needs) = (tense("gets", "got"), tense("needs", "needed"));
+                match (has, needed) {
+                    (0, _) => {
+                        write!(formatter, "{server} {needs} {needed} {} and {gets} none", plural(*needed, one, many))?
+                    }
+                    _ => write!(formatter, "{server} {needs} {needed} {many} and {gets} only {has}")?,
+                }
+                if missing.is_empty() { Ok(()) } else { write!(formatter, ", waiting for {}", listed(missing)) }
+            }
+            Self::Gone
+            | Self::SurvivesOneLoss
+            | Self::SurvivesOneFailure
+            | Self::CouldLose
+            | Self::CouldBlock
+            | Self::NoLeader
+            | Self::VotersLost
+            | Self::CoordinatorDown
+            | Self::Undetected
+            | Self::WaitsForOperator => Ok(()),
+        }
+    }
+}
+
+const fn plural(count: usize, one: &'static str, many: &'static str) -> &'static str {
+    if count == 1 { one } else { many }
+}
+
+fn named(servers: &[ServerId]) -> String {
+    if servers.is_empty() { "no server".to_owned() } else { listed(servers) }
+}

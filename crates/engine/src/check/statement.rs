@@ -1,0 +1,115 @@
+//! Sentences that are built from claims.
+
+use std::fmt;
+
+use super::Claim;
+
+/// Builds a [`Statement`] from claims, fixed words and other statements, in order.
+///
+/// A pair of words is the present and the past tense.
+#[macro_export]
+macro_rules! say {
+    ($($part:expr),* $(,)?) => {
+        $crate::check::Statement::default()$(.then($part))*
+    };
+}
+
+/// A clause or a few sentences about one file. Every server, version and count in it comes from a [`Claim`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Statement(Vec<Part>);
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Part {
+    Words(&'static str),
+    Tenses(&'static str, &'static str),
+    /// Text that the product only quotes: a file's name, or the sentence of an event.
+    Quote(String),
+    Claim(Claim),
+}
+
+/// What can be added to a [`Statement`].
+pub trait Phrase {
+    /// Adds it at the end.
+    fn add_to(self, statement: &mut Statement);
+}
+
+impl Statement {
+    /// A file's name, or the sentence of an event.
+    #[must_use]
+    pub fn quote(text: impl Into<String>) -> Self {
+        Self(vec![Part::Quote(text.into())])
+    }
+
+    /// The same statement, continued.
+    #[must_use]
+    pub fn then(mut self, phrase: impl Phrase) -> Self {
+        phrase.add_to(&mut self);
+        self
+    }
+
+    /// Clauses joined with commas, and with "and" before the last.
+    #[must_use]
+    pub fn joined(clauses: Vec<Self>) -> Self {
+        let last = clauses.len().saturating_sub(1);
+        let separator = |place| match place {
+            0 => "",
+            place if place == last => ", and ",
+            _ => ", ",
+        };
+        clauses.into_iter().enumerate().fold(say![], |all, (place, clause)| all.then(separator(place)).then(clause))
+    }
+
+    /// The same statement about an earlier moment.
+    #[must_use]
+    pub fn in_the_past(&self) -> String {
+        format!("{self:#}")
+    }
+
+    /// Its claims, in order.
+    pub fn claims(&self) -> impl Iterator<Item = &Claim> {
+        self.0.iter().filter_map(|part| if let Part::Claim(claim) = part { Some(claim) } else { None })
+    }
+}
+
+impl fmt::Display for Statement {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.iter().try_for_each(|part| match part {
+            Part::Tenses(_, past) if formatter.alternate() => formatter.write_str(past),
+            Part::Words(words) | Part::Tenses(words, _) => formatter.write_str(words),
+            Part::Quote(text) => formatter.write_str(text),
+            Part::Claim(claim) => claim.fmt(formatter),
+        })
+    }
+}
+
+impl Phrase for &'static str {
+    fn add_to(self, statement: &mut Statement) {
+        statement.0.push(Part::Words(self));
+    }
+}
+
+impl Phrase for (&'static str, &'static str) {
+    fn add_to(self, statement: &mut Statement) {
+        statement.0.push(Part::Tenses(self.0, self.1));
+    }
+}
+
+impl Phrase for Claim {
+    fn add_to(self, statement: &mut Statement) {
+        statement.0.push(Part::Claim(self));
+    }
+}
+
+impl Phrase for Statement {
+    fn add_to(mut self, statement: &mut Statement) {
+        statement.0.append(&mut self.0);
+    }
+}
+
+impl<P: Phrase> Phrase for Option<P> {
+    fn add_to(self, statement: &mut Statement) {
+        if let Some(phrase) = self {
+            phrase.add_to(statement);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+//! How a protocol describes itself. The ledger, the analyses and the views read this, and never ask which protocol it is.
+
+use super::{Contract, DecidedBy, Redundancy};
+use crate::sim::{FileId, OperationId, ServerId};
+
+/// How a protocol keeps a file, what an operation needs, and what it calls things.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Description {
+    layout: Layout,
+    roles: Option<Roles>,
+    quorums: Option<Quorums>,
+    servers: Option<usize>,
+    shards_needed: Option<usize>,
+}
+
+/// How a picture should arrange the servers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Layout {
+    /// One server beside all the others.
+    Fan,
+    /// Each server after the one that passes updates to it.
+    Line,
+    /// A circle of peers.
+    Ring,
+    /// A column of peers, with room to mark quorums.
+    Column,
+    /// A row, in the order of the shards.
+    Row,
+}
+
+/// The roles in a group that has a leader, in the protocol's own words.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Roles {
+    /// The server that takes writes.
+    pub leader: &'static str,
+    /// Any other server.
+    pub follower: &'static str,
+    /// The number that grows with each new leader.
+    pub epoch: &'static str,
+    /// Whether the coordinator chooses the leader. Otherwise the members elect it.
+    pub is_appointed: bool,
+}
+
+impl Roles {
+    /// A primary that the coordinator appoints, and its replicas.
+    pub const PRIMARY: Self = Self { leader: "primary", follower: "replica", epoch: "epoch", is_appointed: true };
+    /// An elected leader, and its followers.
+    pub const ELECTED: Self = Self { leader: "leader", follower: "follower", epoch: "term", is_appointed: false };
+
+    /// The same roles, with another word for the leader.
+    #[must_use]
+    pub const fn led_by(self, leader: &'static str) -> Self {
+        Self { leader, ..self }
+    }
+}
+
+/// How many servers an operation waits for, where any member coordinates it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Quorums {
+    /// For a read.
+    pub read: usize,
+    /// For a write.
+    pub write: usize,
+}
+
+impl Description {
+    /// Whole copies, on the servers that the file's placement names, and no leader.
+    #[must_use]
+    pub const fn new(layout: Layout) -> Self {
+        Self { layout, roles: None, quorums: None, servers: None, shards_needed: None }
+    }
+
+    /// The same with a leader.
+    #[must_use]
+    pub const fn with_roles(self, roles: Roles) -> Self {
+        Self { roles: Some(roles), ..self }
+    }
+
+    /// The same on so many servers of the ring, of which a read and a write each wait for some.
+    #[must_use]
+    pub const fn with_quorums(self, servers: usize, read: usize, write: usize) -> Self {
+        Self { servers: Some(servers), quorums: Some(Quorums { read, write }), ..self }
+    }
+
+    /// The same with one shard on each server, of which so many rebuild the file.
+    #[must_use]
+    pub const fn with_shards(self, needed: usize) -> Self {
+        Self { shards_needed: Some(needed), ..self }
+    }
+
+    /// The description of a protocol that gives none of its own.
+    pub(crate) const fn implied(decided_by: DecidedBy, redundancy: Redundancy) -> Self {
+        match (redundancy, decided_by) {
+            (Redundancy::Quorums { replicas, read, write }, _) => {
+                Self::new(Layout::Column).with_quorums(replicas, read, write)
+            }
+            (Redundancy::Shards { data, parity }, _) => {
+                Self::new(Layout::Row).with_quorums(data + parity, data, data).with_shards(data)
+            }
+            (Redundancy::Replicas, DecidedBy::Manager) => Self::new(Layout::Fan).with_roles(Roles::PRIMARY),
+            (Redundancy::Replicas, DecidedBy::Protocol) => Self::new(Layout::Ring).with_roles(Roles::ELECTED),
+            (Redundancy::Replicas, DecidedBy::Nobody) => Self::new(Layout::Fan),
+        }
+    }
+
+    /// The little that a contract says about its protocol.
+    pub(crate) fn of_contract(contract: &Contract) -> Self {
+        let write = contract.promises.acks.in_sync_min;
+        let quorums = contract.is_leaderless().then_some(Quorums { read: 1, write });
+        Self { quorums, ..Self::implied(contract.members, Redundancy::Replicas) }
+    }
+
+    /// The same for a file that asks for its own number of copies.
+    pub(crate) const fn on_servers(self, servers: usize) -> Self {
+        if self.servers.is_some() { Self { servers: Some(servers), ..self } } else { self }
+    }
+
+    /// How a picture should arrange the servers.
+    #[must_use]
+    pub const fn layout(self) -> Layout {
+        self.layout
+    }
+
+    /// The roles, if a server leads.
+    #[must_use]
+    pub const fn roles(self) -> Option<Roles> {
+        self.roles
+    }
+
+    /// What a read and a write wait for, if any member coordinates them.
+    #[must_use]
+    #[inline]
+    pub const fn quorums(self) -> Option<Quorums> {
+        // A build without such protocols then drops the code that handles them.
+        if Redundancy::HAS_LEADERLESS { self.quorums } else { None }
+    }
+
+    /// On how many servers of the ring a file lives, if the protocol decides that.
+    #[must_use]
+    pub const fn servers(self) -> Option<usize> {
+        self.servers
+    }
+
+    /// How many shards rebuild a file; none if each server has a whole copy.
+    #[must_use]
+    #[inline]
+    pub const fn shards_needed(self) -> Option<usize> {
+        if Redundancy::HAS_LEADERLESS { self.shards_needed } else { None }
+    }
+
+    /// How many servers must keep a write for it to survive.
+    #[must_use]
+    pub const fn holders_needed(self) -> usize {
+        if let Some(needed) = self.shards_needed() { needed } else { 1 }
+    }
+
+    /// The word for what one server has of a file.
+    #[must_use]
+    pub const fn piece(self) -> &'static str {
+        if self.shards_needed().is_some() { "shard" } else { "copy" }
+    }
+
+    /// The same description as a [`Redundancy`].
+    #[must_use]
+    pub const fn redundancy(self) -> Redundancy {
+        match (self.servers, self.quorums, self.shards_needed) {
+            (Some(all), _, Some(data)) => Redundancy::Shards { data, parity: all.saturating_sub(data) },
+            (Some(replicas), Some(Quorums { read, write }), None) => Redundancy::Quorums { replicas, read, write },
+            _ => Redundancy::Replicas,
+        }
+    }
+}
+
+/// The request that a server is asked about in [`Observed::wait`](super::Observed::wait).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Inquiry {
+    /// The operation; none for a read that nobody has sent.
+    pub operation: Option<OperationId>,
+    /// The file.
+    pub file: FileId,
+    /// Whether it is a write or a deletion.
+    pub is_write: bool,
+}
+
+/// A server's own account of why it can't finish an operation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Wait {
+    /// Too few servers have replied.
+    Replies {
+        /// What it counts, as in "ack".
+        one: &'static str,
+        /// The plural of that.
+        many: &'static str,
+        /// How many it has.
+        has: usize,
+        /// How many it needs.
+        needed: usize,
+        /// The servers that it still waits for.
+        missing: Vec<ServerId>,
+    },
+    /// A rule of the protocol stops it. The text continues "S1 can't", as in "serve reads without a lease".
+    Rule(&'static str),
+}
+
+impl Wait {
+    /// It has too few acks.
+    #[must_use]
+    pub const fn acks(has: usize, needed: usize, missing: Vec<ServerId>) -> Self {
+        Self::Replies { one: "ack", many: "acks", has, needed, missing }
+    }
+
+    /// It has too few replies.
+    #[must_use]
+    pub const fn replies(has: usize, needed: usize, missing: Vec<ServerId>) -> Self {
+        Self::Replies { one: "reply", many: "replies", has, needed, missing }
+    }
+}
+
+impl From<super::Waiting> for Wait {
+    fn from(waiting: super::Waiting) -> Self {
+        if waiting.acks < waiting.acks_needed {
+            Self::acks(waiting.acks, waiting.acks_needed, waiting.missing)
+        } else {
+            Self::Rule("acknowledge a write before its own disk has it")
+        }
+    }
+}

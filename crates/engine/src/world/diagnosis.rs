@@ -1,0 +1,175 @@
+//! Why an operation failed, or a group has no leader: what the servers report, and how far the request got.
+//!
+//! This is the mechanism. Which faults led to it is for an experiment to find out.
+
+use super::engine::World;
+use super::records::{Operation, Reply};
+use super::view::ServerStatus;
+use crate::check::{Claim, Obstacle, Oracle as _, Statement};
+use crate::client::{Outcome, Refusal};
+use crate::event::{MAIN_GROUP, OperationKind};
+use crate::replication::{Inquiry, Roles, Wait};
+use crate::say;
+use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
+
+impl World {
+    /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or too long ago.
+    #[must_use]
+    pub fn failure(&self, operation: OperationId) -> Option<&Statement> {
+        self.operations.get(operation)?.failure.as_deref()
+    }
+
+    /// Why the leader of a file can't serve it now, or why there is none, as a clause.
+    #[must_use]
+    pub fn outage(&self, file: FileId) -> Option<Statement> {
+        let group = self.catalogue.group(file)?;
+        self.missing_leader(group).or_else(|| {
+            let reader = self.reader(group).or(self.current_primary(group).map(|(leader, _)| leader))?;
+            self.wait_of(reader, group, Inquiry { operation: None, file, is_write: false }).map(|wait| say![wait])
+        })
+    }
+
+    pub(super) fn diagnose(&self, id: OperationId, operation: &Operation, outcome: &Outcome) -> Statement {
+        let group = self.catalogue.group(operation.file).unwrap_or(MAIN_GROUP);
+        let trail = &operation.trail;
+        let reported =
+            trail.wait.as_deref().map(|(server, wait)| Claim::Waited { server: *server, wait: wait.clone() });
+        if let Some((server, reply)) = trail.reply {
+            let role = self.description(group).roles().unwrap_or(Roles::PRIMARY).leader;
+            let (by, is) = (Claim::Answered(server), (" is", " was"));
+            match (outcome, reply, &reported) {
+                (Outcome::Refused(Refusal::DiskFull), ..) => return say!["the disk of ", by, is, " full"],
+                (Outcome::Refused(Refusal::Corrupt), _, None) => {
+                    return say![by, (" finds", " found"), " only corrupt data, and never serves that"];
+                }
+                (Outcome::Refused(Refusal::TooFewInSync), _, None) => {
+                    return say!["fewer servers ", ("are", "were"), " in sync than the policy requires"];
+                }
+                (_, Reply::SteppedDown, _) => return say![by, " stepped down before it logged the request"],
+                (_, Reply::Result, _) => return self.missed_answer(operation, server),
+                (_, Reply::NotLeader { redirects }, None) if operation.is_directed => {
+                    let redirect = redirects.then_some(say![" and ", ("redirects", "redirected"), " it"]);
+                    return say!["the client asked only ", by, ", which", is, " not the ", role, redirect];
+                }
+                _ => {}
+            }
+        }
+        let is_write = matches!(operation.kind, OperationKind::Write | OperationKind::Delete);
+        let inquiry = Inquiry { operation: Some(id), file: operation.file, is_write };
+        let waits = self.handler(operation).and_then(|server| self.wait_of(server, group, inquiry));
+        let needs_leader = is_write || operation.asks_primary || operation.kind == OperationKind::Call;
+        self.votes(group)
+            .and_then(|votes| votes.shortage().filter(|_| needs_leader))
+            .or_else(|| Some(self.with_coordinator_state(group, waits.or(reported)?)))
+            .or_else(|| self.missing_leader(group).filter(|_| needs_leader && !operation.is_directed))
+            .unwrap_or_else(|| self.last_attempt(group, operation))
+    }
+
+    /// The server that last received the request, unless it has stopped or restarted since.
+    fn handler(&self, operation: &Operation) -> Option<ServerId> {
+        let (id, incarnation) = operation.trail.received?;
+        self.servers.get(id).is_some_and(|server| server.is_up() && server.incarnation() == incarnation).then_some(id)
+    }
+
+    fn wait_of(&self, server: ServerId, group: GroupId, inquiry: Inquiry) -> Option<Claim> {
+        let now = self.servers.get(server).filter(|found| found.is_up())?.clock.reading(self.now);
+        Some(Claim::Waited { server, wait: self.servers.instance(server, group)?.wait(now, inquiry)? })
+    }
+
+    /// A leader that waits for replicas needs the coordinator to stop waiting for them.
+    fn with_coordinator_state(&self, group: GroupId, wait: Claim) -> Statement {
+        let is_for_replies = matches!(wait, Claim::Waited { wait: Wait::Replies { .. }, .. });
+        let is_stuck = is_for_replies && self.is_appointed(group) && !self.has_coordinator_majority();
+        say![wait, is_stuck.then(|| say![", and ", coordinator_down()])]
+    }
+
+    fn missed_answer(&self, operation: &Operation, server: ServerId) -> Statement {
+        let answer = say!["the answer from ", Claim::Answered(server), (" does", " did"), " not arrive in time"];
+        say![self.cut(server.into(), NodeId::Client(operation.client)).map(|cut| say![cut, ", so "]), answer]
+    }
+
+    /// What became of the last request that the client sent.
+    fn last_attempt(&self, group: GroupId, operation: &Operation) -> Statement {
+        let (client, trail) = (NodeId::Client(operation.client), &operation.trail);
+        let lookup = (self.is_appointed(group) && !operation.is_directed).then(|| self.missing_coordinator(operation));
+        let lookup = lookup.flatten().map(|why| say![", and ", why]);
+        let Some(server) = trail.asked else { return say![Claim::NothingSent(client), lookup] };
+        let is_leader = self.current_primary(group).is_some_and(|(leader, _)| leader == server);
+        let lookup = lookup.filter(|_| !is_leader);
+        if trail.received.is_none_or(|(received, _)| received != server) {
+            let obstacle = self.stopped(server).or_else(|| self.cut(client, server.into()));
+            return say![obstacle.map(|claim| say![claim, ", so "]), Claim::NotDelivered { client, server }, lookup];
+        }
+        let (gets, does) = ((" gets", " got"), ("does", "did"));
+        match trail.reply {
+            Some((by, Reply::NotLeader { .. })) if by == server => {
+                let refuses = say![Claim::Answered(server), (" turns", " turned"), " the request away"];
+                say![refuses, ", and no other server ", ("takes", "took"), " it in time", lookup]
+            }
+            _ if self.handler(operation).is_none() => {
+                say![
+                    Claim::Received(server),
+                    gets,
+                    " the request, but ",
+                    ("stops", "stopped"),
+                    " before answering",
+                    lookup
+                ]
+            }
+            _ => say![Claim::Received(server), gets, " the request, but ", does, " not finish it in time", lookup],
+        }
+    }
+
+    fn missing_coordinator(&self, operation: &Operation) -> Option<Statement> {
+        if !self.has_coordinator_majority() {
+            return Some(coordinator_down());
+        }
+        (!self.reaches_coordinator(operation.client))
+            .then(|| say![Claim::CutFromCoordinator(NodeId::Client(operation.client))])
+    }
+
+    fn stopped(&self, server: ServerId) -> Option<Claim> {
+        let status = self.servers.get(server)?.status();
+        (status != ServerStatus::Up).then_some(Claim::Stopped { server, is_paused: status == ServerStatus::Paused })
+    }
+
+    fn cut(&self, from: NodeId, to: NodeId) -> Option<Claim> {
+        self.network.is_cut(from, to).then_some(Claim::Cut(from, to))
+    }
+
+    /// Why a group that needs a leader has no working one.
+    fn missing_leader(&self, group: GroupId) -> Option<Statement> {
+        let (roles, status) = self.description(group).roles().zip(self.group_status(group))?;
+        if let Some(shortage) = self.votes(group).and_then(crate::check::Votes::shortage) {
+            return Some(shortage);
+        }
+        if let Some((leader, _)) = self.current_primary(group) {
+            let is_isolated = status.quorum.is_some() && !self.reaches_majority(leader, group);
+            return is_isolated.then(|| say![Claim::Obstacle(Obstacle::NoQuorum(leader))]);
+        }
+        let stopped = status.leader.and_then(|leader| self.stopped(leader));
+        let is_suspected =
+            |leader| self.coordinators.best_informed().is_some_and(|node| node.suspects().any(|one| one == leader));
+        let (has, role) = ((" has", " had"), roles.leader);
+        let why = if !roles.is_appointed {
+            say!["no candidate", has, " won the votes of a majority"]
+        } else if !self.has_coordinator_majority() {
+            say![coordinator_down(), " and ", ("can't", "could not"), " choose a new ", role]
+        } else if self.waits_for_operator(group) {
+            say![Claim::WaitsForOperator, "failover is manual and no operator", has, " promoted a server"]
+        } else if self.is_failover_deferred() && self.is_electing(group) {
+            say!["the coordinator ", ("waits", "waited"), " for a server that may have more acknowledged writes"]
+        } else if self.is_electing(group) {
+            say!["too few up-to-date servers ", ("have", "had"), " replied for the coordinator to choose a new ", role]
+        } else if stopped.is_some() && !status.leader.is_some_and(is_suspected) {
+            say![Claim::Undetected, "the coordinator's failure detector", has, " not noticed yet"]
+        } else {
+            say!["no server", has, " taken over as ", role, " yet"]
+        };
+        Some(say![Claim::NoLeader, stopped.map(|stopped| say!["the ", role, " ", stopped, ", and "]), why])
+    }
+}
+
+fn coordinator_down() -> Statement {
+    say![Claim::CoordinatorDown, "the coordinator ", ("is", "was"), " down"]
+}

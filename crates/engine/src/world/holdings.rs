@@ -1,0 +1,85 @@
+//! What each disk has of a file, compared with what was acknowledged.
+
+use std::collections::BTreeSet;
+
+use super::engine::World;
+use crate::check::{CopyHealth, Holding, Oracle as _, Share};
+use crate::replication::{Copy, Held, Revision, intact_shards};
+use crate::sim::{Content, FileId, GroupId, ServerId};
+
+impl World {
+    /// The members, and the other servers that have something of the file.
+    pub(super) fn holdings(&self, file: FileId, group: GroupId) -> Vec<Holding> {
+        let others =
+            self.servers.instances_of(group).filter(|(_, instance)| !instance.held_on_disk(file).all().is_empty());
+        let members =
+            self.group_status(group).map_or_else(|| self.fixed_members(group), |status| status.servers().collect());
+        let servers: BTreeSet<ServerId> = members.into_iter().chain(others.map(|(id, _)| id)).collect();
+        let held: Vec<Held<'_>> = servers.iter().map(|server| self.held_on_disk(*server, group, file)).collect();
+        // Shards count together only if they are of one version: the committed one of which the most are left.
+        let candidates = held.iter().filter(|one| one.shard().is_some()).flat_map(|one| one.committed());
+        let candidates = candidates.filter(|copy| self.has_acknowledged(file, Some(copy))).map(Copy::revision);
+        let decodable = candidates.max_by_key(|revision| (intact_shards(held.iter().copied(), *revision), *revision));
+        let holding = |(server, held): (ServerId, &Held<'_>)| {
+            let (health, share) = match (held.shard(), decodable) {
+                (Some((index, needed)), Some(revision)) if held.has_intact(revision) => {
+                    (CopyHealth::Fresh, Share::Shard { index, needed })
+                }
+                (Some(_), _) => (self.share(file, *held).0, Share::Nothing),
+                (None, _) => self.share(file, *held),
+            };
+            Holding { server, is_up: self.servers.is_up(server), health, share }
+        };
+        servers.into_iter().zip(&held).map(holding).collect()
+    }
+
+    /// Whether a copy is of the last acknowledged change or a later one, corrupt or not.
+    pub(super) fn has_acknowledged(&self, file: FileId, copy: Option<&Copy>) -> bool {
+        let writes = self.history.frontier(file);
+        copy.is_some_and(|copy| writes.iter().all(|write| self.history.descends_from(file, copy.revision(), *write)))
+    }
+
+    /// How many servers, up or down, have the last acknowledged version on disk, intact.
+    #[must_use]
+    pub fn fresh_copies(&self, file: FileId) -> usize {
+        let Some(group) = self.catalogue.group(file) else { return 0 };
+        if self.has_quorums(group) {
+            return self.holdings(file, group).iter().filter(|holding| holding.health == CopyHealth::Fresh).count();
+        }
+        let instances = self.servers.instances_of(group);
+        instances.filter(|(_, instance)| self.share(file, instance.held_on_disk(file)).0 == CopyHealth::Fresh).count()
+    }
+
+    /// How what a disk has of a file compares with what was acknowledged, and what of that it can give.
+    pub(super) fn share(&self, file: FileId, held: Held<'_>) -> (CopyHealth, Share) {
+        match held {
+            Held::Copy(copy) => {
+                let health = self.health(file, copy);
+                (health, if health == CopyHealth::Fresh { Share::All } else { Share::Nothing })
+            }
+            Held::Shard { copy, index, needed } => {
+                let health = self.health(file, Some(copy));
+                (health, if health == CopyHealth::Fresh { Share::Shard { index, needed } } else { Share::Nothing })
+            }
+            Held::Shards { index, needed, .. } => match held.committed().first() {
+                Some(copy) => self.share(file, Held::Shard { copy, index, needed }),
+                None => (CopyHealth::Missing, Share::Nothing),
+            },
+            Held::Siblings(copies) => {
+                let intact = || copies.iter().filter(|copy| !copy.content.as_ref().is_some_and(Content::is_corrupt));
+                let has =
+                    |write: &Revision| intact().any(|copy| self.history.descends_from(file, copy.revision(), *write));
+                let writes = self.history.frontier(file);
+                let places: Vec<usize> =
+                    (0..).zip(writes).filter(|(_, write)| has(write)).map(|(place, _)| place).collect();
+                match (intact().count(), copies.len()) {
+                    (_, 0) => (CopyHealth::Missing, Share::Nothing),
+                    (0, _) => (CopyHealth::Corrupt, Share::Nothing),
+                    _ if places.len() == writes.len() => (CopyHealth::Fresh, Share::All),
+                    _ if places.is_empty() => (CopyHealth::Stale, Share::Nothing),
+                    _ => (CopyHealth::Stale, Share::Siblings(places)),
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! What the world says about its protocols, its files and their failures.
+
+use replicarium_engine::check::{Statement, Verdict};
+use replicarium_engine::replication::Description;
+use replicarium_engine::sim::{FileId, OperationId};
+use replicarium_engine::world::{FileDescription, SpreadView};
+
+use super::Session;
+
+impl Session {
+    /// How the protocol of the files describes itself. A file that names its own protocol has it in [`Self::describe`].
+    #[must_use]
+    pub fn description(&self) -> Description {
+        self.settings().policy.description()
+    }
+
+    /// Who holds what of a file, and how its protocol keeps it; none if there is no such file.
+    #[must_use]
+    pub fn describe(&self, file: FileId) -> Option<FileDescription> {
+        self.world.describe(file)
+    }
+
+    /// How a file is spread over the servers; none if its protocol has a leader.
+    #[must_use]
+    pub fn spread(&self, file: FileId) -> Option<SpreadView> {
+        self.world.spread(file)
+    }
+
+    /// The ledger's verdict on a file, and its reason with the claims that it makes.
+    #[must_use]
+    pub fn ledger_reason(&self, file: FileId) -> (Verdict, Statement) {
+        self.world.ledger_reason(file)
+    }
+
+    /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.
+    #[must_use]
+    pub fn risk(&self, file: FileId) -> Option<Statement> {
+        self.world.risk(file)
+    }
+
+    /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or is not among
+    /// the last 200 that ended.
+    #[must_use]
+    pub fn failure(&self, operation: OperationId) -> Option<&Statement> {
+        self.world.failure(operation)
+    }
+}
