@@ -69,7 +69,7 @@ fn a_deletion_that_a_failover_undoes_is_a_loss() {
         assert_eq!(state(&session), (Verdict::Deleted, true, true));
         let mut session = run_until(session, 4_000);
         assert_eq!(state(&session), (Verdict::LostAcknowledged, false, true), "{fault}");
-        assert_eq!(row(&session).reason, "Its deletion was acknowledged and then undone. S2 still has v1.");
+        assert_eq!(row(&session).reason, "Its deletion was acknowledged and then undone. S2 has v1.");
         let (_, headline, detail) = session.ledger().headline();
         assert_eq!([headline, detail], ["Acknowledged data was lost.", "Lost: the deletion of a."]);
         assert_eq!(session.check_expectations()[0].fulfilment, Fulfilment::Met);

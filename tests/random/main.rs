@@ -5,9 +5,11 @@
 //! verdicts on a copy of the world ([`verdicts`]). In its second phase everything is
 //! healed and must come right ([`settle`]). A failure
 //! prints its seed, is made small ([`shrink`]) and written as a scenario ([`scenario_file`]). So is a failure of
-//! Raft, quorums or erasure coding, whose runs are [`scripted`]. docs/testing.md tells how to run it.
+//! Raft, quorums or erasure coding, whose runs are [`scripted`]. What the product says about such runs is checked in [`claims`].
+//! docs/testing.md tells how to run it.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod claims;
 #[cfg(feature = "mutations")]
 mod directed;
 #[cfg(feature = "mutations")]

@@ -117,6 +117,11 @@ impl Script {
         run
     }
 
+    /// Plays it, and doesn't judge it.
+    pub fn played(&self) -> Run {
+        self.play(&self.commands)
+    }
+
     /// Plays it with one setting changed, and doesn't judge it.
     pub fn play_with(&self, key: &str, value: &str) -> Run {
         let changed = self.scenario.set(key, value).expect("the setting exists");

@@ -10,7 +10,7 @@ use replicarium::session::Session;
 use super::options::Family;
 use super::shrink::shrink;
 use super::trial::{Draw, Trial};
-use super::{scenario_file, scripted};
+use super::{claims, scenario_file, scripted};
 
 /// After how many failures a long run ends.
 const FAILURES_LIMIT: u64 = 20;
@@ -96,7 +96,8 @@ pub fn deep() {
     let next = AtomicU64::new(first);
     let failed = AtomicU64::new(0);
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let one = |seed| failed.fetch_add(failures(&Family::ALL, seed) + failures(&scripted::ALL, seed), Ordering::Relaxed);
+    let of_all = |seed| failures(&Family::ALL, seed) + failures(&scripted::ALL, seed) + failures(&claims::ALL, seed);
+    let one = |seed| failed.fetch_add(of_all(seed), Ordering::Relaxed);
     std::thread::scope(|scope| {
         for _ in 0..threads {
             scope.spawn(|| {
@@ -107,7 +108,10 @@ pub fn deep() {
         }
     });
     let count = next.load(Ordering::Relaxed) - first;
-    eprintln!("{count} seeds from {first} on, of each of {} families", Family::ALL.len() + scripted::ALL.len());
+    eprintln!(
+        "{count} seeds from {first} on, of each of {} families",
+        Family::ALL.len() + scripted::ALL.len() + claims::ALL.len()
+    );
     let failed = failed.load(Ordering::Relaxed);
     assert_eq!(failed, 0, "runs failed; see above");
 }

@@ -138,7 +138,7 @@ fn examine(mut world: World, claim: &Claim) -> Option<&'static str> {
 }
 
 /// Makes slow and lossy links work well, since no verdict can foresee a lost message. Cuts stay.
-fn end_bad_luck(world: &mut World) {
+pub fn end_bad_luck(world: &mut World) {
     let servers = world.servers().map(NodeId::Server);
     let coordinators = world.view().coordinator.nodes.into_iter().map(|node| NodeId::Coordinator(node.id));
     let nodes: Vec<NodeId> = servers.chain(coordinators).chain(world.clients().map(NodeId::Client)).collect();

@@ -19,27 +19,27 @@ pub struct WhyReport {
     pub summary: String,
     /// The events that led to it, in the order in which they happened.
     pub steps: Vec<StepReport>,
-    /// Which faults caused a loss; left out for other troubles.
+    /// Which faults caused it; left out if the search for them was interrupted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub causes: Option<CausesReport>,
     /// What would have saved it.
     pub remedy: RemedyReport,
 }
 
-/// What repeating the run without each of its faults has shown about a loss.
+/// What repeating the run with fewer faults has shown.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct CausesReport {
     /// The result in a few sentences.
     pub sentence: String,
-    /// The faults without which the loss does not happen, as the `event` of their steps.
+    /// The faults without which the trouble does not happen, as the `event` of their steps.
     pub necessary: Vec<u64>,
-    /// Faults that cause the loss together with the necessary ones, but that other faults of the run can replace.
+    /// Faults that cause it together with the necessary ones, but that other faults of the run can replace.
     pub contributing: Vec<u64>,
-    /// How many faults occurred until the loss.
+    /// How many faults occurred until then.
     pub faults: usize,
-    /// How many of them were tested, starting with the last.
+    /// For how many of them it is known whether they are needed.
     pub tested: usize,
     /// False if the search stopped at its limit.
     pub is_complete: bool,
@@ -87,7 +87,7 @@ pub struct RemedyReport {
     pub alternative: Option<AlternativeReport>,
     /// How many runs were made.
     pub runs: usize,
-    /// Whether the search came to its end; not so when it was cancelled.
+    /// Whether the search came to its end; not so when it was cancelled or reached its limit.
     pub is_complete: bool,
 }
 

@@ -1,6 +1,7 @@
 //! The fields of a scenario one by one, so that two scenarios can be compared by key.
 
 use replicarium_engine::notation::Value;
+use replicarium_engine::replication::{Policy, ProtocolKind};
 use toml::de::{DeArray, DeTable, DeValue};
 
 use super::Scenario;
@@ -71,6 +72,15 @@ impl Scenario {
         let value = if value.contains(' ') { value } else { value.trim_matches('"') };
         Some(Override { key: format!("protocol.{}", offered.name), value: value.to_owned() })
     }
+}
+
+/// A policy with another value for one setting of a protocol; none if the setting can't have it. The value is written as
+/// in a scenario, with or without its quotation marks.
+#[must_use]
+pub fn with_setting(policy: &Policy, protocol: ProtocolKind, name: &str, value: &str) -> Option<Policy> {
+    [format!("{name} = {value}"), format!("{name} = \"{value}\"")]
+        .iter()
+        .find_map(|line| policy.with_settings(protocol, toml::de::Deserializer::parse(line).ok()?).ok())
 }
 
 fn is_under(key: &str, field: &str) -> bool {

@@ -44,6 +44,7 @@ pub use document::Override;
 pub use encoding::Decoded;
 pub use error::{ScenarioError, ScenarioPlace};
 pub use expect::{Condition, Counted, Expectation};
+pub use fields::with_setting;
 #[cfg(feature = "schema")]
 pub use file::scenario_schema;
 pub use limits::{

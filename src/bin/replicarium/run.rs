@@ -89,6 +89,8 @@ pub struct RunReport {
     refusals: Vec<EventReport>,
     /// Set if the scenario has chaos, but no fault of it began in this run.
     pub chaos_notice: Option<String>,
+    /// Set if an initial file was not acknowledged before the run began.
+    opening_notice: Option<String>,
     trace_hash: String,
     pub ledger: LedgerReport,
     /// Why every invariant can hold although acknowledged data was lost.
@@ -128,6 +130,7 @@ impl RunReport {
             engine_notice: None,
             refusals: session.refusals().iter().map(|event| EventReport::new(session, event)).collect(),
             chaos_notice: session.chaos_notice(session.now().since(session.start())),
+            opening_notice: session.opening_notice(),
             trace_hash: session.trace_hash(),
             ledger: LedgerReport::from(&ledger),
             unpromised_loss: ledger.unpromised_loss(),
@@ -192,7 +195,7 @@ impl RunReport {
         if let Some(full) = &self.full {
             lines.add(format_args!("Incomplete: {full}."));
         }
-        if let Some(notice) = &self.chaos_notice {
+        for notice in self.opening_notice.iter().chain(&self.chaos_notice) {
             lines.add(notice);
         }
         lines.leave_one_out();

@@ -1,4 +1,4 @@
-//! `replicarium why`: what led to the loss of a file, and what would have saved it.
+//! `replicarium why`: what is wrong with a file, which faults caused it, and what would have saved it.
 
 use anyhow::{Result, bail};
 use clap::Args;
@@ -51,7 +51,7 @@ pub fn why(arguments: &Arguments) -> Result<Ending> {
     }
     let mut causes = match CauseSearch::new(&session, &arguments.file) {
         Ok(causes) => causes,
-        Err(well @ WhyError::NothingWrong(_)) => return tell_well(arguments, target, &well),
+        Err(well @ WhyError::NothingWrong(_)) => return tell_well(arguments, target, &session, &well),
         Err(error) => bail!("{error}{}", suggestion(&session, &arguments.file)),
     };
     while !interruption.has_come() && causes.go_on(|| !interruption.has_come()).is_some() {}
@@ -62,7 +62,11 @@ pub fn why(arguments: &Arguments) -> Result<Ending> {
     }
     bar.finish_and_clear();
     let report = WhyReport::new(causes.explanation(), &remedies.finish());
-    let explained = Explained { start: session.start(), interrupted: !report.remedy.is_complete, report };
+    let explained = Explained {
+        start: session.start(),
+        interrupted: interruption.has_come() && !report.remedy.is_complete,
+        report,
+    };
     if arguments.json {
         target.json(&explained)?;
     } else {
@@ -96,8 +100,10 @@ struct NoExplanation<'a> {
 }
 
 /// Tells that nothing is wrong with the file, which is an answer and no wrong input.
-fn tell_well(arguments: &Arguments, target: Target, well: &WhyError) -> Result<Ending> {
-    tell_nothing(arguments, target, &format!("{}.", capital(&well.to_string())), false)?;
+fn tell_well(arguments: &Arguments, target: Target, session: &Session, well: &WhyError) -> Result<Ending> {
+    let row = session.ledger().rows.into_iter().find(|row| row.name == arguments.file);
+    let risk = row.and_then(|row| Some(format!(" {} {}", session.risk(row.file)?, row.reason))).unwrap_or_default();
+    tell_nothing(arguments, target, &format!("{}.{risk}", capital(&well.to_string())), false)?;
     Ok(Ending::Well)
 }
 

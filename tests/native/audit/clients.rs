@@ -58,8 +58,7 @@ fn a_cut_link_of_a_client_is_judged_by_that_client() {
         assert!(report.survived.contains(&cut_off(client, S2)));
     }
     assert!(sentences(&report).contains(
-        &"Cutting the link between C2 and S1 blocks reads and writes of notes.txt for C2 because C2 can't reach S1, which \
-          must answer the request."
+        &"Cutting the link between C2 and S1 blocks reads and writes of notes.txt for C2 because C2 can't reach S1."
     ));
     // The first client has written the file and knows the primary; the second one has yet to ask for it.
     let to_coordinator = |client| Fault::LinkCut { first: NodeId::Client(client), second: COORDINATOR.into() };
@@ -87,7 +86,7 @@ fn a_client_that_hears_of_no_failover_keeps_to_the_old_primary() {
     assert!(
         sentences(&report).contains(
             &"Crashing S1 together with cutting the link between C1 and the coordinator blocks reads and writes of \
-              notes.txt for C1 because C1 still treats S1 as the primary and can't reach the coordinator to look up the new one."
+              notes.txt for C1 because C1 can't reach the coordinator to look up the primary."
         ),
         "{:#?}",
         sentences(&report)

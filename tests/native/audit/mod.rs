@@ -95,7 +95,7 @@ fn the_only_copy_is_a_single_point_of_failure() {
             "Killing S1 loses draft.txt because that was its only copy.",
             "Crashing S1 blocks reads and writes of draft.txt because v1 is only on the disk of S1, which is down.",
             "Cutting the link between C1 and S1 blocks reads and writes of draft.txt and notes.txt for C1 because C1 can't reach \
-             S1, which must answer the request.",
+             S1.",
         ]
     );
     assert!(report.survived.contains(&Fault::CoordinatorCrash { node: COORDINATOR }));
@@ -109,9 +109,8 @@ fn where_another_server_answers_for_the_primary_its_links_are_told() {
     assert_eq!(
         sentences(&report),
         [
-            "Cutting the link between C1 and S1 blocks writes to notes.txt for C1 because C1 can't reach S1, which must answer the request.",
-            "Cutting the link between C1 and S5 blocks reads and writes of notes.txt for C1 because C1 can't reach S5, which \
-             must answer the request.",
+            "Cutting the link between C1 and S1 blocks writes to notes.txt for C1 because C1 can't reach S1.",
+            "Cutting the link between C1 and S5 blocks reads and writes of notes.txt for C1 because C1 can't reach S5.",
         ]
     );
 }
@@ -125,7 +124,7 @@ fn each_file_is_told_with_its_own_reason() {
     assert!(
         sentences(&report).contains(
             &"Crashing S1 blocks reads and writes of draft.txt because v1 is only on the disk of S1, which is down. It also blocks reads \
-              and writes of notes.txt because failover is manual and no operator has promoted a server."
+              and writes of notes.txt because the primary S1 is down, and failover is manual and no operator has promoted a server."
         ),
         "{:#?}",
         sentences(&report)

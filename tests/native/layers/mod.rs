@@ -4,6 +4,7 @@
 //! neither directly nor by way of others.
 
 mod arrows;
+mod families;
 mod protocols;
 mod source;
 

@@ -21,10 +21,7 @@ fn explained(session: &Session) -> (String, Option<usize>, Vec<String>) {
 fn why_counts_the_shards_and_proposes_more_parity() {
     let session = built_in("erasure-one-too-many");
     let (summary, causes, settings) = explained(&session);
-    assert!(
-        summary.contains("Any 4 of its 6 shards rebuild it, but the disks of") && summary.ends_with("which leaves 3."),
-        "{summary}"
-    );
+    assert!(summary.ends_with("were lost, which leaves 3 of its 6 shards. Rebuilding it takes 4 shards."), "{summary}");
     assert_eq!(causes, Some(3));
     assert_eq!(settings, ["protocol.parity_shards = 3", "protocol.data_shards = 3"]);
     assert_eq!(session.losses().len(), 1);
@@ -41,7 +38,8 @@ fn why_blames_the_clock_for_what_last_writer_wins_dropped() {
 fn why_blames_expired_tombstones_for_a_file_that_returns() {
     let (summary, _, settings) = explained(&built_in("quorum-tombstone"));
     assert!(
-        summary.starts_with("The deletion of cart.txt was undone.") && summary.contains("tombstones expired"),
+        summary.starts_with("The deletion of cart.txt was undone.")
+            && summary.ends_with("the tombstones on S1 and S2 expired. S3 never got the deletion, and kept v1."),
         "{summary}"
     );
     assert_eq!(settings, ["protocol.tombstone_lifetime = \"never\""]);
@@ -71,7 +69,7 @@ fn why_speaks_of_no_primary_where_there_is_none() {
         let session = played(servers, protocol, &plan, 1_000);
         let write = session.view().operations.pop().expect("there was a write").id;
         let failed = session.why_operation(write).expect("it has failed");
-        assert!(failed.summary.ends_with("too few of its servers answered."), "{failed:?}");
+        assert!(failed.summary.ends_with("and got only 1, waiting for S2 and S3."), "{failed:?}");
         let unavailable = session.why("notes.txt").expect("it is unavailable");
         assert!(unavailable.summary.contains("can reach only 1") && unavailable.steps.len() == 3, "{unavailable:?}");
     }

@@ -38,7 +38,7 @@ fn why_names_the_stale_leader_and_the_rule_that_would_have_stopped_it() {
     let script = "partition S3; write notes.txt two; 100; crash S1; heal all; timeout S3; 200; restart S1; 300";
     let session = played(&format!("{SCRIPTED}election_restriction = false"), script);
     let summary = session.why("notes.txt").expect("the file is lost").summary;
-    assert!(summary.contains("S3 became primary without it"), "{summary}");
+    assert!(summary.contains("S3 became leader without it"), "{summary}");
     let mut remedies = Remedies::new(&session, "notes.txt").expect("the file is lost");
     while remedies.step().is_some() {}
     let remedy = remedies.finish().remedy.expect("there is a remedy");
@@ -52,8 +52,9 @@ fn why_names_the_stale_leader_and_the_rule_that_would_have_stopped_it() {
 fn why_explains_a_write_to_a_leader_that_is_cut_off() {
     let session = played("", "partition S2 S3; write notes.txt two; 1000");
     let operation = session.view().operations.pop().expect("there was a write").id;
-    let summary = session.why_operation(operation).expect("it has failed").summary;
-    assert!(summary.contains("the link between S1 and S2 is cut") && !summary.contains("coordinator"), "{summary}");
+    let found = session.why_operation(operation).expect("it has failed");
+    assert!(found.summary.ends_with("S1 needed 1 ack and got none, waiting for S2 and S3."), "{found:#?}");
+    assert!(found.steps[0].sentence.contains("partitioned"), "{found:#?}");
 }
 
 #[test]
@@ -83,8 +84,9 @@ fn a_failover_and_the_lag_are_measured() {
 #[test]
 fn why_tells_of_an_election_that_nobody_wins() {
     let session = played(SCRIPTED, "crash S1; timeout S2; timeout S3; 100");
-    let summary = session.why("notes.txt").expect("the file is unavailable").summary;
-    assert!(summary.ends_with("S1 is down, and no candidate has won the votes of a majority."), "{summary}");
+    let found = session.why("notes.txt").expect("the file is unavailable");
+    assert!(found.summary.ends_with("because no candidate has won the votes of a majority."), "{found:#?}");
+    assert!(found.steps.iter().any(|step| step.sentence.starts_with("S1 crashed.")), "{found:#?}");
 }
 
 #[test]

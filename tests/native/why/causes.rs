@@ -117,7 +117,8 @@ fn of_two_faults_with_the_same_effect_one_is_named_as_replaceable() {
     let causes = found.causes.expect("it is a loss");
     // Either the crash or the kill of a server keeps the write from surviving there. One of each pair is named.
     assert_eq!((causes.necessary.len(), causes.contributing.len(), causes.faults), (1, 2, 5));
-    let replaceable = found.steps.iter().filter(|step| step.sentence.ends_with("other faults still cause the loss."));
+    let replaceable =
+        found.steps.iter().filter(|step| step.sentence.ends_with("Other faults in this run could take its place."));
     assert_eq!(replaceable.map(|step| step.event).collect::<Vec<_>>(), causes.contributing);
 }
 
@@ -147,7 +148,9 @@ fn the_kill_of_a_primary_that_was_already_replaced_is_not_named() {
     named_faults(TWO_ASYNCHRONOUS, &plan);
     let found = explained(&run_plan(TWO_ASYNCHRONOUS, plan.iter()), "a");
     assert!(found.summary.ends_with("Then S2 became primary without it."), "{}", found.summary);
-    assert!(found.causes.expect("it is a loss").sentence.ends_with("One other fault made no difference."));
+    assert!(
+        found.causes.expect("it is a loss").sentence.ends_with("It also happens without the run's one other fault.")
+    );
 }
 
 #[test]

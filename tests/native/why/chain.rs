@@ -4,7 +4,7 @@ use replicarium::check::Verdict;
 use replicarium::session::{RemedyChange, Session, Trouble};
 
 use super::texts::{FILE, at, lines, remedy_by_settings, run_text, write_a};
-use super::{explained, kinds, remedy, verdict};
+use super::{causes, explained, kinds, remedy, verdict};
 
 /// A run of three servers in a chain, from S1 to S3, with the file `a`.
 fn run_chain(until: &str, rules: &str, plan: &[String]) -> Session {
@@ -47,8 +47,8 @@ fn a_chain_without_a_head_is_out_of_reach_until_an_operator_acts() {
     let session = run_chain("2 s", "[policy]\nfailover = \"manual\"\n", &[at("1 s", "wipe = \"S1\"")]);
     let found = explained(&session, "a");
     assert_eq!(found.trouble, Trouble::Unavailable);
-    assert_eq!(kinds(&session, &found), ["OperationDone", "WaitsForOperator"]);
-    assert!(found.summary.contains("it has no working primary because failover"), "{}", found.summary);
+    assert_eq!(kinds(&session, &found), ["OperationDone", "DiskWiped", "WaitsForOperator"]);
+    assert!(found.summary.contains("it can't be read because failover"), "{}", found.summary);
     assert_eq!(lines(&remedy_by_settings(&session, "a")), ["policy.failover=automatic"]);
 }
 
@@ -59,7 +59,7 @@ fn a_read_needs_the_link_to_the_tail_and_none_between_head_and_tail() {
     let found = explained(&session, "a");
     assert_eq!(found.trouble, Trouble::Failed);
     assert_eq!(kinds(&session, &found), ["LinkCut", "OperationStarted", "OperationRefused"]);
-    let clause = "the link between C1 and S3 is cut, so no request from C1 arrived in time.";
+    let clause = "because C1 could not reach S3.";
     assert!(found.summary.ends_with(clause), "{}", found.summary);
     let session = run_chain("3 s", "", &[at("1 s", "cut = [\"S1\", \"S3\"]"), write_a("1500 ms"), read()]);
     assert!(session.why("a").is_err());
@@ -72,17 +72,17 @@ fn an_update_that_is_held_up_between_two_others_is_not_blamed_on_the_head() {
     let session = run_chain("3 s", "", &[cut, slow, write_a("1050 ms")]);
     let found = explained(&session, "a");
     assert_eq!(found.trouble, Trouble::Failed);
-    let clause = "S1 did not receive an ack from S3 in time because the disk of S3 is slow.";
+    assert_eq!(causes(&session, &found), ["The disk on S3 is 1000 times slower than normal."]);
+    let clause = "S1 needed 1 ack and got none, waiting for S3.";
     assert!(found.summary.ends_with(clause), "{}", found.summary);
     // Without S3 the chain goes on, and the link that it was lost on is told.
     let lossy = at("1 s", "link = { from = \"S2\", to = \"S3\", loss_percent = 100 }");
     let session = run_chain("3 s", "", &[lossy, write_a("1050 ms")]);
     let found = explained(&session, "a");
     assert_eq!(found.trouble, Trouble::Stale);
+    assert!(found.summary.starts_with("The copy of a on S3 is stale"), "{}", found.summary);
     assert!(
-        found.summary.contains("S3 is stale because the link between S2 and S3 drops messages"),
-        "{}",
-        found.summary
+        matches!(&causes(&session, &found)[..], [one] if one.starts_with("The link between S2 and S3 is degraded"))
     );
 }
 
@@ -95,9 +95,7 @@ fn a_copy_that_its_chain_no_longer_reaches_is_stale() {
     assert_eq!(found.trouble, Trouble::Stale);
     assert_eq!(kinds(&session, &found), ["LinkCut", "InSyncChanged", "OperationDone"]);
     assert!(
-        found.summary.starts_with(
-            "The copy of a on S3 is stale because S3 missed acknowledged writes while it was down or cut off"
-        ),
+        found.summary.starts_with("The copy of a on S3 is stale because v2 was acknowledged without having reached S3"),
         "{}",
         found.summary
     );
@@ -110,11 +108,15 @@ fn a_stale_read_has_the_remedy_of_the_chain_where_the_tail_is_out_of_reach() {
         at("900 ms", "link = { from = \"S3\", to = \"S2\", both_ways = false, slow_factor = 8 }"),
         write_a("1 s"),
         at("1100 ms", "read = { file = \"a\", from = \"S2\" }"),
+        at("2500 ms", "heal_all = true"),
     ];
     let session = run_chain("3 s", "", &plan);
     let found = explained(&session, "a");
     assert_eq!(found.trouble, Trouble::Stale);
-    assert!(found.summary.contains("the link between S3 and S2 is slow"), "{}", found.summary);
+    assert!(
+        matches!(&causes(&session, &found)[..], [one] if one.starts_with("The link from S3 to S2 is degraded")),
+        "{found:#?}"
+    );
     let report = remedy(&session, "a");
     assert_eq!(lines(&remedy_by_settings(&session, "a")), ["protocol.apportioned_reads=true"]);
     // To read from the primary costs less, and there is no answer then.
@@ -128,6 +130,7 @@ fn a_single_file_that_runs_a_chain_has_the_chain_s_remedies() {
         at("900 ms", "link = { from = \"S3\", to = \"S2\", both_ways = false, slow_factor = 8 }"),
         write_a("1 s"),
         at("1100 ms", "read = { file = \"a\", from = \"S2\" }"),
+        at("2500 ms", "heal_all = true"),
     ];
     let session = run_text(&format!("until = \"3 s\"\n{FILE}protocol = \"chain\"\n{}", plan.concat()));
     assert_eq!(explained(&session, "a").trouble, Trouble::Stale);

@@ -1,6 +1,7 @@
 //! Why files are lost, stale or out of reach, and what would have saved them: many situations, each with the
 //! chain of events that led to it and the cheapest remedy, which is run again here to see that it saves the file.
 
+mod cases;
 mod causes;
 mod chain;
 mod deletion;
@@ -18,7 +19,8 @@ use replicarium::session::{
     Explanation, Override, Remedies, RemediesFound, RemedyChange, Scenario, Session, Trouble, WhyError,
 };
 use replicarium::sim::{
-    ClientId, Content, CoordinatorId, DiskCondition, NodeId, OperationId, Purpose, ServerId, Span, Streams, ZoneId,
+    ClientId, Content, CoordinatorId, DiskCondition, EventId, NodeId, OperationId, Purpose, ServerId, Span, Streams,
+    ZoneId,
 };
 use replicarium::world::{Command, EventKind, Placement, ReadFrom, WorldSettings};
 
@@ -115,6 +117,13 @@ fn changes(session: &Session, file: &str) -> Vec<RemedyChange> {
     remedy(session, file).remedy.map(|remedy| remedy.changes).unwrap_or_default()
 }
 
+/// The sentences of the faults that the reruns have established as causes.
+fn causes(session: &Session, found: &Explanation) -> Vec<String> {
+    let causes = found.causes.as_ref().filter(|causes| causes.is_complete).expect("the search has ended");
+    let sentence = |id: &EventId| session.sentence(&session.events().find(*id).expect("a cause is a real event"));
+    causes.necessary.iter().chain(&causes.contributing).map(sentence).collect()
+}
+
 /// The kinds of the events of an explanation, by the names of their variants.
 fn kinds(session: &Session, found: &Explanation) -> Vec<String> {
     let name = |kind: &EventKind| format!("{kind:?}").split([' ', '{']).next().unwrap_or_default().to_owned();
@@ -130,7 +139,7 @@ fn one_copy_killed() {
     let found = explained(&session, "draft.txt");
     assert_eq!(found.trouble, Trouble::Lost);
     assert_eq!(kinds(&session, &found), ["UpdateLogged", "OperationDone", "ServerKilled"]);
-    assert!(found.steps[1].sentence.contains("only S1 had it on disk"), "{}", found.steps[1].sentence);
+    assert!(found.summary.contains("only S1 had it on disk"), "{}", found.summary);
     let report = remedy(&session, "draft.txt");
     assert_eq!(
         report.remedy.as_ref().map(|remedy| remedy.changes.as_slice()),
@@ -238,7 +247,7 @@ fn acks_of_what_is_in_memory_or_only_received_and_a_power_cut() {
             kinds(&session, &found),
             [["DiskChanged"; 3].as_slice(), &["UpdateAnswered", "OperationDone", "ZoneFailed", "Promoted"]].concat()
         );
-        assert!(found.steps[5].sentence.contains("in memory on S1, S2 and S3, but not on disk"));
+        assert!(found.summary.contains("Then S1, S2 and S3 lost v2 from memory"), "{}", found.summary);
         assert_eq!(changes(&session, "notes.txt"), [own(Remedy::AckOnDisk)]);
     }
     assert_ne!(verdict(&power_cut(AckWhen::OnDisk), "notes.txt"), Verdict::LostAcknowledged);
@@ -373,7 +382,7 @@ fn who_became_primary_after_the_write_did_not_take_it() {
         run(&mut session, 1_000);
     }
     let found = explained(&session, "notes.txt");
-    assert!(found.summary.ends_with("the disks of S2, S1 and S3 were lost."), "{}", found.summary);
+    assert!(found.summary.ends_with("the disks of S1, S2 and S3 were lost."), "{}", found.summary);
 }
 
 #[test]
@@ -557,7 +566,7 @@ fn a_stale_read_at_a_replica() {
     let found = explained(&session, "notes.txt");
     assert_eq!(found.trouble, Trouble::Stale);
     assert_eq!(kinds(&session, &found), ["LinkCut", "InSyncChanged", "OperationDone", "OperationFound"]);
-    assert!(found.steps[3].sentence.ends_with("The response came from S3, which had only v1."));
+    assert!(found.summary.contains("missed v2 because the answer came from S3"), "{}", found.summary);
     assert_eq!(changes(&session, "notes.txt"), [RemedyChange::ReadFromPrimary]);
     assert_eq!(session.why_operation(operation), Ok(found));
     let operation = read(&mut session, "notes.txt", ReadFrom::Primary);
@@ -668,7 +677,7 @@ fn random_runs_are_explained_by_real_events() {
                         let event = session.events().find(step.event).expect("a real event");
                         assert!(step.sentence.starts_with(&session.sentence(&event)), "seed {seed}: {}", step.sentence);
                     }
-                    let unfounded = found.summary.contains("it was missing from every server allowed to serve it");
+                    let unfounded = found.trouble == Trouble::Lost && !found.summary.contains(" Then ");
                     assert!(!unfounded, "seed {seed}: {} {found:#?}", row.reason);
                 }
                 Err(error) => assert!(!must, "seed {seed}: {error}, but {:?}: {}", row.verdict, row.reason),
@@ -719,7 +728,7 @@ fn more_acks_than_there_were_replicas_are_told_when_fewer_are_needed_by_now() {
     give(&mut session, command);
     run(&mut session, 4_000);
     let before = explained(&session, "b").summary;
-    assert!(before.ends_with("the policy requires acks from 2 replicas, but the file has only 1."), "{before}");
+    assert!(before.ends_with("could not collect more acks than the file has replicas."), "{before}");
     give(
         &mut session,
         Command::SetPolicy { changes: vec![PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::Count(1)))] },

@@ -9,7 +9,7 @@ use replicarium::session::{Override, Remedy, RemedyChange, Scenario, Session, Tr
 use replicarium::sim::{Content, Span};
 use replicarium::world::{Command, Placement};
 
-use super::{control, explained, kinds, own, remedy};
+use super::{causes, control, explained, kinds, own, remedy};
 
 const HEAD: &str = "version = 1\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\nseed = 7\n";
 
@@ -81,9 +81,10 @@ fn a_cut_between_client_and_coordinator_is_the_cause_and_not_a_crash_elsewhere()
     let session = run_text(&text.concat());
     let found = explained(&session, "b");
     assert_eq!(kinds(&session, &found), ["LinkCut", "OperationStarted", "OperationRefused"]);
-    assert!(found.summary.ends_with(
-        "the link between C1 and the coordinator is cut, so C1 could not look up the primary at the coordinator."
-    ));
+    assert!(
+        found.summary.ends_with("because C1 could not reach the coordinator to look up the primary."),
+        "{found:#?}"
+    );
     assert_eq!(remedy(&session, "b").remedy, None, "the client would be cut off from more nodes, too");
 }
 
@@ -91,36 +92,28 @@ fn a_cut_between_client_and_coordinator_is_the_cause_and_not_a_crash_elsewhere()
 fn a_link_that_loses_all_requests_is_the_cause() {
     let bad = at("100 ms", "link = { from = \"client 1\", to = \"S1\", loss_percent = 100 }");
     let session = run_text(&["until = \"4 s\"\n", FILE, &bad, &write_a("1 s")].concat());
-    let found = explained(&session, "a");
+    assert_eq!(kinds(&session, &explained(&session, "a")), ["OperationDone", "LinkChanged"]);
+    let write = session.view().operations.pop().expect("there was a write").id;
+    let found = session.why_operation(write).expect("it has failed");
     assert_eq!(kinds(&session, &found), ["LinkChanged", "OperationStarted", "OperationUnknown"]);
-    assert!(
-        found.summary.ends_with("the link between C1 and S1 drops messages, so no request from C1 arrived in time.")
-    );
+    assert!(found.summary.ends_with("because the request from C1 did not reach S1 in time."), "{found:#?}");
 }
 
 #[test]
 fn a_link_that_loses_updates_and_a_slow_disk_are_causes_of_acks_that_stay_out() {
     for (fault, kind, clause) in [
-        (
-            "link = { from = \"S1\", to = \"S3\", loss_percent = 100 }",
-            "LinkChanged",
-            "the link between S1 and S3 drops messages",
-        ),
-        (
-            "link = { from = \"S1\", to = \"S3\", slow_factor = 200 }",
-            "LinkChanged",
-            "the link between S1 and S3 is slow",
-        ),
-        ("disk = { server = \"S3\", slow_factor = 1000 }", "DiskChanged", "the disk of S3 is slow"),
-        ("disk = { server = \"S3\", full = true }", "DiskChanged", "the disk of S3 is full"),
+        ("link = { from = \"S1\", to = \"S3\", loss_percent = 100 }", "LinkChanged", "loses 100 %"),
+        ("link = { from = \"S1\", to = \"S3\", slow_factor = 200 }", "LinkChanged", "takes 200 times as long"),
+        ("disk = { server = \"S3\", slow_factor = 1000 }", "DiskChanged", "1000 times slower"),
+        ("disk = { server = \"S3\", full = true }", "DiskChanged", "is full"),
     ] {
         let start = "until = \"4 s\"\n[policy]\nacks = 2\n";
         let session = run_text(&[start, FILE, &at("100 ms", fault), &write_a("1 s")].concat());
         let found = explained(&session, "a");
         let expected = [kind, "OperationStarted", "UpdateLogged", "OperationUnknown"];
         assert_eq!(kinds(&session, &found), expected, "{fault}");
-        let end = format!("S1 did not receive an ack from S3 in time because {clause}.");
-        assert!(found.summary.ends_with(&end), "{}", found.summary);
+        assert!(matches!(&causes(&session, &found)[..], [one] if one.contains(clause)), "{found:#?}");
+        assert!(found.summary.ends_with("S1 needed 2 acks and got only 1, waiting for S3."), "{}", found.summary);
     }
 }
 
@@ -133,10 +126,7 @@ fn more_acks_than_there_are_replicas_are_told() {
     session.apply(write).expect("it can be asked for");
     session.advance(session.now() + Span::from_millis(4_000));
     let found = explained(&session, "b");
-    assert!(
-        found.summary.ends_with("the policy requires acks from 2 replicas, but the file has only 1."),
-        "{found:#?}"
-    );
+    assert!(found.summary.ends_with("could not collect more acks than the file has replicas."), "{found:#?}");
 }
 
 #[test]
@@ -145,7 +135,7 @@ fn an_answer_that_is_late_on_a_slow_link_is_told() {
     let slow = at("100 ms", "link = { from = \"S1\", to = \"client 1\", both_ways = false, slow_factor = 200 }");
     let session = run_text(&["until = \"4 s\"\n", FILE, &slow, &write_a("1 s")].concat());
     let found = explained(&session, "a");
-    assert!(found.summary.contains(", so the response from S1 did not arrive in time"), "{}", found.summary);
+    assert!(found.summary.contains("the answer from S1 did not arrive in time"), "{}", found.summary);
     assert_eq!(kinds(&session, &found)[0], "LinkChanged");
 }
 
@@ -162,10 +152,7 @@ fn a_link_that_was_healed_is_no_cause() {
     ];
     let session = run_text(&text.concat());
     let found = explained(&session, "a");
-    assert!(
-        found.summary.ends_with("S1 did not receive an ack from S3 in time because the disk of S3 is slow."),
-        "{found:#?}"
-    );
+    assert_eq!(causes(&session, &found), ["The disk on S3 is 1000 times slower than normal."]);
 }
 
 #[test]
@@ -176,7 +163,10 @@ fn the_slow_link_of_the_stale_reads_is_named() {
     let found = explained(&session, "w0001.txt");
     assert_eq!(found.trouble, Trouble::Stale);
     assert_eq!(kinds(&session, &found)[0], "LinkChanged");
-    assert!(found.summary.contains("the link between S1 and S3 is slow"), "{}", found.summary);
+    assert!(
+        matches!(&causes(&session, &found)[..], [one] if one.contains("S1") && one.contains("S3 is degraded")),
+        "{found:#?}"
+    );
     let found = remedy_by_settings(&session, "w0001.txt");
     assert_eq!(lines(&found), ["clients[2].read_from=primary"]);
 }

@@ -16,10 +16,10 @@ use super::seeds::inspect_each_seed;
 
 /// Faults begin for this long.
 const FAULTS_MS: u64 = 5_000;
-const FILES: [&str; 2] = ["a.txt", "b.txt"];
+pub const FILES: [&str; 2] = ["a.txt", "b.txt"];
 
 /// Faults after which everything that was on a disk is still there, and no request arrives twice.
-const TRANSIENT_FAULTS: &str = r#"
+pub const TRANSIENT_FAULTS: &str = r#"
 crash = { per_minute = 8, lasts = "300 ms" }
 pause = { per_minute = 4, lasts = "300 ms" }
 slow_disk = { per_minute = 8, lasts = "600 ms" }
@@ -32,7 +32,7 @@ partition = { per_minute = 6, lasts = "500 ms" }
 zone_outage = { per_minute = 2, lasts = "300 ms" }
 clock_skew = { per_minute = 4, lasts = "1 s" }
 "#;
-const OTHER_FAULTS: &str = r#"
+pub const OTHER_FAULTS: &str = r#"
 kill = { per_minute = 1.5, lasts = "600 ms" }
 wipe = { per_minute = 1.5, lasts = "500 ms" }
 rot = { per_minute = 5, lasts = "1 s" }

@@ -62,8 +62,10 @@ pub enum Claim {
 
     /// This server is down, or paused.
     Stopped { server: ServerId, is_paused: bool },
-    /// The link between these nodes is cut in at least one direction.
+    /// The link from the first node to the second is cut in at least one direction.
     Cut(NodeId, NodeId),
+    /// The policy requires so many servers in sync.
+    InSyncNeeded(usize),
     /// The file's group has no working leader.
     NoLeader,
     /// A majority takes so many voters, and so many are running.
@@ -143,7 +145,9 @@ impl fmt::Display for Claim {
             Self::Has { server, version } => write!(formatter, "{server} has {version}"),
             Self::Shards { left: 0, all } => write!(formatter, "none of its {all} shards"),
             Self::Shards { left, all } => write!(formatter, "{left} of its {all} shards"),
-            Self::ShardsNeeded(count) | Self::ReadReaches(count) => write!(formatter, "{count}"),
+            Self::ShardsNeeded(count) | Self::InSyncNeeded(count) | Self::ReadReaches(count) => {
+                write!(formatter, "{count}")
+            }
             Self::ReadNeeds(count) => write!(formatter, "a read needs {}", counted(*count as u64, "server")),
             Self::Obstacle(Obstacle::NoQuorum(leader)) if past => {
                 write!(formatter, "the leader {leader} could not reach a majority")
@@ -156,7 +160,7 @@ impl fmt::Display for Claim {
             Self::Stopped { server, is_paused } => {
                 write!(formatter, "{server} {is} {}", if *is_paused { "paused" } else { "down" })
             }
-            Self::Cut(first, second) => write!(formatter, "the link between {first} and {second} {is} cut"),
+            Self::Cut(first, second) => write!(formatter, "{first} {} reach {second}", tense("can't", "could not")),
             Self::Voters { needed, running } => {
                 let (needs, has) = (tense("needs", "needed"), tense("has", "had"));
                 write!(formatter, "a majority {needs} {needed} running voters and {has} {running}")
@@ -165,7 +169,7 @@ impl fmt::Display for Claim {
                 write!(formatter, "{client} {} reach the coordinator", tense("can't", "could not"))
             }
             Self::NothingSent(client) => {
-                write!(formatter, "{client} {} which server to ask", tense("does not know", "did not know"))
+                write!(formatter, "{client} {} no server to ask", tense("finds", "found"))
             }
             Self::NotDelivered { client, server } => {
                 write!(formatter, "the request from {client} {} reach {server}", tense("does not", "did not"))
@@ -173,14 +177,10 @@ impl fmt::Display for Claim {
             Self::Waited { server, wait: Wait::Rule(rule) } => {
                 write!(formatter, "{server} {} {rule}", tense("can't", "could not"))
             }
-            Self::Waited { server, wait: Wait::Replies { one, many, has, needed, missing } } => {
+            Self::Waited { server, wait: Wait::Replies { noun, has, needed, missing } } => {
                 let (gets, needs) = (tense("gets", "got"), tense("needs", "needed"));
-                match (has, needed) {
-                    (0, _) => {
-                        write!(formatter, "{server} {needs} {needed} {} and {gets} none", plural(*needed, one, many))?
-                    }
-                    _ => write!(formatter, "{server} {needs} {needed} {many} and {gets} only {has}")?,
-                }
+                let got = if *has == 0 { "none".to_owned() } else { format!("only {has}") };
+                write!(formatter, "{server} {needs} {} and {gets} {got}", count_of(*needed, noun))?;
                 if missing.is_empty() { Ok(()) } else { write!(formatter, ", waiting for {}", listed(missing)) }
             }
             Self::Gone
@@ -197,8 +197,11 @@ impl fmt::Display for Claim {
     }
 }
 
-const fn plural(count: usize, one: &'static str, many: &'static str) -> &'static str {
-    if count == 1 { one } else { many }
+fn count_of(count: usize, noun: &str) -> String {
+    match noun.strip_suffix('y') {
+        Some(stem) if count != 1 => format!("{count} {stem}ies"),
+        _ => counted(count as u64, noun),
+    }
 }
 
 fn named(servers: &[ServerId]) -> String {

@@ -32,7 +32,7 @@ pub trait Oracle {
 
     /// How the protocol of a group describes itself.
     fn description(&self, group: GroupId) -> Description {
-        Description::of_contract(&self.contract(group))
+        self.contract(group).description()
     }
 
     /// Every group.

@@ -80,8 +80,8 @@ pub trait Describe {
         false
     }
 
-    /// Whether the server has restored the current version of its file on its disk.
-    fn restores(&self) -> bool {
+    /// Whether the server has delivered its file to the member that it kept it for.
+    fn hands_over(&self) -> bool {
         false
     }
 

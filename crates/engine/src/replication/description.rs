@@ -1,6 +1,6 @@
 //! How a protocol describes itself. The ledger, the analyses and the views read this, and never ask which protocol it is.
 
-use super::{Contract, DecidedBy, Redundancy};
+use super::Redundancy;
 use crate::sim::{FileId, OperationId, ServerId};
 
 /// How a protocol keeps a file, what an operation needs, and what it calls things.
@@ -91,28 +91,6 @@ impl Description {
         Self { shards_needed: Some(needed), ..self }
     }
 
-    /// The description of a protocol that gives none of its own.
-    pub(crate) const fn implied(decided_by: DecidedBy, redundancy: Redundancy) -> Self {
-        match (redundancy, decided_by) {
-            (Redundancy::Quorums { replicas, read, write }, _) => {
-                Self::new(Layout::Column).with_quorums(replicas, read, write)
-            }
-            (Redundancy::Shards { data, parity }, _) => {
-                Self::new(Layout::Row).with_quorums(data + parity, data, data).with_shards(data)
-            }
-            (Redundancy::Replicas, DecidedBy::Manager) => Self::new(Layout::Fan).with_roles(Roles::PRIMARY),
-            (Redundancy::Replicas, DecidedBy::Protocol) => Self::new(Layout::Ring).with_roles(Roles::ELECTED),
-            (Redundancy::Replicas, DecidedBy::Nobody) => Self::new(Layout::Fan),
-        }
-    }
-
-    /// The little that a contract says about its protocol.
-    pub(crate) fn of_contract(contract: &Contract) -> Self {
-        let write = contract.promises.acks.in_sync_min;
-        let quorums = contract.is_leaderless().then_some(Quorums { read: 1, write });
-        Self { quorums, ..Self::implied(contract.members, Redundancy::Replicas) }
-    }
-
     /// The same for a file that asks for its own number of copies.
     pub(crate) const fn on_servers(self, servers: usize) -> Self {
         if self.servers.is_some() { Self { servers: Some(servers), ..self } } else { self }
@@ -193,9 +171,7 @@ pub enum Wait {
     /// Too few servers have replied.
     Replies {
         /// What it counts, as in "ack".
-        one: &'static str,
-        /// The plural of that.
-        many: &'static str,
+        noun: &'static str,
         /// How many it has.
         has: usize,
         /// How many it needs.
@@ -211,22 +187,12 @@ impl Wait {
     /// It has too few acks.
     #[must_use]
     pub const fn acks(has: usize, needed: usize, missing: Vec<ServerId>) -> Self {
-        Self::Replies { one: "ack", many: "acks", has, needed, missing }
+        Self::Replies { noun: "ack", has, needed, missing }
     }
 
     /// It has too few replies.
     #[must_use]
     pub const fn replies(has: usize, needed: usize, missing: Vec<ServerId>) -> Self {
-        Self::Replies { one: "reply", many: "replies", has, needed, missing }
-    }
-}
-
-impl From<super::Waiting> for Wait {
-    fn from(waiting: super::Waiting) -> Self {
-        if waiting.acks < waiting.acks_needed {
-            Self::acks(waiting.acks, waiting.acks_needed, waiting.missing)
-        } else {
-            Self::Rule("acknowledge a write before its own disk has it")
-        }
+        Self::Replies { noun: "reply", has, needed, missing }
     }
 }

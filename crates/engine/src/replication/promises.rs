@@ -1,6 +1,6 @@
 //! What a protocol promises under its policy, so that nothing is blamed for what it never promised.
 
-use super::{AckTerms, Acks, Description, Redundancy, Roles};
+use super::{AckTerms, Acks, Description, Layout, Redundancy, Roles};
 
 /// What an acknowledged write survives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,6 +84,23 @@ pub enum DecidedBy {
     Manager,
 }
 
+impl DecidedBy {
+    /// The description of a protocol that gives none of its own.
+    pub(crate) const fn description(self, redundancy: Redundancy) -> Description {
+        match (redundancy, self) {
+            (Redundancy::Quorums { replicas, read, write }, _) => {
+                Description::new(Layout::Column).with_quorums(replicas, read, write)
+            }
+            (Redundancy::Shards { data, parity }, _) => {
+                Description::new(Layout::Row).with_quorums(data + parity, data, data).with_shards(data)
+            }
+            (Redundancy::Replicas, Self::Manager) => Description::new(Layout::Fan).with_roles(Roles::PRIMARY),
+            (Redundancy::Replicas, Self::Protocol) => Description::new(Layout::Ring).with_roles(Roles::ELECTED),
+            (Redundancy::Replicas, Self::Nobody) => Description::new(Layout::Fan),
+        }
+    }
+}
+
 /// What those see who read where a group answers for all of its copies: at the primary, if it has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Consistency {
@@ -116,9 +133,15 @@ impl Contract {
         Redundancy::HAS_LEADERLESS && self.members == DecidedBy::Nobody && self.promises.acks.by != Acks::All
     }
 
+    /// The little that a contract says about its protocol.
+    pub(crate) fn description(&self) -> Description {
+        let (description, write) = (self.members.description(Redundancy::Replicas), self.promises.acks.in_sync_min);
+        if self.is_leaderless() { description.with_quorums(write, 1, write) } else { description }
+    }
+
     /// The roles in the group, if a server leads it.
     pub(crate) const fn roles(&self) -> Option<Roles> {
-        Description::implied(self.members, Redundancy::Replicas).roles()
+        self.members.description(Redundancy::Replicas).roles()
     }
 
     /// Which consistency is promised under these settings.

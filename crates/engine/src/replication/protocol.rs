@@ -155,6 +155,16 @@ pub struct Waiting {
     pub window: usize,
 }
 
+impl From<Waiting> for Wait {
+    fn from(waiting: Waiting) -> Self {
+        if waiting.acks < waiting.acks_needed {
+            Self::acks(waiting.acks, waiting.acks_needed, waiting.missing)
+        } else {
+            Self::Rule("acknowledge a write before its own disk has it")
+        }
+    }
+}
+
 /// What a server takes itself for in a group that has a primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rank {
@@ -241,7 +251,7 @@ pub trait Protocol: Clone + Debug + Sized {
     /// How it keeps a file, what an operation needs, and what it calls things. The default follows from
     /// [`Protocol::DECIDED_BY`] and [`Protocol::redundancy`].
     fn description(settings: &Self::Settings) -> Description {
-        Description::implied(Self::DECIDED_BY, Self::redundancy(settings))
+        Self::DECIDED_BY.description(Self::redundancy(settings))
     }
 
     /// How it spreads a file over servers. [`Protocol::description`] says more.

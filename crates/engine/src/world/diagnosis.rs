@@ -43,7 +43,14 @@ impl World {
                     return say![by, (" finds", " found"), " only corrupt data, and never serves that"];
                 }
                 (Outcome::Refused(Refusal::TooFewInSync), _, None) => {
-                    return say!["fewer servers ", ("are", "were"), " in sync than the policy requires"];
+                    let needed = Claim::InSyncNeeded(self.promises(group).acks.in_sync_min);
+                    return say![
+                        "fewer servers ",
+                        ("are", "were"),
+                        " in sync than the ",
+                        needed,
+                        " that the policy requires"
+                    ];
                 }
                 (_, Reply::SteppedDown, _) => return say![by, " stepped down before it logged the request"],
                 (_, Reply::Result, _) => return self.missed_answer(operation, server),
@@ -80,52 +87,63 @@ impl World {
     fn with_coordinator_state(&self, group: GroupId, wait: Claim) -> Statement {
         let is_for_replies = matches!(wait, Claim::Waited { wait: Wait::Replies { .. }, .. });
         let is_stuck = is_for_replies && self.is_appointed(group) && !self.has_coordinator_majority();
-        say![wait, is_stuck.then(|| say![", and ", coordinator_down()])]
+        say![
+            wait,
+            is_stuck.then(|| say![
+                ", and ",
+                coordinator_down(),
+                " and ",
+                ("can't", "could not"),
+                " change the in-sync set"
+            ])
+        ]
     }
 
     fn missed_answer(&self, operation: &Operation, server: ServerId) -> Statement {
-        let answer = say!["the answer from ", Claim::Answered(server), (" does", " did"), " not arrive in time"];
-        say![self.cut(server.into(), NodeId::Client(operation.client)).map(|cut| say![cut, ", so "]), answer]
+        let client = NodeId::Client(operation.client);
+        match (self.cut(server.into(), client), self.cut(client, server.into())) {
+            (Some(_), Some(cut)) | (Some(cut), None) => say![cut],
+            (None, _) => say!["the answer from ", Claim::Answered(server), (" does", " did"), " not arrive in time"],
+        }
     }
 
     /// What became of the last request that the client sent.
     fn last_attempt(&self, group: GroupId, operation: &Operation) -> Statement {
         let (client, trail) = (NodeId::Client(operation.client), &operation.trail);
-        let lookup = (self.is_appointed(group) && !operation.is_directed).then(|| self.missing_coordinator(operation));
-        let lookup = lookup.flatten().map(|why| say![", and ", why]);
-        let Some(server) = trail.asked else { return say![Claim::NothingSent(client), lookup] };
-        let is_leader = self.current_primary(group).is_some_and(|(leader, _)| leader == server);
-        let lookup = lookup.filter(|_| !is_leader);
+        let asked_leader = trail
+            .asked
+            .is_some_and(|asked| self.answering(group, false).contains(&asked) || self.reader(group) == Some(asked));
+        if let Some(lookup) = self.failed_lookup(group, operation).filter(|_| !asked_leader && !operation.is_directed) {
+            return lookup;
+        }
+        let Some(server) = trail.asked else { return say![Claim::NothingSent(client), " in time"] };
         if trail.received.is_none_or(|(received, _)| received != server) {
-            let obstacle = self.stopped(server).or_else(|| self.cut(client, server.into()));
-            return say![obstacle.map(|claim| say![claim, ", so "]), Claim::NotDelivered { client, server }, lookup];
+            let stopped =
+                self.stopped(server).map(|stopped| say![stopped, ", so ", Claim::NotDelivered { client, server }]);
+            let stopped = stopped.or_else(|| Some(say![self.cut(client, server.into())?]));
+            return stopped.unwrap_or_else(|| say![Claim::NotDelivered { client, server }, " in time"]);
         }
         let (gets, does) = ((" gets", " got"), ("does", "did"));
         match trail.reply {
             Some((by, Reply::NotLeader { .. })) if by == server => {
                 let refuses = say![Claim::Answered(server), (" turns", " turned"), " the request away"];
-                say![refuses, ", and no other server ", ("takes", "took"), " it in time", lookup]
+                say![refuses, ", and no other server ", ("takes", "took"), " it in time"]
             }
             _ if self.handler(operation).is_none() => {
-                say![
-                    Claim::Received(server),
-                    gets,
-                    " the request, but ",
-                    ("stops", "stopped"),
-                    " before answering",
-                    lookup
-                ]
+                say![Claim::Received(server), gets, " the request, but ", ("stops", "stopped"), " before answering"]
             }
-            _ => say![Claim::Received(server), gets, " the request, but ", does, " not finish it in time", lookup],
+            _ => say![Claim::Received(server), gets, " the request, but ", does, " not finish it in time"],
         }
     }
 
-    fn missing_coordinator(&self, operation: &Operation) -> Option<Statement> {
+    /// Why a client can't ask the coordinator which server leads.
+    fn failed_lookup(&self, group: GroupId, operation: &Operation) -> Option<Statement> {
+        let role = self.description(group).roles().filter(|roles| roles.is_appointed)?.leader;
         if !self.has_coordinator_majority() {
-            return Some(coordinator_down());
+            return Some(say![coordinator_down(), ", so the client ", ("can't", "could not"), " look up the ", role]);
         }
-        (!self.reaches_coordinator(operation.client))
-            .then(|| say![Claim::CutFromCoordinator(NodeId::Client(operation.client))])
+        let cut = Claim::CutFromCoordinator(NodeId::Client(operation.client));
+        (!self.reaches_coordinator(operation.client)).then(|| say![cut, " to look up the ", role])
     }
 
     fn stopped(&self, server: ServerId) -> Option<Claim> {

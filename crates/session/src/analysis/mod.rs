@@ -16,6 +16,6 @@ pub use compare::{
     OutcomeRow, Parting, Setup, Shared, Side, Situation, TOLD_LIMIT,
 };
 pub use why::{
-    CauseSearch, Causes, Evidence, Explanation, Loss, Remedies, RemediesFound, Remedy, RemedyChange, Step, Told,
-    Trouble, WhyError,
+    CauseSearch, Causes, Evidence, Explanation, Loss, Remedies, RemediesFound, Remedy, RemedyChange, SettingValue,
+    Step, Told, Trouble, WhyError,
 };

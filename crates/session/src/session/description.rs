@@ -1,7 +1,7 @@
 //! What the world says about its protocols, its files and their failures.
 
 use replicarium_engine::check::{Statement, Verdict};
-use replicarium_engine::replication::Description;
+use replicarium_engine::replication::{Description, Version};
 use replicarium_engine::sim::{FileId, OperationId};
 use replicarium_engine::world::{FileDescription, SpreadView};
 
@@ -36,6 +36,12 @@ impl Session {
     #[must_use]
     pub fn risk(&self, file: FileId) -> Option<Statement> {
         self.world.risk(file)
+    }
+
+    /// The acknowledged version that a read missed, if it was stale.
+    #[must_use]
+    pub fn missed_by(&self, read: OperationId) -> Option<Version> {
+        self.observer.meter.as_ref()?.missed_by(read)
     }
 
     /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or is not among

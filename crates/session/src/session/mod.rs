@@ -6,6 +6,7 @@ mod description;
 pub(crate) mod events;
 mod expectation_text;
 mod expectations;
+mod experiment;
 mod history;
 mod link;
 mod live_chaos;
@@ -22,7 +23,7 @@ mod run;
 mod run_limit;
 mod saved;
 mod step;
-mod stride;
+pub(crate) mod stride;
 mod visit;
 
 use std::sync::Arc;
@@ -187,15 +188,6 @@ impl Session {
     #[must_use]
     pub fn commands(&self) -> &[TimedCommand] {
         &self.commands
-    }
-
-    /// Every command until now, of the plan, of chaos and of a person, in the order in which they were given.
-    pub(crate) fn command_history(&self) -> Vec<TimedCommand> {
-        let planned = self.plan[..self.planned].iter();
-        let mut all: Vec<TimedCommand> =
-            planned.chain(self.live_chaos.given()).chain(&self.commands[..self.given]).cloned().collect();
-        all.sort_by_key(|timed| timed.at);
-        all
     }
 
     /// Gives a command now. Given in the past, it replaces all that was to come. Returns the operation that a client began

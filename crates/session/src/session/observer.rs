@@ -11,7 +11,8 @@ use super::read_sources::ReadSources;
 pub(super) struct Observer {
     pub checker: Checker,
     pub read_sources: ReadSources,
-    meter: Option<Meter>,
+    pub meter: Option<Meter>,
+    pub skips_checks: bool,
     /// How many of the world's fresh events it has seen.
     seen: usize,
 }
@@ -32,7 +33,9 @@ impl Observer {
     pub fn observe(&mut self, world: &World) {
         let fresh = world.fresh_events();
         if let Some(events) = fresh.get(self.seen..).filter(|events| !events.is_empty()) {
-            self.checker.observe(world, events);
+            if !self.skips_checks {
+                self.checker.observe(world, events);
+            }
             self.read_sources.observe(world, events);
             if let Some(meter) = &mut self.meter {
                 meter.observe(world, events);

@@ -1,5 +1,8 @@
 //! What became of a scenario's plan and of its chaos.
 
+use std::collections::BTreeSet;
+
+use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text::shortened;
 use replicarium_engine::world::{Command, Event, EventKind};
@@ -18,6 +21,25 @@ impl Session {
     pub fn refusals(&self) -> Vec<Event> {
         let is_refusal = |event: &&Event| matches!(event.kind, EventKind::CommandRefused { .. });
         self.events().incidents().iter().filter(is_refusal).cloned().collect()
+    }
+
+    /// A one-line notice if one of the scenario's initial files was not acknowledged before the run began.
+    #[must_use]
+    pub fn opening_notice(&self) -> Option<String> {
+        let mut missing: BTreeSet<&str> = self.scenario.files.iter().map(|(name, ..)| name.as_str()).collect();
+        for event in self.events().first(self.opening_events) {
+            if let EventKind::OperationDone { file, .. } = event.kind {
+                missing.remove(self.file_name(file));
+            }
+        }
+        let first = shortened(missing.first()?);
+        let files = match missing.len() - 1 {
+            0 => format!("The initial write of {first} was"),
+            others => format!("The initial writes of {first} and {} were", counted(others as u64, "other file")),
+        };
+        Some(format!(
+            "{files} not acknowledged before the run began. Check that the settings allow a write, or raise the client's time_out."
+        ))
     }
 
     /// A one-line notice if the scenario has chaos, but none of its faults begins in a run of this length. Such a run

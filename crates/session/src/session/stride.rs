@@ -11,7 +11,7 @@ const LONGEST: Span = Span::from_millis(20);
 /// The length of the next piece. What happens does not depend on it, only how long it takes until something else can be
 /// done between two pieces.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stride(Span);
+pub(crate) struct Stride(Span);
 
 impl Default for Stride {
     fn default() -> Self {

@@ -67,10 +67,6 @@ impl Describe for Fact {
         if matches!(self, Self::ShardRebuilt { .. }) { Topic::Recovery } else { Topic::Traffic }
     }
 
-    fn restores(&self) -> bool {
-        matches!(self, Self::ShardRebuilt { .. })
-    }
-
     fn file(&self) -> Option<FileId> {
         self.clone().file_mut().copied()
     }

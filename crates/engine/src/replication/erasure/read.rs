@@ -197,7 +197,7 @@ impl Erasure {
             return Wait::Rule("return a version before enough servers have committed it");
         }
         let missing = self.silent(|index| read.replies.contains_key(&index) || !read.asked.contains(&index));
-        Wait::Replies { one: "intact shard", many: "intact shards", has, needed, missing }
+        Wait::Replies { noun: "intact shard", has, needed, missing }
     }
 
     /// The client gets no refusal, since it may be getting the file from another coordinator.

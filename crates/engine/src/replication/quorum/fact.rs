@@ -109,6 +109,10 @@ impl Describe for Fact {
         matches!(self, Self::TombstoneExpired { .. })
     }
 
+    fn hands_over(&self) -> bool {
+        matches!(self, Self::HintDelivered { .. })
+    }
+
     fn file(&self) -> Option<FileId> {
         self.clone().file_mut().copied()
     }

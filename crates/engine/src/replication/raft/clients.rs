@@ -143,8 +143,11 @@ impl Raft {
     /// A leader that steps down leaves its pending writes undecided.
     pub(super) fn give_up_writes(&self, out: &mut RaftOut) {
         for PendingWrite { update, .. } in self.leadership().into_iter().flat_map(|leadership| &leadership.writes) {
-            let wait = Wait::Rule("commit the write before it stepped down");
-            out.note(Note::GaveUp { operation: update.write.operation, wait });
+            let operation = update.write.operation;
+            if let Some(wait) = self.wait_for(Inquiry { operation: Some(operation), file: update.file, is_write: true })
+            {
+                out.note(Note::GaveUp { operation, wait });
+            }
         }
     }
 

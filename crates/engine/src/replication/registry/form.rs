@@ -115,6 +115,18 @@ impl<'de> Visitor<'de> for RulesOf<'_> {
     }
 }
 
+impl Policy {
+    /// The same policy, with the settings of one protocol that a table names.
+    ///
+    /// # Errors
+    /// If the table names a setting that the protocol lacks, or a value that it can't have.
+    pub fn with_settings<'de, D: Deserializer<'de>>(&self, protocol: ProtocolKind, table: D) -> Result<Self, D::Error> {
+        let mut policy = *self;
+        RulesOf { protocol, policy: &mut policy }.deserialize(table)?;
+        Ok(policy)
+    }
+}
+
 impl ProtocolForm {
     /// The policy that it describes together with the rules by which failures are handled.
     #[must_use]

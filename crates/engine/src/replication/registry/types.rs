@@ -166,9 +166,9 @@ macro_rules! words {
                 }
             }
 
-            fn restores(&self) -> bool {
+            fn hands_over(&self) -> bool {
                 match self {
-                    $($(#[$on])* Self::$name(own) => own.restores()),+
+                    $($(#[$on])* Self::$name(own) => own.hands_over()),+
                 }
             }
 

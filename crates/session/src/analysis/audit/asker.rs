@@ -1,9 +1,7 @@
 //! Who asks the cluster after a fault: one client for all, and for itself each client that has a link cut.
 
-use std::collections::BTreeMap;
-
 use replicarium_engine::client::ClientSettings;
-use replicarium_engine::sim::{ClientId, GroupId, NodeId, ServerId};
+use replicarium_engine::sim::{ClientId, NodeId};
 use replicarium_engine::world::World;
 
 /// The most clients with cut links that ask for themselves in one case.
@@ -15,14 +13,12 @@ pub(crate) struct Asker {
     pub(super) client: ClientId,
     /// Whether what it finds holds for this client alone, since one of its links is cut.
     pub(super) is_alone: bool,
-    /// The groups about which it has learned whom to ask, before it asks anything, and who it takes for the primary.
-    pub(super) knows: BTreeMap<GroupId, Option<ServerId>>,
 }
 
 impl Asker {
     pub(crate) fn new(world: &World, client: ClientId) -> Self {
         let is_alone = world.cuts_of(NodeId::Client(client)) > 0;
-        Self { client, is_alone, knows: world.groups_known_to(client) }
+        Self { client, is_alone }
     }
 
     /// What the client is like.

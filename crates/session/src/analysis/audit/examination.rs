@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::sim::{Content, GroupId, OperationId, Span, Time};
-use replicarium_engine::world::{Command, EventKind, MAIN_GROUP, Placement, ReadFrom, World};
+use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
 use super::asker::Asker;
 use super::probe::{Aftermath, STEPS_AT_ONCE, Subject, Subjects, losses};
-use super::reason::{self, Failure};
+use super::reason;
 use crate::session::patience::{patience, patience_limit};
 
 /// How many reads are asked for at once.
@@ -129,29 +129,22 @@ impl Examination {
     }
 
     /// Takes in what failed of that which was asked for.
-    fn take(&mut self, world: &World, what: Next, failed: Vec<(String, Failure)>) {
-        let asker = &self.asker;
+    fn take(&mut self, world: &World, what: Next, failed: Vec<(String, String)>) {
         match what {
-            Next::Read(_) => {
-                for (name, failure) in failed {
-                    let reason = reason::of_file(world, &name, failure, false, asker);
-                    self.outcome.unreadable.insert(name, reason);
-                }
-            }
+            Next::Read(_) => self.outcome.unreadable.extend(failed),
             Next::Write => {
-                let failed: BTreeMap<String, Failure> = failed.into_iter().collect();
+                let failed: BTreeMap<String, String> = failed.into_iter().collect();
                 for files in self.groups.values() {
-                    let Some(failure) = failed.get(first(files)) else { continue };
+                    let Some(reason) = failed.get(first(files)) else { continue };
                     let names = files.iter().map(|subject| subject.name.as_str());
                     for name in names.chain(files.is_empty().then_some(NEW_FILE)) {
-                        let reason = reason::of_file(world, name, *failure, true, asker);
-                        self.outcome.unwritable.insert(name.to_owned(), reason);
+                        self.outcome.unwritable.insert(name.to_owned(), reason.clone());
                     }
                 }
             }
             Next::Call => {
-                for (name, _) in failed {
-                    let reason = reason::of_service(world, &name, asker);
+                for (name, reason) in failed {
+                    let reason = reason::of_stopped_service(world, &name).unwrap_or(reason);
                     self.outcome.unserved.insert(name, reason);
                 }
             }
@@ -172,21 +165,21 @@ struct Asking {
     /// How often it may still ask.
     attempts: usize,
     round: Option<Round>,
-    /// What failed in the last round.
-    failed: Vec<(String, Failure)>,
+    /// What failed in every round so far, each with its first reason.
+    failed: Vec<(String, String)>,
 }
 
 /// What was asked for once, and has not ended yet.
 #[derive(Clone, Debug)]
 struct Round {
     open: BTreeMap<OperationId, String>,
-    failed: Vec<(String, Failure)>,
+    failed: Vec<(String, String)>,
     until: Time,
 }
 
 impl Asking {
     /// Goes on by as little as can be done at once; what failed each time, once it is known.
-    fn step(&mut self, world: &mut World, asker: &Asker) -> Option<Vec<(String, Failure)>> {
+    fn step(&mut self, world: &mut World, asker: &Asker) -> Option<Vec<(String, String)>> {
         let Some(round) = &mut self.round else {
             if self.attempts == 0 || self.asked.is_empty() {
                 return Some(std::mem::take(&mut self.failed));
@@ -198,7 +191,11 @@ impl Asking {
         if round.step(world)
             && let Some(round) = self.round.take()
         {
-            self.failed = round.end();
+            // The first failure is the cause of the later ones, after which the client has forgotten whom to ask.
+            let first = |(name, reason): (String, String)| {
+                self.failed.iter().find(|(other, _)| *other == name).cloned().unwrap_or((name, reason))
+            };
+            self.failed = round.end().into_iter().map(first).collect();
             self.asked.retain(|(name, _)| self.failed.iter().any(|(other, _)| other == name));
         }
         None
@@ -211,7 +208,7 @@ impl Round {
         for (name, command) in asked {
             match world.apply_as(asker.client, command.clone()) {
                 Ok(operation) => open.extend(operation.map(|operation| (operation, name.clone()))),
-                Err(_) => failed.push((name.clone(), Failure::NoSuchFile)),
+                Err(_) => failed.push((name.clone(), reason::NO_SUCH_FILE.to_owned())),
             }
         }
         world.drop_events();
@@ -228,7 +225,7 @@ impl Round {
             }
             world.step();
             for event in world.take_events() {
-                let Some((operation, failure)) = ending(&event.kind) else { continue };
+                let Some((operation, failure)) = reason::of_ending(world, &event.kind) else { continue };
                 if let (Some(name), Some(failure)) = (self.open.remove(&operation), failure) {
                     self.failed.push((name, failure));
                 }
@@ -238,23 +235,9 @@ impl Round {
     }
 
     /// What failed; what has not ended did.
-    fn end(self) -> Vec<(String, Failure)> {
+    fn end(self) -> Vec<(String, String)> {
         let mut failed = self.failed;
-        failed.extend(self.open.into_values().map(|name| (name, Failure::Open)));
+        failed.extend(self.open.into_values().map(|name| (name, reason::NO_ANSWER.to_owned())));
         failed
-    }
-}
-
-/// The operation that an event ends, and how it failed, if it did.
-fn ending(kind: &EventKind) -> Option<(OperationId, Option<Failure>)> {
-    match kind {
-        EventKind::OperationFound { operation, corrupt: true, .. } => Some((*operation, Some(Failure::Corrupt))),
-        EventKind::OperationFound { operation, version: None, .. } => Some((*operation, Some(Failure::NoSuchFile))),
-        EventKind::OperationDone { operation, .. }
-        | EventKind::OperationFound { operation, .. }
-        | EventKind::OperationServed { operation, .. } => Some((*operation, None)),
-        EventKind::OperationRefused { operation, refusal, .. } => Some((*operation, Some(Failure::Refused(*refusal)))),
-        EventKind::OperationUnknown { operation, .. } => Some((*operation, Some(Failure::Open))),
-        _ => None,
     }
 }

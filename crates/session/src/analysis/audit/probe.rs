@@ -1,8 +1,7 @@
 //! What became of a world: it is left to itself until it has settled, and then a client tries what it can still do
 //! ([`Examination`](super::examination::Examination)).
 //!
-//! The audit and the search for a remedy share this: both ask of a copy of a world what its clients can still
-//! do, and what of that which was acknowledged is left.
+//! *Why* lets its reruns settle in the same way.
 
 use std::collections::BTreeMap;
 

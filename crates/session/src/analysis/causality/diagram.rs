@@ -11,8 +11,8 @@ use super::Causality;
 use super::known::Known;
 use super::landmarks::{Learned, Outage, Primacy};
 use super::place::place;
-use super::sort::{Sort, sort};
 use crate::session::Session;
+use crate::session::events::traits::{Sort, Traits};
 
 /// How many events after the window are looked at for the ends of messages that were sent in it.
 const EVENTS_BEYOND: usize = 4_000;
@@ -318,7 +318,7 @@ impl Builder<'_> {
             at: event.at,
             place,
             cause: event.cause,
-            sort: sort(&event.kind),
+            sort: Traits::of(&event.kind).sort,
             importance: event.importance(),
             is_heartbeat: is_heartbeat(&event.kind),
             label: if is_seen(&event.kind) { String::new() } else { label(&event.kind, &names) },
@@ -384,7 +384,7 @@ fn is_seen(kind: &EventKind) -> bool {
         | EventKind::UpdateApplied { .. }
         | EventKind::AckCounted { .. }
         | EventKind::UpdateAnswered { .. } => true,
-        other => sort(other) == Sort::Message,
+        other => Traits::of(other).sort == Sort::Message,
     }
 }
 

@@ -12,6 +12,7 @@ use super::cone::{Cone, Heartbeats, past};
 use super::diagram::lane_order;
 use super::known::Known;
 use crate::session::Session;
+use crate::session::events::traits::{Sort, Traits};
 
 /// How many events are looked at for one finding; where that is too few, less is said.
 const MOST_EVENTS: u64 = 60_000;
@@ -71,7 +72,9 @@ impl Search<'_> {
                 | EventKind::OperationRetried { .. }
                 | EventKind::OperationUnknown { .. }
                 | EventKind::OperationRefused { .. } => "A timer triggered this event, not a message.",
-                kind if super::sort::is_fault(kind) => "This fault was injected, so no earlier event caused it.",
+                kind if Traits::of(kind).sort == Sort::Fault => {
+                    "This fault was injected, so no earlier event caused it."
+                }
                 _ => "No earlier event caused this one directly.",
             }
             .to_owned();

@@ -30,7 +30,6 @@ mod highlight;
 mod known;
 mod landmarks;
 mod place;
-mod sort;
 
 use std::sync::Arc;
 
@@ -46,9 +45,9 @@ pub use self::finding::Conclusion;
 use self::known::Known;
 use self::landmarks::Landmarks;
 pub use self::landmarks::{Absence, Learned, Outage, Primacy};
-pub use self::sort::Sort;
 use crate::analysis::why::Loss;
 use crate::session::Session;
+pub use crate::session::events::traits::Sort;
 
 /// How many events may lie between an event and one that it is shown to have caused. What caused nothing is not to be held
 /// against all that a long run has after it.

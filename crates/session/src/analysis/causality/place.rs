@@ -4,6 +4,7 @@ use replicarium_engine::sim::{CoordinatorId, EventId, NodeId};
 use replicarium_engine::world::{Event, EventKind};
 
 use super::known::Known;
+use crate::session::events::traits::{Place, Traits};
 
 /// Who led the coordinator's nodes from which event on.
 pub(super) type Leaders = [(EventId, CoordinatorId)];
@@ -11,85 +12,10 @@ pub(super) type Leaders = [(EventId, CoordinatorId)];
 /// The line of a node on which an event happens; none for what befalls the network, a message or a whole zone, which
 /// are no events of a process.
 pub(super) fn place(known: Known<'_>, leaders: &Leaders, event: &Event) -> Option<NodeId> {
-    match &event.kind {
-        EventKind::MessageSent { from, .. } => Some(*from),
-        EventKind::MessageReceived { to, .. } => Some(*to),
-        EventKind::OperationStarted { client, .. }
-        | EventKind::OperationDone { client, .. }
-        | EventKind::OperationFound { client, .. }
-        | EventKind::SiblingsFound { client, .. }
-        | EventKind::OperationServed { client, .. }
-        | EventKind::OperationRetried { client, .. }
-        | EventKind::OperationRefused { client, .. }
-        | EventKind::OperationUnknown { client, .. } => Some(*client),
-        EventKind::ServerAdded { server, .. }
-        | EventKind::ServerRemoved { server }
-        | EventKind::ServerCrashed { server, .. }
-        | EventKind::ServerKilled { server }
-        | EventKind::ServerRestarted { server, .. }
-        | EventKind::ServerPaused { server }
-        | EventKind::ServerResumed { server }
-        | EventKind::DiskWiped { server }
-        | EventKind::CopyRotted { server, .. }
-        | EventKind::DiskChanged { server, .. }
-        | EventKind::ClockSkewed { server, .. }
-        | EventKind::UpdateLogged { server, .. }
-        | EventKind::UpdateOnDisk { server, .. }
-        | EventKind::UpdateApplied { server, .. }
-        | EventKind::AckCounted { server, .. }
-        | EventKind::UpdateAnswered { server, .. }
-        | EventKind::QuorumReached { server, .. }
-        | EventKind::RepairFinished { server, .. }
-        | EventKind::UpdateNotConfirmed { server, .. }
-        | EventKind::RequestRepeated { server, .. }
-        | EventKind::WentAsync { server, .. }
-        | EventKind::BackInSync { server, .. }
-        | EventKind::RotFound { server, .. }
-        | EventKind::RotRepaired { server, .. }
-        | EventKind::BecamePrimary { server, .. }
-        | EventKind::SteppedDown { server, .. }
-        | EventKind::Fenced { server, .. }
-        | EventKind::Truncated { server, .. }
-        | EventKind::FullCopySent { server, .. }
-        | EventKind::FullCopyTaken { server, .. }
-        | EventKind::GroupDropped { server, .. }
-        | EventKind::BecameCandidate { server, .. }
-        | EventKind::EntryOnDisk { server, .. }
-        | EventKind::Committed { server, .. }
-        | EventKind::TimeoutForced { server }
-        | EventKind::Protocol { server, .. } => Some(NodeId::Server(*server)),
-        EventKind::WorkloadChanged { client, .. } => Some(NodeId::Client(*client)),
-        EventKind::CoordinatorCrashed { node }
-        | EventKind::CoordinatorRestarted { node }
-        | EventKind::CoordinatorElected { node, .. } => Some(NodeId::Coordinator(*node)),
-        EventKind::ServerLeaves { .. }
-        | EventKind::PromotionAsked { .. }
-        | EventKind::Suspected { .. }
-        | EventKind::HeardAgain { .. }
-        | EventKind::ElectionStarted { .. }
-        | EventKind::Promoted { .. }
-        | EventKind::NoCandidate { .. }
-        | EventKind::WaitsForOperator { .. }
-        | EventKind::InSyncChanged { .. }
-        | EventKind::GivenUp { .. }
-        | EventKind::RepairStarted { .. }
-        | EventKind::Trimmed { .. } => Some(deciding_node(known, leaders, event)),
-        EventKind::MessageLost { .. }
-        | EventKind::MessageDuplicated { .. }
-        | EventKind::ZoneFailed { .. }
-        | EventKind::ZoneReturned { .. }
-        | EventKind::LinkCut { .. }
-        | EventKind::LinkCutOneWay { .. }
-        | EventKind::LinkHealed { .. }
-        | EventKind::LinkChanged { .. }
-        | EventKind::Partitioned { .. }
-        | EventKind::PolicyChanged { .. }
-        | EventKind::ChaosBegan { .. }
-        | EventKind::CommandRefused { .. }
-        | EventKind::ChaosEnded
-        | EventKind::TransferAsked { .. }
-        | EventKind::DropAsked { .. }
-        | EventKind::AllHealed => None,
+    match Traits::of(&event.kind).place {
+        Place::At(node) => Some(node),
+        Place::Coordinator => Some(deciding_node(known, leaders, event)),
+        Place::Nowhere => None,
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::check::Verdict;
+use replicarium_engine::replication::Describe as _;
 use replicarium_engine::sim::{GroupId, ServerId, Span, Time};
 use replicarium_engine::world::{Event, EventKind, Importance};
 
@@ -129,14 +130,22 @@ impl Chronicle {
         match &event.kind {
             EventKind::ServerKilled { server }
             | EventKind::ServerCrashed { server, .. }
+            | EventKind::DiskWiped { server }
+            | EventKind::ServerRemoved { server }
             | EventKind::ServerPaused { server } => {
                 let groups: Vec<GroupId> =
                     self.primaries.iter().filter(|(_, primary)| *primary == server).map(|(group, _)| *group).collect();
                 for group in groups {
-                    if !self.vacancies.iter().any(|(_, of, until)| *of == group && until.is_none()) {
-                        self.vacancies.push((at, group, None));
+                    self.vacate(at, group);
+                    // Only a paused server is still the leader when it runs again.
+                    if !matches!(event.kind, EventKind::ServerPaused { .. }) {
+                        self.primaries.remove(&group);
                     }
                 }
+            }
+            EventKind::SteppedDown { server, group, .. } if self.primaries.get(group) == Some(server) => {
+                self.primaries.remove(group);
+                self.vacate(at, *group);
             }
             EventKind::ServerResumed { server } => {
                 let goes_on = |group: &GroupId| self.primaries.get(group) == Some(server);
@@ -156,6 +165,12 @@ impl Chronicle {
             && self.epochs.last().is_none_or(|(_, last)| *last < epoch.0)
         {
             self.epochs.push((at, epoch.0));
+        }
+    }
+
+    fn vacate(&mut self, at: Span, group: GroupId) {
+        if !self.vacancies.iter().any(|(_, of, until)| *of == group && until.is_none()) {
+            self.vacancies.push((at, group, None));
         }
     }
 
@@ -202,6 +217,9 @@ impl Chronicle {
 
 /// Whether an acknowledged write can be lost by an event.
 fn can_lose(event: &Event) -> bool {
+    if let EventKind::Protocol { fact, .. } = &event.kind {
+        return fact.forgets_deletion();
+    }
     matches!(
         event.kind,
         EventKind::ServerKilled { .. }

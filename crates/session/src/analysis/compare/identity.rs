@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::replication::Describe as _;
 use replicarium_engine::sim::{FileId, MessageId, OperationId};
 use replicarium_engine::world::{Event, EventKind};
 
 use crate::session::Session;
+use crate::session::events::traits::Numbers;
 
 /// Gives the files of two worlds numbers by their names, so that the same name has the same number in both.
 #[derive(Clone, Debug, Default)]
@@ -26,100 +26,10 @@ impl Names {
     /// What happened, without what is only a number of its world.
     pub fn deed(&mut self, session: &Session, event: &Event) -> EventKind {
         let mut kind = event.kind.clone();
-        self.strip(session, &mut kind);
+        let Numbers { operation, message, file } = Numbers::of(&mut kind);
+        operation.into_iter().for_each(|operation| *operation = OperationId(0));
+        message.into_iter().for_each(|message| *message = MessageId(0));
+        file.into_iter().for_each(|file| *file = self.number(session.file_name(*file)));
         kind
-    }
-
-    fn strip(&mut self, session: &Session, kind: &mut EventKind) {
-        match kind {
-            EventKind::OperationStarted { operation, file, .. }
-            | EventKind::OperationDone { operation, file, .. }
-            | EventKind::OperationFound { operation, file, .. }
-            | EventKind::SiblingsFound { operation, file, .. }
-            | EventKind::QuorumReached { operation, file, .. }
-            | EventKind::OperationServed { operation, file, .. }
-            | EventKind::OperationRetried { operation, file, .. }
-            | EventKind::OperationRefused { operation, file, .. }
-            | EventKind::OperationUnknown { operation, file, .. }
-            | EventKind::UpdateLogged { operation, file, .. }
-            | EventKind::UpdateOnDisk { operation, file, .. }
-            | EventKind::UpdateAnswered { operation, file, .. }
-            | EventKind::UpdateNotConfirmed { operation, file, .. }
-            | EventKind::RequestRepeated { operation, file, .. } => {
-                *operation = OperationId(0);
-                *file = self.number(session.file_name(*file));
-            }
-            EventKind::MessageSent { message, cargo, .. }
-            | EventKind::MessageReceived { message, cargo, .. }
-            | EventKind::MessageLost { message, cargo, .. }
-            | EventKind::MessageDuplicated { message, cargo, .. } => {
-                *message = MessageId(0);
-                cargo.file = cargo.file.map(|file| self.number(session.file_name(file)));
-            }
-            EventKind::CopyRotted { file, .. }
-            | EventKind::UpdateApplied { file, .. }
-            | EventKind::RotFound { file, .. }
-            | EventKind::RotRepaired { file, .. } => *file = self.number(session.file_name(*file)),
-            EventKind::Protocol { fact, .. } => {
-                if let Some(file) = fact.file_mut() {
-                    *file = self.number(session.file_name(*file));
-                }
-            }
-            EventKind::ServerAdded { .. }
-            | EventKind::ServerLeaves { .. }
-            | EventKind::ServerRemoved { .. }
-            | EventKind::ServerCrashed { .. }
-            | EventKind::ServerKilled { .. }
-            | EventKind::ServerRestarted { .. }
-            | EventKind::ServerPaused { .. }
-            | EventKind::ServerResumed { .. }
-            | EventKind::DiskWiped { .. }
-            | EventKind::DiskChanged { .. }
-            | EventKind::ClockSkewed { .. }
-            | EventKind::ZoneFailed { .. }
-            | EventKind::ZoneReturned { .. }
-            | EventKind::LinkCut { .. }
-            | EventKind::LinkCutOneWay { .. }
-            | EventKind::LinkHealed { .. }
-            | EventKind::LinkChanged { .. }
-            | EventKind::Partitioned { .. }
-            | EventKind::AllHealed
-            | EventKind::CoordinatorCrashed { .. }
-            | EventKind::CoordinatorRestarted { .. }
-            | EventKind::CoordinatorElected { .. }
-            | EventKind::PromotionAsked { .. }
-            | EventKind::AckCounted { .. }
-            | EventKind::WentAsync { .. }
-            | EventKind::BackInSync { .. }
-            | EventKind::BecamePrimary { .. }
-            | EventKind::SteppedDown { .. }
-            | EventKind::Fenced { .. }
-            | EventKind::Truncated { .. }
-            | EventKind::FullCopySent { .. }
-            | EventKind::FullCopyTaken { .. }
-            | EventKind::Suspected { .. }
-            | EventKind::HeardAgain { .. }
-            | EventKind::ElectionStarted { .. }
-            | EventKind::Promoted { .. }
-            | EventKind::NoCandidate { .. }
-            | EventKind::WaitsForOperator { .. }
-            | EventKind::InSyncChanged { .. }
-            | EventKind::GivenUp { .. }
-            | EventKind::RepairStarted { .. }
-            | EventKind::RepairFinished { .. }
-            | EventKind::Trimmed { .. }
-            | EventKind::GroupDropped { .. }
-            | EventKind::PolicyChanged { .. }
-            | EventKind::WorkloadChanged { .. }
-            | EventKind::ChaosBegan { .. }
-            | EventKind::CommandRefused { .. }
-            | EventKind::BecameCandidate { .. }
-            | EventKind::EntryOnDisk { .. }
-            | EventKind::Committed { .. }
-            | EventKind::TimeoutForced { .. }
-            | EventKind::TransferAsked { .. }
-            | EventKind::DropAsked { .. }
-            | EventKind::ChaosEnded => {}
-        }
     }
 }

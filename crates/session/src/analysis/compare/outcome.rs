@@ -1,7 +1,10 @@
 //! What a run came to, in numbers.
 
-use replicarium_engine::check::{CopyHealth, Ledger, Metrics, Oracle as _, Verdict};
-use replicarium_engine::sim::{FileId, Span};
+use std::collections::BTreeSet;
+
+use replicarium_engine::check::{CopyHealth, Ledger, Metrics, Verdict};
+use replicarium_engine::replication::Description;
+use replicarium_engine::sim::{GroupId, Span};
 
 use super::chronicle::Chronicle;
 use super::contender::Contender;
@@ -32,8 +35,8 @@ pub(super) struct RunOutcome {
     /// How long there was no primary; none where nothing needs one.
     pub without_primary: Option<Span>,
     pub recovery: Recovery,
-    /// Whether its files have no leader.
-    pub is_leaderless: bool,
+    /// How the protocols of its files describe themselves.
+    pub protocols: Vec<Description>,
     pub repair_bytes: u64,
     /// How many more disks can be lost.
     pub losses_survived: Option<usize>,
@@ -60,21 +63,22 @@ impl RunOutcome {
             files,
             without_primary: needs_primary(session).then(|| chronicle.without_primary(clock)),
             recovery: recovery(chronicle, clock),
-            is_leaderless: session.world.files().any(|file| is_leaderless(session, file)),
+            protocols: protocols(session),
             repair_bytes: session.world.repair_bytes(),
             losses_survived: session.world.losses_survived(),
         }
     }
 }
 
-fn is_leaderless(session: &Session, file: FileId) -> bool {
-    session.world.group_of(file).is_some_and(|group| session.world.contract(group).is_leaderless())
+fn protocols(session: &Session) -> Vec<Description> {
+    let groups: BTreeSet<GroupId> = session.world.files().filter_map(|file| session.world.group_of(file)).collect();
+    groups.into_iter().map(|group| session.world.description(group)).collect()
 }
 
 /// Whether there is a file with a primary, or a service of which one instance serves.
 fn needs_primary(session: &Session) -> bool {
     let services = &session.scenario().settings.services;
-    session.world.files().any(|file| !is_leaderless(session, file))
+    protocols(session).iter().any(|protocol| protocol.quorums().is_none())
         || services.iter().any(|service| !service.protocol.all_answer())
 }
 

@@ -1,6 +1,7 @@
 //! The situation of a world at a moment, in one sentence and one more: the worst first.
 
 use replicarium_engine::check::{LedgerRow, Operations, Verdict};
+use replicarium_engine::replication::Roles;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Event, EventKind, Importance, OperationKind, OperationView, OutcomeView};
 use replicarium_scenario::VerdictLabel;
@@ -46,14 +47,14 @@ pub(super) fn situation(session: &Session) -> Situation {
         return situation;
     }
     if let Some(row) = worst(Verdict::Unavailable) {
-        let sentence = format!("No client can reach {}.", row.name);
+        let sentence = format!("No client can read {}.", row.name);
         return Situation { mood: Mood::Waiting, verdict, sentence, detail: row.reason.clone() };
     }
     if let Some(situation) = unknown(session, &verdict) {
         return situation;
     }
     if let Some(row) = worst(Verdict::AtRisk) {
-        let sentence = format!("One more failure could lose {}.", row.name);
+        let sentence = session.risk(row.file).map(|risk| risk.to_string()).unwrap_or_default();
         return Situation { mood: Mood::Waiting, verdict, sentence, detail: row.reason.clone() };
     }
     let calls = &session.metrics().calls;
@@ -117,6 +118,7 @@ fn lost(session: &Session, row: &LedgerRow) -> Situation {
         sentence = format!("{sentence} {when} {first}");
     }
     let detail = match waited_for(session, told) {
+        _ if session.describe(row.file).is_some_and(|file| file.protocol.quorums().is_some()) => detail,
         Some(0) => format!("The write was acknowledged without waiting for a replica. {detail}"),
         Some(1) => format!("The write was acknowledged after waiting for 1 replica. {detail}"),
         Some(acks) => format!("The write was acknowledged after waiting for {acks} replicas. {detail}"),
@@ -183,7 +185,10 @@ fn waiting(session: &Session, verdict: &str) -> Option<Situation> {
                 super::table::plural(waiting.acks_needed as u64, "ack")
             )
         }
-        None => "No primary is running. A pending write is not acknowledged, so it does not count as lost.".to_owned(),
+        None => {
+            let leader = session.description().roles().unwrap_or(Roles::PRIMARY).leader;
+            format!("No {leader} is running. A pending write is not acknowledged, so it does not count as lost.")
+        }
     };
     Some(Situation { mood: Mood::Waiting, verdict: verdict.to_owned(), sentence, detail })
 }

@@ -1,6 +1,7 @@
 //! The table of two outcomes: each number in A and in B, the difference, and what is better.
 
 use replicarium_engine::check::{Operations, Times};
+use replicarium_engine::replication::{Description, Roles};
 use replicarium_engine::sim::Span;
 
 use super::measure::{Favours, Judgement, Measure};
@@ -10,6 +11,8 @@ use super::outcome::{Recovery, RunOutcome};
 const MUCH_ONE_IN: u64 = 20;
 /// So much longer without a primary is worth a sentence.
 const LONG: Span = Span::from_millis(500);
+
+const WITHOUT: &str = "Time without a ";
 
 /// Tells a difference that is worth a sentence.
 type Told = fn(&OutcomeRow) -> Option<String>;
@@ -44,6 +47,10 @@ impl Rows<'_> {
     fn any(&self, is_so: impl Fn(&RunOutcome) -> bool) -> bool {
         self.worlds.iter().any(|world| is_so(world))
     }
+
+    fn any_protocol(&self, is_so: impl Fn(Description) -> bool) -> bool {
+        self.any(|world| world.protocols.iter().any(|protocol| is_so(*protocol)))
+    }
 }
 
 /// What came of two runs. What neither of them has is left out: calls where there is no service, reads where nobody reads.
@@ -60,7 +67,9 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     }
     if has_files {
         let label = match (a.files.as_slice(), b.files.as_slice()) {
-            _ if rows.any(|world| world.is_leaderless) => "Fresh copies or shards".to_owned(),
+            _ if rows.any_protocol(|protocol| protocol.shards_needed().is_some()) => {
+                "Fresh copies or shards".to_owned()
+            }
             ([one], [two]) if one == two => format!("Fresh copies of {one}"),
             _ => "Fresh copies".to_owned(),
         };
@@ -71,8 +80,9 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     }
     add_operations(&mut rows);
     let needs_primary = rows.any(|world| world.without_primary.is_some());
+    let leader = leader(a, b);
     if needs_primary {
-        rows.add("withoutPrimary", "Time without a primary", Favours::Less, |world| {
+        rows.add("withoutPrimary", &format!("{WITHOUT}{leader}"), Favours::Less, |world| {
             world.without_primary.map_or(Measure::Missing, Measure::Span)
         });
     }
@@ -82,7 +92,8 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
         Recovery::Never => Measure::Never,
     });
     if needs_primary {
-        rows.add("promotions", "New primaries", Favours::Neither, |world| {
+        let label = if leader == Roles::PRIMARY.leader { "New primaries".to_owned() } else { format!("New {leader}s") };
+        rows.add("promotions", &label, Favours::Neither, |world| {
             world.without_primary.map_or(Measure::Missing, |_| Measure::Count(world.metrics.failover_count))
         });
     }
@@ -90,7 +101,7 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     rows.add("writtenBytes", "Written to disk", Favours::Less, |world| Measure::Bytes(world.metrics.written_bytes));
     rows.add("storedBytes", "Stored on disk", Favours::Less, |world| Measure::Bytes(world.metrics.stored_bytes));
     // Quorums and shards are chosen for these, so they are shown beside either.
-    if rows.any(|world| world.is_leaderless) {
+    if rows.any_protocol(|protocol| protocol.quorums().is_some()) {
         if rows.any(|world| world.metrics.reads.started > 0) {
             rows.add("readP50", "Read latency, p50", Favours::Less, |world| {
                 percentile(&world.metrics.reads.latency, |times| times.median)
@@ -102,6 +113,13 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
         });
     }
     rows.rows
+}
+
+/// What both runs call their leader, or the usual word if they differ.
+fn leader(a: &RunOutcome, b: &RunOutcome) -> &'static str {
+    let mut words =
+        a.protocols.iter().chain(&b.protocols).filter_map(|protocol| protocol.roles()).map(|roles| roles.leader);
+    words.next().filter(|first| words.all(|other| other == *first)).unwrap_or(Roles::PRIMARY.leader)
 }
 
 fn add_operations(rows: &mut Rows<'_>) {
@@ -203,7 +221,8 @@ fn answered(row: &OutcomeRow, what: &str) -> Option<String> {
 fn without_primary(row: &OutcomeRow) -> Option<String> {
     let (Measure::Span(a), Measure::Span(b)) = (row.a, row.b) else { return None };
     let is_long = a.as_micros().abs_diff(b.as_micros()) >= LONG.as_micros();
-    is_long.then(|| format!("A has no primary for {}, compared with {} for B.", shown_span(a), shown_span(b)))
+    let leader = row.label.trim_start_matches(WITHOUT);
+    is_long.then(|| format!("A has no {leader} for {}, compared with {} for B.", shown_span(a), shown_span(b)))
 }
 
 /// How much sooner or later something comes in B.

@@ -1,21 +1,27 @@
-//! Which faults a loss is attributed to.
+//! Which faults a trouble is attributed to.
 
 use std::collections::BTreeSet;
 
 use replicarium_engine::sim::EventId;
 use serde::Serialize;
 
-/// What repeating a run without its faults has shown about a loss.
+/// The most faults that are listed when the search could not tell which of them are needed.
+const UNCONFIRMED_LIMIT: usize = 8;
+
+/// What repeating a run with fewer faults has shown.
+///
+/// If the search is complete, `necessary` and `contributing` together are a minimal set: they produce the trouble on their
+/// own, and no longer do without any one of them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Causes {
-    /// The faults without which the loss does not happen. Each is a step of the explanation.
+    /// The faults without which the trouble does not happen. Each is a step of the explanation.
     pub necessary: Vec<EventId>,
-    /// Faults that cause the loss together with the necessary ones, but that other faults of the run can replace. Each is
-    /// a step too. Empty if the necessary faults cause the loss on their own.
+    /// Faults that cause it together with the necessary ones, but that other faults of the run can replace. Each is
+    /// a step too. Empty if the necessary faults cause it on their own.
     pub contributing: Vec<EventId>,
-    /// How many faults occurred until the loss.
+    /// How many faults occurred until then.
     pub faults: usize,
-    /// How many of them were tested, starting with the last.
+    /// For how many of them it is known whether they are needed.
     pub tested: usize,
     /// False if the search stopped at its limit.
     pub is_complete: bool,
@@ -23,55 +29,101 @@ pub struct Causes {
     pub sentence: String,
 }
 
-/// The faults of a run by their part in a loss. A fault in none of the sets has no known part.
+/// How a search for causes ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum SearchEnd {
+    Complete,
+    #[default]
+    AtLimit,
+    /// The rerun with all faults did not show the trouble.
+    NotReproduced,
+}
+
+/// The faults of a run by their part in a trouble.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Attribution {
-    pub(super) necessary: BTreeSet<EventId>,
-    pub(super) contributing: BTreeSet<EventId>,
-    pub(super) irrelevant: BTreeSet<EventId>,
+    /// The fewest faults that are known to produce it.
+    pub sufficient: BTreeSet<EventId>,
+    /// Those of them that other faults can replace.
+    pub replaceable: BTreeSet<EventId>,
+    /// The faults that it happens without.
+    pub irrelevant: BTreeSet<EventId>,
+    pub faults: usize,
+    pub tested: usize,
+    pub end: SearchEnd,
+    /// Whether an operator promoted a server or changed the policy. Every rerun keeps that.
+    pub has_operator: bool,
 }
 
 impl Attribution {
-    pub(super) fn is_cause(&self, event: EventId) -> bool {
-        self.necessary.contains(&event) || self.contributing.contains(&event)
+    /// The faults that the explanation lists.
+    pub(super) fn listed(&self) -> impl Iterator<Item = EventId> + '_ {
+        let is_listed = self.end == SearchEnd::Complete || self.sufficient.len() <= UNCONFIRMED_LIMIT;
+        self.sufficient.iter().copied().filter(move |_| is_listed)
     }
 
-    /// The result of a search that tested `tested` of `faults` faults.
-    pub(super) fn causes(&self, faults: usize, tested: usize, is_complete: bool) -> Causes {
-        let sentence = if is_complete {
-            self.sentence()
-        } else {
-            format!(
-                "The search for causes reached its limit after testing {tested} of {faults} faults, starting with the latest. This list may omit a cause or include a fault that made no difference."
-            )
+    /// `noun` is what the trouble is called.
+    pub(super) fn causes(&self, noun: &str) -> Causes {
+        let is_complete = self.end == SearchEnd::Complete;
+        let confirmed = self.sufficient.iter().copied().filter(|_| is_complete);
+        let (contributing, necessary) = confirmed.partition(|fault| self.replaceable.contains(fault));
+        let sentence = match self.end {
+            SearchEnd::Complete => self.conclusion(noun),
+            SearchEnd::AtLimit => self.limit(noun),
+            SearchEnd::NotReproduced => {
+                format!("Repeating the run did not reproduce the {noun}, so no cause is established.")
+            }
         };
-        Causes {
-            necessary: self.necessary.iter().copied().collect(),
-            contributing: self.contributing.iter().copied().collect(),
-            faults,
-            tested,
-            is_complete,
-            sentence,
-        }
+        Causes { necessary, contributing, faults: self.faults, tested: self.tested, is_complete, sentence }
     }
 
-    fn sentence(&self) -> String {
-        if !self.contributing.is_empty() {
-            return "Together, the faults in this list cause the loss. Other faults in this run could replace some of them."
-                .to_owned();
-        }
-        let needed = match self.necessary.len() {
-            0 => return "No fault caused this loss. It also happens in a run without faults.".to_owned(),
-            1 => "The loss does not happen when the run is repeated without the fault in this list.".to_owned(),
-            2 => "The loss needs both faults in this list. Removing either one from the run prevents it.".to_owned(),
-            count => format!(
-                "The loss needs all {count} faults in this list. Removing any one of them from the run prevents it."
+    fn limit(&self, noun: &str) -> String {
+        let Self { tested, faults, .. } = self;
+        let open = if self.listed().next().is_some() {
+            format!(
+                "The faults in this list are enough to cause the {noun}. Some may not be needed, or others may do the same."
+            )
+        } else {
+            "This list may omit a cause or include a fault that made no difference.".to_owned()
+        };
+        format!("The search for causes reached its limit after testing {tested} of {faults} faults. {open}")
+    }
+
+    fn conclusion(&self, noun: &str) -> String {
+        let needed = match (self.sufficient.len(), self.replaceable.len()) {
+            (0, _) => return self.without_faults(noun),
+            (1, 0) => format!("The {noun} does not happen when the run is repeated without the fault in this list."),
+            (2, 0) => {
+                format!("The {noun} needs both faults in this list. Removing either one from the run prevents it.")
+            }
+            (count, 0) => format!(
+                "The {noun} needs all {count} faults in this list. Removing any one of them from the run prevents it."
             ),
+            (1, _) => {
+                return format!(
+                    "The fault in this list is enough to cause the {noun}. Other faults in this run would cause it too."
+                );
+            }
+            _ => {
+                return format!(
+                    "Together, the faults in this list cause the {noun}. Other faults in this run could replace some of them."
+                );
+            }
         };
         match self.irrelevant.len() {
             0 => needed,
-            1 => format!("{needed} One other fault made no difference."),
-            count => format!("{needed} {count} other faults made no difference."),
+            1 => format!("{needed} It also happens without the run's one other fault."),
+            count => format!("{needed} It also happens without the run's {count} other faults."),
         }
+    }
+
+    fn without_faults(&self, noun: &str) -> String {
+        let who = if self.has_operator {
+            "The operator's commands are enough for this"
+        } else {
+            "The design does this by itself"
+        };
+        let evidence = if self.faults == 0 { "No fault occurred before" } else { "A rerun without any fault also has" };
+        format!("{evidence} the {noun}. {who}.")
     }
 }

@@ -2,76 +2,66 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::sim::{EventId, ServerId};
-use replicarium_engine::world::Event;
+use replicarium_engine::check::{Claim, Statement};
+use replicarium_engine::sim::EventId;
 
 use super::attribution::Attribution;
 use super::{Explanation, Step, Trouble};
 use crate::session::Session;
 
-/// How many faults of one kind are told, where there are more.
-pub(super) const FAULTS_TOLD: usize = 3;
-
-/// The steps of an explanation as they are found, in any order.
-pub(super) struct ExplanationBuilder<'a> {
-    session: &'a Session,
-    steps: BTreeMap<EventId, String>,
+/// An explanation, and the claims that it makes.
+#[derive(Clone, Debug)]
+pub(super) struct Account {
+    pub explanation: Explanation,
+    pub claims: Vec<Claim>,
 }
 
-impl<'a> ExplanationBuilder<'a> {
+/// The steps of an explanation as they are found, in any order.
+pub(super) struct Steps<'a> {
+    session: &'a Session,
+    /// Each event, with what it means here.
+    steps: BTreeMap<EventId, Vec<Statement>>,
+}
+
+impl<'a> Steps<'a> {
     pub(super) fn new(session: &'a Session) -> Self {
         Self { session, steps: BTreeMap::new() }
     }
 
-    /// Tells an event in its own words, unless it is told already.
-    pub(super) fn tell(&mut self, event: &Event) {
-        self.steps.entry(event.id).or_insert_with(|| self.session.sentence(event));
+    /// Lists an event, unless it is listed already.
+    pub(super) fn list(&mut self, event: EventId) {
+        self.steps.entry(event).or_default();
     }
 
-    /// Tells an event by its id.
-    pub(super) fn tell_id(&mut self, id: EventId) {
-        if let Some(event) = self.session.events().find(id) {
-            self.tell(&event);
-        }
+    pub(super) fn list_all(&mut self, events: impl IntoIterator<Item = EventId>) {
+        events.into_iter().for_each(|event| self.list(event));
     }
 
-    /// Tells an event, unless it is told already, and adds what it means here.
-    pub(super) fn add(&mut self, id: EventId, meaning: &str) {
-        self.tell_id(id);
-        if let Some(sentence) = self.steps.get_mut(&id).filter(|_| !meaning.is_empty()) {
-            sentence.push(' ');
-            sentence.push_str(meaning);
-        }
+    /// Lists an event, with a sentence about what it means here.
+    pub(super) fn explain(&mut self, event: EventId, meaning: Statement) {
+        self.steps.entry(event).or_default().push(meaning);
     }
 
-    /// Adds the faults that caused a loss, and removes those that made no difference.
+    /// Adds the faults that caused the trouble, and removes those that it happens without.
     pub(super) fn attribute(&mut self, attribution: &Attribution) {
         self.steps.retain(|event, _| !attribution.irrelevant.contains(event));
-        for event in &attribution.necessary {
-            self.tell_id(*event);
-        }
-        for event in &attribution.contributing {
-            self.add(*event, "Without this fault, other faults still cause the loss.");
+        self.list_all(attribution.listed());
+        for event in &attribution.replaceable {
+            self.explain(*event, Statement::default().then("Other faults in this run could take its place."));
         }
     }
 
-    pub(super) fn end(self, file: &str, trouble: Trouble, summary: String) -> Explanation {
-        let events = self.session.events();
-        let step = |(event, sentence): (EventId, String)| {
-            let at = events.find(event)?.at;
-            Some(Step { event, at, sentence })
+    pub(super) fn finish(self, file: &str, trouble: Trouble, summary: &Statement) -> Account {
+        let meanings = self.steps.values().flatten();
+        let claims = meanings.chain([summary]).flat_map(Statement::claims).cloned().collect();
+        let step = |(id, meanings): (&EventId, &Vec<Statement>)| {
+            let event = self.session.events().find(*id)?;
+            let sentence =
+                meanings.iter().fold(self.session.sentence(&event), |text, meaning| format!("{text} {meaning}"));
+            Some(Step { event: *id, at: event.at, sentence })
         };
-        let steps = self.steps.into_iter().filter_map(step).collect();
-        Explanation { file: file.to_owned(), trouble, steps, summary, causes: None }
-    }
-}
-
-/// Some servers in words.
-pub(super) fn list(servers: &[ServerId]) -> String {
-    let names: Vec<String> = servers.iter().map(ToString::to_string).collect();
-    match names.as_slice() {
-        [] => "no server".to_owned(),
-        [one] => one.clone(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+        let steps = self.steps.iter().filter_map(step).collect();
+        let summary = if trouble == Trouble::Failed { summary.in_the_past() } else { summary.to_string() };
+        Account { explanation: Explanation { file: file.to_owned(), trouble, steps, summary, causes: None }, claims }
     }
 }

@@ -1,30 +1,32 @@
-//! The search for the faults that caused a loss: the run is repeated without each of them.
+//! The search for the faults that caused a trouble: the run is repeated with fewer and fewer of them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replicarium_engine::sim::{EventId, Time};
-use replicarium_engine::world::World;
+use replicarium_engine::check::Claim;
+use replicarium_engine::sim::{EventId, OperationId, Time};
+use replicarium_engine::world::{Command, Event, EventKind};
 use replicarium_scenario::{Scenario, TimedCommand};
 
-use super::attribution::Attribution;
-use super::rerun::Rerun;
+use super::attribution::{Attribution, SearchEnd};
+use super::builder::Account;
+use super::minimal::{self, Faults, Findings, Results};
+use super::rerun::{Advance, Rerun};
+use super::symptom::Symptom;
 use super::targets::is_fault;
-use super::{Explanation, WhyError};
+use super::{EVENTS_BUDGET, Explanation, WhyError, mechanism};
 use crate::analysis::Progress;
-use crate::session::{EVENTS_LIMIT, Opening, Session};
+use crate::session::{Opening, Session};
 
-/// How many events all reruns of one search may simulate: three times the longest run.
-const DEFAULT_LIMIT: u64 = 3 * EVENTS_LIMIT as u64;
-/// For how many events after the loss a rerun still follows the original run.
+/// For how many events after a loss a rerun still follows the original run.
 const EVENTS_AFTER_LOSS: usize = 20_000;
-/// The most worlds that are saved for reruns to start from.
+/// The most runs that are saved for reruns to start from.
 const CHECKPOINTS: usize = 16;
 
 /// What [`Session::why`] does, a slice at a time. It can be dropped at any time.
 #[derive(Clone, Debug)]
 pub struct CauseSearch {
-    explanation: Explanation,
+    account: Account,
     search: Option<Box<Search>>,
 }
 
@@ -34,9 +36,26 @@ impl CauseSearch {
     /// # Errors
     /// If there is no such file, or nothing is wrong with it.
     pub fn new(session: &Session, file: &str) -> Result<Self, WhyError> {
-        let explanation = session.explain_from_events(file)?;
-        let search = explanation.trouble.is_loss().then(|| Box::new(Search::new(session, &explanation)));
-        Ok(Self { explanation, search })
+        Ok(Self::of(session, file, Symptom::of_file(session, file)?))
+    }
+
+    /// Begins to explain why an operation failed, or why a read was stale or corrupt.
+    ///
+    /// # Errors
+    /// If there is no such operation, or it went well or is still under way.
+    pub fn of_operation(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
+        let symptom = Symptom::of_operation(session, operation)?;
+        let Symptom::Operation(ending) = &symptom else { return Err(WhyError::NoSuchOperation(operation)) };
+        let EventKind::OperationStarted { file, .. } = ending.started.kind else {
+            return Err(WhyError::NoSuchOperation(operation));
+        };
+        Ok(Self::of(session, session.file_name(file), symptom))
+    }
+
+    fn of(session: &Session, file: &str, symptom: Symptom) -> Self {
+        let account = mechanism::explain(session, file, &symptom, &Attribution::default());
+        let search = Search::new(session, symptom, &account.explanation);
+        Self { account, search: Some(Box::new(search)) }
     }
 
     /// The same search, which stops once its reruns have simulated this many events. The default is six million.
@@ -52,10 +71,8 @@ impl CauseSearch {
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
         let search = self.search.as_mut()?;
         loop {
-            if let Some(is_complete) = search.step(&self.explanation) {
-                if let Some(explanation) = search.explain(&self.explanation.file, is_complete) {
-                    self.explanation = explanation;
-                }
+            if let Some(end) = search.step() {
+                self.account = search.explain(end);
                 self.search = None;
                 return None;
             }
@@ -68,58 +85,53 @@ impl CauseSearch {
     /// The explanation. Until the search has ended, it is only what the events of the run show, without `causes`.
     #[must_use]
     pub fn explanation(&self) -> &Explanation {
-        &self.explanation
+        &self.account.explanation
+    }
+
+    /// What the explanation says beyond the sentences of its events. For a failed operation, the claims are about the
+    /// moment at which it ended.
+    #[must_use]
+    pub fn claims(&self) -> &[Claim] {
+        &self.account.claims
+    }
+
+    pub(super) fn finish(mut self) -> Explanation {
+        while self.go_on(|| true).is_some() {}
+        self.account.explanation
     }
 }
 
-/// What is known about the part of a fault in the loss.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Role {
-    Untested,
-    Necessary,
-    /// The loss happens without it, perhaps only because another fault has the same effect.
-    Unnecessary,
-    Contributing,
-    Irrelevant,
-}
-
+/// A fault that took effect.
 #[derive(Clone, Copy, Debug)]
 struct Fault {
     /// The index of its command.
     command: usize,
+    /// Its event in the original run.
     event: EventId,
-    role: Role,
-}
-
-/// What a rerun is to find out.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Test {
-    /// Whether the loss is reproduced with all faults, and which of them take effect.
-    Baseline,
-    /// Whether the loss needs the fault at this index.
-    Without(usize),
-    /// Whether the necessary faults cause the loss on their own.
-    OnlyNecessary,
-    /// Whether the loss needs the fault at this index once all irrelevant faults are left out too.
-    AlsoWithout(usize),
 }
 
 #[derive(Clone, Debug)]
 enum Stage {
     Opening(Box<Opening>),
-    Testing(Test, Box<Rerun>),
+    /// The rerun with all faults, which shows which of them take effect.
+    Baseline(Box<Rerun>),
+    Testing(Faults, Box<Rerun>),
 }
 
 #[derive(Clone, Debug)]
 struct Search {
     session: Session,
+    file: String,
+    symptom: Symptom,
+    /// The events of the mechanism. Faults among them are kept where others would do as well.
+    steps: BTreeSet<EventId>,
     history: Vec<TimedCommand>,
-    /// The time of the loss. Later faults are left out of all reruns, since they could cause another loss.
+    /// When the trouble happened. Later faults are left out of all reruns, since they could cause it anew.
     horizon: Time,
     end: Time,
     stage: Stage,
-    /// The world at the start of the run, before any command.
-    initial: Option<World>,
+    /// The run at its start, before any command.
+    initial: Option<Session>,
     /// The baseline just before some of its faults, in order.
     checkpoints: Vec<Rerun>,
     /// How many fault commands there are until the horizon, refused ones included.
@@ -127,28 +139,40 @@ struct Search {
     faults: Vec<Fault>,
     /// The indices of the fault commands that the baseline refused. They never happened, so no rerun gives them.
     refused: BTreeSet<usize>,
-    has_tested_necessary: bool,
+    results: Results,
+    /// None until the baseline has shown the symptom.
+    findings: Option<Findings>,
     events_left: u64,
 }
 
 impl Search {
-    fn new(session: &Session, explanation: &Explanation) -> Self {
-        let last = explanation.steps.last();
-        let end = last.and_then(|step| session.events().after(step.event).get(EVENTS_AFTER_LOSS));
+    fn new(session: &Session, symptom: Symptom, explanation: &Explanation) -> Self {
+        let now = session.now();
+        let (horizon, end) = match (&symptom, explanation.steps.last()) {
+            (Symptom::Operation(ending), _) => (ending.ended.at, ending.ended.at),
+            (Symptom::Lost(_) | Symptom::LostUnacknowledged, Some(last)) => {
+                (last.at, session.events().after(last.event).get(EVENTS_AFTER_LOSS).map_or(now, |event| event.at))
+            }
+            _ => (now, now),
+        };
         let scenario = Scenario { plan: Vec::new(), chaos: None, ..Scenario::clone(session.scenario()) };
         Self {
             session: session.clone(),
+            file: explanation.file.clone(),
+            symptom,
+            steps: explanation.steps.iter().map(|step| step.event).collect(),
             history: session.command_history(),
-            horizon: last.map_or(session.now(), |step| step.at),
-            end: end.map_or(session.now(), |event| event.at),
-            stage: Stage::Opening(Box::new(Opening::new(&Arc::new(scenario), session.seed()))),
+            horizon,
+            end,
+            stage: Stage::Opening(Box::new(Opening::new(&Arc::new(scenario), session.seed()).for_experiment())),
             initial: None,
             checkpoints: Vec::new(),
             fault_commands: 0,
             faults: Vec::new(),
             refused: BTreeSet::new(),
-            has_tested_necessary: false,
-            events_left: DEFAULT_LIMIT,
+            results: Results::new(),
+            findings: None,
+            events_left: EVENTS_BUDGET,
         }
     }
 
@@ -157,50 +181,44 @@ impl Search {
     }
 
     fn tested(&self) -> usize {
-        self.faults.iter().filter(|fault| fault.role != Role::Untested).count()
+        self.findings.as_ref().map_or(0, |found| self.faults.len() - found.sufficient.len() + found.needed.len())
     }
 
-    /// Does a little of the work. Once the search has ended, returns whether it is complete.
-    fn step(&mut self, explanation: &Explanation) -> Option<bool> {
-        let (test, rerun) = match &mut self.stage {
-            Stage::Testing(test, rerun) => (*test, rerun),
+    /// Does a little of the work. Returns how the search ended, once it has.
+    fn step(&mut self) -> Option<SearchEnd> {
+        let is_baseline = matches!(self.stage, Stage::Baseline(_));
+        let rerun = match &mut self.stage {
+            Stage::Baseline(rerun) | Stage::Testing(_, rerun) => rerun,
             Stage::Opening(opening) => {
-                let Ok(opened) = opening.go_on(|| false) else { return Some(false) };
-                self.initial = Some(opened?.session.world);
+                let Ok(opened) = opening.go_on(|| false) else { return Some(SearchEnd::NotReproduced) };
+                self.initial = Some(opened?.session);
                 self.begin_baseline();
                 return None;
             }
         };
         if self.events_left == 0 {
-            return Some(false);
+            return Some(SearchEnd::AtLimit);
         }
         let (command, before) = (rerun.next_index(), rerun.event_count());
-        let records = test == Test::Baseline && rerun.due().is_some_and(|timed| is_fault(&timed.command));
+        let records = is_baseline && rerun.due().is_some_and(|timed| is_fault(&timed.command));
         let seen = self.faults.len() + self.refused.len();
         if records && seen.is_multiple_of(self.fault_commands.div_ceil(CHECKPOINTS)) {
             self.checkpoints.push(Rerun::clone(rerun));
         }
-        let outcome = rerun.step(&explanation.file, explanation.trouble);
-        let events = rerun.event_count() - before;
-        self.events_left = self.events_left.saturating_sub(events);
-        if records && events == 0 {
-            self.refused.insert(command);
-        } else if records {
-            self.faults.push(Fault { command, event: EventId(before + 1), role: Role::Untested });
+        let advance = rerun.step(&self.symptom, &self.file);
+        self.events_left = self.events_left.saturating_sub(rerun.event_count() - before);
+        match advance {
+            Advance::Gave(event) if records => self.record_fault(command, event.as_ref()),
+            Advance::TimePassed | Advance::Gave(_) => {}
+            Advance::Full => return Some(SearchEnd::AtLimit),
+            Advance::Ended { has_symptom: false } if is_baseline => return self.extend_to_now(),
+            Advance::Ended { has_symptom } => return self.take_result(has_symptom),
         }
-        let is_lost = outcome?;
-        if test == Test::Baseline && !is_lost {
-            return self.extend_to_now();
-        }
-        self.record(test, is_lost);
-        let Some(test) = self.next_test(explanation) else { return Some(true) };
-        let Some(rerun) = self.rerun_for(test) else { return Some(false) };
-        self.stage = Stage::Testing(test, Box::new(rerun));
         None
     }
 
     fn begin_baseline(&mut self) {
-        let Some(world) = self.initial.clone() else { return };
+        let Some(session) = self.initial.clone() else { return };
         let is_kept =
             |timed: &&TimedCommand| timed.at <= if is_fault(&timed.command) { self.horizon } else { self.end };
         let commands: Arc<[TimedCommand]> = self.history.iter().filter(is_kept).cloned().collect();
@@ -208,70 +226,75 @@ impl Search {
         self.checkpoints.clear();
         self.faults.clear();
         self.refused.clear();
-        self.stage = Stage::Testing(Test::Baseline, Box::new(Rerun::new(world, commands, self.end)));
+        self.stage = Stage::Baseline(Box::new(Rerun::new(session, commands, self.end)));
     }
 
-    /// The loss needs something that came after the last step of the explanation, so reruns follow the whole run.
-    fn extend_to_now(&mut self) -> Option<bool> {
+    /// The original run numbers its events differently, since it also records refused commands and chaos.
+    fn record_fault(&mut self, command: usize, event: Option<&Event>) {
+        let events = self.session.events();
+        let later = self.faults.last().map_or(events, |last| events.after(last.event)).incidents();
+        let original = event.and_then(|event| {
+            let at_that_time = later[later.partition_point(|other| other.at < event.at)..].iter();
+            at_that_time.take_while(|other| other.at == event.at).find(|other| other.kind == event.kind)
+        });
+        match original {
+            Some(original) => self.faults.push(Fault { command, event: original.id }),
+            None => drop(self.refused.insert(command)),
+        }
+    }
+
+    /// The trouble needs something that came after the last step of the explanation, so reruns follow the whole run.
+    fn extend_to_now(&mut self) -> Option<SearchEnd> {
         let now = self.session.now();
         if self.horizon == now {
-            return Some(false);
+            return Some(SearchEnd::NotReproduced);
         }
         (self.horizon, self.end) = (now, now);
         self.begin_baseline();
         None
     }
 
-    fn record(&mut self, test: Test, is_lost: bool) {
-        match test {
-            Test::Baseline => {}
-            Test::Without(index) => self.faults[index].role = if is_lost { Role::Unnecessary } else { Role::Necessary },
-            Test::AlsoWithout(index) => {
-                self.faults[index].role = if is_lost { Role::Irrelevant } else { Role::Contributing };
-            }
-            Test::OnlyNecessary => {
-                self.has_tested_necessary = true;
-                for fault in self.faults.iter_mut().filter(|fault| is_lost && fault.role == Role::Unnecessary) {
-                    fault.role = Role::Irrelevant;
-                }
-            }
+    /// Records how a rerun ended, and begins the next one.
+    fn take_result(&mut self, has_symptom: bool) -> Option<SearchEnd> {
+        if let Stage::Testing(faults, _) = &self.stage {
+            self.results.insert(faults.clone(), has_symptom);
         }
+        let faults = || self.faults.iter().enumerate();
+        let suspected =
+            faults().filter(|(_, fault)| self.steps.contains(&fault.event)).map(|(place, _)| place).collect();
+        let findings = minimal::search(self.faults.len(), &suspected, &self.results);
+        let next = findings.next.clone();
+        self.findings = Some(findings);
+        let Some(kept) = next else { return Some(SearchEnd::Complete) };
+        let omitted: BTreeSet<usize> =
+            faults().filter(|(place, _)| !kept.contains(place)).map(|(_, fault)| fault.command).collect();
+        let first = omitted.first().copied().unwrap_or(0);
+        let Some(checkpoint) = self.checkpoints.iter().rfind(|checkpoint| checkpoint.next_index() <= first) else {
+            return Some(SearchEnd::NotReproduced);
+        };
+        self.stage = Stage::Testing(kept, Box::new(checkpoint.without(&omitted | &self.refused)));
+        None
     }
 
-    fn next_test(&self, explanation: &Explanation) -> Option<Test> {
-        if let Some(index) = self.faults.iter().rposition(|fault| fault.role == Role::Untested) {
-            return Some(Test::Without(index));
+    fn explain(&self, end: SearchEnd) -> Account {
+        let events = |faults: &Faults| faults.iter().map(|place| self.faults[*place].event).collect::<BTreeSet<_>>();
+        let is_by_operator = |timed: &TimedCommand| {
+            timed.at <= self.end && matches!(timed.command, Command::Promote { .. } | Command::SetPolicy { .. })
+        };
+        let mut attribution = Attribution {
+            faults: self.fault_count(),
+            tested: self.tested(),
+            end,
+            has_operator: self.history.iter().any(is_by_operator),
+            ..Attribution::default()
+        };
+        if let Some(findings) = &self.findings {
+            (attribution.sufficient, attribution.replaceable) =
+                (events(&findings.sufficient), events(&findings.replaceable));
+            attribution.irrelevant = &events(&(0..self.faults.len()).collect()) - &attribution.sufficient;
         }
-        // Of two faults with the same effect, keep the one that the events point to, or else the earlier one.
-        let is_step = |fault: &Fault| explanation.steps.iter().any(|step| step.event == fault.event);
-        let undecided = self.faults.iter().enumerate().filter(|(_, fault)| fault.role == Role::Unnecessary);
-        let (index, _) = undecided.max_by_key(|(index, fault)| (!is_step(fault), *index))?;
-        Some(if self.has_tested_necessary { Test::AlsoWithout(index) } else { Test::OnlyNecessary })
-    }
-
-    fn rerun_for(&self, test: Test) -> Option<Rerun> {
-        let is_omitted = |(index, fault): &(usize, &Fault)| match test {
-            Test::Baseline => false,
-            Test::Without(tested) => *index == tested,
-            Test::OnlyNecessary => fault.role == Role::Unnecessary,
-            Test::AlsoWithout(tested) => *index == tested || fault.role == Role::Irrelevant,
-        };
-        let mut omitted: BTreeSet<usize> =
-            self.faults.iter().enumerate().filter(is_omitted).map(|(_, fault)| fault.command).collect();
-        let first = *omitted.first()?;
-        omitted.extend(&self.refused);
-        Some(self.checkpoints.iter().rfind(|checkpoint| checkpoint.next_index() <= first)?.without(omitted))
-    }
-
-    fn explain(&self, file: &str, is_complete: bool) -> Option<Explanation> {
-        let with = |role| self.faults.iter().filter(|fault| fault.role == role).map(|fault| fault.event).collect();
-        let attribution = Attribution {
-            necessary: with(Role::Necessary),
-            contributing: with(Role::Contributing),
-            irrelevant: with(Role::Irrelevant),
-        };
-        let explanation = self.session.explain(file, &attribution).ok()?;
-        let causes = attribution.causes(self.fault_count(), self.tested(), is_complete);
-        Some(Explanation { causes: Some(causes), ..explanation })
+        let mut account = mechanism::explain(&self.session, &self.file, &self.symptom, &attribution);
+        account.explanation.causes = Some(attribution.causes(self.symptom.noun()));
+        account
     }
 }

@@ -2,12 +2,13 @@
 //! what else a scenario says.
 
 use replicarium_engine::client::ReadTarget;
-use replicarium_engine::replication::{ControlRemedy, Policy, PolicyChange, PolicyRemedy, Price, Redundancy};
+use replicarium_engine::replication::{ControlRemedy, Policy, PolicyChange, PolicyRemedy, Price};
 use replicarium_engine::sim::{ServerId, ZoneId};
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, WorldSettings};
 use replicarium_scenario::{Scenario, TimedCommand};
 
 use super::Trouble;
+use super::offers::SettingValue;
 
 /// The most pairs of changes that are tried.
 const PAIRS_LIMIT: usize = 150;
@@ -28,6 +29,8 @@ pub enum RemedyChange {
     ThreeCoordinators,
     /// The cluster has one server more, in a zone of its own.
     OneMoreServer,
+    /// A setting of the protocol has another of the values that it offers.
+    Setting(SettingValue),
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -44,10 +47,9 @@ impl RemedyChange {
         let settings = &scenario.settings;
         let servers = settings.servers.len();
         let rules = policy.remedies(servers, copies.promoted_by_hand).into_iter().map(Self::Rule);
-        let redundancy = policy.files.redundancy(policy);
-        let mut found: Vec<Self> =
-            rules.chain((!redundancy.is_leaderless()).then_some(Self::ReadFromPrimary)).collect();
-        if let Some(now) = copies.now.filter(|now| *now == 1 || !matches!(redundancy, Redundancy::Shards { .. })) {
+        let protocol = policy.description();
+        let mut found: Vec<Self> = rules.chain(protocol.quorums().is_none().then_some(Self::ReadFromPrimary)).collect();
+        if let Some(now) = copies.now.filter(|now| *now == 1 || protocol.shards_needed().is_none()) {
             // With one server a second copy takes a second server too, which is tried as a pair.
             let most = u8::try_from(servers.max(2)).unwrap_or(u8::MAX).min(now.saturating_add(3));
             found.extend(((now + 1)..=most).map(|copies| Self::Copies { copies }));
@@ -56,6 +58,11 @@ impl RemedyChange {
             found.push(Self::ThreeCoordinators);
         }
         found.push(Self::OneMoreServer);
+        // No protocol replicates a file with one copy, so its settings can't matter.
+        if copies.now != Some(1) {
+            found
+                .extend(SettingValue::all(policy, copies.now.map(usize::from), servers).into_iter().map(Self::Setting));
+        }
         found.sort_by_key(|change| change.price());
         found
     }
@@ -68,6 +75,8 @@ impl RemedyChange {
             Self::Copies { copies } => (Price::Disks, copies),
             Self::OneMoreServer => (Price::Machines, 1),
             Self::ThreeCoordinators => (Price::Machines, 2),
+            Self::Setting(setting) if setting.weakens() => (Price::Machines, u8::MAX),
+            Self::Setting(setting) => (Price::Refusals, if setting.is_default() { 1 } else { 2 }),
         }
     }
 
@@ -76,7 +85,22 @@ impl RemedyChange {
         match self {
             Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums | ControlRemedy::Scrub)) => has_rot,
             Self::Rule(PolicyRemedy::Control(ControlRemedy::ReadLease)) | Self::ReadFromPrimary => !trouble.is_loss(),
+            Self::Setting(setting) if setting.weakens() => matches!(trouble, Trouble::Unavailable | Trouble::Failed),
             _ => true,
+        }
+    }
+
+    /// Whether nobody recommends it, so that it may help only by shifting the timing of one run.
+    pub(super) const fn is_speculative(self) -> bool {
+        matches!(self, Self::Setting(_))
+    }
+
+    /// The name of the rule that it changes, if it changes one.
+    fn rule(self) -> Option<&'static str> {
+        match self {
+            Self::Rule(remedy) => Some(remedy.name()),
+            Self::Setting(setting) => Some(setting.name()),
+            _ => None,
         }
     }
 
@@ -93,6 +117,7 @@ impl RemedyChange {
         let settings = &mut scenario.settings;
         match self {
             Self::Rule(remedy) => remedy.apply(&mut settings.policy),
+            Self::Setting(setting) => setting.apply(&mut settings.policy),
             Self::ReadFromPrimary => {
                 for client in &mut settings.clients {
                     client.read_from = ReadTarget::Primary;
@@ -153,9 +178,9 @@ impl RemedyChange {
                 Some(Command::Write { file: name, content, placement: placement_of(copies, &scenario.settings) })
             }
             // The rule is as it is to be from the beginning, whatever an operator made of it.
-            (Self::Rule(remedy), Command::SetPolicy { changes }) => {
+            (Self::Rule(_) | Self::Setting(_), Command::SetPolicy { changes }) => {
                 let changes: Vec<PolicyChange> =
-                    changes.into_iter().filter(|other| other.name() != remedy.name()).collect();
+                    changes.into_iter().filter(|other| Some(other.name()) != self.rule()).collect();
                 (!changes.is_empty()).then_some(Command::SetPolicy { changes })
             }
             (_, command) => Some(command),
@@ -171,6 +196,8 @@ impl RemedyChange {
             Self::Copies { .. } => "more disk space and more acks for each write",
             Self::ThreeCoordinators => "two more machines for the coordinator",
             Self::OneMoreServer => "one more machine",
+            Self::Setting(setting) if setting.weakens() => "a weaker guarantee",
+            Self::Setting(_) => "the setting's usual trade-off",
         }
     }
 
@@ -183,16 +210,20 @@ impl RemedyChange {
             Self::Copies { copies } => format!("keep {copies} copies of the file"),
             Self::ThreeCoordinators => "run the coordinator on three nodes".to_owned(),
             Self::OneMoreServer => "add one server in a new zone".to_owned(),
+            Self::Setting(setting) => setting.describe(),
         }
     }
 }
 
-/// Each of these changes alone and all pairs of them, the cheapest first. `singles` are in the order of their prices.
+/// Each of these changes alone and the pairs of the recommended ones, the cheapest first. `singles` are in the order of their prices.
 ///
 /// A pair costs what its dearer change costs, and a little more: two settings are cheaper than a machine.
 pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
     let pairs = (0..singles.len()).flat_map(|second| (0..second).map(move |first| [singles[first], singles[second]]));
-    let pairs = pairs.filter(|[first, second]| !first.is_like(*second)).take(PAIRS_LIMIT).map(Vec::from);
+    let pairs = pairs
+        .filter(|[first, second]| !first.is_like(*second) && !first.is_speculative() && !second.is_speculative())
+        .take(PAIRS_LIMIT)
+        .map(Vec::from);
     let mut sets: Vec<Vec<RemedyChange>> = singles.iter().map(|change| vec![*change]).chain(pairs).collect();
     sets.sort_by_cached_key(|set| set.iter().rev().map(|change| change.price()).collect::<Vec<_>>());
     sets
@@ -229,8 +260,8 @@ impl FileCopies {
 pub(super) fn placement_of(copies: u8, settings: &WorldSettings) -> Placement {
     match copies {
         0 | 1 => Placement::OneServer(ServerId(1)),
-        // Without a leader, "every server" means the protocol's own number of copies.
-        factor if settings.policy.files.redundancy(&settings.policy).is_leaderless() => Placement::Ring { factor },
+        // "Every server" would mean the protocol's own number of copies.
+        factor if settings.policy.description().servers().is_some() => Placement::Ring { factor },
         copies if usize::from(copies) >= settings.servers.len() => Placement::EveryServer,
         factor => Placement::Ring { factor },
     }

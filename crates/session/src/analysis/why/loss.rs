@@ -1,108 +1,123 @@
-//! Why a write is lost: who had it when, and what took it from each of them.
+//! How a write was lost: who had it, and what took it from each of them.
 
-use replicarium_engine::check::LedgerRow;
-use replicarium_engine::sim::{EventId, FileId, GroupId, OperationId, ServerId};
-use replicarium_engine::world::{Event, EventKind, MAIN_GROUP};
+use std::collections::BTreeMap;
+
+use replicarium_engine::check::{Claim, Statement};
+use replicarium_engine::replication::{Describe as _, Roles};
+use replicarium_engine::say;
+use replicarium_engine::sim::{EventId, FileId, ServerId};
+use replicarium_engine::world::{Event, EventKind};
 
 use super::attribution::Attribution;
-use super::builder::{ExplanationBuilder, FAULTS_TOLD, list};
-use super::faults::Faults;
-use super::marks::{last_write, told_ok};
+use super::builder::Steps;
 use super::policy::policy_at;
-use super::trace::Trace;
-use super::{Explanation, Trouble};
-use super::{hindrance, leaderless};
+use super::trace::{Medium, Trace, quorum_of};
 use crate::session::{Session, Subject};
 
-/// Why an acknowledged write is lost.
-pub(super) fn explain_loss(session: &Session, row: &LedgerRow, attribution: &Attribution) -> Option<Explanation> {
-    let operation = lost_operation(session, row)?;
-    if let Some(spread) = session.spread(row.file) {
-        return leaderless::explain_loss(session, row, &spread, operation, attribution);
-    }
-    let trace = Trace::of(session, row.file, operation)?;
-    let mut builder = ExplanationBuilder::new(session);
-    tell_why_alone(&mut builder, session, &trace);
-    match trace.answered {
-        _ if trace.index == 0 => builder.tell_id(trace.logged),
-        Some(answered) => builder.tell_id(answered),
-        None => {}
-    }
-    if let Some(done) = trace.done {
-        let holding = trace.holding();
-        builder.add(done, &format!("At that moment, {holding}."));
-    }
-    let end = tell_end(&mut builder, session, &trace, attribution);
-    builder.attribute(attribution);
-    let (name, holding) = (&row.name, trace.holding());
-    let summary = if trace.deletes {
-        format!("The deletion of {name} was undone. When it was acknowledged, {holding}. Then {end}.")
-    } else {
-        format!("{name} {} was lost. When it was acknowledged, {holding}. Then {end}.", trace.version)
-    };
-    Some(builder.end(&row.name, Trouble::Lost, summary))
-}
+/// How many events of one kind are listed, where there are more.
+const LISTED: usize = 3;
 
-/// Why a write is lost whose client was never told ok.
-pub(super) fn explain_unacknowledged(
+/// How an acknowledged write was lost.
+pub(super) fn explain(
+    steps: &mut Steps<'_>,
     session: &Session,
-    row: &LedgerRow,
+    file: FileId,
     attribution: &Attribution,
-) -> Option<Explanation> {
-    let is_write = |event: Event| match &event.kind {
-        EventKind::UpdateLogged { file, operation, .. } if *file == row.file => Some(*operation),
-        _ => None,
+) -> Option<Statement> {
+    let (lost, name) = (session.world.lost_write(file)?, Statement::quote(session.file_name(file)));
+    let trace = Trace::of(session, session.events(), file, lost.operation)?;
+    let headline = if lost.deletes {
+        say!["The deletion of ", name, " was undone. "]
+    } else {
+        say![name, " ", Claim::Written(lost.version), " was lost. "]
     };
-    let operation = session.events().about(Subject::File(row.file)).rev().find_map(is_write)?;
-    let trace = Trace::of(session, row.file, operation)?;
-    let mut builder = ExplanationBuilder::new(session);
-    builder.tell_id(trace.logged);
-    for event in session.events().about(Subject::Operation(operation)) {
-        match &event.kind {
-            EventKind::OperationUnknown { operation: found, .. }
-            | EventKind::OperationRefused { operation: found, .. }
-            | EventKind::UpdateNotConfirmed { operation: found, .. }
-                if *found == operation =>
-            {
-                builder.tell(&event);
-            }
-            _ => {}
-        }
+    let acknowledgement = list_acknowledgement(steps, session, &trace);
+    if let Some(winner) = lost.outranked_by {
+        steps.list_all(trace.discarded.iter().copied().take(LISTED));
+        return Some(say![headline, Claim::Outranked { version: lost.version, winner }, "."]);
     }
-    let end = tell_end(&mut builder, session, &trace, attribution);
-    builder.attribute(attribution);
-    let summary =
-        format!("{} was lost because {end}. It was never acknowledged, so no guarantee was broken.", row.name);
-    Some(builder.end(&row.name, Trouble::LostUnacknowledged, summary))
+    let (end, reason) = (list_end(steps, session, &trace, attribution), session.ledger_reason(file).1);
+    let shards = reason.claims().filter(|claim| matches!(claim, Claim::Shards { .. }));
+    let left =
+        shards.cloned().find(|shards| matches!(shards, Claim::Shards { left, .. } if *left == trace.holders.len()));
+    let needed = trace.protocol.shards_needed().map(|needed| {
+        say![" Rebuilding it takes ", Claim::ShardsNeeded(needed), if needed == 1 { " shard." } else { " shards." }]
+    });
+    let Some(end) = end else { return Some(say![headline, acknowledgement, " ", reason]) };
+    let end = say![" Then ", end, left.map(|left| say![", which leaves ", left]), ".", needed];
+    Some(say![headline, acknowledgement, end, list_survivors(steps, session, &trace, &reason)])
 }
 
-/// The operation whose acknowledged write is lost: one that another took the place of, or else the last.
-fn lost_operation(session: &Session, row: &LedgerRow) -> Option<OperationId> {
-    let lost = session.world.lost_versions(row.file).first().copied();
-    let last = last_write(session, row.file);
-    lost.and_then(|lost| told_ok(session, row.file, lost)).or(last)
-}
-
-/// Tells why the primary answered with so few acknowledgements, where that is not what the policy says anyway. If another server
-/// answered for it, the update went through more hands than its own.
-fn tell_why_alone(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace) {
-    let Some(answered) = trace.answered.filter(|_| trace.answering == Some(trace.primary)) else { return };
+/// How a write was lost that was never acknowledged.
+pub(super) fn explain_unacknowledged(
+    steps: &mut Steps<'_>,
+    session: &Session,
+    file: FileId,
+    attribution: &Attribution,
+) -> Option<Statement> {
     let events = session.events();
+    let operation = events.about(Subject::File(file)).rev().find_map(|event| match event.kind {
+        EventKind::UpdateLogged { operation, .. } => Some(operation),
+        _ => None,
+    })?;
+    let trace = Trace::of(session, events, file, operation)?;
+    let is_end = |event: &Event| {
+        matches!(
+            event.kind,
+            EventKind::OperationUnknown { .. }
+                | EventKind::OperationRefused { .. }
+                | EventKind::UpdateNotConfirmed { .. }
+        )
+    };
+    steps.list(trace.logged);
+    steps.list_all(events.about(Subject::Operation(operation)).filter(is_end).map(|event| event.id));
+    let end = list_end(steps, session, &trace, attribution)
+        .map_or(say![" is on no disk"], |end| say![" was lost because ", end]);
+    Some(say![
+        Statement::quote(session.file_name(file)),
+        end,
+        ". It was never acknowledged, so no guarantee was broken."
+    ])
+}
+
+/// Lists how the write was acknowledged, and returns a sentence about who had it then.
+fn list_acknowledgement(steps: &mut Steps<'_>, session: &Session, trace: &Trace) -> Statement {
+    steps.list_all(trace.done);
+    if let Some((at, servers)) = quorum_of(session.events(), trace.operation) {
+        steps.list(at);
+        return say!["It was acknowledged by ", Claim::Sources { at, servers }, "."];
+    }
+    list_isolation(steps, session, trace);
+    steps.list_all(if trace.index == 0 { Some(trace.logged) } else { trace.answered });
+    let Some(at) = trace.answered else { return say!["It was acknowledged when its client asked again."] };
+    let (disks, memory) = (trace.having(Medium::Disk), trace.having(Medium::Memory));
+    let holding = match (disks.len(), memory.len()) {
+        (0, 0) => say![Claim::WasOnDisks { at, servers: disks }, " had it"],
+        (0, _) => say!["it was in memory on ", Claim::WasInMemory { at, servers: memory }, ", but not yet on any disk"],
+        (count, _) => {
+            say![(count == 1).then_some("only "), Claim::WasOnDisks { at, servers: disks }, " had it on disk"]
+        }
+    };
+    say!["When it was acknowledged, ", holding, "."]
+}
+
+/// Lists why the leader acknowledged the write on its own, if its group had been reduced to it or had replaced it.
+fn list_isolation(steps: &mut Steps<'_>, session: &Session, trace: &Trace) {
+    let Some(answered) = trace.answered.filter(|_| trace.answering == Some(trace.primary)) else { return };
     let mut alone: Option<&Event> = None;
-    for event in events.before(answered).incidents() {
+    for event in session.events().before(answered).incidents() {
         match &event.kind {
             EventKind::WentAsync { server, group } if (*server, *group) == (trace.primary, trace.group) => {
-                alone = Some(event);
+                alone = Some(event)
             }
             EventKind::BackInSync { server, group } if (*server, *group) == (trace.primary, trace.group) => {
-                alone = None;
+                alone = None
             }
             EventKind::InSyncChanged { group, servers } if *group == trace.group => match servers.len() {
                 1 if !servers.contains(&trace.primary) => {}
                 1 => alone = Some(event),
                 _ => alone = alone.filter(|event| !matches!(event.kind, EventKind::InSyncChanged { .. })),
             },
-            // A primary that another has replaced without knowing it is alone too.
             EventKind::Promoted { group, epoch, server, .. }
                 if *group == trace.group && *epoch > trace.epoch && *server != trace.primary =>
             {
@@ -112,126 +127,124 @@ fn tell_why_alone(builder: &mut ExplanationBuilder, session: &Session, trace: &T
         }
     }
     let Some(alone) = alone else { return };
-    builder.tell(alone);
-    let (primary, epoch) = (trace.primary, trace.epoch);
+    steps.list(alone.id);
     if matches!(alone.kind, EventKind::Promoted { .. }) {
         let is_fenced = policy_at(session, trace.file, answered).promises().acks.is_fenced;
-        let refused = if is_fenced { "" } else { " Without fencing, no server rejects its updates." };
-        builder.add(alone.id, &format!("{primary} does not know this and remains primary in epoch {epoch}.{refused}"));
-    }
-    let faults = Faults::at(events, alone.id);
-    let members: Vec<ServerId> = session.world.servers().collect();
-    let touching = faults.touching(&members, coordinators(session));
-    for event in touching.iter().take(FAULTS_TOLD) {
-        builder.tell_id(*event);
-    }
-    if touching.is_empty() {
-        hindrance::tell_missing_acks(builder, session, trace.group, primary, &members, alone.id);
+        let unfenced = (!is_fenced).then_some(" Without fencing, no server rejects its updates.");
+        steps.explain(alone.id, say!["The former ", roles(trace).leader, " still acknowledges writes.", unfenced]);
     }
 }
 
-/// Tells what took the write from all who had it, and returns it as a clause.
-fn tell_end(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace, attribution: &Attribution) -> String {
-    let events = session.events();
-    let version = trace.name();
-    let subject = if trace.deletes { "The deletion" } else { &version };
-    let mut clauses = Vec::new();
-    let mut takings = trace.takings();
-    let is_relevant = |event: &EventId| !attribution.irrelevant.contains(event);
-    if trace.promoted.is_some() || takings.keys().any(is_relevant) {
-        takings.retain(|event, _| is_relevant(event));
+fn roles(trace: &Trace) -> Roles {
+    trace.protocol.roles().unwrap_or(Roles::PRIMARY)
+}
+
+/// How a server lost a write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Cause {
+    Disk,
+    Removal,
+    Crash,
+    Rot,
+    FullCopy,
+    Expiry,
+    Discard,
+}
+
+impl Cause {
+    fn of(event: &EventKind) -> Self {
+        match event {
+            EventKind::ServerKilled { .. } | EventKind::DiskWiped { .. } => Self::Disk,
+            EventKind::ServerRemoved { .. } => Self::Removal,
+            EventKind::ServerCrashed { .. } | EventKind::ZoneFailed { .. } => Self::Crash,
+            EventKind::CopyRotted { .. } => Self::Rot,
+            EventKind::FullCopyTaken { .. } => Self::FullCopy,
+            EventKind::Protocol { fact, .. } if fact.forgets_deletion() => Self::Expiry,
+            _ => Self::Discard,
+        }
     }
-    let untold = takings.len().saturating_sub(FAULTS_TOLD);
-    let (mut disks_lost, mut first_disk): (Vec<ServerId>, Option<EventId>) = (Vec::new(), None);
-    for (index, (event, taken_from)) in takings.into_iter().enumerate() {
-        let Some(event) = events.find(event) else { continue };
-        let servers = list(&taken_from);
-        let (meaning, clause) = match &event.kind {
-            EventKind::ServerKilled { .. } | EventKind::DiskWiped { .. } => {
-                first_disk.get_or_insert(event.id);
-                disks_lost.extend(&taken_from);
-                (Some(format!("{subject} was on that disk.")), None)
+
+    fn clause(self, trace: &Trace, mut losses: Vec<(ServerId, EventId)>) -> Statement {
+        losses.sort_unstable();
+        let number = |one, many| if losses.len() == 1 { one } else { many };
+        let (servers, write) = (Claim::LostAt(losses.clone()), trace.name());
+        match self {
+            Self::Disk => say![number("the disk of ", "the disks of "), servers, number(" was lost", " were lost")],
+            Self::Removal => say![servers, " left the cluster"],
+            Self::Crash => say![servers, " lost ", write, " from memory"],
+            Self::Rot => {
+                say!["the ", trace.protocol.piece(), number(" on ", " on each of "), servers, " was corrupted"]
             }
-            EventKind::ServerCrashed { .. } | EventKind::ZoneFailed { .. } => (
-                Some(format!("{subject} was in memory on {servers}, but not on disk.")),
-                Some(format!("{servers} lost {version} from memory")),
-            ),
-            EventKind::CopyRotted { .. } => (None, Some(format!("the copy on {servers} was corrupted"))),
-            EventKind::Truncated { .. } => (
-                Some(format!("As a result, {servers} lost {version}.")),
-                Some(format!("{servers} discarded {version}")),
-            ),
-            EventKind::FullCopyTaken { .. } => (
-                Some(format!("The copy did not contain {version}.")),
-                Some(format!("{servers} installed a full copy without {version}")),
-            ),
-            _ => (None, Some(format!("{servers} discarded it"))),
-        };
-        if index >= untold || attribution.is_cause(event.id) {
-            builder.tell(&event);
-            builder.add(event.id, &meaning.unwrap_or_default());
-        }
-        clauses.extend(clause.map(|clause| (event.id, clause)));
-    }
-    let disks = match disks_lost.as_slice() {
-        [one] => format!("the disk of {one} was lost"),
-        several => format!("the disks of {} were lost", list(several)),
-    };
-    clauses.extend(first_disk.map(|event| (event, disks)));
-    if let Some(promoted) = trace.promoted.and_then(|promoted| events.find(promoted)) {
-        tell_promotion(builder, session, trace, &promoted);
-        if let Some((server, by_hand)) = new_primary(&promoted) {
-            let how = if by_hand { "was promoted manually" } else { "became primary" };
-            clauses.push((promoted.id, format!("{server} {how} without it")));
+            Self::FullCopy => say![servers, " installed a full copy without ", write],
+            Self::Expiry => say![number("the tombstone on ", "the tombstones on "), servers, " expired"],
+            Self::Discard => say![servers, " discarded ", write],
         }
     }
-    if let Some(replaced) = trace.replaced.and_then(|replaced| events.find(replaced)) {
-        builder.add(replaced.id, &format!("This write replaced the lost {}.", trace.version));
+}
+
+/// Lists what took the write from all who had it, and returns it as a clause; none if the events don't show it.
+fn list_end(steps: &mut Steps<'_>, session: &Session, trace: &Trace, attribution: &Attribution) -> Option<Statement> {
+    let events = session.events();
+    let mut losses: Vec<(ServerId, EventId)> = trace.taken.iter().map(|(server, event)| (*server, *event)).collect();
+    losses.sort_by_key(|(server, event)| (*event, *server));
+    // Once a leader without the write has taken over, what becomes of the other copies no longer matters.
+    if trace.promoted.is_some() {
+        losses.retain(|(_, event)| !attribution.irrelevant.contains(event));
+    }
+    steps.list_all(losses.iter().rev().map(|(_, event)| *event).take(LISTED));
+    let mut by_cause: BTreeMap<Cause, Vec<(ServerId, EventId)>> = BTreeMap::new();
+    for (server, event) in losses {
+        by_cause.entry(Cause::of(&events.find(event)?.kind)).or_default().push((server, event));
+    }
+    let mut clauses: Vec<(EventId, Statement)> = by_cause
+        .into_iter()
+        .filter_map(|(cause, losses)| Some((losses.first()?.1, cause.clause(trace, losses))))
+        .collect();
+    clauses
+        .extend(trace.promoted.and_then(|promoted| Some((promoted, list_promotion(steps, session, trace, promoted)?))));
+    if let Some(replaced) = trace.replaced {
+        steps.explain(replaced, say!["This write replaced the lost ", Claim::Written(trace.version), "."]);
     }
     clauses.sort_by_key(|(event, _)| *event);
-    match clauses.as_slice() {
-        [] => "it was missing from every server allowed to serve it".to_owned(),
-        [(_, only)] => only.clone(),
-        [first @ .., (_, last)] => {
-            let first: Vec<&str> = first.iter().map(|(_, clause)| clause.as_str()).collect();
-            format!("{}, and {last}", first.join(", "))
-        }
-    }
+    (!clauses.is_empty()).then(|| Statement::joined(clauses.into_iter().map(|(_, clause)| clause).collect()))
 }
 
-/// The server that an event makes primary, and whether an operator chose it.
-fn new_primary(event: &Event) -> Option<(ServerId, bool)> {
-    match event.kind {
-        EventKind::Promoted { server, by_hand, .. } => Some((server, by_hand)),
-        EventKind::BecamePrimary { server, .. } => Some((server, false)),
+/// Lists how a server without the write became the leader, and returns it as a clause.
+fn list_promotion(steps: &mut Steps<'_>, session: &Session, trace: &Trace, promoted: EventId) -> Option<Statement> {
+    let (server, by_hand) = match session.events().find(promoted)?.kind {
+        EventKind::Promoted { server, by_hand, .. } => (server, by_hand),
+        EventKind::BecamePrimary { server, .. } => (server, false),
+        _ => return None,
+    };
+    let lacks = Claim::Lacked { at: promoted, servers: vec![server] };
+    steps.explain(promoted, say![lacks.clone(), " does not have ", trace.name(), "."]);
+    if !by_hand {
+        return Some(say![lacks, " became ", roles(trace).leader, " without it"]);
+    }
+    let asks = |event: &&Event| event.kind == EventKind::PromotionAsked { server };
+    steps.list_all(session.events().before(promoted).incidents().iter().rfind(asks).map(|event| event.id));
+    Some(say![lacks, " was promoted manually without it"])
+}
+
+/// Lists where the value came from that has undone a deletion, unless a new leader brought it, and returns it as sentences.
+fn list_survivors(steps: &mut Steps<'_>, session: &Session, deletion: &Trace, reason: &Statement) -> Option<Statement> {
+    let version =
+        reason.claims().find_map(|claim| if let Claim::Has { version, .. } = claim { Some(*version) } else { None })?;
+    let forgotten = deletion.taken.values().copied().min().filter(|_| deletion.promoted.is_none())?;
+    let (events, file) = (session.events(), deletion.file);
+    let write = events.about(Subject::Version(file, version)).find_map(|event| match event.kind {
+        EventKind::UpdateLogged { operation, .. } => Some(operation),
         _ => None,
-    }
-}
-
-/// Tells how a server came to be promoted that lacks the write.
-fn tell_promotion(builder: &mut ExplanationBuilder, session: &Session, trace: &Trace, promoted: &Event) {
-    let events = session.events();
-    let Some((server, by_hand)) = new_primary(promoted) else { return };
-    builder.add(promoted.id, &format!("{server} does not have {}.", trace.name()));
-    if by_hand {
-        let asked = |event: &&Event| matches!(&event.kind, EventKind::PromotionAsked { server: of } if *of == server);
-        if let Some(asked) = events.before(promoted.id).incidents().iter().rfind(asked) {
-            builder.tell(asked);
-        }
-    }
-    let members: Vec<ServerId> = session.world.servers().collect();
-    let faults = Faults::at(events, promoted.id);
-    let others: Vec<ServerId> = members.iter().copied().filter(|member| *member != trace.primary).collect();
-    if let Some(silencing) = faults.silencing(trace.primary, &others, coordinators(session)) {
-        builder.tell_id(silencing);
-    }
-}
-
-pub(super) fn coordinators(session: &Session) -> u8 {
-    session.world.settings().coordinators
-}
-
-/// The group of a file; the one of all servers if it has none.
-pub(super) fn group_of(session: &Session, file: FileId) -> GroupId {
-    session.world.group_of(file).unwrap_or(MAIN_GROUP)
+    })?;
+    let holders = Trace::of(session, events.up_to(forgotten), file, write)?.holders.into_keys();
+    let missed = |server: &ServerId| !deletion.taken.contains_key(server) && !deletion.holders.contains_key(server);
+    let servers: Vec<ServerId> = holders.filter(missed).collect();
+    let is_theirs =
+        |event: &Event| matches!(&event.kind, EventKind::Protocol { server, .. } if servers.contains(server));
+    let before = events.before(forgotten).about(Subject::File(file)).rfind(is_theirs);
+    let after = events.after(forgotten).about(Subject::File(file)).find(is_theirs);
+    steps.list_all(before.iter().chain(&after).map(|event| event.id));
+    let spread = after.map(|event| say![" ", Statement::quote(session.sentence(&event))]);
+    let kept = say![" never got the deletion, and kept ", Claim::Written(version), ".", spread];
+    (!servers.is_empty()).then(|| say![" ", Claim::Lacked { at: forgotten, servers }, kept])
 }

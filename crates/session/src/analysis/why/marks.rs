@@ -1,13 +1,11 @@
 //! The two marks of a loss: when it was certain, and when it was carried out.
 
-use replicarium_engine::check::Verdict;
+use replicarium_engine::check::{LostWrite, Verdict};
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{EventId, FileId, OperationId};
-use replicarium_engine::world::EventKind;
 
-use super::leaderless::{self, Fate};
 use super::trace::Trace;
-use crate::session::{Session, Subject};
+use crate::session::Session;
 
 /// An acknowledged write that is lost, and the two events that mark its loss.
 ///
@@ -35,59 +33,19 @@ impl Session {
     /// The acknowledged writes that are lost now, in the order of the ledger, each with its two marks.
     #[must_use]
     pub fn losses(&self) -> Vec<Loss> {
-        let mut losses = Vec::new();
-        for row in &self.world.ledger().rows {
-            let mut operations: Vec<OperationId> =
-                self.world.lost_versions(row.file).iter().filter_map(|lost| told_ok(self, row.file, *lost)).collect();
-            if row.verdict == Verdict::LostAcknowledged {
-                let last = last_write(self, row.file);
-                operations.extend(last.filter(|last| !operations.contains(last)));
-            }
-            losses.extend(operations.into_iter().filter_map(|operation| marks(self, row.file, operation)));
-        }
-        losses
+        let rows = self.world.ledger().rows.into_iter().filter(|row| row.verdict == Verdict::LostAcknowledged);
+        let of_file = |file| self.world.lost_writes(file).into_iter().filter_map(move |lost| marks(self, file, lost));
+        rows.flat_map(|row| of_file(row.file)).collect()
     }
 }
 
-/// The first write of this version of the file that a client was told is done: the one in whose place others came later.
-pub(super) fn told_ok(session: &Session, file: FileId, lost: Version) -> Option<OperationId> {
-    session.events().about(Subject::Version(file, lost)).find_map(|event| match &event.kind {
-        EventKind::OperationDone { operation, file: of, version, .. } if (*of, *version) == (file, lost) => {
-            Some(*operation)
-        }
-        _ => None,
-    })
-}
-
-/// The last acknowledged write of a file; of several siblings, one that is lost.
-pub(super) fn last_write(session: &Session, file: FileId) -> Option<OperationId> {
-    if session.spread(file).is_some() {
-        return leaderless::missing_write(session, file);
-    }
-    session.world.acknowledged(file).map(|last| last.revision.write.operation)
-}
-
-fn marks(session: &Session, file: FileId, operation: OperationId) -> Option<Loss> {
-    if let Some(spread) = session.spread(file) {
-        let fate = Fate::of(session, &spread, operation)?;
-        let lost_at = fate.lost_at();
-        return Some(Loss {
-            file,
-            version: fate.version,
-            operation,
-            done: Some(fate.done),
-            certain: lost_at,
-            carried_out: lost_at,
-        });
-    }
-    let trace = Trace::of(session, file, operation)?;
-    let (first, last) = match (trace.emptied, trace.promoted) {
-        (Some(emptied), Some(promoted)) => (emptied.min(promoted), emptied.max(promoted)),
-        (Some(only), None) | (None, Some(only)) => (only, only),
-        (None, None) => return None,
-    };
+fn marks(session: &Session, file: FileId, lost: LostWrite) -> Option<Loss> {
+    let trace = Trace::of(session, session.events(), file, lost.operation)?;
+    // A write with an earlier timestamp is lost as soon as it is acknowledged and a server has compared the two.
+    let outranked = lost.outranked_by.and(trace.discarded.first().copied().max(trace.done));
+    let marks = [outranked.or(trace.emptied), trace.promoted].into_iter().flatten();
     // What was written to a primary that had been replaced was lost from the beginning.
-    let certain = first.max(trace.logged);
-    let carried_out = last.max(certain);
-    Some(Loss { file, version: trace.version, operation, done: trace.done, certain, carried_out })
+    let certain = marks.clone().min().or(trace.taken.values().copied().max()).or(trace.done)?.max(trace.logged);
+    let carried_out = marks.fold(certain, EventId::max);
+    Some(Loss { file, version: trace.version, operation: lost.operation, done: trace.done, certain, carried_out })
 }

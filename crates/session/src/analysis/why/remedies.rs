@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use replicarium_engine::replication::{Description, Roles};
 use replicarium_engine::sim::{EventId, Span};
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
@@ -11,9 +12,10 @@ use super::change::{FileCopies, RemedyChange, by_cost};
 use super::evidence::{Evidence, Goal, Told};
 use super::policy::weakest_since;
 use super::setting::settings_for;
+use super::symptom::Symptom;
 use super::trial::{Outcome, Trial};
 use super::variation::{Failure, Layout, Variation};
-use super::{Trouble, WhyError};
+use super::{EVENTS_BUDGET, Trouble, WhyError};
 use crate::analysis::Progress;
 use crate::session::{Opening, Session};
 
@@ -88,6 +90,9 @@ pub struct Remedies {
     current: Option<(Box<Candidate>, Trial)>,
     total: usize,
     runs: usize,
+    events_left: u64,
+    /// Whether the trouble is known to come back under another seed. Only then can other seeds confirm a speculative change.
+    is_reproducible: bool,
     /// How many sets of changes saved the file in the original run, but not in a variation of it.
     lucky: usize,
     remedy: Option<Remedy>,
@@ -118,7 +123,7 @@ impl Remedies {
         Ok(Self {
             seed: session.seed(),
             until: session.now().since(session.start()),
-            goal: Goal { file: file.to_owned(), trouble, by_read: session.is_about_read(file) },
+            goal: Goal { file: file.to_owned(), symptom: Symptom::of_file(session, file)? },
             failure: Failure::of(session, &explanation, copies.now),
             told: Told::of(session, file),
             scenario,
@@ -127,21 +132,29 @@ impl Remedies {
             waiting,
             current: None,
             runs: 0,
+            events_left: EVENTS_BUDGET,
+            is_reproducible: false,
             lucky: 0,
             remedy: None,
             withholding: None,
         })
     }
 
-    /// Makes the next run; none once a remedy is found or all changes were tried.
+    /// The same search, which stops once its runs have simulated this many events. The default is six million.
+    #[must_use]
+    pub fn with_limit(self, events: u64) -> Self {
+        Self { events_left: events, ..self }
+    }
+
+    /// Makes the next run; none once a remedy is found, all changes were tried or the limit is reached.
     pub fn step(&mut self) -> Option<Progress> {
         self.go_on(|| true)
     }
 
-    /// Continues the next run for as long as there is time, but makes no more than one; none once a remedy is found or all
-    /// changes were tried.
+    /// Continues the next run for as long as there is time, but makes no more than one; none once the search has
+    /// ended.
     pub fn go_on(&mut self, has_time: impl FnMut() -> bool) -> Option<Progress> {
-        if self.remedy.is_some() {
+        if self.remedy.is_some() || self.events_left == 0 {
             return None;
         }
         let (mut candidate, trial) = match self.current.take() {
@@ -151,6 +164,8 @@ impl Remedies {
         match trial.go_on(&self.goal, has_time) {
             Trial::Ended(outcome) => {
                 self.runs += 1;
+                let events = outcome.as_ref().map_or(0, |outcome| outcome.session.world.event_count());
+                self.events_left = self.events_left.saturating_sub(events);
                 if outcome.is_some_and(|outcome| self.judge(&mut candidate, &outcome)) {
                     self.continue_with(candidate);
                 } else {
@@ -159,7 +174,7 @@ impl Remedies {
             }
             trial => self.current = Some((candidate, trial)),
         }
-        if self.waiting.is_empty() && self.remedy.is_none() {
+        if (self.waiting.is_empty() || self.events_left == 0) && self.remedy.is_none() {
             self.remedy = self.withholding.take();
         }
         Some(self.progress())
@@ -176,28 +191,38 @@ impl Remedies {
         }
         // A client that could not reach the file is not helped by fewer acknowledgements.
         let may_withhold =
-            self.withholding.is_none() && !matches!(self.goal.trouble, Trouble::Unavailable | Trouble::Failed);
+            self.withholding.is_none() && !matches!(self.goal.trouble(), Trouble::Unavailable | Trouble::Failed);
         candidate.confirming.as_ref().is_some_and(|confirming| may_withhold || !confirming.remedy.withholds)
     }
 
     /// The remedy and the variations to test it in, if the changes saved the file in the original run.
     fn propose(&self, candidate: &Candidate, outcome: &Outcome) -> Option<Confirming> {
         let Candidate { changes, tried, .. } = candidate;
-        let sentence = self.goal.saved(&outcome.session, outcome.aftermath.as_ref())?;
+        let sentence = self.goal.saved(&outcome.session, outcome.is_lasting)?;
         let with = Told::of(&outcome.session, &self.goal.file);
         let dropped = self.commands.iter().filter(|timed| self.translate(changes, timed.command.clone()).is_none());
         let commands_skipped = outcome.skipped + dropped.count();
+        let protocol =
+            outcome.session.world.group_named(&self.goal.file).map(|group| outcome.session.world.description(group));
+        let leader = protocol.and_then(Description::roles).unwrap_or(Roles::PRIMARY).leader;
         let price = Told::price(self.told, with);
         let layout = self.failure.layout(changes, &outcome.session, &self.goal.file);
         let remedy = Remedy {
             changes: changes.clone(),
             settings: self.settings(changes, tried),
             withholds: price.is_some(),
-            sentence: [advice(changes)].into_iter().chain(price).collect::<Vec<_>>().join(" "),
+            sentence: [advice(changes).replace(Roles::PRIMARY.leader, leader)]
+                .into_iter()
+                .chain(price)
+                .collect::<Vec<_>>()
+                .join(" "),
             evidence: Evidence { sentence, before: self.told, with, commands_skipped },
             confirmation: self.failure.confirmation(&layout),
         };
         let mut variations = self.failure.variations(&layout);
+        if !self.is_reproducible && changes.iter().any(|change| change.is_speculative()) {
+            variations.splice(0..0, self.failure.controls(&layout));
+        }
         variations.reverse();
         // A setting that refuses every write, even without a fault, is no remedy.
         variations.extend((with.acknowledged == 0).then(|| self.failure.healthy()));
@@ -207,10 +232,23 @@ impl Remedies {
     fn survives_variation(&mut self, confirming: &mut Confirming, outcome: &Outcome) -> bool {
         let Some(variation) = confirming.variations.pop() else { return true };
         let told = || Told::of(&outcome.session, &self.goal.file);
+        if !variation.has_change {
+            self.is_reproducible = self.goal.recurs(&outcome.session, outcome.is_lasting);
+            confirming.variations.retain(|other| other.has_change || !self.is_reproducible);
+            let has_hope = self.is_reproducible || confirming.variations.iter().any(|other| !other.has_change);
+            if !has_hope {
+                // The candidate itself is the last of those that wait.
+                let current = self.waiting.pop();
+                self.waiting.retain(|changes| !changes.iter().any(|change| change.is_speculative()));
+                self.waiting.extend(current);
+                self.lucky += 1;
+            }
+            return has_hope;
+        }
         if !variation.has_faults {
             return told().acknowledged > 0;
         }
-        if self.goal.recurs(&outcome.session, outcome.aftermath.as_ref()) {
+        if self.goal.recurs(&outcome.session, outcome.is_lasting) {
             self.lucky += 1;
             return false;
         }
@@ -228,13 +266,17 @@ impl Remedies {
         let Some(Confirming { remedy, layout, variations }) = &candidate.confirming else { return };
         let Some(variation) = variations.last() else {
             self.waiting.pop();
+            // A change that the protocol recommends removes the cause, while any other may only narrow the window for it.
+            self.waiting.retain(|changes| !changes.iter().any(|change| change.is_speculative()));
             *(if remedy.withholds { &mut self.withholding } else { &mut self.remedy }) = Some(remedy.clone());
             return;
         };
-        let plan = self.translate_all(&candidate.changes, &self.failure.commands(layout, *variation));
-        let scenario = Arc::new(Scenario { plan, chaos: None, ..Scenario::clone(&candidate.tried) });
-        let opening = Opening::like_until(&scenario, variation.seed, Vec::new(), self.until + variation.delay)
-            .without_saved_worlds();
+        let (changes, scenario) =
+            if variation.has_change { (&candidate.changes[..], &candidate.tried) } else { (&[][..], &self.scenario) };
+        let plan = self.translate_all(changes, &self.failure.commands(layout, *variation));
+        let scenario = Arc::new(Scenario { plan, chaos: None, ..Scenario::clone(scenario) });
+        let opening =
+            Opening::like_until(&scenario, variation.seed, Vec::new(), self.until + variation.delay).for_experiment();
         self.current = Some((candidate, Trial::Running(Box::new(opening))));
     }
 
@@ -255,6 +297,12 @@ impl Remedies {
             (None, true, lucky) => format!(
                 "None of the tested changes reliably saves {file}. {lucky} of them helped in this run, but not against similar failures or with other seeds."
             ),
+            (None, false, _) if self.events_left == 0 => {
+                let Progress { done, total } = self.progress();
+                format!(
+                    "The search reached its limit after testing {done} of {total} changes. None of those saves {file}."
+                )
+            }
             (None, false, _) => format!("None of the {} changes tested so far saves {file}.", self.progress().done),
         };
         let alternative = self.withholding.clone().filter(|_| self.remedy.is_some());
@@ -282,7 +330,7 @@ impl Remedies {
         }
         let tried = Arc::new(scenario);
         let opening = Opening::like_until(&tried, self.seed, self.translate_all(&changes, &self.commands), self.until)
-            .without_saved_worlds();
+            .for_experiment();
         (Box::new(Candidate { changes, tried, confirming: None }), Trial::Running(Box::new(opening)))
     }
 
@@ -307,5 +355,12 @@ fn advice(changes: &[RemedyChange]) -> String {
     let orders = orders.join(", and ");
     let mut characters = orders.chars();
     let first = characters.next().map_or_else(String::new, |first| first.to_uppercase().collect());
-    format!("{first}{}. The cost is {}.", characters.as_str(), costs.join(", plus "))
+    let order = format!("{first}{}.", characters.as_str());
+    match changes {
+        [RemedyChange::Setting(setting)] if setting.weakens() => {
+            format!("{order} This weakens a guarantee. About this setting: {}", setting.trade_off())
+        }
+        [RemedyChange::Setting(setting)] => format!("{order} About this setting: {}", setting.trade_off()),
+        _ => format!("{order} The cost is {}.", costs.join(", plus ")),
+    }
 }

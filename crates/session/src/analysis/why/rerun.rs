@@ -1,34 +1,45 @@
-//! A run repeated without some of its commands, to see whether a file is still lost.
+//! A run repeated without some of its commands, to see whether a symptom is still there.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::sim::Time;
-use replicarium_engine::world::World;
+use replicarium_engine::world::Event;
 use replicarium_scenario::TimedCommand;
 
-use super::Trouble;
+use super::symptom::Symptom;
 use crate::analysis::audit::probe::Settling;
+use crate::session::Session;
+use crate::session::stride::Stride;
 
-/// How many steps a world takes before the caller can do something else.
-const STEPS_AT_ONCE: usize = 100;
-
-/// It runs a bare world, since it needs neither the events nor the invariants of a session.
 #[derive(Clone, Debug)]
 pub(super) struct Rerun {
-    world: World,
+    session: Session,
     commands: Arc<[TimedCommand]>,
     /// The index of the next command.
     next: usize,
     omitted: BTreeSet<usize>,
     end: Time,
+    stride: Stride,
     settling: Option<Settling>,
 }
 
+/// What one step of a rerun did.
+pub(super) enum Advance {
+    TimePassed,
+    /// The first event of the command, unless it was omitted or refused.
+    Gave(Option<Event>),
+    Ended {
+        has_symptom: bool,
+    },
+    /// The run has reached its size limit.
+    Full,
+}
+
 impl Rerun {
-    pub(super) fn new(world: World, commands: Arc<[TimedCommand]>, end: Time) -> Self {
-        Self { world, commands, next: 0, omitted: BTreeSet::new(), end, settling: None }
+    /// `session` is at its start, and has no plan of its own.
+    pub(super) fn new(session: Session, commands: Arc<[TimedCommand]>, end: Time) -> Self {
+        Self { session, commands, next: 0, omitted: BTreeSet::new(), end, stride: Stride::default(), settling: None }
     }
 
     /// A copy that continues without the commands at these indices.
@@ -41,60 +52,56 @@ impl Rerun {
     }
 
     pub(super) fn event_count(&self) -> u64 {
-        self.world.event_count()
+        self.session.world.event_count()
     }
 
     /// The command that the next step gives, if it gives one.
     pub(super) fn due(&self) -> Option<&TimedCommand> {
-        self.commands.get(self.next).filter(|timed| self.has_reached(timed.at))
+        self.commands.get(self.next).filter(|timed| timed.at <= self.session.now())
     }
 
-    /// Does a little of the work. Returns whether the file is lost, once that is known.
-    pub(super) fn step(&mut self, file: &str, trouble: Trouble) -> Option<bool> {
+    /// Does a little of the work.
+    pub(super) fn step(&mut self, symptom: &Symptom, file: &str) -> Advance {
         if let Some(settling) = &mut self.settling {
-            return settling.step(&mut self.world).then(|| self.is_lost(file, trouble));
+            let world = &mut self.session.world;
+            let has_ended = settling.step(world);
+            return if has_ended {
+                Advance::Ended { has_symptom: symptom.is_lost_in(world, file) }
+            } else {
+                Advance::TimePassed
+            };
         }
-        let next = self.commands.get(self.next);
-        let until = next.map_or(self.end, |timed| timed.at);
-        if !self.has_reached(until) {
-            self.advance_towards(until);
-        } else if let Some(timed) = next {
-            if !self.omitted.contains(&self.next) {
-                // A refusal is expected here: a server that never crashed can't restart.
-                let _ = self.world.apply(timed.command.clone());
-            }
+        if let Some(TimedCommand { command, .. }) = self.due().cloned() {
+            let is_given = !self.omitted.contains(&self.next);
             self.next += 1;
-        } else if self.is_lost(file, trouble) {
-            return Some(true);
-        } else {
+            // A refusal is expected here: a server that never crashed can't restart.
+            return Advance::Gave(is_given.then(|| self.session.try_command(command)).flatten());
+        }
+        let until = self.commands.get(self.next).map_or(self.end, |timed| timed.at);
+        if self.session.now() < until {
+            return self.advance_towards(until);
+        }
+        self.session.finish_moment();
+        match symptom.is_in(&self.session, file) {
+            // The operation takes longer in this run.
+            None => self.end = self.end + self.session.settings().timing().units(1),
             // A loss that is only delayed is not prevented.
-            self.world.silence_clients();
-            self.settling = Some(Settling::new(&self.world));
-        }
-        None
-    }
-
-    fn has_reached(&self, time: Time) -> bool {
-        self.world.now() >= time && self.world.next_at().is_none_or(|at| at > time)
-    }
-
-    fn advance_towards(&mut self, until: Time) {
-        for _ in 0..STEPS_AT_ONCE {
-            if self.world.next_at().is_none_or(|at| at > until) {
-                self.world.advance(until);
-                break;
+            Some(false) if symptom.trouble().is_loss() => {
+                self.session.world.silence_clients();
+                self.settling = Some(Settling::new(&self.session.world));
             }
-            self.world.step();
+            Some(has_symptom) => return Advance::Ended { has_symptom },
         }
-        self.world.drop_events();
+        Advance::TimePassed
     }
 
-    fn is_lost(&self, name: &str, trouble: Trouble) -> bool {
-        let file = self.world.files().find(|file| self.world.file_name(*file) == name);
-        file.is_some_and(|file| match self.world.ledger_row(file).verdict {
-            Verdict::LostAcknowledged => true,
-            Verdict::LostUnacknowledged => trouble == Trouble::LostUnacknowledged,
-            _ => false,
-        })
+    fn advance_towards(&mut self, until: Time) -> Advance {
+        if self.session.check_room().is_err() {
+            return Advance::Full;
+        }
+        let before = self.session.events().len();
+        self.session.advance(self.stride.from(self.session.now(), until));
+        self.stride.was(self.session.events().len() - before);
+        Advance::TimePassed
     }
 }

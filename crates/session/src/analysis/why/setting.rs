@@ -1,7 +1,7 @@
 //! A change as lines of settings, which anybody can set over the text of the scenario.
 
 use replicarium_engine::client::ReadTarget;
-use replicarium_engine::replication::Policy;
+use replicarium_engine::replication::{Policy, ProtocolKind};
 use replicarium_engine::sim::ZoneId;
 use replicarium_engine::world::{Command, Placement, ReadFrom};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
@@ -45,6 +45,15 @@ impl RemedyChange {
                     |name: &&str| *name != remedy.name() && policy.value(name) != scenario.settings.policy.value(name);
                 let names = [remedy.name()].into_iter().chain(Policy::own_names().filter(is_changed));
                 names.filter_map(|name| Some(set(format!("{table}{name}"), policy.value(name)?.setting()))).collect()
+            }
+            Self::Setting(setting) => {
+                let (mut policy, protocol) = (scenario.settings.policy, setting.protocol());
+                setting.apply(&mut policy);
+                let own_table =
+                    ProtocolKind::with_rules().find(|(_, other)| *other == protocol && protocol != policy.files);
+                let table = own_table.map_or_else(String::new, |(word, _)| format!("{word}."));
+                let value = protocol.value(&policy, setting.name());
+                Vec::from_iter(value.map(|value| set(format!("protocol.{table}{}", setting.name()), value.setting())))
             }
             Self::ReadFromPrimary => reads_from_primary(scenario),
             Self::Copies { copies } => copies_of(scenario, file, placement_of(copies, &scenario.settings)),

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::replication::{Epoch, Version};
+use replicarium_engine::check::{Claim, Oracle as _, Statement};
+use replicarium_engine::replication::{Describe as _, Description, Epoch, Version};
+use replicarium_engine::say;
 use replicarium_engine::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId};
 use replicarium_engine::world::{Event, EventKind, MessageKind, OperationKind};
 
-use super::builder::list;
-use super::faults::root;
 use crate::session::{EventList, Session, Subject};
 
 /// How far a write has come at a server.
@@ -25,6 +25,9 @@ pub(super) struct Trace {
     /// Whether it is an acknowledged deletion.
     pub deletes: bool,
     pub group: GroupId,
+    pub protocol: Description,
+    /// The servers that the file belongs on. Others keep it only until they have handed it over.
+    members: Vec<ServerId>,
     pub epoch: Epoch,
     pub index: u64,
     /// The server that logged it first, for its client.
@@ -33,7 +36,9 @@ pub(super) struct Trace {
     pub holders: BTreeMap<ServerId, Medium>,
     /// What took the write from each server that had it and has it no more.
     pub taken: BTreeMap<ServerId, EventId>,
-    /// What took the write from the last server that had it.
+    /// The protocol's reports that a server has discarded it, whether or not it had stored it.
+    pub discarded: Vec<EventId>,
+    /// What left too few servers with the write.
     pub emptied: Option<EventId>,
     /// The promotion of a server that did not have it.
     pub promoted: Option<EventId>,
@@ -56,9 +61,8 @@ struct Place {
 }
 
 impl Trace {
-    /// Follows the write of this operation whose client was told ok, or else the first that was logged.
-    pub fn of(session: &Session, file: FileId, operation: OperationId) -> Option<Self> {
-        let events = session.events();
+    /// Follows a write to the end of `events`: the operation's attempt that was acknowledged, or else its first.
+    pub fn of(session: &Session, events: EventList<'_>, file: FileId, operation: OperationId) -> Option<Self> {
         let answered = answered_place(events, operation);
         let logging = |event: Event| match &event.kind {
             EventKind::UpdateLogged { server, group, version, operation: found, epoch, index, .. }
@@ -77,6 +81,9 @@ impl Trace {
             version,
             deletes: false,
             group,
+            protocol: session.world.description(group),
+            members: session.world.fixed_members(group),
+            discarded: Vec::new(),
             epoch,
             index,
             primary,
@@ -107,10 +114,16 @@ impl Trace {
 
     fn follow(&mut self, events: EventList<'_>, event: &Event) {
         match &event.kind {
-            EventKind::UpdateLogged { server, operation, .. } if *operation == self.operation => {
+            EventKind::UpdateLogged { server, operation, .. }
+                if *operation == self.operation && self.counts_memory() =>
+            {
                 self.gain(*server, Medium::Memory);
             }
-            EventKind::UpdateOnDisk { server, operation, .. } if *operation == self.operation => {
+            // Shards of another attempt are of no use to this one.
+            EventKind::UpdateOnDisk { server, operation, epoch, .. }
+                if *operation == self.operation
+                    && (self.protocol.shards_needed().is_none() || *epoch == self.epoch) =>
+            {
                 self.gain(*server, Medium::Disk);
             }
             EventKind::MessageReceived { to: NodeId::Server(server), .. } if self.is_brought_by(event) => {
@@ -137,11 +150,25 @@ impl Trace {
                     self.lose(*server, event.id);
                 }
             }
-            EventKind::RotRepaired { server, file, .. } if *file == self.file => self.gain(*server, Medium::Disk),
+            EventKind::RotRepaired { server, file, .. } if *file == self.file && self.has_rotted(events, *server) => {
+                self.gain(*server, Medium::Disk);
+            }
+            EventKind::Protocol { server, fact, .. } if fact.file() == Some(self.file) => {
+                if fact.discards() == Some(self.version) {
+                    self.discarded.push(event.id);
+                }
+                if fact.discards() == Some(self.version) || fact.forgets_deletion() {
+                    self.lose(*server, event.id);
+                } else if fact.hands_over() && !self.members.contains(server) {
+                    self.holders.remove(server);
+                }
+            }
             EventKind::ServerCrashed { server, .. } if self.holders.get(server) == Some(&Medium::Memory) => {
                 self.lose(*server, root(events, event));
             }
-            EventKind::CopyRotted { server, file, .. } if *file == self.file => self.lose(*server, event.id),
+            EventKind::CopyRotted { server, file, version } if *file == self.file && *version >= self.version => {
+                self.lose(*server, event.id);
+            }
             EventKind::ServerKilled { server }
             | EventKind::DiskWiped { server }
             | EventKind::ServerRemoved { server } => self.lose(*server, event.id),
@@ -156,9 +183,10 @@ impl Trace {
             {
                 self.promoted.get_or_insert(event.id);
             }
-            EventKind::UpdateAnswered { server, operation, .. } if *operation == self.operation => {
-                self.answered.get_or_insert(event.id);
-                self.answering.get_or_insert(*server);
+            EventKind::UpdateAnswered { server, operation, version, .. }
+                if (*operation, *version) == (self.operation, self.version) && self.answered.is_none() =>
+            {
+                (self.answered, self.answering) = (Some(event.id), Some(*server));
                 self.at_answer = self.holders.clone();
             }
             EventKind::OperationDone { operation, kind, .. } if *operation == self.operation => {
@@ -169,10 +197,21 @@ impl Trace {
         }
     }
 
+    /// A member of a quorum has a write only once it is on disk, and its coordinator need not have it at all.
+    fn counts_memory(&self) -> bool {
+        self.protocol.quorums().is_none()
+    }
+
+    fn has_rotted(&self, events: EventList<'_>, server: ServerId) -> bool {
+        let taken = self.taken.get(&server).and_then(|event| events.find(*event));
+        taken.is_some_and(|event| matches!(event.kind, EventKind::CopyRotted { .. }))
+    }
+
     /// Whether a server that has the write passes it on to another one with this message, which has arrived.
     fn is_brought_by(&self, event: &Event) -> bool {
         let EventKind::MessageReceived { from: NodeId::Server(from), cargo, .. } = &event.kind else { return false };
         cargo.kind == MessageKind::Update
+            && self.counts_memory()
             && (*from == self.primary || self.holders.contains_key(from))
             && (cargo.file, cargo.version) == (Some(self.file), Some(self.version))
     }
@@ -196,52 +235,57 @@ impl Trace {
 
     fn gain(&mut self, server: ServerId, held: Medium) {
         self.taken.remove(&server);
-        self.emptied = None;
         let known = self.holders.entry(server).or_insert(held);
         *known = (*known).max(held);
+        if self.holders.len() >= self.protocol.holders_needed() {
+            self.emptied = None;
+        }
     }
 
     fn lose(&mut self, server: ServerId, event: EventId) {
         if self.holders.remove(&server).is_some() {
             self.taken.insert(server, event);
-            self.emptied = self.holders.is_empty().then_some(event);
+            if self.holders.len() < self.protocol.holders_needed() {
+                self.emptied.get_or_insert(event);
+            }
         }
     }
 
     /// The write as a sentence names it.
-    pub fn name(&self) -> String {
-        if self.deletes { "the deletion".to_owned() } else { self.version.to_string() }
+    pub fn name(&self) -> Statement {
+        if self.deletes { say!["the deletion"] } else { say![Claim::Written(self.version)] }
     }
 
     pub fn having(&self, held: Medium) -> Vec<ServerId> {
         self.at_answer.iter().filter(|(_, found)| **found == held).map(|(server, _)| *server).collect()
     }
+}
 
-    /// Who had the write when its client was told ok, as a clause.
-    pub fn holding(&self) -> String {
-        let (disk, memory) = (self.having(Medium::Disk), self.having(Medium::Memory));
-        match (disk.as_slice(), memory.as_slice()) {
-            ([], []) => "no server had it".to_owned(),
-            ([], memory) => format!("it was in memory on {}, but not yet on any disk", list(memory)),
-            ([one], _) => format!("only {one} had it on disk"),
-            (disk, _) => format!("{} had it on disk", list(disk)),
-        }
+/// The outage of the zone that a crash is a part of, or else the event itself.
+fn root(events: EventList<'_>, event: &Event) -> EventId {
+    let from_cause = event.cause.and_then(|cause| events.from(cause).incidents().first());
+    match from_cause {
+        Some(Event { id, kind: EventKind::ZoneFailed { .. }, .. }) if Some(*id) == event.cause => *id,
+        _ => event.id,
     }
+}
 
-    /// What took the write from whom, the same event once.
-    pub fn takings(&self) -> BTreeMap<EventId, Vec<ServerId>> {
-        let mut takings: BTreeMap<EventId, Vec<ServerId>> = BTreeMap::new();
-        for (server, event) in &self.taken {
-            takings.entry(*event).or_default().push(*server);
-        }
-        takings
-    }
+/// The event with which an operation first had a quorum, and the servers in it.
+pub(super) fn quorum_of(events: EventList<'_>, operation: OperationId) -> Option<(EventId, Vec<ServerId>)> {
+    events.about(Subject::Operation(operation)).find_map(|event| match event.kind {
+        EventKind::QuorumReached { servers, .. } => Some((event.id, servers)),
+        _ => None,
+    })
 }
 
 /// The place of the update for which the client of an operation was told ok. Who answers need not have logged it first, but has
 /// it from there: what it had last of this version is what it answered for.
 fn answered_place(events: EventList<'_>, operation: OperationId) -> Option<Place> {
-    let is_answer = |event: &Event| matches!(&event.kind, EventKind::UpdateAnswered { operation: found, .. } if *found == operation);
+    let acknowledged = events.about(Subject::Operation(operation)).find_map(|event| match event.kind {
+        EventKind::OperationDone { version, .. } => Some(version),
+        _ => None,
+    });
+    let is_answer = |event: &Event| matches!(&event.kind, EventKind::UpdateAnswered { version, .. } if acknowledged.is_none_or(|told| told == *version));
     let answer = events.about(Subject::Operation(operation)).find(is_answer)?;
     let EventKind::UpdateAnswered { server: answering, version: answered, .. } = answer.kind else { return None };
     let had = |event: Event| match event.kind {

@@ -1,7 +1,13 @@
 //! One run with changed settings, and what becomes of the file afterwards, a slice at a time.
 
-use super::evidence::{Goal, Prospect};
-use crate::analysis::audit::probe::Aftermath;
+use replicarium_engine::check::Verdict;
+use replicarium_engine::sim::{CoordinatorId, DiskCondition};
+use replicarium_engine::world::{Command, World};
+
+use super::Trouble;
+use super::evidence::Goal;
+use super::symptom::row_of;
+use crate::analysis::audit::probe::Settling;
 use crate::session::{Opening, Session};
 
 /// A run that has reached the moment of the search.
@@ -10,8 +16,8 @@ pub(super) struct Outcome {
     pub(super) session: Session,
     /// How many of a person's commands could not be carried out in it.
     pub(super) skipped: usize,
-    /// What is left of the files once the cluster has settled, if that matters.
-    pub(super) aftermath: Option<Aftermath>,
+    /// False if the file is lost or unreadable after all, once the cluster has settled.
+    pub(super) is_lasting: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -39,7 +45,7 @@ impl Trial {
                 Ok(None) => Self::Running(opening),
                 Ok(Some(opened)) => {
                     let skipped = opened.needless + opened.refused;
-                    let outcome = Box::new(Outcome { session: opened.session, skipped, aftermath: None });
+                    let outcome = Box::new(Outcome { session: opened.session, skipped, is_lasting: true });
                     match Prospect::of(&outcome.session, goal) {
                         Some(prospect) => Self::Settling(outcome, Box::new(prospect)),
                         None => Self::Ended(Some(outcome)),
@@ -48,10 +54,63 @@ impl Trial {
                 Err(_) => Self::Ended(None),
             },
             Self::Settling(mut outcome, mut prospect) => {
-                outcome.aftermath = prospect.step();
-                if outcome.aftermath.is_some() { Self::Ended(Some(outcome)) } else { Self::Settling(outcome, prospect) }
+                let Some(is_lasting) = prospect.step(goal) else { return Self::Settling(outcome, prospect) };
+                outcome.is_lasting = is_lasting;
+                Self::Ended(Some(outcome))
             }
             Self::Ended(_) => self,
         }
+    }
+}
+
+/// What will become of a file that a change has saved for the moment.
+#[derive(Clone, Debug)]
+pub(super) struct Prospect {
+    world: World,
+    settling: Settling,
+    /// Whether the faults have been ended.
+    is_healed: bool,
+}
+
+impl Prospect {
+    fn of(session: &Session, goal: &Goal) -> Option<Self> {
+        let is_about_state = goal.trouble().is_loss() || goal.trouble() == Trouble::Unavailable;
+        row_of(&session.world, &goal.file).filter(|row| is_about_state && goal.is_met(session, row))?;
+        let mut world = session.world.clone();
+        world.silence_clients();
+        Some(Self { settling: Settling::new(&world), world, is_healed: false })
+    }
+
+    /// Does a little of the work. Returns whether the file stays saved, once that is known.
+    fn step(&mut self, goal: &Goal) -> Option<bool> {
+        if !self.settling.step(&mut self.world) {
+            return None;
+        }
+        let Some(row) = row_of(&self.world, &goal.file) else { return Some(false) };
+        if row.verdict != Verdict::Unavailable || !goal.trouble().is_loss() {
+            return Some(row.verdict.is_intact() && row.verdict != Verdict::Unavailable);
+        }
+        // Data that was kept may be out of reach while the faults last, but not for good.
+        if self.is_healed {
+            return Some(self.world.group_of(row.file).is_some_and(|group| self.world.waits_for_operator(group)));
+        }
+        heal(&mut self.world);
+        (self.settling, self.is_healed) = (Settling::new(&self.world), true);
+        None
+    }
+}
+
+/// Restores every link, and starts every server and coordinator. A lost disk comes back empty.
+fn heal(world: &mut World) {
+    let of_server = |server| {
+        let condition = DiskCondition::default();
+        [Command::Resume { server }, Command::Restart { server }, Command::SetDisk { server, condition }]
+    };
+    let nodes =
+        (1..=world.settings().coordinators).map(|number| Command::RestartCoordinator { node: CoordinatorId(number) });
+    let commands: Vec<Command> = world.servers().flat_map(of_server).chain(nodes).chain([Command::HealAll]).collect();
+    for command in commands {
+        // The world refuses to repair what is not broken.
+        let _ = world.apply(command);
     }
 }

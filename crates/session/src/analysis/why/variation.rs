@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::replication::Timing;
 use replicarium_engine::sim::{CoordinatorId, FileId, NodeId, ServerId, Span, Time, ZoneId};
+use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
 
-use super::builder::list;
 use super::change::RemedyChange;
 use super::targets::{is_about_links, is_fault, mirror, retarget, servers_hit};
 use super::{Explanation, Trouble};
@@ -33,6 +33,8 @@ pub(super) struct Variation {
     pub(super) delay: Span,
     /// False for the run that checks that the change acknowledges writes in a healthy cluster.
     pub(super) has_faults: bool,
+    /// False for a control run, which checks that the trouble comes back without the change.
+    pub(super) has_change: bool,
     rotation: usize,
 }
 
@@ -72,7 +74,6 @@ impl Failure {
     pub(super) fn of(session: &Session, explanation: &Explanation, copies: Option<u8>) -> Self {
         let since_start = |at: Time| Time::ZERO + at.max(session.start()).since(session.start());
         let mut commands = session.command_history();
-        commands.retain(|timed| !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos));
         for timed in &mut commands {
             timed.at = since_start(timed.at);
         }
@@ -99,7 +100,11 @@ impl Failure {
             timing: session.scenario().settings.timing(),
             zones,
             hits,
-            holders: copies.map_or_else(Vec::new, |copies| holders(session, &explanation.file, usize::from(copies))),
+            holders: holders(
+                session,
+                &explanation.file,
+                copies.map(usize::from).or(own_count(session, &explanation.file)).unwrap_or(0),
+            ),
             trouble: explanation.trouble,
         }
     }
@@ -112,12 +117,16 @@ impl Failure {
             _ => None,
         });
         // Another server on the ring can move a file, too.
-        let copies = copies.unwrap_or(if adds_server { self.holders.len() } else { 0 });
+        let copies = copies.or(own_count(changed, file)).unwrap_or(if adds_server { self.holders.len() } else { 0 });
+        let mut holders = holders(changed, file, copies);
+        if holders.len() == self.holders.len() && holders.iter().all(|holder| self.holders.contains(holder)) {
+            holders.clear();
+        }
         Layout {
             adds_server,
             adds_coordinators: changes.contains(&RemedyChange::ThreeCoordinators),
             zones: changed.scenario().settings.servers.clone(),
-            holders: holders(changed, file, copies),
+            holders,
         }
     }
 
@@ -125,7 +134,8 @@ impl Failure {
     pub(super) fn variations(&self, layout: &Layout) -> Vec<Variation> {
         let rotations = if layout.holders.len() > self.holders.len() { layout.holders.len().min(ROTATIONS) } else { 1 };
         let is_altered = layout.adds_server || layout.adds_coordinators || !layout.holders.is_empty();
-        let original = Variation { seed: self.seed, delay: Span::ZERO, has_faults: true, rotation: 0 };
+        let original =
+            Variation { seed: self.seed, delay: Span::ZERO, has_faults: true, has_change: true, rotation: 0 };
         let retargeted = (0..rotations).filter(|_| is_altered).map(|rotation| Variation { rotation, ..original });
         let reseeded = (1..).zip(DELAYS_MS).zip((0..rotations).cycle()).map(|((offset, delay), rotation)| Variation {
             seed: self.seed.wrapping_add(offset),
@@ -136,9 +146,15 @@ impl Failure {
         retargeted.chain(reseeded.take(self.further_seeds)).collect()
     }
 
+    /// The runs under other seeds without any change.
+    pub(super) fn controls(&self, layout: &Layout) -> impl Iterator<Item = Variation> {
+        let reseeded = self.variations(layout).into_iter().filter(|variation| variation.seed != self.seed);
+        reseeded.map(|variation| Variation { has_change: false, ..variation })
+    }
+
     /// The original run without its faults.
     pub(super) fn healthy(&self) -> Variation {
-        Variation { seed: self.seed, delay: Span::ZERO, has_faults: false, rotation: 0 }
+        Variation { seed: self.seed, delay: Span::ZERO, has_faults: false, has_change: true, rotation: 0 }
     }
 
     /// The commands of a variation, with times that count from the start.
@@ -147,6 +163,9 @@ impl Failure {
         commands.retain(|timed| variation.has_faults || !is_fault(&timed.command));
         for timed in commands.iter_mut().filter(|timed| self.acknowledged.is_some_and(|at| timed.at >= at)) {
             timed.at = timed.at + variation.delay;
+        }
+        if !variation.has_change {
+            return commands;
         }
         commands = self.extend_to_added_server(commands, layout);
         if layout.adds_coordinators {
@@ -164,7 +183,7 @@ impl Failure {
         if !layout.holders.is_empty() {
             let mut holders = layout.holders.clone();
             holders.sort_unstable();
-            sentences.push(format!("It still works when the faults target the copies on {}.", list(&holders)));
+            sentences.push(format!("It still works when the faults target the copies on {}.", listed(&holders)));
         }
         let is_hit = self.extend_to_added_server(self.commands.clone(), layout) != self.commands;
         if let Some(model) = self.model_of_added_server(layout).filter(|_| is_hit) {
@@ -246,6 +265,11 @@ fn permutation<T: Copy + Ord>(moves: impl Iterator<Item = (T, T)>) -> BTreeMap<T
         images.insert(from, to);
     }
     images
+}
+
+/// On how many servers a file lives, if its protocol decides that.
+fn own_count(session: &Session, name: &str) -> Option<usize> {
+    session.world.description(session.world.group_named(name)?).servers()
 }
 
 /// The first `count` servers that held a file, starting with its primary.

@@ -12,6 +12,7 @@ mod cache;
 mod list;
 mod subject;
 mod summary;
+pub(crate) mod traits;
 
 use std::sync::Arc;
 
@@ -21,9 +22,9 @@ use replicarium_engine::world::Event;
 use self::block::{BLOCK, Block};
 use self::cache::Cache;
 pub use self::list::{EventIter, EventList};
-use self::subject::Names;
 pub use self::subject::{Subject, leads};
 use self::summary::Summary;
+use self::traits::Traits;
 
 /// How many of the newest blocks are kept as they are: those of half a million events.
 const PLAIN_BLOCKS: usize = 256;
@@ -58,7 +59,7 @@ impl Events {
             "a run repeats itself"
         );
         self.past += fresh.len();
-        let mut incidents = fresh[met..].iter().filter(|event| Names::of(&event.kind).is_incident).peekable();
+        let mut incidents = fresh[met..].iter().filter(|event| Traits::of(&event.kind).is_incident).peekable();
         if incidents.peek().is_some() {
             Arc::make_mut(&mut self.incidents).extend(incidents.cloned());
         }
@@ -220,7 +221,7 @@ mod tests {
             let (one, other) = (below(all.len()), below(all.len()));
             let (from, until) = (one.min(other), one.max(other));
             let (list, plain) = (events.past().skip(from).first(until - from), &all[from..until]);
-            let names = Names::of(&all[below(all.len())].kind);
+            let names = Traits::of(&all[below(all.len())].kind);
             let copy = names.file.zip(names.version).map(|(file, version)| Subject::Version(file, version));
             let of_file = names.file.into_iter().flat_map(|file| [Subject::File(file), Subject::Acknowledged(file)]);
             let subjects = of_file.chain(copy).chain(names.operation.map(Subject::Operation));
@@ -232,7 +233,7 @@ mod tests {
                     assert_eq!(list.acknowledged(file), expected.len());
                 }
             }
-            let incidents = plain.iter().filter(|event| Names::of(&event.kind).is_incident);
+            let incidents = plain.iter().filter(|event| Traits::of(&event.kind).is_incident);
             assert!(list.incidents().iter().eq(incidents));
         }
         assert!(events.past().incidents().len() < all.len() / 20, "incidents are few");

@@ -5,7 +5,8 @@ use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, OperationId};
 use replicarium_engine::world::Event;
 
-use super::subject::{Names, Subject, is_failure, is_lost_message, is_ok};
+use super::subject::{Subject, is_failure, is_lost_message, is_ok};
+use super::traits::Traits;
 
 /// The first and the last of some values; not all between them need be there. None if there is none.
 type Range<T> = Option<(T, T)>;
@@ -34,7 +35,7 @@ impl Summary {
         let mut summary = Self::default();
         let mut files: Vec<OfFile> = Vec::new();
         for event in events {
-            let Names { operation, file, version, .. } = Names::of(&event.kind);
+            let Traits { operation, file, version, .. } = Traits::of(&event.kind);
             if let Some(operation) = operation {
                 summary.operations = Some(widened(summary.operations, operation));
             }

@@ -121,9 +121,9 @@ impl Opening {
         Self { script, ..Self::new(scenario, seed) }
     }
 
-    /// The same run for an experiment that only looks at its end.
+    /// The same run for an experiment, which never seeks and checks no invariants.
     #[must_use]
-    pub(crate) fn without_saved_worlds(mut self) -> Self {
+    pub(crate) fn for_experiment(mut self) -> Self {
         self.script.saves_worlds = false;
         self
     }
@@ -210,7 +210,7 @@ impl Opening {
                         let script = std::mem::replace(&mut self.script, Script::empty());
                         let mut session = entry.enter();
                         if !script.saves_worlds {
-                            session.stop_saving_worlds();
+                            session.become_experiment();
                         }
                         self.stage = Stage::Replaying(Box::new(Replay::new(session, script)));
                     }

@@ -1,0 +1,143 @@
+//! How a copy, or the answer to a read, came to be stale or corrupt.
+
+use replicarium_engine::check::{Claim, CopyHealth, Oracle as _, Statement};
+use replicarium_engine::say;
+use replicarium_engine::sim::{EventId, FileId, NodeId, OperationId, ServerId};
+use replicarium_engine::world::{Event, EventKind};
+
+use super::Trouble;
+use super::builder::Steps;
+use super::symptom::Ending;
+use super::trace::{Trace, quorum_of};
+use crate::session::{EventList, Session, Subject};
+
+pub(super) fn explain(
+    steps: &mut Steps<'_>,
+    session: &Session,
+    file: FileId,
+    server: ServerId,
+    health: CopyHealth,
+) -> Option<Statement> {
+    let events = session.events();
+    let piece = session.world.description(session.world.group_of(file)?).piece();
+    let on = Claim::Copies { servers: vec![server], health };
+    let copy = say!["The ", piece, " of ", Statement::quote(session.file_name(file)), " on ", on];
+    if health == CopyHealth::Corrupt {
+        list_rot(steps, events, file, &[server]);
+        let risk = if session.settings().policy.control.checksums {
+            say!["It fails its checksum, so no client will get it."]
+        } else {
+            say!["No server verifies checksums, so a client could read it."]
+        };
+        return Some(say![copy, " is corrupt. ", risk]);
+    }
+    // Of several concurrent writes, the server lacks at least one.
+    let traces =
+        session.world.frontier(file).iter().filter_map(|write| Trace::of(session, events, file, write.write.operation));
+    let trace = traces.min_by_key(|trace| trace.holders.contains_key(&server))?;
+    steps.list_all(trace.done);
+    Some(say![copy, " is stale", lag(steps, events, &trace, &[server]).map(|lag| say![" because ", lag]), "."])
+}
+
+pub(super) fn explain_read(steps: &mut Steps<'_>, session: &Session, read: &Ending) -> Option<Statement> {
+    let EventKind::OperationFound { file, .. } = read.ended.kind else { return None };
+    let (name, piece) =
+        (Statement::quote(session.file_name(file)), session.world.description(session.world.group_of(file)?).piece());
+    steps.list(read.ended.id);
+    let (answered, sources) = sources(session.events().up_to(read.ended.id), read)?;
+    let events = session.events().up_to(answered);
+    let from = |servers| Claim::Sources { at: answered, servers };
+    if read.trouble == Trouble::Corrupt {
+        let rotten = list_rot(steps, events, file, &sources);
+        let source = match rotten.as_slice() {
+            [] => say![from(sources)],
+            [_] => say!["the ", piece, " on ", from(rotten)],
+            _ => say![from(rotten)],
+        };
+        return Some(say![
+            "A client received corrupt data for ",
+            name,
+            " from ",
+            source,
+            ". No server verified its checksum."
+        ]);
+    }
+    let missed = session.missed_by(read.operation)?;
+    let is_acknowledgement = |event: &Event| matches!(event.kind, EventKind::OperationDone { .. });
+    let done = events.before(read.started.id).about(Subject::Version(file, missed)).rfind(is_acknowledgement)?;
+    let EventKind::OperationDone { operation: write, .. } = done.kind else { return None };
+    steps.list(done.id);
+    let trace = Trace::of(session, events, file, write)?;
+    let why = match (quorum_of(events, write), quorum_of(events, read.operation)) {
+        (Some((written, writers)), Some((asked, _))) if !writers.iter().any(|server| sources.contains(server)) => {
+            steps.list_all([written, asked]);
+            let writers = Claim::Sources { at: written, servers: writers };
+            say!["the quorums don't overlap: the write went to ", writers, ", and the read asked ", from(sources)]
+        }
+        _ => {
+            let lag = lag(steps, events, &trace, &sources).map(|lag| say![", and ", lag]);
+            say!["the answer came from ", from(sources), lag]
+        }
+    };
+    Some(say!["The read of ", name, " missed ", Claim::Written(missed), " because ", why, "."])
+}
+
+/// The event at which a read was answered, and the servers whose copies made the answer.
+fn sources(events: EventList<'_>, read: &Ending) -> Option<(EventId, Vec<ServerId>)> {
+    let received = events.find(read.ended.cause?)?;
+    let EventKind::MessageReceived { from: NodeId::Server(server), .. } = received.kind else { return None };
+    let sent = received.cause?;
+    Some(quorum_at(events.up_to(sent), read.operation, server).unwrap_or((sent, vec![server])))
+}
+
+/// The last quorum that a server had for an operation.
+fn quorum_at(events: EventList<'_>, operation: OperationId, coordinator: ServerId) -> Option<(EventId, Vec<ServerId>)> {
+    events.about(Subject::Operation(operation)).rev().find_map(|event| match event.kind {
+        EventKind::QuorumReached { server, servers, .. } if server == coordinator => Some((event.id, servers)),
+        _ => None,
+    })
+}
+
+/// Why some servers did not serve a write at the end of `events`, as a clause; none if the events don't show it.
+fn lag(steps: &mut Steps<'_>, events: EventList<'_>, trace: &Trace, servers: &[ServerId]) -> Option<Statement> {
+    let lost: Vec<(ServerId, EventId)> =
+        servers.iter().filter_map(|server| Some((*server, *trace.taken.get(server)?))).collect();
+    if !lost.is_empty() {
+        steps.list_all(lost.iter().map(|(_, event)| *event));
+        return Some(say![Claim::LostAt(lost), " had lost ", trace.name()]);
+    }
+    if servers.iter().any(|server| trace.holders.contains_key(server)) {
+        steps.list_all(trace.answered);
+        return (servers.len() == 1).then(|| say!["it had received ", trace.name(), " but not yet made it visible"]);
+    }
+    let excludes =
+        |event: &&Event| matches!(&event.kind, EventKind::InSyncChanged { group, .. } if *group == trace.group);
+    let in_sync = trace.done.and_then(|done| events.before(done).incidents().iter().rfind(excludes));
+    match in_sync {
+        Some(Event { id, kind: EventKind::InSyncChanged { servers: members, .. }, .. })
+            if servers.iter().all(|server| !members.contains(server)) =>
+        {
+            steps.list(*id);
+        }
+        _ => steps.list_all(trace.answered),
+    }
+    let lacking = Claim::Lacked { at: events.last_id()?, servers: servers.to_vec() };
+    Some(say![trace.name(), " was acknowledged without having reached ", lacking])
+}
+
+/// Lists the last bit flip on each of these servers that was not repaired since, and returns the servers that have one.
+fn list_rot(steps: &mut Steps<'_>, events: EventList<'_>, file: FileId, servers: &[ServerId]) -> Vec<ServerId> {
+    steps.list_all(events.about(Subject::Acknowledged(file)).next_back().map(|done| done.id));
+    let last_rot = |of: ServerId| {
+        let last = events.about(Subject::File(file)).rfind(|event| match event.kind {
+            EventKind::CopyRotted { server, .. }
+            | EventKind::RotRepaired { server, .. }
+            | EventKind::UpdateOnDisk { server, .. } => server == of,
+            _ => false,
+        });
+        last.filter(|event| matches!(event.kind, EventKind::CopyRotted { .. })).map(|event| (of, event.id))
+    };
+    let (rotten, flips): (Vec<ServerId>, Vec<EventId>) = servers.iter().copied().filter_map(last_rot).unzip();
+    steps.list_all(flips);
+    rotten
+}

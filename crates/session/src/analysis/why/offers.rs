@@ -1,0 +1,104 @@
+//! The values of a protocol's settings that are tried as remedies, beyond those that the protocol itself recommends.
+
+use replicarium_engine::replication::offered::{Choice, Offered};
+use replicarium_engine::replication::{Keeps, Policy, Price, ProtocolKind};
+use replicarium_scenario::with_setting;
+
+/// Another value for one of the settings that a protocol offers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SettingValue {
+    protocol: ProtocolKind,
+    setting: &'static Offered,
+    /// As a scenario writes it, and as people call it.
+    value: (&'static str, &'static str),
+    weakens: bool,
+    is_default: bool,
+}
+
+impl SettingValue {
+    /// Other values for every setting of the files' protocol: all of a short list, or the neighbours and ends of a range.
+    pub(super) fn all(policy: &Policy, copies: Option<usize>, servers: usize) -> Vec<Self> {
+        let protocol = policy.files;
+        let recommended: Vec<Policy> = policy
+            .remedies(servers, false)
+            .into_iter()
+            .map(|remedy| changed(policy, |policy| remedy.apply(policy)))
+            .collect();
+        let mut found = Vec::new();
+        for setting in protocol.offered() {
+            for value in values_to_try(policy, setting) {
+                let Some(tried) = with_setting(policy, protocol, setting.name, value.0) else { continue };
+                let undoing = tried.remedies(servers, false).into_iter().find(|remedy| {
+                    remedy.name() == setting.name && changed(&tried, |tried| remedy.apply(tried)) == *policy
+                });
+                let keeps_nothing = |policy: &Policy| policy.promises().keeps == Keeps::Nothing;
+                let is_reckless = (keeps_nothing(&tried) && !keeps_nothing(policy))
+                    || undoing.is_some_and(|remedy| remedy.price() == Price::NextToNothing);
+                let fits = protocol.conflict(&tried, copies, servers).is_none()
+                    && protocol.replicas_needed(&tried) < copies.unwrap_or(servers);
+                if tried != *policy && !recommended.contains(&tried) && fits && !is_reckless {
+                    let weakens =
+                        undoing.is_some() || tried.weaker(*policy) == tried && policy.weaker(tried) != *policy;
+                    let is_default =
+                        protocol.value(&tried, setting.name) == protocol.value(&Policy::default(), setting.name);
+                    found.push(Self { protocol, setting, value, weakens, is_default });
+                }
+            }
+        }
+        found
+    }
+
+    /// The setting's name, as a scenario calls it.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        self.setting.name
+    }
+
+    /// Whether the protocol then promises less.
+    #[must_use]
+    pub const fn weakens(self) -> bool {
+        self.weakens
+    }
+
+    pub(super) const fn is_default(self) -> bool {
+        self.is_default
+    }
+
+    pub(super) const fn protocol(self) -> ProtocolKind {
+        self.protocol
+    }
+
+    /// What the setting trades, in a sentence or two.
+    pub(super) const fn trade_off(self) -> &'static str {
+        self.setting.says
+    }
+
+    pub(super) fn describe(self) -> String {
+        format!("set \"{}\" to {}", self.setting.label, self.value.1)
+    }
+
+    pub(super) fn apply(self, policy: &mut Policy) {
+        *policy = with_setting(policy, self.protocol, self.setting.name, self.value.0).unwrap_or(*policy);
+    }
+}
+
+fn changed(policy: &Policy, change: impl FnOnce(&mut Policy)) -> Policy {
+    let mut policy = *policy;
+    change(&mut policy);
+    policy
+}
+
+/// The smaller changes come first.
+fn values_to_try(policy: &Policy, setting: &Offered) -> Vec<(&'static str, &'static str)> {
+    let Choice::Ordered(values) = setting.choice else { return setting.choice.values().to_vec() };
+    let is_current = |value: &(&str, &str)| with_setting(policy, policy.files, setting.name, value.0) == Some(*policy);
+    let (middle, last) =
+        (values.iter().position(is_current).unwrap_or(values.len() / 2), values.len().saturating_sub(1));
+    let mut places = Vec::new();
+    for place in [middle, middle + 1, middle.saturating_sub(1), last, 0] {
+        if !places.contains(&place) {
+            places.push(place);
+        }
+    }
+    places.into_iter().filter_map(|place| values.get(place).copied()).collect()
+}

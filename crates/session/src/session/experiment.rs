@@ -1,0 +1,37 @@
+//! What the analyses need to repeat a run.
+
+use replicarium_engine::world::{Command, Event};
+use replicarium_scenario::TimedCommand;
+
+use super::Session;
+
+impl Session {
+    /// Every command until now, of the plan, of chaos and of a person, in the order in which they were given. Chaos is there
+    /// as the faults that it drew.
+    pub(crate) fn command_history(&self) -> Vec<TimedCommand> {
+        let all = self.plan[..self.planned].iter().chain(self.live_chaos.given()).chain(&self.commands[..self.given]);
+        let is_plain = |timed: &&TimedCommand| !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos);
+        let mut all: Vec<TimedCommand> = all.filter(is_plain).cloned().collect();
+        all.sort_by_key(|timed| timed.at);
+        all
+    }
+
+    /// From now on it saves no worlds and checks no invariants.
+    pub(super) fn become_experiment(&mut self) {
+        self.saved.save_only_at(Default::default());
+        self.observer.skips_checks = true;
+    }
+
+    /// Lets everything happen that is due at this very moment.
+    pub(crate) fn finish_moment(&mut self) {
+        self.advance_without_saving(self.now());
+    }
+
+    /// Gives a command, and returns its first event; none if the world refuses it.
+    pub(crate) fn try_command(&mut self, command: Command) -> Option<Event> {
+        self.finish_moment();
+        let before = self.events().len();
+        self.apply(command).ok()?;
+        self.events().get(before)
+    }
+}

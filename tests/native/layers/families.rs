@@ -1,0 +1,47 @@
+//! Nobody asks which family of protocol a file has. What there is to know is in the protocol's `Description`.
+
+use super::project;
+use super::source::Source;
+
+/// Names that ask for the family. Released programs may still use them.
+const QUESTIONS: [&str; 7] =
+    ["Redundancy", "redundancy", "is_leaderless", "HAS_LEADERLESS", "DecidedBy", "DECIDED_BY", "SpreadView"];
+/// These decide how the world runs a group, and are no business of the checks or of the layers above it.
+const RUNTIME_QUESTIONS: [&str; 2] = ["elects_leader", "is_managed"];
+
+/// The modules outside `replication` that build the released views.
+const VIEWS: [&str; 5] =
+    ["world", "world::description", "world::quorum_ledger", "check::quorums", "session::description"];
+/// The modules of the world that only observe it.
+const OBSERVERS: [&str; 6] = ["ledger", "quorum_ledger", "holdings", "losses", "reach", "diagnosis"];
+
+fn questions(module: &[String], source: &Source) -> Vec<String> {
+    let name = module.join("::");
+    let layer = module.first().map_or("", String::as_str);
+    let is_runtime = layer == "world" && !module.last().is_some_and(|last| OBSERVERS.contains(&last.as_str()));
+    let is_forbidden = |word: &&String| {
+        let is_question = QUESTIONS.contains(&word.as_str()) || word.to_lowercase().contains("leaderless");
+        (is_question && !VIEWS.contains(&name.as_str()))
+            || (RUNTIME_QUESTIONS.contains(&word.as_str()) && !is_runtime && layer != "scenario")
+    };
+    let paths = source.paths.iter().chain(source.imports.iter().map(|import| &import.path));
+    paths.flatten().filter(is_forbidden).map(|word| format!("{name} asks {word}")).collect()
+}
+
+#[test]
+fn only_the_protocols_and_the_released_views_name_a_family() {
+    let sources = project();
+    let outside = sources.iter().filter(|(module, _)| module.first().is_none_or(|layer| layer != "replication"));
+    let complaints: Vec<String> = outside.flat_map(|(module, source)| questions(module, source)).collect();
+    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+}
+
+#[test]
+fn a_question_is_found_as_a_method_and_as_a_pattern() {
+    let source = Source::read(
+        "fn f() {\n    contract.is_leaderless() || world.elects_leader(g) || matches!(r, Redundancy::Replicas)\n}\n",
+    );
+    let asked =
+        |module: &[&str]| questions(&module.iter().map(|part| (*part).to_owned()).collect::<Vec<_>>(), &source).len();
+    assert_eq!([asked(&["analysis", "why"]), asked(&["world", "ledger"]), asked(&["world", "elections"])], [3, 3, 2]);
+}

@@ -1,0 +1,247 @@
+//! Stories from public bug reports, each of which was once told wrongly.
+
+use std::sync::Arc;
+
+use replicarium::check::Verdict;
+use replicarium::session::{
+    CauseSearch, Comparison, Contender, Explanation, Fulfilment, Measure, Remedies, Scenario, Session, Side, Trouble,
+    WhyError,
+};
+use replicarium::sim::Span;
+
+use super::texts::{FILE, at, lines, run_text};
+use super::{causes, explained, remedy};
+
+fn opened(name: &str) -> Session {
+    let path = format!("{}/tests/native/why/cases/{name}.toml", env!("CARGO_MANIFEST_DIR"));
+    let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
+    let scenario = Arc::new(Scenario::parse(&path, &text).expect("the scenario is sound"));
+    Session::new(&scenario, scenario.seed)
+}
+
+/// Runs a case to its end. Its expectations must be met, and every invariant must hold.
+fn case(name: &str) -> Session {
+    let mut session = opened(name);
+    session.advance(session.start() + session.scenario().until);
+    for result in session.check_expectations() {
+        assert_eq!(result.fulfilment, Fulfilment::Met, "{name}: {}", result.sentence);
+    }
+    assert_eq!(session.violations(), [], "{name}");
+    session
+}
+
+fn why(session: &Session) -> Explanation {
+    explained(session, &session.ledger().rows[0].name)
+}
+
+fn compared(name: &str) -> Comparison {
+    let [a, b] = [0, 1].map(|_| Contender::new("run", opened(name)));
+    let until = a.session().scenario().until;
+    let mut comparison = Comparison::new(a, b, until);
+    comparison.finish();
+    comparison
+}
+
+#[test]
+fn the_ledger_gives_the_right_verdict_and_reason() {
+    for (name, verdict, reason) in [
+        ("false-undone-deletion", Verdict::Deleted, "Its deletion was acknowledged."),
+        ("loss-forgotten", Verdict::LostAcknowledged, "v1 was acknowledged, then lost and replaced by another write."),
+        ("untold-deletion-expires", Verdict::Deleted, "It was deleted, but the deletion was not acknowledged."),
+        (
+            "ledger-blames-lww",
+            Verdict::LostAcknowledged,
+            "v2 was acknowledged, then lost and replaced by another write.",
+        ),
+        (
+            "safe-behind-one-server",
+            Verdict::AtRisk,
+            "v1 is on S1, S2 and S3, but one more failure could put it out of the clients' reach.",
+        ),
+        (
+            "shards-to-spare",
+            Verdict::AtRisk,
+            "v1 has 6 of its 6 shards, but a read can reach only 4, with none to spare.",
+        ),
+    ] {
+        let row = case(name).ledger().rows.remove(0);
+        assert_eq!((row.verdict, row.reason.as_str()), (verdict, reason), "{name}");
+    }
+    assert_eq!(case("lww-headline-swapped").ledger().headline().2, "Lost: a.");
+    case("false-invariant-alarm");
+}
+
+const PROTOCOLS: [&str; 5] = [
+    "",
+    "[protocol]\nname = \"chain\"\n",
+    "[protocol]\nname = \"raft\"\n",
+    "[protocol]\nname = \"quorum\"\n",
+    "[protocol]\nname = \"erasure\"\ndata_shards = 2\nparity_shards = 1\n",
+];
+
+#[test]
+fn no_protocol_forgets_a_loss_at_the_next_write() {
+    let rot = |server: &str| at("100 ms", &format!("rot = {{ server = \"{server}\", file = \"a\", bit = 1 }}"));
+    let plan = [["S1", "S2", "S3"].map(rot).concat(), at("1 s", "write = { file = \"a\", text = \"two\" }")].concat();
+    for protocol in PROTOCOLS {
+        let session = run_text(&["until = \"2 s\"\n", protocol, FILE, &plan].concat());
+        assert_eq!(
+            session.ledger().rows[0].reason,
+            "v1 was acknowledged, then lost and replaced by another write.",
+            "{protocol}"
+        );
+        assert_eq!(session.violations(), [], "{protocol}");
+    }
+}
+
+#[test]
+fn no_protocol_is_safe_behind_the_one_server_that_clients_reach() {
+    for (protocol, reached) in PROTOCOLS.into_iter().zip(["S1", "S3", "S1", "S1", "S1"]) {
+        let others = ["S1", "S2", "S3"].into_iter().filter(|server| *server != reached);
+        let cuts: Vec<String> =
+            others.map(|server| at("100 ms", &format!("cut = [\"client 1\", \"{server}\"]"))).collect();
+        let session = run_text(&["until = \"1 s\"\n", protocol, FILE, &cuts.concat()].concat());
+        assert_eq!(session.ledger().rows[0].verdict, Verdict::AtRisk, "{protocol}");
+    }
+}
+
+#[test]
+fn a_read_that_rightly_finds_no_file_is_not_stale() {
+    for name in ["right-read-counted-stale", "why-calls-right-read-stale"] {
+        let session = case(name);
+        assert_eq!(session.metrics().stale_reads, 0, "{name}");
+        assert_eq!(session.why("a"), Err(WhyError::NothingWrong("a".to_owned())), "{name}");
+    }
+}
+
+#[test]
+fn the_causes_are_exactly_the_faults_that_it_takes() {
+    for (name, expected) in [
+        ("why-after-refused-command", &["S1 was killed", "S2 was killed", "S3 was killed"][..]),
+        ("why-names-wrong-rot", &["A bit flipped in a v1 on S1"]),
+        ("why-omits-lost-voters", &["The disk on S2 was wiped", "The disk on S3 was wiped"]),
+        ("why-omits-slow-and-lossy", &["The disk on S2 is 1000 times slower", "The disk on S3 is 1000 times slower"]),
+        ("why-omits-ended-outage", &["S3 crashed"]),
+        (
+            "why-blames-harmless-fault",
+            &["The link between S1 and S2", "The link between S1 and S3", "The link between S2 and S3"],
+        ),
+        ("why-misses-redirect", &[]),
+        ("ledger-blames-lww", &["S1 and C1 are partitioned", "S1 was killed"]),
+        ("why-shard-arithmetic", &["S2 was killed", "S3 was killed", "S4 was killed"]),
+    ] {
+        let session = case(name);
+        let found = causes(&session, &why(&session));
+        let are_alike =
+            found.len() == expected.len() && found.iter().zip(expected).all(|(one, start)| one.starts_with(start));
+        assert!(are_alike, "{name}: {found:?}");
+    }
+    let by_design = why(&case("why-misses-redirect")).causes.expect("they were searched for").sentence;
+    assert_eq!(by_design, "No fault occurred before the failure. The design does this by itself.");
+}
+
+#[test]
+fn the_mechanism_is_the_protocol_s_own() {
+    for (name, end) in [
+        ("why-names-wrong-rot", "from the copy on S1. No server verified its checksum."),
+        ("why-misses-redirect", "the client asked only S2, which was not the leader and redirected it."),
+        ("missing-no-op-misexplained", "can't serve reads before it has committed an entry of its own term."),
+        (
+            "why-tombstone-never-everywhere",
+            "S3 never got the deletion, and kept v2. Hinted handoff: S3 has delivered cart.txt to S4.",
+        ),
+        (
+            "why-shard-arithmetic",
+            "the disks of S2, S3 and S4 were lost, which leaves 1 of its 4 shards. Rebuilding it takes 2 shards.",
+        ),
+    ] {
+        let summary = why(&case(name)).summary;
+        assert!(summary.ends_with(end), "{name}: {summary}");
+    }
+}
+
+#[test]
+fn remedies_come_from_all_settings_and_are_neither_luck_nor_a_dead_end() {
+    for (name, expected) in [
+        ("raft-remedy-not-tried", Some("protocol.check_quorum=true")),
+        ("missing-no-op-misexplained", Some("protocol.no_op_on_election=true")),
+        ("lucky-extra-server", Some("protocol.read_quorum=1")),
+        ("remedy-unavailable-for-good", None),
+        // Turning off a safety rule would help.
+        ("why-omits-lost-voters", None),
+    ] {
+        let found = remedy(&case(name), "a").remedy;
+        assert_eq!(found.as_ref().map(|found| lines(found).join(" ")).as_deref(), expected, "{name}");
+        assert!(
+            found.is_none_or(|found| found.sentence.contains("weakens a guarantee") == (name == "lucky-extra-server"))
+        );
+    }
+}
+
+#[test]
+fn a_search_at_its_limit_says_what_it_did_not_establish() {
+    let session = case("why-blames-harmless-fault");
+    let mut remedies = Remedies::new(&session, "a").expect("it is unavailable").with_limit(1);
+    while remedies.step().is_some() {}
+    let found = remedies.finish();
+    assert!(
+        !found.is_complete && found.sentence.starts_with("The search reached its limit after testing 1 of"),
+        "{found:?}"
+    );
+
+    let one_run = session.events().len() as u64;
+    let mut search = CauseSearch::new(&session, "a").expect("it is unavailable").with_limit(one_run + 1);
+    while search.go_on(|| true).is_some() {}
+    let causes = search.explanation().causes.as_ref().expect("it has ended");
+    assert!(!causes.is_complete && causes.necessary.is_empty(), "{causes:?}");
+    assert!(causes.sentence.contains("are enough to cause the outage. Some may not be needed"), "{causes:?}");
+}
+
+#[test]
+fn compare_counts_the_time_after_a_leader_steps_down() {
+    let rows = compared("compare-time-without-leader").outcome_at_end();
+    let row = rows.iter().find(|row| row.key == "withoutPrimary").expect("Raft has a leader");
+    assert_eq!(row.label, "Time without a leader");
+    assert!(matches!(row.a, Measure::Span(span) if span > Span::from_millis(3_000)), "{row:?}");
+}
+
+#[test]
+fn compare_says_what_one_more_failure_could_do() {
+    let comparison = compared("compare-could-lose");
+    let situation = comparison.situation_at_end(Side::A).expect("it has ended");
+    assert_eq!(situation.sentence, "One more failure could make a unreadable.");
+}
+
+#[test]
+fn a_pending_failover_an_expired_lease_and_a_missing_head_are_explained() {
+    let slow = "[policy]\nheartbeat_every = \"2 s\"\n";
+    for (setup, plan, end) in [
+        (
+            slow.to_owned(),
+            at("1 s", "crash = \"S1\""),
+            "the primary S1 is down, and the coordinator's failure detector has not noticed yet.",
+        ),
+        (
+            "[policy]\nread_lease = \"200 ms\"\n".to_owned(),
+            at("1 s", "crash_coordinator = \"coordinator\""),
+            "S1 can't serve reads without a current read lease from the coordinator.",
+        ),
+        (
+            format!("{slow}[protocol]\nname = \"chain\"\n"),
+            at("1 s", "crash = \"S1\""),
+            "can be read, but not written, because the head S1 is down, and the coordinator's failure detector has not noticed yet.",
+        ),
+    ] {
+        let found = why(&run_text(&["until = \"2 s\"\n", &setup, FILE, &plan].concat()));
+        assert!(found.trouble == Trouble::Unavailable && found.summary.ends_with(end), "{found:#?}");
+    }
+}
+
+#[test]
+fn an_initial_write_that_times_out_has_a_notice() {
+    assert_eq!(run_text(&["until = \"1 s\"\n", FILE].concat()).opening_notice(), None);
+    let session = run_text(&["until = \"1 s\"\n[disk]\nsync_time = \"2 s\"\n", FILE].concat());
+    let notice = session.opening_notice().expect("the client gave up");
+    assert!(notice.starts_with("The initial write of a was not acknowledged before the run began."), "{notice}");
+    assert_eq!(session.why("a").map(|found| found.trouble), Ok(Trouble::Failed));
+}

@@ -1,0 +1,105 @@
+//! The audit's findings and compare's figures, each established again in another way.
+
+use replicarium::check::{Oracle as _, Verdict};
+use replicarium::session::{Audit, AuditFindings, AuditSettings, Comparison, Contender, Fault, Harm, Measure, Session};
+use replicarium::sim::Span;
+use replicarium::world::{Command, EventKind, Role, ServerStatus};
+
+use super::CHECK;
+use super::truth::Moment;
+use crate::model::{Failure, failure};
+
+pub fn audit(session: &Session) -> AuditFindings {
+    let mut audit = Audit::new(session, AuditSettings { pairs: false, ..AuditSettings::default() });
+    while audit.step().is_some() {}
+    audit.finish()
+}
+
+pub fn check_audit(session: &Session) -> Result<(), Failure> {
+    check_findings(session, &audit(session))
+}
+
+/// A server is a single point of data loss if the disks lack the data after it is killed, and none if they keep it.
+pub fn check_findings(session: &Session, report: &AuditFindings) -> Result<(), Failure> {
+    let world = session.copy_of_world();
+    let names = |harms: &[replicarium::session::HarmDone], name: &String| {
+        harms.iter().any(|done| done.harm == Harm::LosesData && done.files.contains(name))
+    };
+    for server in world.servers() {
+        let mut after = world.clone();
+        after.silence_clients();
+        if after.apply(Command::Kill { server }).is_err() {
+            continue;
+        }
+        after.advance(after.now() + Span::from_millis(3_000));
+        let finding = report.findings.iter().find(|finding| finding.faults == [Fault::Kill { server }]);
+        let rows = session.ledger().rows.into_iter();
+        for row in rows.filter(|row| {
+            matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable)
+                && !names(&report.already, &row.name)
+        }) {
+            let (moment, is_reported) = (
+                Moment::new(session, after.clone(), row.file),
+                finding.is_some_and(|finding| names(&finding.harms, &row.name)),
+            );
+            let leader = after.group_status(moment.group()).and_then(|status| status.leader);
+            let is_kept = moment.is_on_disks() && leader.is_none_or(|leader| moment.has_exactly(leader));
+            let is_gone = !moment.may_be_whole() && after.ledger_row(row.file).verdict != Verdict::Deleted;
+            if (is_reported && is_kept) || (!is_reported && is_gone) {
+                return failure(
+                    CHECK,
+                    format!("at {} the audit is wrong about {} without {server}: {finding:?}", session.now(), row.name),
+                );
+            }
+        }
+    }
+    Ok(())
+}
+
+pub fn time_without_leader(session: &Session) -> Option<Span> {
+    let at_start = || {
+        let mut run = session.clone();
+        run.seek(run.start());
+        Contender::new("run", run)
+    };
+    let mut comparison = Comparison::new(at_start(), at_start(), session.now().since(session.start()));
+    comparison.finish();
+    comparison.outcome_at_end().iter().find_map(|row| match row.a {
+        Measure::Span(span) if row.key == "withoutPrimary" => Some(span),
+        _ => None,
+    })
+}
+
+pub fn check_compare(session: &Session) -> Result<(), Failure> {
+    time_without_leader(session).map_or(Ok(()), |reported| check_vacancy(session, reported))
+}
+
+/// The time without a leader is the time during which the server that last became one does not run as one.
+pub fn check_vacancy(session: &Session, reported: Span) -> Result<(), Failure> {
+    const SAMPLE_US: u64 = 10_000;
+    let (mut run, mut samples, mut changes, mut was_led) = (session.clone(), 0, 1, true);
+    for step in 0..session.now().since(session.start()).as_micros() / SAMPLE_US {
+        run.seek(run.start() + Span::from_micros(step * SAMPLE_US));
+        let last = run.events().incidents().iter().rev().find_map(|event| match event.kind {
+            EventKind::BecamePrimary { server, .. } => Some(server),
+            _ => None,
+        });
+        let is_led =
+            run.view().servers.iter().any(|server| {
+                Some(server.id) == last && server.role == Role::Primary && server.status == ServerStatus::Up
+            });
+        samples += u64::from(!is_led);
+        changes += u64::from(is_led != was_led);
+        was_led = is_led;
+    }
+    if reported.as_micros().abs_diff(samples * SAMPLE_US) <= (changes + 1) * SAMPLE_US {
+        return Ok(());
+    }
+    failure(
+        CHECK,
+        format!(
+            "compare counts {} µs without a leader, but {samples} samples of {SAMPLE_US} µs have none",
+            reported.as_micros()
+        ),
+    )
+}

@@ -1,0 +1,144 @@
+//! Experiments on a copy of the world, with real reads.
+
+use replicarium::check::Oracle as _;
+use replicarium::client::Outcome;
+use replicarium::replication::Copy;
+use replicarium::session::Session;
+use replicarium::sim::{ClientId, DiskCondition, NodeId, OperationId, ServerId, Span, Time};
+use replicarium::world::{Command, FileRequest, ReadFrom, World};
+
+use super::truth::Moment;
+use crate::verdicts::end_bad_luck;
+
+/// The world at a time of a run, which may be before the run's start.
+pub fn world_at(session: &Session, at: Time) -> World {
+    if at >= session.start() {
+        let mut earlier = session.clone();
+        earlier.seek(at);
+        return earlier.copy_of_world();
+    }
+    // The initial files are written 60 ms after the world has begun.
+    let mut world = World::new(session.scenario().settings.clone(), session.seed());
+    world.advance(Time::from_millis(60));
+    for command in session.scenario().opening() {
+        world.apply(command).expect("the opening is sound");
+    }
+    world.advance(at);
+    world
+}
+
+/// A copy with silent clients, and without the slow links and disks that no claim can foresee. Cuts stay.
+fn calmed(moment: &Moment<'_>) -> World {
+    let mut world = moment.world.clone();
+    world.silence_clients();
+    end_bad_luck(&mut world);
+    for server in world.servers().collect::<Vec<_>>() {
+        let _ = world.apply(Command::SetDisk { server, condition: DiskCondition::default() });
+    }
+    world
+}
+
+/// Every client reads the file in its usual way, and through each of these servers.
+fn start_reads(world: &mut World, moment: &Moment<'_>, through: &[ServerId]) -> Vec<OperationId> {
+    let file = moment.world.file_name(moment.file);
+    let clients: Vec<ClientId> = world.clients().collect();
+    let ways = || [None].into_iter().chain(through.iter().copied().map(Some));
+    let read = |(client, via)| Command::ByClient {
+        client,
+        via,
+        request: FileRequest::Read { file: file.to_owned(), from: ReadFrom::Primary },
+    };
+    let commands = clients.iter().flat_map(|client| ways().map(move |via| (*client, via))).map(read);
+    commands.filter_map(|command| world.apply(command).ok().flatten()).collect()
+}
+
+/// What the reads have found, once one of them has found what `is_enough`, or `is_over`, or their time is up.
+fn answers(
+    moment: &Moment<'_>,
+    through: &[ServerId],
+    is_enough: impl Fn(Option<&Copy>) -> bool,
+    is_over: impl Fn(&World) -> bool,
+) -> Option<bool> {
+    let mut world = calmed(moment);
+    for _ in 0..3 {
+        let reads = start_reads(&mut world, moment, through);
+        while reads.iter().any(|read| world.outcome_of(*read).is_none()) {
+            if is_over(&world) {
+                return None;
+            }
+            world.step();
+            world.drop_events();
+            if reads
+                .iter()
+                .any(|read| matches!(world.outcome_of(*read), Some(Outcome::Found(copy)) if is_enough(copy.as_ref())))
+            {
+                return Some(true);
+            }
+        }
+    }
+    Some(false)
+}
+
+/// Whether a client gets the data. A read takes time, so the experiment is void once the ledger says something else.
+fn reads_data(moment: &Moment<'_>) -> Option<bool> {
+    let reason = moment.world.ledger_reason(moment.file);
+    let all: Vec<ServerId> = moment.world.servers().collect();
+    let through = if moment.is_on("apportioned_reads") { &all[..] } else { &[] };
+    let is_data = |copy: Option<&Copy>| {
+        copy.is_some_and(|copy| {
+            moment.may_have(std::slice::from_ref(copy)) || (copy.is_corrupt() && !moment.world.policy().checksums)
+        })
+    };
+    answers(moment, through, is_data, |world| world.ledger_reason(moment.file) != reason)
+}
+
+pub fn can_read(moment: &Moment<'_>) -> bool {
+    reads_data(moment) != Some(false)
+}
+
+pub fn cannot_read(moment: &Moment<'_>) -> bool {
+    reads_data(moment) != Some(true) || moment.world.ledger_row(moment.file).is_reachable
+}
+
+/// Whether the data is left, and a read through some member gets an answer.
+pub fn gets_answer(moment: &Moment<'_>) -> bool {
+    let members = moment.world.fixed_members(moment.group());
+    moment.may_be_whole() && answers(moment, &members, |_| true, |_| false) == Some(true)
+}
+
+/// Whether no read gets an answer, or no member within a client's reach can ask servers that have all the data.
+pub fn is_blocked(moment: &Moment<'_>) -> bool {
+    let world = &moment.world;
+    let members = world.fixed_members(moment.group());
+    let has_data = |member: &ServerId| {
+        let asked: Vec<ServerId> =
+            world.servers().filter(|other| world.is_up(*other) && moment.is_linked((*member).into(), *other)).collect();
+        let asked: Vec<ServerId> = asked.into_iter().filter(|other| members.contains(other)).collect();
+        world.is_up(*member)
+            && world.clients().any(|client| moment.is_linked(NodeId::Client(client), *member))
+            && moment.are_whole_on(&asked, moment.holders_needed())
+    };
+    // Repair and changes of membership may end it later, so only the first reads count.
+    let end = world.now() + Span::from_millis(150);
+    !members.iter().any(has_data) || answers(moment, &members, |_| true, |world| world.now() > end) != Some(true)
+}
+
+/// Whether a server that is asked now fails to answer by itself.
+pub fn is_not_served_at_once(moment: &Moment<'_>, server: ServerId) -> bool {
+    let (file, world) = (moment.file, &moment.world);
+    let outage = world.outage(file);
+    answers(moment, &[server], |_| true, |world| world.outage(file) != outage) != Some(true)
+        || world.ledger_row(file).is_reachable
+}
+
+/// Whether no leader is elected even after every server has been started and every link restored.
+pub fn stays_without_leader(moment: &Moment<'_>) -> bool {
+    let mut world = calmed(moment);
+    for server in world.servers().collect::<Vec<_>>() {
+        for command in [Command::Resume { server }, Command::Restart { server }, Command::HealAll] {
+            let _ = world.apply(command);
+        }
+    }
+    world.advance(world.now() + Span::from_millis(2_000));
+    world.group_status(moment.group()).is_some_and(|status| status.leader.is_none())
+}

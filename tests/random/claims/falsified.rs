@@ -1,0 +1,99 @@
+//! The checks can fail: each kind of claim is refused once it is made about another moment or another run.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use replicarium::check::Claim;
+use replicarium::session::{CauseSearch, Session};
+use replicarium::sim::Span;
+
+use super::truth::Moment;
+use super::{ALL, analyses, diagnoses, from_the_start, ledger_statements, moments, why};
+use crate::pace::Pace;
+
+fn kind(claim: &Claim) -> String {
+    format!("{claim:?}").split(|letter: char| !letter.is_alphabetic()).next().unwrap_or_default().to_owned()
+}
+
+/// Some moments of some runs of each protocol.
+fn snapshots() -> Vec<Session> {
+    let of_run = |played: Session| {
+        let session = from_the_start(&played);
+        moments(&session).skip(1).step_by(2).map(move |at| {
+            let mut snapshot = session.clone();
+            snapshot.seek(at);
+            snapshot
+        })
+    };
+    let scripts = ALL.into_iter().flat_map(|family| (0..8).map(move |seed| family.0.script(seed, Pace::DEFAULT)));
+    scripts.map(|script| script.played().session).flat_map(of_run).collect()
+}
+
+fn explained(session: &Session) -> impl Iterator<Item = (Moment<'_>, Vec<Claim>)> {
+    session.ledger().rows.into_iter().filter_map(|row| {
+        let search = CauseSearch::new(session, &row.name).ok()?;
+        Some((why::moment_of(session, &row, &search), search.claims().to_vec()))
+    })
+}
+
+#[test]
+fn every_kind_of_claim_is_refused_somewhere() {
+    let snapshots = snapshots();
+    let (mut places, mut claims) = (Vec::new(), BTreeMap::<String, Vec<Claim>>::new());
+    for (place, session) in snapshots.iter().enumerate() {
+        let failures = if place % 8 == 7 { diagnoses(session) } else { Vec::new() };
+        let said = ledger_statements(session)
+            .into_iter()
+            .chain(failures)
+            .map(|(moment, said)| (moment, said.claims().cloned().collect()));
+        for (moment, made) in said.chain(explained(session)) {
+            places.push(moment);
+            for claim in made {
+                claims.entry(kind(&claim)).or_default().push(claim);
+            }
+        }
+    }
+    assert!(claims.len() >= 30, "only {:?} were made", claims.keys());
+    let is_refused =
+        |made: &[Claim]| made.iter().take(3).any(|claim| places.iter().any(|place| !place.confirms(claim)));
+    let unrefuted: Vec<&String> = claims.iter().filter(|(_, made)| !is_refused(made)).map(|(kind, _)| kind).collect();
+    assert_eq!(unrefuted, [""; 0]);
+}
+
+fn killed(slug: &str, servers: &[u16]) -> Session {
+    let scenario = replicarium::session::Scenario::by_slug(slug).expect("it is built in");
+    let mut session = Session::new(scenario, scenario.seed);
+    for server in servers {
+        session.advance(session.now() + Span::from_millis(100));
+        session
+            .apply(replicarium::world::Command::Kill { server: replicarium::sim::ServerId(*server) })
+            .expect("it runs");
+    }
+    session.advance(session.now() + Span::from_millis(1_000));
+    session
+}
+
+#[test]
+fn too_few_and_too_many_causes_are_refused() {
+    let session = killed("three-copies", &[2, 1]);
+    let row = session.ledger().rows.into_iter().find(|row| row.name == "draft.txt").expect("it is there");
+    let search = CauseSearch::new(&session, "draft.txt").expect("it is lost");
+    let is_kill =
+        |event: &&replicarium::world::Event| matches!(event.kind, replicarium::world::EventKind::ServerKilled { .. });
+    let kills: Vec<_> = session.events().incidents().iter().filter(is_kill).map(|event| event.id).collect();
+    let check =
+        |faults: &[_]| why::check_minimal(&session, &row, &search, &faults.iter().copied().collect::<BTreeSet<_>>());
+    assert_eq!([check(&kills[1..]).is_ok(), check(&kills[..1]).is_ok(), check(&kills).is_ok()], [true, false, false]);
+}
+
+#[test]
+fn an_audit_without_its_finding_and_a_wrong_time_without_a_leader_are_refused() {
+    let session = killed("three-copies", &[]);
+    let mut report = analyses::audit(&session);
+    assert_eq!(analyses::check_findings(&session, &report), Ok(()));
+    report.findings.clear();
+    assert!(analyses::check_findings(&session, &report).is_err());
+
+    let session = killed("three-copies", &[1]);
+    assert_eq!(analyses::check_compare(&session), Ok(()));
+    assert!(analyses::check_vacancy(&session, Span::ZERO).is_err());
+}

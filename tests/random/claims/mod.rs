@@ -1,0 +1,208 @@
+//! What the ledger, the diagnoses, *why*, the audit and compare say about random runs of all five protocols.
+//!
+//! Each claim is checked without the code that made it: by reading the disks or the events ([`truth`]), or by an
+//! experiment on a copy of the world ([`experiments`]).
+
+mod analyses;
+mod experiments;
+mod falsified;
+mod truth;
+mod why;
+
+use replicarium::check::{Claim, Statement};
+use replicarium::session::{Session, Subject};
+use replicarium::sim::{ClientId, Content, FileId, OperationId, ServerId, Span, Stream, Time};
+use replicarium::world::{Command, EventKind, FileRequest, Placement, ReadFrom, World};
+
+use self::truth::Moment;
+use crate::leaderless::{FILES, OTHER_FAULTS, TRANSIENT_FAULTS};
+use crate::model::{Failure, failure};
+use crate::options::pick;
+use crate::pace::Pace;
+use crate::scripted::{Draft, Run, Scripted};
+use crate::seeds::for_each_seed;
+use crate::trial::{Draw, Trial};
+
+const CHECK: &str = "claims-hold";
+const FAULTS_MS: u64 = 3_000;
+/// The moments at which the ledger is checked are this far apart. Commands come at whole milliseconds, and so never then.
+const STEP: Span = Span::from_micros(230_001);
+const MOMENTS: u64 = 16;
+
+/// A family whose claims are checked. It runs at the default pace, which the experiments' waits assume.
+#[derive(Clone, Copy)]
+pub struct Claims(Scripted);
+
+impl Draw for Claims {
+    fn draw(self, seed: u64) -> impl Trial {
+        self.0.script(seed, Pace::DEFAULT)
+    }
+}
+
+macro_rules! families {
+    ($($name:ident: $protocol:expr,)+) => {
+        pub const ALL: [Claims; 5] = [$(Claims(Scripted {
+            name: concat!("claims::", stringify!($name)),
+            draft: |seed, _, stream| { let protocol: fn(&mut Stream) -> String = $protocol; draft(seed, &protocol(stream), stream) },
+            judge,
+        })),+];
+        $(
+            #[test]
+            fn $name() {
+                let family = ALL.into_iter().find(|family| family.0.name.ends_with(stringify!($name)));
+                for_each_seed(family.expect("it is listed"), 12);
+            }
+        )+
+    };
+}
+
+families! {
+    primary_replica: |stream| {
+        let acks = pick(stream, &["\"none\"", "1", "\"all\""]);
+        let when = pick(stream, &["on disk", "on disk", "in memory"]);
+        format!("servers = 3\n[protocol]\nacks = {acks}\nack_when = \"{when}\"\nmin_in_sync = {}", pick(stream, &[1, 2]))
+    },
+    chain: |stream| format!("servers = 3\n[protocol]\nname = \"chain\"\napportioned_reads = {}", pick(stream, &[false, true])),
+    raft: |stream| {
+        let (servers, no_op) = (pick(stream, &[3, 3, 5]), pick(stream, &[true, true, false]));
+        format!("servers = {servers}\n[protocol]\nname = \"raft\"\nno_op_on_election = {no_op}")
+    },
+    quorum: |stream| {
+        let (write, read) = pick(stream, &[(2, 2), (2, 2), (1, 1), (3, 1), (1, 3)]);
+        format!(
+            "servers = {}\n[protocol]\nname = \"quorum\"\nwrite_quorum = {write}\nread_quorum = {read}\nsloppy = {}\n\
+             conflicts = \"{}\"\ntombstone_lifetime = \"{}\"\nanti_entropy_every = \"{}\"",
+            pick(stream, &[3, 5]),
+            pick(stream, &[false, true]),
+            pick(stream, &["version vectors", "last writer wins"]),
+            pick(stream, &["never", "300 ms"]),
+            pick(stream, &["never", "500 ms"]),
+        )
+    },
+    erasure: |stream| {
+        let (servers, data, parity) = pick(stream, &[(3, 2, 1), (4, 2, 2), (5, 2, 2), (5, 3, 2)]);
+        format!("servers = {servers}\n[protocol]\nname = \"erasure\"\ndata_shards = {data}\nparity_shards = {parity}")
+    },
+}
+
+fn draft(seed: u64, cluster: &str, stream: &mut Stream) -> Draft {
+    let files = FILES.map(|name| format!("[[files]]\nname = \"{name}\"\ntext = \"first\"\n")).concat();
+    let failover = if cluster.contains("name =") && !cluster.contains("chain") {
+        "automatic"
+    } else {
+        pick(stream, &["automatic", "automatic", "manual"])
+    };
+    // The planned command is refused, which shifts the numbers of all later events against those of a rerun.
+    let sections = format!(
+        "[cluster]\n{cluster}\n[policy]\nchecksums = {}\nfailover = \"{failover}\"\n[[clients]]\n[[clients]]\n{files}\
+         [[at]]\ntime = \"0 ms\"\nrestart = \"S1\"\n",
+        pick(stream, &[true, true, false]),
+    );
+    let (mut commands, mut at) = (Vec::new(), 0);
+    while at < FAULTS_MS {
+        let (client, file) = (ClientId(pick(stream, &[1, 2])), pick(stream, &FILES).to_owned());
+        let server = ServerId(pick(stream, &[1, 2, 3]));
+        let request = match stream.below(8) {
+            0..3 => {
+                FileRequest::Read { file, from: pick(stream, &[ReadFrom::Primary, ReadFrom::Primary, ReadFrom::Any]) }
+            }
+            3 => FileRequest::Delete { file },
+            _ => FileRequest::Write {
+                file,
+                content: Content::new(format!("at {at}").as_bytes()),
+                placement: Placement::EveryServer,
+            },
+        };
+        commands.push((at, Command::ByClient { client, via: (stream.below(8) == 0).then_some(server), request }));
+        if seed % 2 == 1 && stream.below(5) == 0 {
+            let rot = Command::Rot { server, file: pick(stream, &FILES).to_owned(), bit: stream.below(32) };
+            let faults = [Command::Wipe { server }, Command::Kill { server }, Command::Restart { server }, rot];
+            commands.push((at + stream.below(150), faults[usize::from(pick(stream, &[0_u8, 1, 2, 3]))].clone()));
+        }
+        at += 1 + stream.below(300);
+    }
+    let other_faults = if seed % 4 == 1 { OTHER_FAULTS } else { "" };
+    Draft { sections, chaos: format!("until = \"{FAULTS_MS} ms\"{TRANSIENT_FAULTS}{other_faults}"), commands }
+}
+
+/// The same run at its start, with saved worlds to seek from.
+fn from_the_start(played: &Session) -> Session {
+    let mut session = Session::new(played.scenario(), played.seed());
+    for timed in played.commands() {
+        session.advance(timed.at);
+        session.apply(timed.command.clone()).expect("it was accepted before");
+    }
+    session.advance(session.now().max(session.start() + Span::from_millis(FAULTS_MS + 1_000)));
+    session.seek(session.start());
+    session
+}
+
+fn moments(session: &Session) -> impl Iterator<Item = Time> + use<> {
+    let start = session.start();
+    (1..=MOMENTS).map(move |step| start + Span::from_micros(step * STEP.as_micros()))
+}
+
+fn judge(run: &mut Run) -> Result<(), Failure> {
+    let mut session = from_the_start(&run.session);
+    for (place, at) in (0..).zip(moments(&session)) {
+        session.seek(at);
+        for (moment, statement) in ledger_statements(&session) {
+            verify(&moment, statement.claims(), &statement)?;
+        }
+        if (place + run.seed) % 4 == 3 {
+            why::check(&session, (place + run.seed) % 32 == 3)?;
+        }
+        if (place + run.seed) % 32 == 7 {
+            analyses::check_audit(&session)?;
+        }
+    }
+    for (moment, statement) in diagnoses(&session) {
+        verify(&moment, statement.claims(), &statement)?;
+    }
+    analyses::check_compare(&session)
+}
+
+/// The ledger's reason, the risk and the outage of each file.
+fn ledger_statements(session: &Session) -> Vec<(Moment<'_>, Statement)> {
+    let of_file = |file: FileId| {
+        let world = session.copy_of_world();
+        let all = [Some(session.ledger_reason(file).1), session.risk(file), world.outage(file)];
+        all.into_iter().flatten().map(move |statement| (Moment::new(session, world.clone(), file), statement))
+    };
+    session.ledger().rows.into_iter().flat_map(|row| of_file(row.file)).collect()
+}
+
+/// The diagnosis of each failed operation, with the world as it was at the end of that operation.
+fn diagnoses(session: &Session) -> Vec<(Moment<'_>, Statement)> {
+    let mut earlier = session.clone();
+    let diagnosis = |event: replicarium::world::Event| {
+        let (EventKind::OperationRefused { operation, file, .. } | EventKind::OperationUnknown { operation, file, .. }) =
+            event.kind
+        else {
+            return None;
+        };
+        let world = world_at_end(&mut earlier, operation, event.at)?;
+        let statement = world.failure(operation).expect("every failure has a diagnosis").clone();
+        Some((Moment { operation: Some(operation), ..Moment::new(session, world, file) }, statement))
+    };
+    session.events().about(Subject::Failure).filter_map(diagnosis).collect()
+}
+
+fn world_at_end(session: &mut Session, operation: OperationId, at: Time) -> Option<World> {
+    session.seek(Some(at).filter(|at| *at > session.start())? - Span::from_micros(1));
+    let mut world = session.copy_of_world();
+    while world.outcome_of(operation).is_none() {
+        world.step();
+    }
+    Some(world)
+}
+
+fn verify<'a>(
+    moment: &Moment<'_>,
+    mut claims: impl Iterator<Item = &'a Claim>,
+    text: &impl std::fmt::Display,
+) -> Result<(), Failure> {
+    let Some(claim) = claims.find(|claim| !moment.confirms(claim)) else { return Ok(()) };
+    let (at, name) = (moment.world.now().since(moment.session.start()), moment.world.file_name(moment.file));
+    failure(CHECK, format!("after {} µs, \"{text}\" says of {name}: {claim:?}, which is false", at.as_micros()))
+}

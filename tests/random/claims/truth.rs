@@ -1,0 +1,441 @@
+//! Whether a claim is true, by the disks, the links and the events.
+
+use replicarium::check::{Claim, CopyHealth, Obstacle, Oracle as _};
+use replicarium::replication::{Copy, Describe as _, Version, Wait};
+use replicarium::session::{Session, Subject};
+use replicarium::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span};
+use replicarium::world::{Command, Event, EventKind, MessageKind, Role, ServerStatus, World};
+
+use super::experiments;
+
+/// One file at one moment of a run.
+#[derive(Clone)]
+pub struct Moment<'a> {
+    /// The run up to this moment, or further.
+    pub session: &'a Session,
+    pub world: World,
+    pub file: FileId,
+    /// The failed operation that a diagnosis is about, or the write that *why* follows.
+    pub operation: Option<OperationId>,
+}
+
+impl<'a> Moment<'a> {
+    pub fn new(session: &'a Session, world: World, file: FileId) -> Self {
+        Self { session, world, file, operation: None }
+    }
+
+    pub fn confirms(&self, claim: &Claim) -> bool {
+        self.of_disks(claim)
+            .or_else(|| self.of_cluster(claim))
+            .or_else(|| self.of_operation(claim))
+            .or_else(|| self.of_history(claim))
+            .unwrap_or_else(|| panic!("{claim:?} has no check"))
+    }
+
+    fn of_disks(&self, claim: &Claim) -> Option<bool> {
+        let all = |servers: &[ServerId], is_so: &dyn Fn(ServerId) -> bool| {
+            !servers.is_empty() && servers.iter().all(|server| is_so(*server))
+        };
+        let has = |server| self.may_have(self.on_disk(server)) || self.may_have(&self.in_memory(server));
+        let shards = || self.world.servers().filter(|server| self.may_have(self.on_disk(*server))).count();
+        Some(match claim {
+            Claim::Acknowledged { version, writes } => {
+                self.was_acknowledged(*version) && *writes == self.world.frontier(self.file).len()
+            }
+            Claim::Holders(servers) => all(servers, &has),
+            Claim::OnlyHolders(servers) => {
+                all(servers, &has)
+                    && self.world.servers().all(|other| servers.contains(&other) || !self.has_exactly(other))
+            }
+            Claim::InMemory(servers) => {
+                all(servers, &|server| self.may_have(&self.in_memory(server)) && !self.has_exactly(server))
+            }
+            Claim::StoppedHolders { servers, paused } => {
+                let is_paused = |server: &&ServerId| self.status(**server) == Some(ServerStatus::Paused);
+                all(servers, &|server| has(server) && !self.world.is_up(server))
+                    && servers.iter().filter(is_paused).count() == *paused
+            }
+            Claim::Copies { servers, health: CopyHealth::Corrupt } => {
+                all(servers, &|server| self.on_disk(server).iter().chain(&self.in_memory(server)).any(Copy::is_corrupt))
+            }
+            Claim::Copies { servers, .. } => {
+                all(servers, &|server| !self.on_disk(server).is_empty() && !self.has_all(server))
+            }
+            Claim::Lacks(server) => !self.in_memory(*server).iter().any(|copy| self.is_acknowledged(copy)),
+            Claim::Has { server, version } => {
+                self.on_disk(*server).iter().chain(&self.in_memory(*server)).any(|copy| copy.version == *version)
+            }
+            Claim::Shards { left, all } => {
+                let exact = self.world.servers().filter(|server| self.has_exactly(*server)).count();
+                (exact..=shards()).contains(left)
+                    && Some(*all)
+                        == self
+                            .setting("data_shards")
+                            .zip(self.setting("parity_shards"))
+                            .map(|(data, parity)| data + parity)
+            }
+            Claim::InSyncNeeded(needed) => Some(*needed) == self.setting("min_in_sync"),
+            Claim::ShardsNeeded(needed) => Some(*needed) == self.setting("data_shards"),
+            Claim::Gone => !self.is_on_disks(),
+            Claim::SurvivesOneLoss => {
+                self.world.servers().all(|server| self.after(Command::Kill { server }).may_be_whole())
+            }
+            Claim::CouldLose => self.world.servers().any(|server| !self.after(Command::Kill { server }).is_on_disks()),
+            _ => return None,
+        })
+    }
+
+    fn of_cluster(&self, claim: &Claim) -> Option<bool> {
+        let world = &self.world;
+        let status = world.group_status(self.group());
+        let voters = || status.iter().flat_map(|status| status.members.clone());
+        let nodes = || world.view().coordinator.nodes;
+        let in_reach = |server: ServerId| {
+            world.is_up(server) && world.clients().any(|client| self.is_linked(NodeId::Client(client), server))
+        };
+        Some(match claim {
+            Claim::ReadNeeds(needed) => Some(*needed) == self.setting("read_quorum").or(self.setting("data_shards")),
+            Claim::ReadReaches(count) => self.most_reached(&in_reach) == *count,
+            Claim::Readers(servers) => {
+                !servers.is_empty() && servers.iter().all(|server| in_reach(*server)) && experiments::can_read(self)
+            }
+            Claim::OnlyInReach(only) => {
+                in_reach(*only)
+                    && world.servers().all(|other| other == *only || !in_reach(other) || !self.has_exactly(other))
+            }
+            Claim::Obstacle(Obstacle::Cut(server)) => !in_reach(*server),
+            Claim::Obstacle(Obstacle::ReaderDown(server)) => !world.is_up(*server),
+            Claim::Obstacle(Obstacle::NoQuorum(leader)) => {
+                let follows = |voter: &ServerId| {
+                    world.is_up(*voter)
+                        && (voter == leader || self.is_linked((*leader).into(), *voter))
+                        && self.term(*voter) <= self.term(*leader)
+                };
+                voters().filter(follows).count() < status.as_ref().and_then(|status| status.quorum).unwrap_or(0)
+            }
+            Claim::Obstacle(_) => experiments::cannot_read(self),
+            Claim::SurvivesOneFailure => {
+                world.servers().all(|server| experiments::gets_answer(&self.after(Command::Crash { server })))
+            }
+            Claim::CouldBlock => world
+                .servers()
+                .filter(|server| world.is_up(*server))
+                .any(|server| experiments::is_blocked(&self.after(Command::Crash { server }))),
+            Claim::Stopped { server, is_paused } => {
+                !world.is_up(*server) && (self.status(*server) == Some(ServerStatus::Paused)) == *is_paused
+            }
+            Claim::Cut(first, second) => world.is_cut(*first, *second),
+            Claim::NoLeader => {
+                let view = world.view();
+                let newest = view
+                    .servers
+                    .iter()
+                    .map(|server| server.epoch)
+                    .max()
+                    .max(status.as_ref().map(|status| status.epoch));
+                let leads = |server: &replicarium::world::ServerView| {
+                    server.role == Role::Primary && server.status == ServerStatus::Up && Some(server.epoch) == newest
+                };
+                !view.servers.iter().any(leads) || world.is_electing(self.group())
+            }
+            Claim::Voters { needed, running } => {
+                status.as_ref().and_then(|status| status.quorum) == Some(*needed)
+                    && voters().filter(|voter| world.is_up(*voter)).count() == *running
+            }
+            Claim::VotersLost => experiments::stays_without_leader(self),
+            Claim::CoordinatorDown => 2 * nodes().iter().filter(|node| node.is_up).count() <= nodes().len(),
+            Claim::CutFromCoordinator(client) => {
+                nodes().iter().all(|node| !node.is_up || world.is_cut(*client, NodeId::Coordinator(node.id)))
+            }
+            Claim::Undetected => {
+                world.view().servers.iter().any(|server| {
+                    Some(server.id) == status.as_ref().and_then(|status| status.leader) && !server.suspected
+                })
+            }
+            Claim::WaitsForOperator => {
+                let is_decision = |event: &Event| {
+                    matches!(event.kind, EventKind::WaitsForOperator { .. } | EventKind::Promoted { .. })
+                };
+                self.events()
+                    .rfind(is_decision)
+                    .is_some_and(|event| matches!(event.kind, EventKind::WaitsForOperator { .. }))
+            }
+            _ => return None,
+        })
+    }
+
+    fn of_operation(&self, claim: &Claim) -> Option<bool> {
+        let started =
+            self.operation.and_then(|operation| self.session.events().about(Subject::Operation(operation)).next());
+        let during = || self.events().filter(|event| started.as_ref().is_some_and(|started| event.id > started.id));
+        let client = started.as_ref().and_then(|event| {
+            if let EventKind::OperationStarted { client, .. } = event.kind { Some(client) } else { None }
+        });
+        let requests = |is_received: bool, server: Option<ServerId>| {
+            let is_it = |event: &Event| {
+                match event.kind {
+                    EventKind::MessageSent { from, to: NodeId::Server(to), cargo, .. } if !is_received => {
+                        Some((from, to, cargo))
+                    }
+                    EventKind::MessageReceived { from, to: NodeId::Server(to), cargo, .. } if is_received => {
+                        Some((from, to, cargo))
+                    }
+                    _ => None,
+                }
+                .is_some_and(|(from, to, cargo)| {
+                    Some(from) == client && server.is_none_or(|server| server == to) && cargo.file == Some(self.file)
+                })
+            };
+            during().filter(is_it).count()
+        };
+        // Messages don't name their operation, so a request can only be ruled out if the client had no other for the file.
+        let is_alone = || {
+            let view = self.world.view();
+            let overlaps = |other: &&replicarium::world::OperationView| {
+                other.file == self.file
+                    && started.as_ref().is_some_and(|started| other.ended.is_none_or(|ended| ended >= started.at))
+            };
+            view.operations.iter().filter(overlaps).count() == 1
+        };
+        Some(match claim {
+            Claim::NothingSent(of) => Some(*of) == client && (requests(false, None) == 0 || !is_alone()),
+            Claim::NotDelivered { server, .. } => {
+                let sent = requests(false, Some(*server));
+                sent > 0 && (requests(true, Some(*server)) < sent || !is_alone() || self.has_duplicates())
+            }
+            Claim::Received(server) => requests(true, Some(*server)) > 0,
+            Claim::Answered(server) => during().any(|event| matches!(event.kind, EventKind::MessageSent { from, to, .. } if from == (*server).into() && Some(to) == client)),
+            // Without an operation, it is about any read.
+            Claim::Waited { wait: Wait::Rule(_), server } if self.operation.is_none() => self.world.is_up(*server) && experiments::is_not_served_at_once(self, *server),
+            Claim::Waited { wait: Wait::Rule(_), server } => requests(true, Some(*server)) > 0,
+            Claim::Waited { server, wait: Wait::Replies { noun, has, needed, missing } } => {
+                let logged = during().find_map(|event| match event.kind {
+                    EventKind::UpdateLogged { operation, version, .. } if Some(operation) == self.operation => Some(version),
+                    _ => None,
+                });
+                let is_pending = |event: &Event| !matches!(event.kind, EventKind::UpdateNotConfirmed { operation, .. } if Some(operation) == self.operation);
+                let is_missing_ack = |event: Event| match event.kind {
+                    EventKind::MessageReceived { from: NodeId::Server(from), to, cargo, .. } => {
+                        to == (*server).into() && missing.contains(&from) && cargo.kind == MessageKind::Ack && (cargo.file, cargo.version) == (Some(self.file), logged)
+                    }
+                    _ => false,
+                };
+                let was_paused = during().any(|event| event.kind == EventKind::ServerResumed { server: *server });
+                has < needed && requests(true, Some(*server)) > 0 && (*noun != "ack" || was_paused || !during().take_while(is_pending).any(is_missing_ack))
+            }
+            _ => return None,
+        })
+    }
+
+    fn of_history(&self, claim: &Claim) -> Option<bool> {
+        let is_it = |copy: &Copy| Some(copy.write.operation) == self.operation && !copy.is_corrupt();
+        let version = self.events().find_map(|event| match event.kind {
+            EventKind::UpdateLogged { operation, version, .. } if Some(operation) == self.operation => Some(version),
+            _ => None,
+        });
+        let may_be_it = |copy: &Copy| !copy.is_corrupt() && version.is_some_and(|version| copy.version >= version);
+        let anywhere = |at: &Moment<'_>, server, is_so: &dyn Fn(&Copy) -> bool| {
+            at.on_disk(server).iter().chain(&at.in_memory(server)).any(is_so)
+        };
+        Some(match claim {
+            Claim::Written(version) => self.events().any(|event| matches!(event.kind, EventKind::UpdateLogged { file, version: logged, .. } if (file, logged) == (self.file, *version))),
+            Claim::Replaced(version) => self.was_acknowledged(*version) && self.was_replaced(*version),
+            Claim::Outranked { version, winner } => {
+                let is_kept = |event: Event| matches!(&event.kind, EventKind::Protocol { fact, .. } if fact.file() == Some(self.file) && fact.discards() == Some(*winner));
+                let has_both = self.was_acknowledged(*version) && self.was_acknowledged(*winner);
+                has_both && version != winner && (self.timestamp(*winner) >= self.timestamp(*version) || self.events().any(is_kept))
+            }
+            Claim::WasOnDisks { at, servers } => {
+                let then = self.at(*at, true);
+                then.world.servers().all(|server| if servers.contains(&server) { then.on_disk(server).iter().any(|copy| may_be_it(copy) || copy.is_corrupt()) } else { !then.on_disk(server).iter().any(is_it) })
+            }
+            Claim::WasInMemory { at, servers } => {
+                let then = self.at(*at, true);
+                servers.iter().all(|server| anywhere(&then, *server, &may_be_it)) && then.world.servers().all(|server| !then.on_disk(server).iter().any(is_it))
+            }
+            Claim::Lacked { at, servers } => {
+                let then = self.at(*at, false);
+                servers.iter().all(|server| !then.on_disk(*server).iter().any(is_it))
+            }
+            Claim::LostAt(losses) => losses.iter().all(|(server, at)| {
+                anywhere(&self.at(*at, false), *server, &may_be_it) && !self.at(*at, true).in_memory(*server).iter().any(is_it)
+            }),
+            Claim::Sources { at, servers } => match self.session.events().find(*at).map(|event| event.kind) {
+                Some(EventKind::QuorumReached { servers: quorum, .. }) => servers.iter().all(|server| quorum.contains(server)),
+                Some(EventKind::MessageSent { from, cargo, .. }) => cargo.kind == MessageKind::Answer && servers.iter().all(|server| from == (*server).into()),
+                _ => false,
+            },
+            _ => return None,
+        })
+    }
+
+    pub fn group(&self) -> GroupId {
+        self.world.group_of(self.file).expect("a file has a group")
+    }
+
+    fn events(&self) -> impl DoubleEndedIterator<Item = Event> + use<'a> {
+        self.session.events().up_to(EventId(self.world.event_count())).iter()
+    }
+
+    /// The world just before the instant of an event, or just after it.
+    fn at(&self, event: EventId, is_after: bool) -> Self {
+        let at = self.session.events().find(event).map_or(self.world.now(), |event| event.at);
+        let at = if is_after { at } else { at - Span::from_micros(1) };
+        Self { world: experiments::world_at(self.session, at), ..self.clone() }
+    }
+
+    fn after(&self, command: Command) -> Self {
+        let mut copy = self.clone();
+        // A server that is down already can't crash.
+        let _ = copy.world.apply(command);
+        copy
+    }
+
+    fn setting(&self, name: &str) -> Option<usize> {
+        let policy = &self.world.settings().policy;
+        policy.files.value(policy, name)?.to_string().parse().ok()
+    }
+
+    pub fn is_on(&self, switch: &str) -> bool {
+        let policy = &self.world.settings().policy;
+        policy.files.value(policy, switch).is_some_and(|value| value.to_string() == "true")
+    }
+
+    fn status(&self, server: ServerId) -> Option<ServerStatus> {
+        self.world.view().servers.iter().find(|found| found.id == server).map(|found| found.status)
+    }
+
+    fn term(&self, server: ServerId) -> Option<replicarium::replication::Epoch> {
+        self.world.consensus_state(server, self.group()).map(|state| state.term)
+    }
+
+    pub fn is_linked(&self, node: NodeId, server: ServerId) -> bool {
+        node == server.into() || !self.world.is_cut(node, server.into())
+    }
+
+    /// The most running servers that a member within a client's reach can ask; for shards, only those that have one.
+    fn most_reached(&self, in_reach: &dyn Fn(ServerId) -> bool) -> usize {
+        let members = self.world.fixed_members(self.group());
+        let is_sloppy = self.is_on("sloppy");
+        let counts = |other: &ServerId| match self.setting("data_shards") {
+            Some(_) => self.may_have(self.on_disk(*other)),
+            None => is_sloppy || members.contains(other),
+        };
+        let asked = |member: &ServerId| {
+            self.world
+                .servers()
+                .filter(|other| self.world.is_up(*other) && self.is_linked((*member).into(), *other))
+                .filter(counts)
+                .count()
+        };
+        members.iter().filter(|member| in_reach(**member)).map(asked).max().unwrap_or(0).min(members.len())
+    }
+
+    fn on_disk(&self, server: ServerId) -> &[Copy] {
+        self.world.held_on_disk(server, self.group(), self.file).all()
+    }
+
+    fn in_memory(&self, server: ServerId) -> Vec<Copy> {
+        let (world, group) = (&self.world, self.group());
+        world
+            .copy_in_memory(server, group, self.file)
+            .into_iter()
+            .chain(world.copy_shown(server, group, self.file))
+            .cloned()
+            .collect()
+    }
+
+    fn is_acknowledged(&self, copy: &Copy) -> bool {
+        !copy.is_corrupt() && self.world.frontier(self.file).contains(&copy.revision())
+    }
+
+    /// Whether one of these copies is intact, and not older than what was acknowledged.
+    pub fn may_have(&self, copies: &[Copy]) -> bool {
+        let oldest = self.world.frontier(self.file).iter().map(|write| write.version).min();
+        copies.iter().any(|copy| !copy.is_corrupt() && oldest.is_some_and(|oldest| copy.version >= oldest))
+    }
+
+    pub fn has_exactly(&self, server: ServerId) -> bool {
+        self.on_disk(server).iter().any(|copy| self.is_acknowledged(copy))
+    }
+
+    fn has_all(&self, server: ServerId) -> bool {
+        self.are_whole_on(&[server], 1)
+    }
+
+    /// Whether each acknowledged write is itself on at least so many of these disks.
+    pub fn are_whole_on(&self, servers: &[ServerId], needed: usize) -> bool {
+        self.world.frontier(self.file).iter().all(|write| {
+            let has = |server: &&ServerId| {
+                self.on_disk(**server).iter().any(|copy| !copy.is_corrupt() && copy.revision() == *write)
+            };
+            servers.iter().filter(has).count() >= needed
+        })
+    }
+
+    pub fn holders_needed(&self) -> usize {
+        self.setting("data_shards").unwrap_or(1)
+    }
+
+    pub fn is_on_disks(&self) -> bool {
+        self.are_whole_on(&self.world.servers().collect::<Vec<_>>(), self.holders_needed())
+    }
+
+    pub fn may_be_whole(&self) -> bool {
+        let has = |server: &ServerId| self.may_have(self.on_disk(*server)) || self.may_have(&self.in_memory(*server));
+        self.world.servers().filter(has).count() >= self.holders_needed()
+    }
+
+    fn was_acknowledged(&self, version: Version) -> bool {
+        self.events().any(|event| matches!(event.kind, EventKind::OperationDone { file, version: done, .. } if (file, done) == (self.file, version)))
+    }
+
+    /// Whether no disk has an acknowledged write of this version any more, or the newest leader has another in its place.
+    fn was_replaced(&self, version: Version) -> bool {
+        let writes = self.events().filter_map(|event| match event.kind {
+            EventKind::OperationDone { file, version: done, operation, .. } if (file, done) == (self.file, version) => {
+                Some(operation)
+            }
+            _ => None,
+        });
+        let leader = self.world.group_status(self.group()).map(|status| status.leader);
+        let counts = |server: &ServerId| leader.is_none_or(|leader| leader == Some(*server));
+        let holders = |write| {
+            self.world
+                .servers()
+                .filter(counts)
+                .filter(|server| {
+                    self.in_memory(*server).iter().any(|copy| copy.write.operation == write && !copy.is_corrupt())
+                })
+                .count()
+        };
+        let is_gone = writes.into_iter().any(|write| holders(write) < self.holders_needed());
+        let changes = self
+            .events()
+            .filter(|event| matches!(event.kind, EventKind::UpdateLogged { file, .. } if file == self.file));
+        is_gone && changes.count() > 1
+    }
+
+    /// What the clock of its coordinator showed when a version was last taken.
+    fn timestamp(&self, version: Version) -> Option<i64> {
+        let stamp = |logged: Event| {
+            let EventKind::UpdateLogged { server, file, version: of, .. } = logged.kind else { return None };
+            let skew =
+                self.session.events().before(logged.id).incidents().iter().rev().find_map(|event| match event.kind {
+                    EventKind::ClockSkewed { server: skewed, offset_us, drift_ppm } if skewed == server => Some(
+                        offset_us
+                            + i64::try_from(logged.at.since(event.at).as_micros()).ok()? * i64::from(drift_ppm)
+                                / 1_000_000,
+                    ),
+                    _ => None,
+                });
+            ((file, of) == (self.file, version))
+                .then(|| i64::try_from(logged.at.as_micros()).unwrap_or(0) + skew.unwrap_or(0))
+        };
+        self.events().filter_map(stamp).max()
+    }
+
+    fn has_duplicates(&self) -> bool {
+        self.events().any(|event| matches!(event.kind, EventKind::MessageDuplicated { .. }))
+    }
+}

@@ -1,0 +1,220 @@
+//! *Why*: its claims, its causes and its remedies, each checked in a run of its own.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use replicarium::check::{Claim, CopyHealth, LedgerRow, Oracle as _, Verdict};
+use replicarium::session::{CauseSearch, Explanation, Remedies, Scenario, Session, Subject, Trouble};
+use replicarium::sim::{EventId, OperationId, ServerId, Span};
+use replicarium::world::{Event, EventKind};
+
+use super::truth::Moment;
+use super::{CHECK, verify};
+use crate::model::{Failure, failure};
+
+/// Long enough for any operation to end, and for any loss that a failover brings.
+const AFTERMATH: Span = Span::from_millis(4_000);
+
+pub fn check(session: &Session, with_remedy: bool) -> Result<(), Failure> {
+    for row in session.ledger().rows {
+        let Ok(mut search) = CauseSearch::new(session, &row.name) else {
+            let is_well = matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Deleted | Verdict::Pending);
+            if is_well && !row.copies.iter().any(|(_, health)| *health == CopyHealth::Corrupt) {
+                continue;
+            }
+            return failure(CHECK, format!("why finds nothing wrong with {row:?}"));
+        };
+        while search.go_on(|| true).is_some() {}
+        let found = search.explanation();
+        // The diagnosis of a failure is checked at the moment of the failure.
+        if found.trouble != Trouble::Failed {
+            verify(&moment_of(session, &row, &search), search.claims().iter(), &found.summary)?;
+        }
+        check_causes(session, &row, &search).or_else(|problem| failure(CHECK, format!("{problem}: {found:#?}")))?;
+        if with_remedy {
+            check_remedy(session, &row, found.trouble).or_else(|problem| failure(CHECK, problem))?;
+        }
+    }
+    Ok(())
+}
+
+fn steps<'a>(session: &'a Session, found: &'a Explanation) -> impl DoubleEndedIterator<Item = Event> + 'a {
+    found.steps.iter().map(|step| session.events().find(step.event).expect("a step is an event of the run"))
+}
+
+/// The present, with the write that the explanation follows: the first that it lists as acknowledged, or else as logged.
+pub fn moment_of<'a>(session: &'a Session, row: &LedgerRow, search: &CauseSearch) -> Moment<'a> {
+    let write = |is_acknowledged| {
+        steps(session, search.explanation()).find_map(|event| match event.kind {
+            EventKind::OperationDone { operation, .. } if is_acknowledged => Some(operation),
+            EventKind::UpdateLogged { operation, .. } if !is_acknowledged => Some(operation),
+            _ => None,
+        })
+    };
+    let lost = session.describe(row.file).and_then(|file| file.lost).map(|lost| lost.operation);
+    Moment {
+        operation: lost.or(write(true)).or(write(false)),
+        ..Moment::new(session, session.copy_of_world(), row.file)
+    }
+}
+
+/// The run up to now, with only those of its faults that are kept, by their events.
+fn rerun(session: &Session, scenario: &Arc<Scenario>, keeps: impl Fn(EventId) -> bool) -> Session {
+    let (mut original, mut other) =
+        (Session::new(session.scenario(), session.seed()), Session::new(scenario, session.seed()));
+    original.stop_saving_worlds();
+    other.stop_saving_worlds();
+    for timed in session.commands_since_entry() {
+        let since = timed.at.since(replicarium::sim::Time::ZERO);
+        original.advance(original.start() + since);
+        other.advance(other.start() + since);
+        let before = original.events().len();
+        original.apply(timed.command.clone()).expect("it was accepted before");
+        let event = original.events().skip(before).incidents().iter().find(|event| event.cause.is_none());
+        let is_reset =
+            matches!(timed.command, replicarium::world::Command::SkewClock { offset_us: 0, drift_ppm: 0, .. });
+        if !timed.command.is_fault() || is_reset || event.is_some_and(|event| keeps(event.id)) {
+            let _ = other.apply(timed.command);
+        }
+    }
+    other.advance(other.start() + session.now().since(session.start()));
+    other
+}
+
+/// What to look for in another run.
+struct Wanted {
+    trouble: Trouble,
+    operation: Option<OperationId>,
+    copy: Option<(ServerId, CopyHealth)>,
+    is_unreadable: bool,
+}
+
+impl Wanted {
+    fn of(session: &Session, row: &LedgerRow, search: &CauseSearch) -> Self {
+        let trouble = search.explanation().trouble;
+        let copy = search.claims().iter().find_map(|claim| match claim {
+            Claim::Copies { servers, health } if matches!(trouble, Trouble::Stale | Trouble::Corrupt) => {
+                Some((servers[0], *health))
+            }
+            _ => None,
+        });
+        let last = session.events().about(Subject::File(row.file)).rev().find_map(|event| end_of(&event));
+        let is_about_operation =
+            copy.is_none() && matches!(trouble, Trouble::Stale | Trouble::Corrupt | Trouble::Failed);
+        Self {
+            trouble,
+            operation: last.filter(|_| is_about_operation),
+            copy,
+            is_unreadable: row.verdict == Verdict::Unavailable,
+        }
+    }
+
+    /// None where this test can't tell.
+    fn is_in(&self, mut run: Session, row: &LedgerRow) -> Option<bool> {
+        let now = run.ledger().rows.into_iter().find(|other| other.name == row.name)?;
+        if let Some(operation) = self.operation {
+            run.advance(run.now() + AFTERMATH);
+            return Some(
+                match run.events().about(Subject::Operation(operation)).find(|event| end_of(event).is_some())?.kind {
+                    EventKind::OperationFound { corrupt: true, .. } => self.trouble == Trouble::Corrupt,
+                    EventKind::OperationFound { .. } => {
+                        self.trouble == Trouble::Stale && run.missed_by(operation).is_some()
+                    }
+                    EventKind::OperationDone { .. } => false,
+                    _ => self.trouble == Trouble::Failed,
+                },
+            );
+        }
+        match self.trouble {
+            Trouble::Lost => {
+                let mut world = run.copy_of_world();
+                let kind = |world: &replicarium::world::World| {
+                    world
+                        .lost_writes(row.file)
+                        .iter()
+                        .map(|lost| (lost.deletes, lost.outranked_by.is_some()))
+                        .collect::<BTreeSet<_>>()
+                };
+                let before = kind(&world);
+                world.silence_clients();
+                world.advance(world.now() + AFTERMATH);
+                // A loss that passes, or another kind of loss, decides nothing.
+                let after = kind(&world);
+                (before == after
+                    && after.len() <= 1
+                    && after.iter().all(|(deletes, is_outranked)| {
+                        *deletes == row.is_deletion && *is_outranked == row.reason.contains("timestamp")
+                    }))
+                .then_some(!after.is_empty())
+            }
+            Trouble::Unavailable if self.is_unreadable => Some(now.verdict == Verdict::Unavailable),
+            Trouble::Inconsistent => {
+                Some(
+                    run.consistency().report.keys.iter().any(|key| {
+                        key.key == row.name && matches!(key.verdict, replicarium::consistency::Verdict::No(_))
+                    }),
+                )
+            }
+            _ => self.copy.map(|copy| now.copies.contains(&copy)),
+        }
+    }
+}
+
+fn end_of(event: &Event) -> Option<OperationId> {
+    match event.kind {
+        EventKind::OperationDone { operation, .. }
+        | EventKind::OperationFound { operation, .. }
+        | EventKind::OperationRefused { operation, .. }
+        | EventKind::OperationUnknown { operation, .. } => Some(operation),
+        _ => None,
+    }
+}
+
+fn check_causes(session: &Session, row: &LedgerRow, search: &CauseSearch) -> Result<(), String> {
+    let causes =
+        search.explanation().causes.as_ref().filter(|causes| causes.is_complete).ok_or("the search is incomplete")?;
+    let listed: BTreeSet<EventId> = causes.necessary.iter().chain(&causes.contributing).copied().collect();
+    if !listed.iter().all(|cause| search.explanation().steps.iter().any(|step| step.event == *cause)) {
+        return Err("a cause is no step".to_owned());
+    }
+    check_minimal(session, row, search, &listed)
+}
+
+/// Whether these faults produce the trouble, and need each other for it.
+pub fn check_minimal(
+    session: &Session,
+    row: &LedgerRow,
+    search: &CauseSearch,
+    faults: &BTreeSet<EventId>,
+) -> Result<(), String> {
+    let wanted = Wanted::of(session, row, search);
+    let with = |keeps: &dyn Fn(EventId) -> bool| wanted.is_in(rerun(session, session.scenario(), keeps), row);
+    if with(&|fault| faults.contains(&fault)) == Some(false) {
+        return Err("the causes alone don't produce the trouble".to_owned());
+    }
+    let spare = faults.iter().find(|spare| with(&|fault| faults.contains(&fault) && fault != **spare) == Some(true));
+    spare.map_or(Ok(()), |spare| Err(format!("the trouble happens without {spare}")))
+}
+
+fn check_remedy(session: &Session, row: &LedgerRow, trouble: Trouble) -> Result<(), String> {
+    let mut search = Remedies::new(session, &row.name).expect("something is wrong");
+    while search.step().is_some() {}
+    let Some(remedy) = search.finish().remedy else { return Ok(()) };
+    if remedy.settings.is_empty() {
+        return Ok(());
+    }
+    let scenario = session.scenario();
+    let changed =
+        Scenario::parse_with("changed.toml", &scenario.source, &remedy.settings).map_err(|error| error.to_string())?;
+    let run = rerun(session, &Arc::new(Scenario { chaos: None, ..changed }), |_| true);
+    let world = run.copy_of_world();
+    let verdict = world.ledger_row(row.file).verdict;
+    let is_saved = if trouble == Trouble::Lost {
+        verdict != Verdict::LostAcknowledged
+    } else {
+        verdict.is_intact() && verdict != Verdict::Unavailable
+    };
+    let is_stuck =
+        world.group_status(world.group_of(row.file).expect("it exists")).is_some_and(|status| status.has_lost_quorum());
+    if is_saved && !is_stuck { Ok(()) } else { Err(format!("with {remedy:?} the file is {verdict:?}")) }
+}
