@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::ops::Deref;
 use std::rc::Rc;
 
+use replicarium_engine::check::Statement;
 use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::replication::counted;
@@ -13,7 +14,7 @@ use replicarium_engine::world::{
 };
 use replicarium_scenario::{Health, Override, Scenario, StatusLabel, VerdictLabel};
 
-use crate::leaderless;
+use crate::pieces;
 pub(crate) use replicarium_stage::hue::{HUES, hue_index};
 
 /// A value that children compare by identity, so that a frame costs nothing where nothing changed.
@@ -231,8 +232,9 @@ pub(crate) fn outcome_slug(outcome: &OutcomeView) -> &'static str {
     }
 }
 
-/// What the client knows of an operation, as a short phrase.
-pub(crate) fn outcome(operation: &OperationView) -> String {
+/// The outcome of an operation as a short phrase, with the reason if it failed.
+pub(crate) fn outcome(operation: &OperationView, failure: Option<&Statement>) -> String {
+    let why = failure.map(Statement::in_the_past);
     match (&operation.outcome, operation.kind) {
         (OutcomeView::Pending, _) => "waiting for a response".to_owned(),
         (OutcomeView::Ok { version: Some(version), content }, OperationKind::Read) => {
@@ -242,8 +244,13 @@ pub(crate) fn outcome(operation: &OperationView) -> String {
         (OutcomeView::Ok { .. }, OperationKind::Read) => "ok, file not found".to_owned(),
         (OutcomeView::Ok { version: Some(version), .. }, _) => format!("ok, {version} acknowledged"),
         (OutcomeView::Ok { .. }, _) => "ok".to_owned(),
-        (OutcomeView::Refused(reason), _) => format!("refused: {}", uncapitalised(&refusal_sentence(*reason))),
-        (OutcomeView::Unknown, _) => "timed out, so it may or may not have taken effect".to_owned(),
+        (OutcomeView::Refused(reason), _) => {
+            format!("refused: {}", why.unwrap_or_else(|| uncapitalised(&refusal_sentence(*reason))))
+        }
+        (OutcomeView::Unknown, _) => {
+            let why = why.map(|why| format!(": {why}")).unwrap_or_default();
+            format!("timed out, so it may or may not have taken effect{why}")
+        }
     }
 }
 
@@ -289,8 +296,8 @@ pub(crate) fn fit(name: &str, most: usize) -> String {
 /// The full state of a server in words, for whoever can't see the stage.
 pub(crate) fn describe(server: &ServerView, view: &View) -> String {
     let mut words = format!("{}, {}, {}", server.id, server.zone, state(server, view));
-    if !leaderless::is_leaderless(view) {
-        let _ = write!(words, ", epoch {}", server.epoch);
+    if let Some(roles) = view.policy.description().roles() {
+        let _ = write!(words, ", {} {}", roles.epoch, server.epoch);
     }
     if server.suspected {
         words.push_str(", suspected by the coordinator");
@@ -313,7 +320,7 @@ pub(crate) fn describe(server: &ServerView, view: &View) -> String {
             "dirty" => "dirty, not acknowledged yet",
             _ => health(copy.health),
         };
-        let _ = write!(words, "; {} {} {state}", copy.name, leaderless::version(copy, view));
+        let _ = write!(words, "; {} {} {state}", copy.name, pieces::version(copy, view));
     }
     words
 }

@@ -5,7 +5,7 @@ use replicarium_engine::world::{CopyView, View};
 
 use crate::act::Specimen;
 use crate::labels;
-use crate::leaderless::{is_shard, version};
+use crate::pieces::{is_shard, version};
 
 /// A copy to open or download. A shard gets a name that no program takes for the file's.
 pub(crate) fn specimen(server: ServerId, copy: &CopyView, view: &View) -> Specimen {

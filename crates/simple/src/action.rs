@@ -6,7 +6,7 @@ use replicarium_engine::world::{
 };
 use replicarium_session::Session;
 
-use crate::spread::featured;
+use crate::featured::featured;
 
 /// *Add a server* is offered until the cluster has this many.
 pub(crate) const MOST_SERVERS: usize = 8;
@@ -116,7 +116,7 @@ impl Action {
     }
 
     pub(crate) fn command(self, session: &Session, view: &View) -> Command {
-        let featured = featured(session, view).map(|spread| session.file_name(spread.file).to_owned());
+        let featured = featured(session, view).map(|featured| session.file_name(featured.file).to_owned());
         let placement = session.scenario().files.iter().map(|(.., placement)| *placement);
         let placement = placement.into_iter().find(|one| matches!(one, Placement::Ring { .. }));
         let placement = placement.unwrap_or(Placement::EveryServer);

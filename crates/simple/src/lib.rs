@@ -3,6 +3,7 @@
 //! Everything but [`view`] and [`program`] is free of the browser, and tested natively.
 
 pub mod action;
+mod featured;
 mod gallery;
 mod history;
 mod layout;
@@ -13,7 +14,6 @@ mod rebuilt;
 pub mod run;
 mod scene;
 mod settings;
-mod spread;
 pub mod story;
 mod suggestion;
 #[cfg(test)]

@@ -125,7 +125,7 @@ impl Options {
             buttons.extend([Button::Crash, Button::Timeout, Button::Drop, Button::Split]);
         }
         let topology = run.scene().topology;
-        if topology.is_leaderless() && self.has_usual_buttons {
+        if matches!(topology, Topology::Column | Topology::Row) && self.has_usual_buttons {
             buttons.retain(|button| ![Button::Write, Button::Add, Button::Picture].contains(button));
             let store = if topology == Topology::Row { Button::Picture } else { Button::Write };
             buttons.extend([store, Button::Read, Button::Settings]);

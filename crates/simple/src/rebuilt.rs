@@ -2,10 +2,10 @@
 
 use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::client::Outcome;
-use replicarium_engine::replication::{Redundancy, Version};
+use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{Content, ServerId, Span};
 use replicarium_engine::world::{
-    Command, EventKind, FileRequest, OperationKind, ReadFrom, ServerStatus, SpreadView, View,
+    Command, EventKind, FileDescription, FileRequest, OperationKind, ReadFrom, ServerStatus, View,
 };
 use replicarium_session::Session;
 
@@ -47,14 +47,14 @@ pub(crate) struct Rebuilt {
 
 impl Rebuilt {
     /// None unless the file is erasure-coded.
-    pub(crate) fn of(session: &Session, view: &View, spread: &SpreadView, before: Option<Self>) -> Option<Self> {
-        let Redundancy::Shards { data, parity } = spread.redundancy else { return None };
-        let name = session.file_name(spread.file);
-        let row = view.ledger.rows.iter().find(|row| row.file == spread.file);
-        let mut open = view.operations.iter().filter(|one| one.file == spread.file && one.ended.is_none());
+    pub(crate) fn of(session: &Session, view: &View, file: &FileDescription, before: Option<Self>) -> Option<Self> {
+        let (data, all) = file.protocol.shards_needed().zip(file.protocol.servers())?;
+        let name = session.file_name(file.file);
+        let row = view.ledger.rows.iter().find(|row| row.file == file.file);
+        let mut open = view.operations.iter().filter(|one| one.file == file.file && one.ended.is_none());
         let basis = Basis {
             verdict: row.map(|row| (row.verdict, row.acknowledged)),
-            holders: spread.holders.iter().map(|holder| (holder.server, holder.health)).collect(),
+            holders: file.holders.iter().map(|holder| (holder.server, holder.health)).collect(),
             running: view.servers.iter().filter(|one| one.status == ServerStatus::Up).map(|one| one.id).collect(),
             cuts: view.links.iter().chain(&view.client_cuts).map(|link| link.cut).collect(),
             is_changing: open.any(|operation| operation.kind != OperationKind::Read),
@@ -72,7 +72,7 @@ impl Rebuilt {
                 _ => Reading::Absent,
             })
         };
-        Some(Self { name: name.to_owned(), reading, code: (data, parity), basis })
+        Some(Self { name: name.to_owned(), reading, code: (data, all.saturating_sub(data)), basis })
     }
 
     /// The servers whose shards were decoded.

@@ -263,8 +263,9 @@ impl Run {
     fn write_caption(&mut self) {
         let caption = self.answer().unwrap_or_else(|| caption(self.narrator.beat(), &self.session, &self.view));
         if caption != self.caption {
-            (self.caption, self.written_ms) = (caption, 0.0);
+            self.written_ms = 0.0;
         }
+        self.caption = caption;
     }
 
     /// What a variation shows, once it has come true without the visitor's interference.

@@ -3,18 +3,19 @@
 mod holders;
 
 use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
-use replicarium_engine::replication::Redundancy;
+use replicarium_engine::replication::{Description, Layout, Roles};
 use replicarium_engine::sim::{ClientId, FileId, LinkQuality, NodeId, ServerId};
 use replicarium_engine::world::{
-    Command, CopyView, Duty, MAIN_GROUP, MessageKind, MessageView, Role, ServerStatus, ServerView, SpreadView, View,
+    Command, CopyView, Duty, FileDescription, MAIN_GROUP, MessageKind, MessageView, Role, ServerStatus, ServerView,
+    View,
 };
 use replicarium_session::Session;
 use replicarium_stage::logs::Logs;
 
 use crate::action::is_service;
+use crate::featured::{Sets, featured};
 use crate::history::HistoryPanel;
 use crate::rebuilt::{Reading, Rebuilt};
-use crate::spread::{self, Sets};
 use crate::story::{Narrator, client_name, list, live_copies, primaries, short_name};
 
 /// The last box of so many stands for all further clients too.
@@ -42,30 +43,25 @@ pub(crate) enum Topology {
 impl Topology {
     /// The topology of a view; `before` if the view doesn't show one, as when every server is down.
     pub(crate) fn of(view: &View, before: Self) -> Self {
-        let is_spread = |copy: &CopyView| {
+        let is_on_ring = |copy: &CopyView| {
             copy.group != MAIN_GROUP && view.ledger.rows.iter().any(|row| row.file == copy.file && row.copies.len() > 1)
         };
-        let redundancy = view.policy.files.redundancy(&view.policy);
+        let layout = view.policy.description().layout();
         if before == Self::Ring {
             before
         } else if is_service(view) {
             Self::Pair
-        } else if matches!(redundancy, Redundancy::Quorums { .. }) {
+        } else if layout == Layout::Column {
             Self::Column
-        } else if matches!(redundancy, Redundancy::Shards { .. }) {
+        } else if layout == Layout::Row {
             Self::Row
-        } else if view.servers.iter().flat_map(|server| &server.copies).any(is_spread) {
+        } else if view.servers.iter().flat_map(|server| &server.copies).any(is_on_ring) {
             Self::Mesh
         } else if view.servers.iter().any(|server| server.station.is_some()) {
             Self::Line
         } else {
             before
         }
-    }
-
-    /// Whether the stage follows one file that has no leader.
-    pub(crate) fn is_leaderless(self) -> bool {
-        Redundancy::HAS_LEADERLESS && matches!(self, Self::Column | Self::Row)
     }
 }
 
@@ -125,6 +121,7 @@ pub(crate) struct Tally {
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Scene {
+    pub(crate) protocol: Description,
     pub(crate) topology: Topology,
     /// The newest primary.
     pub(crate) hub: Option<ServerId>,
@@ -167,16 +164,16 @@ impl Scene {
         topology: Topology,
         rebuilt: Option<Rebuilt>,
     ) -> Self {
-        let spread = topology.is_leaderless().then(|| spread::featured(session, view)).flatten();
-        let rebuilt = spread.as_ref().and_then(|spread| Rebuilt::of(session, view, spread, rebuilt));
+        let file = featured(session, view);
+        let rebuilt = file.as_ref().and_then(|file| Rebuilt::of(session, view, file, rebuilt));
         let planned = session.scenario().plan.iter().chain(session.commands()).map(|timed| &timed.command);
         let has_zones = planned.clone().any(|command| matches!(command, Command::ZoneOutage { .. }));
         let has_coordinator = planned.clone().any(|command| matches!(command, Command::CrashCoordinator { .. }))
             || view.coordinator.nodes.iter().any(|node| !node.is_up);
         let card = |server: &ServerView| {
             let (role, is_leader) = role(server, view, topology);
-            let chips: Vec<Chip> = match &spread {
-                Some(spread) => holders::chip(spread, server, session.file_name(spread.file)).into_iter().collect(),
+            let chips: Vec<Chip> = match &file {
+                Some(file) => holders::chip(file, server, session.file_name(file.file)).into_iter().collect(),
                 None => chips(server, view, narrator),
             };
             // A shard has no room for its state.
@@ -196,13 +193,14 @@ impl Scene {
         let hub = hub.or(view.coordinator.primary).or_else(|| narrator.last_primary());
         let mut pairs = pairs(view, topology, hub, &clients);
         if topology == Topology::Column {
-            pairs.extend(holders::column_links(spread.as_ref(), view, narrator.contacts()));
+            pairs.extend(holders::column_links(file.as_ref(), view, narrator.contacts()));
         }
         let mut links = links(view, pairs);
-        if let Some((rebuilt, spread)) = rebuilt.as_ref().zip(spread.as_ref()) {
-            link_shards(&mut links, rebuilt, spread, view);
+        if let Some((rebuilt, file)) = rebuilt.as_ref().zip(file.as_ref()) {
+            link_shards(&mut links, rebuilt, file, view);
         }
         Self {
+            protocol: session.description(),
             topology,
             hub,
             cards: view.servers.iter().map(card).collect(),
@@ -213,7 +211,7 @@ impl Scene {
             tallies: view.ledger.rows.iter().map(|row| tally(row, view)).collect(),
             history: None,
             logs: None,
-            sets: spread.as_ref().filter(|_| topology == Topology::Column).map(Sets::of),
+            sets: file.as_ref().filter(|_| topology == Topology::Column).map(Sets::of),
             rebuilt,
         }
     }
@@ -229,6 +227,7 @@ impl Scene {
 fn role(server: &ServerView, view: &View, topology: Topology) -> (&'static str, bool) {
     let instances = view.services.iter().flat_map(|service| &service.instances);
     let duty = instances.into_iter().find(|instance| instance.server == server.id).map(|instance| instance.duty);
+    let roles = view.policy.description().roles().unwrap_or(Roles::PRIMARY);
     let replicates = || view.ledger.rows.is_empty() || view.ledger.rows.iter().any(|row| row.copies.len() > 1);
     match (server.status, topology) {
         (ServerStatus::Killed, _) => ("killed", false),
@@ -246,9 +245,11 @@ fn role(server: &ServerView, view: &View, topology: Topology) -> (&'static str, 
         (ServerStatus::Up, _) if view.servers.len() == 1 || !replicates() => ("", false),
         (ServerStatus::Up, _) => match (server.station, server.role) {
             (Some(station), role) => (station.title, role == Role::Primary),
-            (None, Role::Primary) => ("primary", true),
-            (None, Role::Replica) => ("replica", false),
-            (None, Role::Joining | Role::Down) => (if server.copies.is_empty() { "joining" } else { "replica" }, false),
+            (None, Role::Primary) => (roles.leader, true),
+            (None, Role::Replica) => (roles.follower, false),
+            (None, Role::Joining | Role::Down) => {
+                (if server.copies.is_empty() { "joining" } else { roles.follower }, false)
+            }
         },
     }
 }
@@ -361,9 +362,9 @@ fn links(view: &View, pairs: Vec<(NodeId, NodeId)>) -> Vec<Link> {
 }
 
 /// Adds a line from each shard to the file; it is solid if the shard was decoded.
-fn link_shards(links: &mut Vec<Link>, rebuilt: &Rebuilt, spread: &SpreadView, view: &View) {
+fn link_shards(links: &mut Vec<Link>, rebuilt: &Rebuilt, file: &FileDescription, view: &View) {
     let Some(client) = view.clients.first().filter(|_| rebuilt.reading != Reading::BeingWritten) else { return };
-    for holder in &spread.holders {
+    for holder in &file.holders {
         let (one, other) = (NodeId::Server(holder.server), NodeId::Client(client.id));
         let (from, to) = (one.min(other), one.max(other));
         if !links.iter().any(|link| (link.from, link.to) == (from, to)) {

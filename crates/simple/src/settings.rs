@@ -1,6 +1,5 @@
 //! The protocol's key settings as selectors, and the scenarios that a visitor's choices lead to.
 
-use replicarium_engine::replication::Redundancy;
 use replicarium_engine::replication::offered::Offered;
 use replicarium_scenario::{Override, Scenario, ScenarioError};
 
@@ -16,7 +15,8 @@ pub(crate) struct Selector {
 
 pub(crate) fn selectors(scenario: &Scenario) -> Vec<Selector> {
     let policy = &scenario.settings.policy;
-    if !Redundancy::HAS_LEADERLESS {
+    let protocol = policy.description();
+    if protocol.quorums().is_none() {
         return Vec::new();
     }
     let keys = policy.files.key_settings();
@@ -33,9 +33,8 @@ pub(crate) fn selectors(scenario: &Scenario) -> Vec<Selector> {
         options.retain(|(text, overrides)| *text == chosen || with(scenario, overrides).is_ok());
         Selector { id, label, chosen: options.iter().position(|(text, _)| *text == chosen).unwrap_or(0), options }
     };
-    match (policy.files.redundancy(policy), keys.as_slice()) {
-        (Redundancy::Replicas, _) => Vec::new(),
-        (Redundancy::Shards { .. }, [data, parity]) => {
+    match keys.as_slice() {
+        [data, parity] if protocol.shards_needed().is_some() => {
             let mut codes = Vec::new();
             for k in values(data) {
                 let code = |m: &String| (format!("{k} + {m}"), vec![set(data, &k), set(parity, m)]);

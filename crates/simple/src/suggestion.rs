@@ -34,8 +34,8 @@ pub(crate) fn suggest(run: &Run, buttons: &[Button]) -> Option<Suggestion> {
     if session.is_followed_by_commands() || (is_untouched && (has_script || is_ahead) && !run.is_over()) {
         return None;
     }
-    if run.scene().topology.is_leaderless() {
-        return guide.leaderless();
+    if run.scene().protocol.quorums().is_some() && !is_service(run.view()) {
+        return guide.for_featured_file();
     }
     if is_untouched && (has_script || scenario.variation.is_some()) {
         return guide.variation().or_else(|| guide.press(Button::Replay, "Replay it, and step in yourself."));
@@ -129,7 +129,7 @@ impl Guide<'_> {
         on_card.or_else(|| self.press(Button::Replay, "Start over to try again."))
     }
 
-    fn leaderless(&self) -> Option<Suggestion> {
+    fn for_featured_file(&self) -> Option<Suggestion> {
         let (run, session) = (self.run, self.run.session());
         let reading = run.scene().rebuilt.as_ref().map(|rebuilt| &rebuilt.reading);
         if run.narrator().is_following() || (reading.is_none() && !run.is_over()) {

@@ -1,6 +1,6 @@
 //! The story as a visitor meets it, played on a wall clock of sixty frames a second.
 
-mod leaderless;
+mod quorums;
 
 use std::sync::Arc;
 

@@ -13,7 +13,6 @@ use yew::prelude::*;
 
 use crate::act::{Act, ServerAct};
 use crate::labels;
-use crate::leaderless::is_leaderless;
 use crate::time::timeline::Line;
 
 /// What to try next: a sentence, and a button where one click does it.
@@ -93,9 +92,9 @@ fn nothing_runs(view: &View) -> Option<Next> {
 /// A server that does nothing, until somebody lets it go on.
 fn paused(view: &View) -> Option<Next> {
     let server = view.servers.iter().find(|server| server.status == ServerStatus::Paused)?.id;
-    let sentence = match view.coordinator.primary {
-        Some(primary) if primary != server && is_up(view, primary) && !is_leaderless(view) => {
-            format!("{server} is paused, and {primary} is the primary. Resume {server} and see what it does.")
+    let sentence = match view.coordinator.primary.zip(view.policy.description().roles()) {
+        Some((leader, roles)) if leader != server && is_up(view, leader) => {
+            format!("{server} is paused, and {leader} is the {}. Resume {server} and see what it does.", roles.leader)
         }
         _ => format!("{server} is paused and isn't responding. Watch the cluster react, or resume it."),
     };
@@ -138,7 +137,8 @@ fn ailing(view: &View) -> Option<String> {
             "The disk on {id} is {factor} times slower than normal. Write a file. Does the client have to wait for {id}?"
         ));
     }
-    if let Some(server) = view.servers.iter().find(|server| server.clock_drift_ppm != 0 && !is_leaderless(view)) {
+    let has_leader = view.policy.description().roles().is_some();
+    if let Some(server) = view.servers.iter().find(|server| server.clock_drift_ppm != 0 && has_leader) {
         let pace = if server.clock_drift_ppm > 0 { "fast" } else { "slow" };
         return Some(format!(
             "The clock on {} runs {pace}. Isolate {} and see how long it trusts its lease.",
@@ -251,7 +251,7 @@ fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
         return Some(cut);
     }
     let fault = lines.iter().rev().find(|line| line.fell.is_some() && line.at >= start)?;
-    if is_leaderless(view) && !view.ledger.rows.is_empty() {
+    if view.policy.description().quorums().is_some() && !view.ledger.rows.is_empty() {
         return without_leader(view, fault.at);
     }
     let keeps_files = !view.ledger.rows.is_empty();

@@ -8,7 +8,6 @@ use yew::prelude::*;
 use crate::act::{Act, Draft};
 use crate::dialogs::modal::Modal;
 use crate::labels::Shared;
-use crate::leaderless::is_leaderless;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -122,8 +121,8 @@ impl Component for WriteDialog {
                     </label>
                     <label key="copies">{ "Copies" }
                         <select data-testid="write-copies" disabled={known} ref={self.copies_field.clone()}>
-                            <option key="every" value="every" selected=true>{ if is_leaderless(view) { "As the protocol places them" } else { "On every server" } }</option>
-                            { for [2_usize, 3].into_iter().filter(|factor| *factor < view.servers.len() && !is_leaderless(view)).map(|factor| html! {
+                            <option key="every" value="every" selected=true>{ if view.policy.description().servers().is_some() { "As the protocol places them" } else { "On every server" } }</option>
+                            { for [2_usize, 3].into_iter().filter(|factor| *factor < view.servers.len() && view.policy.description().servers().is_none()).map(|factor| html! {
                                 <option key={format!("ring-{factor}")} value={format!("ring-{factor}")}>{ format!("{factor} copies, placed by the hash ring") }</option>
                             }) }
                             { for servers.map(|server| html! {
@@ -132,10 +131,10 @@ impl Component for WriteDialog {
                         </select>
                     </label>
                     <p key="note" class="note" role="status">
-                        { if let Some(complaint) = self.complaint { complaint }
-                          else if known { "This file already exists. Your write creates a new version on the servers that store it." }
-                          else if is_leaderless(view) { "The write goes to one of the file's servers, which passes it on to the others." }
-                          else { "The update goes to the primary first, which forwards it to the replicas." } }
+                        { if let Some(complaint) = self.complaint { complaint.to_owned() }
+                          else if known { "This file already exists. Your write creates a new version on the servers that store it.".to_owned() }
+                          else if let Some(roles) = view.policy.description().roles() { format!("The update goes to the {} first, which forwards it to the {}s.", roles.leader, roles.follower) }
+                          else { "The write goes to one of the file's servers, which passes it on to the others.".to_owned() } }
                     </p>
                     <div key="actions" class="modal-actions">
                         <button type="button" onclick={cancel}>{ "Cancel" }</button>

@@ -1,6 +1,7 @@
 //! What the client knows: its operations and their outcomes, newest first.
 
-use replicarium_engine::sim::Time;
+use replicarium_engine::check::Statement;
+use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::{OperationView, OutcomeView, View};
 use yew::prelude::*;
 
@@ -14,6 +15,8 @@ const MOST: usize = 60;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) view: Shared<View>,
+    /// Why each failed operation failed.
+    pub(crate) failures: Vec<(OperationId, Statement)>,
     /// When the learner entered: the visible clock's 0.
     pub(crate) start: Time,
     pub(crate) act: Callback<Act>,
@@ -30,7 +33,8 @@ impl Component for ClientPane {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { view, start, act } = ctx.props();
+        let Props { view, failures, start, act } = ctx.props();
+        let failure = |id| failures.iter().find(|(failed, _)| *failed == id).map(|(_, why)| why);
         html! {
             <>
                 <div key="headline" class="headline plain">
@@ -41,14 +45,14 @@ impl Component for ClientPane {
                     <p key="none" class="pane-note">{ "The client hasn't sent any requests yet." }</p>
                 }
                 <ol key="list" class="operations">
-                    { for view.operations.iter().rev().take(MOST).map(|operation| item(operation, *start, act)) }
+                    { for view.operations.iter().rev().take(MOST).map(|operation| item(operation, failure(operation.id), *start, act)) }
                 </ol>
             </>
         }
     }
 }
 
-fn item(operation: &OperationView, start: Time, act: &Callback<Act>) -> Html {
+fn item(operation: &OperationView, failure: Option<&Statement>, start: Time, act: &Callback<Act>) -> Html {
     let slug = labels::outcome_slug(&operation.outcome);
     let content = match &operation.outcome {
         OutcomeView::Ok { content: Some(content), .. } => Some(content.clone()),
@@ -67,7 +71,7 @@ fn item(operation: &OperationView, start: Time, act: &Callback<Act>) -> Html {
             <div>
                 <b>{ format!("{} {}", labels::operation_verb(operation.kind), labels::fit(&operation.name, 24)) }</b>
                 <time>{ labels::clock(operation.started, start) }</time>
-                <p>{ labels::outcome(operation) }</p>
+                <p>{ labels::outcome(operation, failure) }</p>
                 if let Some(content) = content {
                     <div class="row-actions">
                         { specimen_buttons(&Specimen { name: operation.name.to_string(), origin: "as read by the client".to_owned(), content }, act) }

@@ -7,10 +7,10 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
-use crate::leaderless::{self, is_leaderless};
 use crate::locks::Locks;
 use crate::panes::faults;
 use crate::panes::ledger::specimen_buttons;
+use crate::pieces;
 use crate::stage::service;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -73,10 +73,12 @@ fn details(
 ) -> Html {
     let in_sync = view.coordinator.in_sync.contains(&server.id);
     let serves = service::serves_only(view);
+    let roles = view.policy.description().roles();
+    let latest_epoch = roles.map(|roles| format!("Latest {} seen", roles.epoch)).unwrap_or_default();
     let mut facts = vec![("State", labels::state(server, view).to_owned()), ("Zone", server.zone.to_string())];
-    if !is_leaderless(view) {
+    if roles.is_some() {
         facts.extend([
-            ("Latest epoch seen", server.epoch.to_string()),
+            (latest_epoch.as_str(), server.epoch.to_string()),
             (
                 "Can be promoted",
                 if in_sync { "yes, it is in the in-sync set" } else { "no, it is not in sync" }.to_owned(),
@@ -129,7 +131,7 @@ pub(crate) fn copies(server: &ServerView, view: &View, rotting: Option<&Locks>, 
                 <span class="swatch"></span>
                 <div>
                     <b>{ labels::fit(&copy.name, 20) }</b>
-                    <small>{ format!("{} · {state} · {}", leaderless::version(copy, view), labels::size(copy.content.size_bytes())) }</small>
+                    <small>{ format!("{} · {state} · {}", pieces::version(copy, view), labels::size(copy.content.size_bytes())) }</small>
                 </div>
                 { specimen_buttons(&specimen, act) }
                 if let Some(locks) = rotting {

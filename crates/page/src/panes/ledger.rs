@@ -1,6 +1,7 @@
 //! The survival ledger: which files survive, and why.
 
 use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::replication::Roles;
 use replicarium_engine::world::{Command, OperationKind, OutcomeView, ReadFrom, View};
 use yew::prelude::*;
 
@@ -8,7 +9,6 @@ use crate::act::{Act, PolicyAct, Specimen};
 use crate::broken::Broken;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
-use crate::leaderless::is_leaderless;
 use crate::locks::Locks;
 use crate::panes::invariants::Invariants;
 use crate::stage::service;
@@ -21,6 +21,21 @@ pub(crate) struct Props {
     #[prop_or_default]
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
+}
+
+/// Who leads, and who decides that.
+fn leadership_note(view: &View) -> Option<Html> {
+    let protocol = view.policy.description();
+    let Some(Roles { leader, epoch, is_appointed, .. }) = protocol.roles() else {
+        let note = "No server leads. A client asks one of a file's servers, which talks to the others.";
+        return protocol.quorums().map(|_| Html::from(note));
+    };
+    let note = if is_appointed {
+        format!("In each {epoch}, the coordinator picks one of the in-sync servers as the {leader}.")
+    } else {
+        format!("A majority elects the {leader} of each {epoch}. The lab also calls them primary and epoch.")
+    };
+    (!is_appointed || !view.ledger.rows.is_empty()).then(|| explained(&note, 4))
 }
 
 pub(crate) struct LedgerPane;
@@ -65,12 +80,8 @@ impl Component for LedgerPane {
                             <div key={label}><dt>{ explained(label, 1) }</dt><dd>{ explained(&value, 2) }</dd></div>
                         }) }
                     </dl>
-                    if view.policy.files.elects_leader() {
-                        <p class="pane-note">{ explained("A majority elects the leader of each term. The lab also calls them primary and epoch.", 4) }</p>
-                    } else if is_leaderless(view) {
-                        <p class="pane-note">{ "No server leads. A client asks one of a file's servers, which talks to the others." }</p>
-                    } else if !view.ledger.rows.is_empty() {
-                        <p class="pane-note">{ explained("In each epoch, the coordinator picks one of the in-sync servers as the primary.", 4) }</p>
+                    if let Some(note) = leadership_note(view) {
+                        <p class="pane-note">{ note }</p>
                     }
                     <button key="change" class="policy-change" data-testid="policy-change" aria-disabled={locks.marks(&Act::Policy(PolicyAct::Open))}
                         onclick={{ let act = act.clone(); Callback::from(move |_: MouseEvent| act.emit(Act::Policy(PolicyAct::Open))) }}>

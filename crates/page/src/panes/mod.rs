@@ -8,7 +8,8 @@ pub(crate) mod inspector;
 pub(crate) mod invariants;
 pub(crate) mod ledger;
 
-use replicarium_engine::sim::{ServerId, Time};
+use replicarium_engine::check::Statement;
+use replicarium_engine::sim::{OperationId, ServerId, Time};
 use replicarium_engine::world::View;
 use yew::prelude::*;
 
@@ -37,6 +38,9 @@ pub(crate) struct Props {
     pub(crate) selected: Option<ServerId>,
     /// What the protocol of that server tells of it, as long as its tab shows it.
     pub(crate) lines: Vec<(&'static str, String)>,
+    /// Why each failed operation failed, as long as the client's tab is shown.
+    #[prop_or_default]
+    pub(crate) failures: Vec<(OperationId, Statement)>,
     pub(crate) audit: Option<Shown>,
     /// What is told of the event that is selected in the space-time diagram.
     pub(crate) event: Option<Shared<Told>>,
@@ -59,7 +63,7 @@ impl Component for Panes {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { tab, view, start, figures, broken, selected, lines, audit, event, moment, locks, act } =
+        let Props { tab, view, start, figures, broken, selected, lines, failures, audit, event, moment, locks, act } =
             ctx.props();
         let pane = match tab {
             Tab::Ledger => {
@@ -80,7 +84,9 @@ impl Component for Panes {
                 }
             }
             Tab::Audit => html! { <AuditPane key="audit" shown={audit.clone()} act={act.clone()} /> },
-            Tab::Client => html! { <ClientPane key="client" view={view.clone()} start={*start} act={act.clone()} /> },
+            Tab::Client => {
+                html! { <ClientPane key="client" view={view.clone()} failures={failures.clone()} start={*start} act={act.clone()} /> }
+            }
         };
         let onkeydown = {
             let (act, tab) = (act.clone(), *tab);

@@ -18,8 +18,8 @@ use crate::browser::slice;
 use crate::browser::theme;
 use crate::dialogs::why::Question;
 use crate::labels;
-use crate::leaderless;
 use crate::panes::audit::Inquiry;
+use crate::pieces;
 use crate::stage::service;
 use crate::time::timeline::Timeline;
 use crate::time::turns::Due;
@@ -302,7 +302,8 @@ impl Playground {
             })
             .map(|operation| {
                 let verb = labels::operation_verb(operation.kind);
-                format!("{verb} {}: {}.", operation.name, labels::outcome(operation).trim_end_matches('.'))
+                let outcome = labels::outcome(operation, self.session().failure(operation.id));
+                format!("{verb} {}: {}.", operation.name, outcome.trim_end_matches('.'))
             })
             .collect();
         let is_told = !ended.is_empty();
@@ -405,7 +406,7 @@ impl Playground {
             .iter()
             .filter(|server| server.status == ServerStatus::Up)
             .flat_map(|server| &server.copies)
-            .filter(|copy| !leaderless::is_shard(copy, &self.scene.live))
+            .filter(|copy| !pieces::is_shard(copy, &self.scene.live))
             .filter(|copy| copy.file == file && copy.content.size_bytes() < 65_536)
             .max_by_key(|copy| copy.version);
         let text = newest.and_then(|copy| String::from_utf8(copy.content.bytes().to_vec()).ok()).unwrap_or_default();

@@ -1,12 +1,16 @@
 //! What is measured of the run and judged in it, as the page shows it.
 
+use replicarium_engine::check::Statement;
+use replicarium_engine::sim::OperationId;
+use replicarium_engine::world::View;
+
 use super::Playground;
 use crate::act::Tab;
 use crate::broken::Broken;
 use crate::browser::dom;
 use crate::labels::Shared;
-use crate::leaderless;
 use crate::panes::figures::Figures;
+use crate::pieces;
 use crate::time::turns::Topic;
 
 /// How far apart two looks at the figures are at most while time runs, in milliseconds.
@@ -34,9 +38,15 @@ impl Playground {
         let server = self.inspected.filter(|_| self.tab == Tab::Inspect);
         if !self.playing || self.due.has(Topic::Panes) || self.lines.0 != server {
             let (session, view) = (self.session(), &self.scene.live);
-            let lines = |server| [session.server_lines(server), leaderless::lines(session, view, server)].concat();
+            let lines = |server| [session.server_lines(server), pieces::lines(session, view, server)].concat();
             self.lines = (server, server.map(lines).unwrap_or_default());
         }
+    }
+
+    /// Why each failed operation failed, while the client's pane is shown.
+    pub(super) fn failures(&self, view: &View) -> Vec<(OperationId, Statement)> {
+        let shown = view.operations.iter().filter(|_| self.tab == Tab::Client);
+        shown.filter_map(|operation| Some((operation.id, self.session().failure(operation.id)?.clone()))).collect()
     }
 
     /// Takes in the invariants that did not hold up to now, and tells those that are new.

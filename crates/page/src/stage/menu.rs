@@ -10,8 +10,8 @@ use crate::act::{Act, Dialog, Draft, ServerAct, Tab};
 use crate::faults::{self, Choices, Offer};
 use crate::geometry::Point;
 use crate::labels;
-use crate::leaderless::{self, is_leaderless};
 use crate::locks::Locks;
+use crate::pieces;
 use crate::stage::arrangement::Move;
 use crate::stage::layout::{Density, Layout};
 use crate::stage::opener::Go;
@@ -137,14 +137,16 @@ impl Known<'_> {
 
     fn server(&self, server: &ServerView) -> Menu {
         let id = server.id;
-        let can_promote = server.role != Role::Primary && !is_leaderless(self.view);
-        let offered: &[(ServerAct, &str, &str, &str, &str)] = match server.status {
+        let roles = self.view.policy.description().roles();
+        let can_promote = server.role != Role::Primary && roles.is_some();
+        let promotion = roles.map(|roles| format!("make it the {}", roles.leader)).unwrap_or_default();
+        let offered: &[(ServerAct, &str, &str, &str, &'static str)] = match server.status {
             ServerStatus::Up => &[
                 (ServerAct::Kill, "kill", "Kill", "its disk is lost", "K"),
                 (ServerAct::Crash, "crash", "Crash", "its disk is kept", "C"),
                 (ServerAct::Pause, "pause", "Pause", "it stops responding", "Z"),
                 (ServerAct::Wipe, "wipe", "Wipe", "erase all its copies", "X"),
-                (ServerAct::Promote, "promote", "Promote", "make it the primary", "P"),
+                (ServerAct::Promote, "promote", "Promote", &promotion, "P"),
                 (ServerAct::Remove, "remove", "Remove", "it leaves gracefully", "Del"),
             ],
             ServerStatus::Paused => &[
@@ -179,11 +181,8 @@ impl Known<'_> {
         let copies = server.copies.iter().map(|copy| {
             let badge = labels::copy_badge(copy);
             let state = if badge.is_empty() { "fresh" } else { badge };
-            let hint = format!(
-                "{} · {state} · {}",
-                leaderless::version(copy, self.view),
-                labels::size(copy.content.size_bytes())
-            );
+            let hint =
+                format!("{} · {state} · {}", pieces::version(copy, self.view), labels::size(copy.content.size_bytes()));
             self.leads_to(format!("copy-of-{}", copy.name), &copy.name, hint, Target::Copy(id, copy.name.clone()))
         });
         let replaced = labels::successor(server, self.view).map_or_else(String::new, |by| format!(", unaware of {by}"));
@@ -250,15 +249,14 @@ impl Known<'_> {
         let badge = labels::copy_badge(copy);
         let state = if badge.is_empty() { "fresh" } else { badge };
         let specimen = crate::specimen::specimen(server.id, copy, self.view);
-        let (view_hint, download_hint) = if leaderless::is_shard(copy, self.view) {
+        let (view_hint, download_hint) = if pieces::is_shard(copy, self.view) {
             ("view this shard", "this shard, not the file")
         } else {
             ("view this copy", "an exact copy")
         };
-        let (read_hint, write_hint) = if is_leaderless(self.view) {
-            ("it asks the others", "through any server")
-        } else {
-            ("even if it is stale", "through the primary")
+        let (read_hint, write_hint) = match self.view.policy.description().roles() {
+            Some(roles) => ("even if it is stale", format!("through the {}", roles.leader)),
+            None => ("it asks the others", "through any server".to_owned()),
         };
         let read = Command::Read { file: copy.name.clone(), from: ReadFrom::Server(server.id) };
         let rot = Command::Rot { server: server.id, file: copy.name.clone(), bit: 77 };
@@ -274,7 +272,7 @@ impl Known<'_> {
         items.push(self.leads_to("back", format!("Back to {}", server.id), "", Target::Server(server.id)));
         Menu {
             title: copy.name.clone(),
-            about: format!("{} on {} · {state}", leaderless::version(copy, self.view), server.id),
+            about: format!("{} on {} · {state}", pieces::version(copy, self.view), server.id),
             sections: vec![Section { title: String::new(), items }],
         }
     }

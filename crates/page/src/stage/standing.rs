@@ -9,7 +9,6 @@ use yew::prelude::*;
 
 use crate::geometry::px;
 use crate::labels;
-use crate::leaderless::is_leaderless;
 use crate::stage::layout::{Density, Layout, Rect};
 use crate::stage::opener::{Go, Opener};
 use crate::stage::target::Target;
@@ -135,7 +134,7 @@ pub(crate) fn coordinator(view: &View, layout: &Layout, open: Option<&Target>, g
     let nodes = state.nodes.iter().filter_map(|node| {
         let rect = layout.coordinators.get(&node.id)?;
         let name = if alone { "Coordinator".to_owned() } else { format!("Coord. {}", node.id.0) };
-        let (tone, doing) = if node.is_up && is_leaderless(view) && view.services.is_empty() {
+        let (tone, doing) = if node.is_up && view.policy.description().roles().is_none() && view.services.is_empty() {
             ("", "not needed".to_owned())
         } else {
             doing(state, *node, view.servers.len(), alone, has_diverged)
@@ -158,8 +157,8 @@ fn doing(
         return ("down", "crashed".to_owned());
     }
     if !node.leads {
-        let leaderless = !state.nodes.iter().any(|node| node.is_up && node.leads);
-        return if leaderless { ("suspects", "no leader".to_owned()) } else { ("", "follower".to_owned()) };
+        let has_leader = state.nodes.iter().any(|node| node.is_up && node.leads);
+        return if has_leader { ("", "follower".to_owned()) } else { ("suspects", "no leader".to_owned()) };
     }
     if state.electing {
         return ("electing", if alone { "electing a primary" } else { "electing" }.to_owned());

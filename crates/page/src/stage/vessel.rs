@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::geometry::{Point, px};
 use crate::labels::{self, Shared};
-use crate::leaderless::{is_leaderless, is_shard};
+use crate::pieces::is_shard;
 use crate::stage::layout::{Measures, Rect};
 use crate::stage::opener::{Go, Opener, second_button};
 use crate::stage::target::Target;
@@ -197,10 +197,11 @@ fn lid(server: &ServerView, (rect, height): (Rect, f64), shown: Role, primary: b
     let role_font = if is_up { Font::ROLE } else { Font::ALARM };
     let end_of = |role: &str| role_x + text::width(role, role_font);
     let epoch_after = |role: &str| {
-        let epochs = [format!("epoch {}", server.epoch), format!("e{}", server.epoch)];
+        let word = props.view.policy.description().roles()?.epoch;
+        let epochs = [format!("{word} {}", server.epoch), format!("{word:.1}{}", server.epoch)];
         // A space lies between the two.
         let fits = |epoch: &String| end_of(role) + 4.0 + text::width(epoch, Font::NOTE) <= end;
-        epochs.into_iter().find(|epoch| is_up && !serves && !is_leaderless(&props.view) && fits(epoch))
+        epochs.into_iter().find(|epoch| is_up && !serves && fits(epoch))
     };
     // The crown alone says that it is a primary, where there is no room to say of which epoch too.
     let gives_way = primary && props.is_contested() && epoch_after(role).is_none();

@@ -9,7 +9,6 @@ use replicarium_engine::world::{Event, EventKind, Importance};
 use replicarium_session::{EventList, Session};
 
 use crate::labels::Shared;
-use crate::leaderless::has_no_epochs;
 use crate::time::turns::{Due, Topic};
 
 /// One line of the log.
@@ -46,7 +45,8 @@ impl Line {
             EventKind::ServerCrashed { server, .. } | EventKind::ServerKilled { server } => fell = Some(*server),
             EventKind::Promoted { epoch: begun, .. } => epoch = Some(begun.0),
             EventKind::BecamePrimary { epoch: begun, .. }
-                if session.settings().policy.files.elects_leader() && event.at >= session.start() =>
+                if session.description().roles().is_some_and(|roles| !roles.is_appointed)
+                    && event.at >= session.start() =>
             {
                 epoch = Some(begun.0);
             }
@@ -243,7 +243,7 @@ impl Timeline {
                     last_good = Some(at);
                 }
             }
-            if self.next_track.bands.is_empty() && !has_no_epochs(session) {
+            if self.next_track.bands.is_empty() && session.description().roles().is_some() {
                 self.next_track.bands.push(Band { from: Time::ZERO, epoch: 1 });
             }
             let latest = self.next_track.bands.last().map_or(0, |band| band.epoch);

@@ -8,6 +8,7 @@ mod row;
 #[cfg(test)]
 mod tests;
 
+use replicarium_engine::replication::Description;
 use replicarium_engine::sim::{NodeId, ServerId};
 use replicarium_stage::geometry::{Rect, Way};
 
@@ -50,6 +51,7 @@ pub(crate) struct Input {
     pub(crate) width: f64,
     pub(crate) height: f64,
     pub(crate) topology: Topology,
+    pub(crate) protocol: Description,
     /// Each with the number of its copies.
     pub(crate) servers: Vec<(ServerId, usize)>,
     pub(crate) hub: Option<ServerId>,
@@ -62,6 +64,7 @@ impl Input {
             width,
             height,
             topology: scene.topology,
+            protocol: scene.protocol,
             servers: scene.cards.iter().map(|card| (card.id, card.chips.len())).collect(),
             hub: scene.hub,
             clients: scene.clients.iter().map(|(id, _)| NodeId::Client(*id)).collect(),
@@ -95,18 +98,19 @@ pub(crate) struct Layout {
 impl Layout {
     pub(crate) fn new(input: &Input) -> Self {
         let scale = (input.width / 1_300.0).min(input.height / 470.0).clamp(1.0, 1.8);
-        let is_leaderless = input.topology.is_leaderless();
+        // Both are constant in a program without such protocols, which then leaves these layouts out.
+        let (has_quorums, has_shards) = (input.protocol.quorums().is_some(), input.protocol.shards_needed().is_some());
         let scale = match input.topology {
-            Topology::Column if is_leaderless => scale.min(column::largest_scale(input)),
-            Topology::Row if is_leaderless => scale.min(row::largest_scale(input)),
+            Topology::Column if has_quorums => scale.min(column::largest_scale(input)),
+            Topology::Row if has_shards => scale.min(row::largest_scale(input)),
             _ => scale,
         };
         let bounds = Rect { x: 0.0, y: 0.0, width: input.width / scale, height: input.height / scale };
         let with_panel = |(nodes, panel)| (nodes, Some(panel));
         let (nodes, panel) = match input.topology {
             Topology::Ring => with_panel(ring::arrange(input, bounds)),
-            Topology::Row if is_leaderless => with_panel(row::arrange(input, bounds)),
-            Topology::Column if is_leaderless => (column::arrange(input, bounds), None),
+            Topology::Row if has_shards => with_panel(row::arrange(input, bounds)),
+            Topology::Column if has_quorums => (column::arrange(input, bounds), None),
             _ => (choose(input, bounds), None),
         };
         let mut ways = Vec::new();
@@ -114,8 +118,8 @@ impl Layout {
             if from.id < to.id {
                 let way = match input.topology {
                     Topology::Ring => ring::way(from, to),
-                    Topology::Row if is_leaderless => row::way(from, to, &nodes),
-                    Topology::Column if is_leaderless => column::way(from, to, &nodes),
+                    Topology::Row if has_shards => row::way(from, to, &nodes),
+                    Topology::Column if has_quorums => column::way(from, to, &nodes),
                     _ => route::clear(from, to, &nodes, bounds).unwrap_or_else(|| route::direct(from, to)),
                 };
                 ways.push((from.id, to.id, way));

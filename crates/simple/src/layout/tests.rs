@@ -1,3 +1,4 @@
+use replicarium_engine::replication::{self, Description};
 use replicarium_engine::sim::ClientId;
 
 use super::*;
@@ -8,7 +9,20 @@ const STAGES: [(f64, f64); 6] =
 
 fn input(topology: Topology, servers: u16, hub: u16, copies: usize, (width, height): (f64, f64)) -> Input {
     let servers = (1..=servers).map(|id| (ServerId(id), copies)).collect();
-    Input { width, height, topology, servers, hub: Some(ServerId(hub)), clients: vec![NodeId::Client(ClientId(1))] }
+    let protocol = match topology {
+        Topology::Column => Description::new(replication::Layout::Column).with_quorums(3, 2, 2),
+        Topology::Row => Description::new(replication::Layout::Row).with_quorums(6, 4, 5).with_shards(4),
+        _ => Description::new(replication::Layout::Fan),
+    };
+    Input {
+        width,
+        height,
+        topology,
+        protocol,
+        servers,
+        hub: Some(ServerId(hub)),
+        clients: vec![NodeId::Client(ClientId(1))],
+    }
 }
 
 #[test]

@@ -1,17 +1,16 @@
-//! The chips and links of the servers that hold a file without a leader.
+//! The chips and links of the servers that hold the featured file.
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::replication::Redundancy;
 use replicarium_engine::sim::{NodeId, ServerId};
-use replicarium_engine::world::{HolderView, ServerStatus, ServerView, SpreadView, View};
+use replicarium_engine::world::{FileDescription, HolderView, ServerStatus, ServerView, View};
 use replicarium_stage::shard::shard_name;
 
 use super::Chip;
 use crate::story::{list, short_name};
 
 /// What a server has of the file, or had until it was killed.
-pub(super) fn chip(spread: &SpreadView, server: &ServerView, file_name: &str) -> Option<Chip> {
-    let holder = spread.holders.iter().find(|holder| holder.server == server.id)?;
+pub(super) fn chip(file: &FileDescription, server: &ServerView, file_name: &str) -> Option<Chip> {
+    let holder = file.holders.iter().find(|holder| holder.server == server.id)?;
     let state = match holder.health {
         _ if server.status == ServerStatus::Killed => "gone",
         _ if holder.copies.is_empty() => return None,
@@ -19,8 +18,8 @@ pub(super) fn chip(spread: &SpreadView, server: &ServerView, file_name: &str) ->
         CopyHealth::Stale | CopyHealth::Missing => "stale",
         CopyHealth::Fresh => "fresh",
     };
-    let chip = Chip::new(spread.file, short_name(file_name), state);
-    if let (Redundancy::Shards { data, .. }, Some(shard)) = (spread.redundancy, holder.shard) {
+    let chip = Chip::new(file.file, short_name(file_name), state);
+    if let Some((data, shard)) = file.protocol.shards_needed().zip(holder.shard) {
         let kind = if usize::from(shard) < data { "data" } else { "parity" };
         return Some(Chip { name: shard_name(shard, data), kind, ..chip });
     }
@@ -38,7 +37,7 @@ fn remark(holder: &HolderView) -> Option<String> {
 
 /// The links of a column: between neighbours, so that any partition shows, and those that the last requests took.
 pub(super) fn column_links(
-    spread: Option<&SpreadView>,
+    file: Option<&FileDescription>,
     view: &View,
     contacts: &[(NodeId, ServerId)],
 ) -> Vec<(NodeId, NodeId)> {
@@ -49,8 +48,8 @@ pub(super) fn column_links(
             None => pairs.extend(view.servers.first().map(|server| (client, server.id.into()))),
         }
     }
-    if let Some((spread, (_, coordinator))) = spread.zip(contacts.last()) {
-        let members = spread.holders.iter().filter(|holder| holder.is_member);
+    if let Some((file, (_, coordinator))) = file.zip(contacts.last()) {
+        let members = file.holders.iter().filter(|holder| holder.is_member);
         pairs.extend(members.map(|holder| ((*coordinator).into(), holder.server.into())));
     }
     pairs

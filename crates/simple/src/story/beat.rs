@@ -2,10 +2,10 @@
 
 use replicarium_engine::client::Refusal;
 use replicarium_engine::replication::{Epoch, Version};
-use replicarium_engine::sim::{FileId, GroupId, NodeId, ServerId, ZoneId};
+use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId, ZoneId};
 use replicarium_engine::world::{Event, EventKind, OperationKind};
 
-use crate::spread::Sets;
+use crate::featured::Sets;
 
 /// How a server fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,6 +19,7 @@ pub(crate) enum Failure {
 /// An operation of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Request {
+    pub(crate) operation: OperationId,
     pub(crate) client: NodeId,
     pub(crate) kind: OperationKind,
     pub(crate) file: FileId,
@@ -32,21 +33,33 @@ pub(crate) struct Update {
     pub(crate) version: Version,
 }
 
+/// Why a server asks for votes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Trigger {
+    Timeout,
+    /// It has won its pre-vote.
+    PreVote,
+    /// This leader has handed over to it.
+    Transfer(ServerId),
+}
+
 /// A server asks for votes.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Campaign {
     pub(super) server: ServerId,
     pub(super) term: Epoch,
     pub(super) is_pre_vote: bool,
-    pub(super) follows_pre_vote: bool,
+    pub(super) trigger: Trigger,
     /// The end of the election that it has just failed to win.
     pub(super) failed: Option<Event>,
 }
 
-/// What a read without a leader collected, and the last write before it.
+/// What a quorum read collected, and the last write before it.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Gathered {
     pub(super) written: Option<Version>,
+    /// Whether the read began before that write was acknowledged.
+    pub(super) is_concurrent: bool,
     pub(super) sets: Sets,
     /// Each with its lines, if they are few and short.
     pub(super) siblings: Vec<String>,
@@ -103,7 +116,7 @@ pub(crate) enum Beat {
         are_cut: bool,
     },
     Suspected(ServerId),
-    Takeover(ServerId, GroupId),
+    Takeover(ServerId, GroupId, Epoch),
     Campaign(Campaign),
     /// A leader steps down within its own term, for this reason.
     Resigned(ServerId, Option<Event>),

@@ -1,20 +1,22 @@
 //! The words for the beats of a group that elects its own leader.
 
-use replicarium_engine::replication::ConsensusRole;
-use replicarium_engine::sim::ServerId;
+use replicarium_engine::replication::{ConsensusRole, Epoch};
+use replicarium_engine::sim::{GroupId, ServerId};
 use replicarium_engine::world::{ConsensusServerView, ConsensusView, ServerStatus};
 use replicarium_session::Session;
 
-use super::beat::{Beat, Campaign, Update};
+use super::beat::{Beat, Campaign, Trigger, Update};
 use super::words::{list, short_name};
-use super::{Caption, Tone};
+use super::{Caption, Claim, Tone};
 
 /// Writes the caption of a beat that has its own words in such a group; returns whether it has.
 pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, group: &ConsensusView) -> bool {
-    let named = |update: Update| format!("{} {}", short_name(session.file_name(update.file)), update.version);
+    let name = |file| short_name(session.file_name(file));
+    // A file on one server is in no log.
+    let is_logged = |update: Update| session.describe(update.file).is_some_and(|file| file.protocol.roles().is_some());
     match *beat {
         Beat::Campaign(ref campaign) => asks(caption, campaign, session, group),
-        Beat::Takeover(server, _) => wins(caption, server, group),
+        Beat::Takeover(server, id, term) => wins(caption, (server, id, term), group),
         Beat::Resigned(server, ref reason) => {
             if let Some(reason) = reason {
                 caption.say(&session.sentence(reason));
@@ -24,12 +26,13 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, group
         Beat::SteppedDown(server) => {
             caption.say(&format!("{server} learns of a later term, and steps down."));
         }
-        Beat::Update { update, .. } => {
-            let (server, entry) = (update.server, named(update));
+        Beat::Update { update: update @ Update { server, file, version }, .. } if is_logged(update) => {
+            let entry = format!("{} {}", name(file), caption.claim(Claim::Logged { server, file, version }));
             caption.say(&format!("{server}, the leader, appends {entry} to its log and sends it to the followers."));
         }
-        Beat::Confirmed { update, .. } => {
-            caption.say(&format!("A majority has {}, so ", named(update)));
+        Beat::Confirmed { update: update @ Update { file, version, .. }, .. } if is_logged(update) => {
+            let version = caption.claim(Claim::OnMajority { file, version });
+            caption.say(&format!("A majority has {} {version}, so ", name(file)));
             caption.parts.push((Tone::Good, "it is committed.".to_owned()));
             caption.say(&format!("{} confirms the write.", update.server));
         }
@@ -50,55 +53,73 @@ fn running(group: &ConsensusView, role: ConsensusRole) -> impl Iterator<Item = &
 }
 
 fn asks(caption: &mut Caption, campaign: &Campaign, session: &Session, group: &ConsensusView) {
-    let &Campaign { server, term, is_pre_vote, follows_pre_vote, ref failed } = campaign;
+    let &Campaign { server, term, is_pre_vote, trigger, ref failed } = campaign;
     let request = if is_pre_vote { "whether it could win" } else { "for votes in" };
-    let role = if is_pre_vote { ConsensusRole::PreCandidate } else { ConsensusRole::Candidate };
-    let rivals = running(group, ConsensusRole::Candidate).filter(|other| !is_pre_vote && other.term == term);
-    let rivals: Vec<ServerId> = rivals.map(|other| other.id).collect();
+    let candidates = || running(group, ConsensusRole::Candidate).filter(|one| !is_pre_vote && one.term == term);
+    let rivals: Vec<ServerId> = candidates().map(|other| other.id).collect();
     if let Some(failed) = failed {
         caption.say(&session.sentence(failed)).say(&format!("Now it asks {request} term {term}."));
-    } else if rivals.len() > 1 {
-        caption.say(&format!("{} are competing for votes in term {term}.", list(&rivals, 3, "candidates")));
-    } else if follows_pre_vote {
-        caption.say(&format!("A majority would vote for {server}, so it starts the election for term {term}."));
-    } else {
-        caption.say(&format!("{server} times out and asks {request} term {term}."));
+        return;
     }
-    if let Some(candidate) = running(group, role).find(|one| one.id == server && !is_pre_vote && failed.is_none()) {
-        caption.say(&format!(
-            "{server} has {} of the {} votes it needs.",
-            candidate.votes.len(),
-            candidate.votes_needed
-        ));
+    let sentence = match trigger {
+        Trigger::Transfer(from) => {
+            format!("{}, which asks for votes in term {term}.", caption.claim(Claim::Transferred { from, to: server }))
+        }
+        _ if rivals.len() > 1 => format!("{} are competing for votes in term {term}.", list(&rivals, 3, "candidates")),
+        Trigger::PreVote => format!("A majority would vote for {server}, so it starts the election for term {term}."),
+        Trigger::Timeout => {
+            format!("{} times out and asks {request} term {term}.", caption.claim(Claim::TimedOut { server, term }))
+        }
+    };
+    caption.say(&sentence);
+    if let Some(candidate) = candidates().find(|one| one.id == server && one.votes.len() < one.votes_needed) {
+        let (count, needed) = (candidate.votes.len(), candidate.votes_needed);
+        let votes = caption.claim(Claim::Votes { server, term, count, needed });
+        caption.say(&format!("{votes}."));
     }
 }
 
-fn wins(caption: &mut Caption, server: ServerId, group: &ConsensusView) {
-    let Some(winner) = group.servers.iter().find(|one| one.id == server) else { return };
-    caption.sentence(Tone::Good, &format!("{server} is elected leader"));
-    let mut voters = winner.votes.clone();
+fn wins(caption: &mut Caption, (server, id, term): (ServerId, GroupId, Epoch), group: &ConsensusView) {
+    let name = caption.claim(Claim::TookOver { server, group: id, epoch: term });
+    let leaders = || running(group, ConsensusRole::Leader).filter(|_| group.group == id);
+    let winner = leaders().find(|one| one.id == server && one.term == term);
+    let mut voters = winner.map(|winner| winner.votes.clone()).unwrap_or_default();
     voters.retain(|voter| *voter != server);
     voters.sort_unstable();
-    let by =
-        if voters.is_empty() { String::new() } else { format!(", with votes from {}", list(&voters, 3, "others")) };
-    caption.then(&format!(" for term {}{by}.", winner.term));
-    if let Some(rival) = running(group, ConsensusRole::Leader).find(|other| other.id != server) {
-        caption.sentence(Tone::Bad, &format!("{} still believes that it leads term {}.", rival.id, rival.term));
+    let by = if voters.is_empty() {
+        String::new()
+    } else {
+        format!(", with votes from {}", caption.claim(Claim::VotedFor { server, term, voters }))
+    };
+    caption.sentence(Tone::Good, &format!("{name} is elected leader")).then(&format!(" for term {term}{by}."));
+    if let Some(rival) = leaders().find(|other| other.id != server && other.term <= term) {
+        deposed(caption, rival, id);
     }
+}
+
+fn deposed(caption: &mut Caption, leader: &ConsensusServerView, group: GroupId) {
+    let server = caption.claim(Claim::ClaimsToLead { server: leader.id, group });
+    caption.sentence(Tone::Bad, &format!("{server} still believes that it leads term {}.", leader.term));
 }
 
 /// Who leads, or why nobody does.
 pub(super) fn leadership(caption: &mut Caption, group: &ConsensusView) {
     let is_up = |id: &&ServerId| group.servers.iter().any(|one| one.id == **id && one.status == ServerStatus::Up);
-    let (up, quorum) = (group.status.members.iter().filter(is_up).count(), group.status.quorum.unwrap_or(1));
-    if (1..quorum).contains(&up) {
-        let voters = if up == 1 { "1 voter is".to_owned() } else { format!("{up} voters are") };
-        caption
-            .sentence(Tone::Bad, "There is no majority:")
-            .then(&format!(" {voters} running, and it takes {quorum}."));
-    } else if let Some(leader) = running(group, ConsensusRole::Leader).max_by_key(|leader| leader.term) {
-        caption.say(&format!("{} leads term {}.", leader.id, leader.term));
-    } else if up > 0 {
-        caption.say("Without heartbeats, the election timers run down.");
+    let (up, needed) = (group.status.members.iter().filter(is_up).count(), group.status.quorum.unwrap_or(1));
+    let newest = running(group, ConsensusRole::Leader).max_by_key(|leader| leader.term);
+    match newest {
+        _ if (1..needed).contains(&up) => {
+            let voters = caption.claim(Claim::NoMajority { group: group.group, running: up, needed });
+            caption.sentence(Tone::Bad, "There is no majority:").then(&format!(" {voters}."));
+        }
+        Some(leader) if group.status.leader == Some(leader.id) => {
+            let leads = caption.claim(Claim::Leads { server: leader.id, group: group.group, term: leader.term });
+            caption.say(&format!("{leads}."));
+        }
+        Some(leader) => deposed(caption, leader, group.group),
+        None if up > 0 => {
+            caption.say("Without heartbeats, the election timers run down.");
+        }
+        None => {}
     }
 }

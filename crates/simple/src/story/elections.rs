@@ -1,10 +1,10 @@
 //! The moments of a group that elects its own leader: campaigns, refused votes, and what its protocol reports.
 
 use replicarium_engine::replication::{Describe as _, Epoch, Importance, Topic};
-use replicarium_engine::sim::{NodeId, ServerId};
-use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, MessageKind};
+use replicarium_engine::sim::{NodeId, ServerId, Time};
+use replicarium_engine::world::{Event, EventKind, MessageKind};
 
-use super::beat::{Beat, Campaign};
+use super::beat::{Beat, Campaign, Trigger};
 
 /// A cluster that can't elect anybody would be narrated forever, so only this many beats follow each fault.
 const MOST_BEATS: usize = 14;
@@ -20,6 +20,8 @@ pub(super) struct Elections {
     labels: Vec<String>,
     /// Each server's last fact, which explains what it does next.
     facts: Vec<(ServerId, Event)>,
+    /// The last message that can make its receiver start an election, with the time at which it arrived.
+    trigger: Option<(ServerId, Time, Trigger)>,
 }
 
 impl Elections {
@@ -54,7 +56,16 @@ impl Elections {
                 }
                 _ => None,
             },
-            EventKind::BecamePrimary { server, .. } => Some(Beat::Takeover(server, MAIN_GROUP)),
+            EventKind::MessageReceived { from: NodeId::Server(from), to: NodeId::Server(to), cargo, .. } => {
+                let trigger = match cargo.kind {
+                    MessageKind::Election => Trigger::Transfer(from),
+                    MessageKind::VoteGranted => Trigger::PreVote,
+                    _ => return None,
+                };
+                self.trigger = Some((to, event.at, trigger));
+                None
+            }
+            EventKind::BecamePrimary { server, group, epoch } => Some(Beat::Takeover(server, group, epoch)),
             EventKind::SteppedDown { server, epoch, newer, .. } if epoch == newer => {
                 Some(Beat::Resigned(server, self.fact_now(server, event).cloned()))
             }
@@ -73,10 +84,11 @@ impl Elections {
             return None;
         }
         let (server, term, is_pre_vote) = campaign;
-        let follows_pre_vote = self.campaigns.contains(&(server, term, true));
+        let trigger = self.trigger.filter(|(to, at, _)| (*to, *at) == (server, event.at) && !is_pre_vote);
+        let trigger = trigger.map_or(Trigger::Timeout, |(.., trigger)| trigger);
         self.campaigns.push(campaign);
         self.is_refusal_due = true;
         let failed = self.fact_now(server, event).filter(|fact| fact.importance() == Importance::Waiting);
-        Some(Beat::Campaign(Campaign { server, term, is_pre_vote, follows_pre_vote, failed: failed.cloned() }))
+        Some(Beat::Campaign(Campaign { server, term, is_pre_vote, trigger, failed: failed.cloned() }))
     }
 }

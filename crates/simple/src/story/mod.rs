@@ -1,10 +1,12 @@
 //! The caption: what is happening in a run, in a sentence or two.
 
+mod answers;
 mod beat;
+mod claim;
 mod consensus;
 mod elections;
-mod leaderless;
 mod narrator;
+mod quorum_tracker;
 mod quorums;
 mod sentences;
 mod shards;
@@ -13,6 +15,7 @@ mod words;
 
 pub(crate) use beat::Beat;
 pub use beat::Topic;
+pub use claim::Claim;
 pub(crate) use narrator::{Narrator, QUIET};
 pub(crate) use sentences::caption;
 pub(crate) use survival::{live_copies, primaries};
@@ -32,19 +35,33 @@ pub enum Tone {
 }
 
 /// What the caption says.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Eq)]
 pub struct Caption {
     /// What it is about.
     pub topic: Topic,
     /// Its text, in parts.
     pub parts: Vec<(Tone, String)>,
+    claims: Vec<Claim>,
+}
+
+/// Captions are equal if they read the same, so that a reader isn't given the same text twice.
+impl PartialEq for Caption {
+    fn eq(&self, other: &Self) -> bool {
+        self.topic == other.topic && self.parts == other.parts
+    }
 }
 
 impl Caption {
     /// A caption without emphasis.
     #[must_use]
     pub fn plain(topic: Topic, text: &str) -> Self {
-        Self { topic, parts: vec![(Tone::Plain, text.to_owned())] }
+        Self { topic, parts: vec![(Tone::Plain, text.to_owned())], claims: Vec::new() }
+    }
+
+    /// What it states about the run.
+    #[must_use]
+    pub fn claims(&self) -> &[Claim] {
+        &self.claims
     }
 
     /// Its text without the emphasis.
@@ -57,6 +74,13 @@ impl Caption {
     pub(crate) fn reading_ms(&self) -> f64 {
         let characters = u32::try_from(self.text().chars().count()).unwrap_or(u32::MAX);
         (700.0 + 40.0 * f64::from(characters)).min(8_000.0)
+    }
+
+    /// Records a claim, and returns its part of the sentence.
+    fn claim(&mut self, claim: Claim) -> String {
+        let text = claim.to_string();
+        self.claims.push(claim);
+        text
     }
 
     /// Starts a sentence.

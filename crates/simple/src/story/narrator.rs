@@ -2,15 +2,14 @@
 
 use std::mem::{Discriminant, discriminant};
 
-use replicarium_engine::replication::{Redundancy, Version};
+use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::{Cargo, Command, Event, EventKind, LossReason, MAIN_GROUP, MessageKind, OperationKind};
 use replicarium_session::Session;
 
 use super::beat::{Beat, Failure, Request, Update};
 use super::elections::Elections;
-use super::leaderless::Leaderless;
-use crate::spread::redundancy;
+use super::quorum_tracker::QuorumTracker;
 
 /// A summary follows this long after the last beat. It is longer than a failure detector's usual timeout, so that it
 /// doesn't interrupt a failover.
@@ -64,8 +63,8 @@ pub(crate) struct Narrator {
     killed: Vec<(ServerId, usize)>,
     /// Only if the servers elect their own leader.
     elections: Option<Elections>,
-    /// Only if the files have no leader.
-    leaderless: Option<Leaderless>,
+    /// Only if operations wait for quorums.
+    quorums: Option<QuorumTracker>,
 }
 
 impl Narrator {
@@ -89,7 +88,7 @@ impl Narrator {
             catching_up: Vec::new(),
             killed: Vec::new(),
             elections: session.consensus_view().map(|_| Elections::default()),
-            leaderless: (redundancy(session) != Redundancy::Replicas).then(Leaderless::default),
+            quorums: session.description().quorums().map(|_| QuorumTracker::default()),
         };
         narrator.read(session);
         narrator
@@ -120,7 +119,7 @@ impl Narrator {
 
     /// The server that each client asked last where there is no leader, the most recent at the end.
     pub(crate) fn contacts(&self) -> &[(NodeId, ServerId)] {
-        self.leaderless.as_ref().map_or(&[], |leaderless| &leaderless.contacts)
+        self.quorums.as_ref().map_or(&[], |tracker| &tracker.contacts)
     }
 
     /// Whether the beat stays instead of a summary.
@@ -129,7 +128,7 @@ impl Narrator {
     }
 
     fn conclusion(&self) -> Option<&Beat> {
-        self.leaderless.as_ref()?.conclusion.as_ref()
+        self.quorums.as_ref()?.conclusion.as_ref()
     }
 
     pub(crate) fn is_catching_up(&self) -> bool {
@@ -156,9 +155,8 @@ impl Narrator {
             let elections = self.elections.as_mut().filter(|_| event.at >= session.start());
             let beat = elections.and_then(|elections| elections.read(&event));
             let follows = |id| self.operations.iter().any(|one| one.id == id && one.is_followed);
-            let beat = beat.or_else(|| {
-                self.leaderless.as_mut().filter(|_| Redundancy::HAS_LEADERLESS)?.read(&event, session, follows)
-            });
+            let beat = beat
+                .or_else(|| session.description().quorums().and(self.quorums.as_mut())?.read(&event, session, follows));
             let beat = beat.or_else(|| self.operation(&event, session)).or_else(|| self.message(&event));
             let beat = beat.or_else(|| self.fault(&event)).or_else(|| self.reaction(&event, session));
             // What a scenario sets up at its very start is part of its opening.
@@ -217,9 +215,9 @@ impl Narrator {
                 let is_early = self.beat == Beat::Opening && event.at.since(session.start()) < Span::from_millis(5);
                 let is_news =
                     is_followed && (kind != OperationKind::Call || self.is_first(event) || is_given(session, event.at));
-                (is_news && !is_early).then_some(Beat::Request(Request { client, kind, file }))
+                (is_news && !is_early).then_some(Beat::Request(Request { operation, client, kind, file }))
             }
-            EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. } if self.leaderless.is_some() => None,
+            EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. } if self.quorums.is_some() => None,
             EventKind::UpdateLogged { server, file, version, operation, .. } if self.follows(operation) => {
                 let update = Update { server, file, version };
                 let is_known = self.followed.as_ref().is_some_and(|followed| followed.operation == operation);
@@ -239,27 +237,30 @@ impl Narrator {
                 (self.follows(operation) && !is_overtaken).then_some(Beat::Confirmed { update, acks })
             }
             EventKind::OperationDone { operation, kind, file, version, .. } => {
-                self.end(operation);
+                let before = self.end(operation).and_then(|ended| ended.acknowledged_before);
                 self.followed.iter_mut().for_each(|followed| followed.is_acked |= followed.operation == operation);
                 let newest = self.acknowledged.get_mut(file.0 as usize)?;
-                *newest = if kind == OperationKind::Delete { None } else { (*newest).max(Some(version)) };
+                // Version numbers are used again after a loss, so only concurrent writes are ordered by them.
+                let concurrent = newest.filter(|_| *newest != before);
+                *newest = concurrent.max(Some(version)).filter(|_| kind != OperationKind::Delete);
                 None
             }
             EventKind::OperationFound { operation, client, file, version, corrupt } => {
                 let Operation { is_followed, acknowledged_before, .. } = self.end(operation)?;
                 // A deletion since then explains why nothing was found.
-                let acknowledged = acknowledged_before.min(*self.acknowledged.get(file.0 as usize)?);
-                let request = Request { client, kind: OperationKind::Read, file };
-                let gathered = self.leaderless.as_mut().and_then(|leaderless| leaderless.end(operation));
+                let newest = *self.acknowledged.get(file.0 as usize)?;
+                let acknowledged = acknowledged_before.filter(|_| newest >= acknowledged_before);
+                let request = Request { operation, client, kind: OperationKind::Read, file };
+                let gathered = self.quorums.as_mut().and_then(|tracker| tracker.end(operation));
                 let beat = Beat::Read { request, found: version, acknowledged, is_corrupt: corrupt, gathered };
-                let concludes = is_followed && matches!(redundancy(session), Redundancy::Quorums { .. });
-                if let Some(leaderless) = self.leaderless.as_mut().filter(|_| concludes) {
-                    leaderless.conclusion = Some(beat.clone());
+                let concludes = is_followed && session.description().shards_needed().is_none();
+                if let Some(tracker) = self.quorums.as_mut().filter(|_| concludes) {
+                    tracker.conclusion = Some(beat.clone());
                 }
                 (is_followed || (beat.is_lasting() && self.is_first(event))).then_some(beat)
             }
             EventKind::OperationServed { operation, client, file } => {
-                let request = Request { client, kind: OperationKind::Call, file };
+                let request = Request { operation, client, kind: OperationKind::Call, file };
                 let is_other = std::mem::replace(&mut self.last_server, self.last_answerer) != self.last_answerer;
                 let is_news = self.is_first(event) || is_other || matches!(self.beat, Beat::Request(_));
                 (self.end(operation)?.is_followed && is_news)
@@ -270,11 +271,11 @@ impl Narrator {
             }
             EventKind::OperationRefused { operation, client, kind, file, refusal } => {
                 let is_reported = self.end(operation)?.is_followed || self.is_first(event);
-                is_reported.then_some(Beat::Refused(Request { client, kind, file }, refusal))
+                is_reported.then_some(Beat::Refused(Request { operation, client, kind, file }, refusal))
             }
             EventKind::OperationUnknown { operation, client, kind, file } => {
                 let is_reported = self.end(operation)?.is_followed || self.is_first(event);
-                is_reported.then_some(Beat::Unanswered(Request { client, kind, file }))
+                is_reported.then_some(Beat::Unanswered(Request { operation, client, kind, file }))
             }
             _ => None,
         }
@@ -364,7 +365,7 @@ impl Narrator {
         }
         self.reported.clear();
         self.elections = self.elections.take().map(|_| Elections::default());
-        self.leaderless.iter_mut().for_each(Leaderless::on_fault);
+        self.quorums.iter_mut().for_each(QuorumTracker::on_fault);
         self.faults += 1;
         self.follows_background |= self.faults <= 3;
         Some(beat)
@@ -372,7 +373,7 @@ impl Narrator {
 
     fn begin_catch_up(&mut self, server: ServerId, at: Time) {
         if !self.has_elections()
-            && self.leaderless.is_none()
+            && self.quorums.is_none()
             && self.catching_up.iter().all(|(other, ..)| *other != server)
         {
             self.catching_up.push((server, at, false));
@@ -382,7 +383,7 @@ impl Narrator {
     /// What the cluster does about it.
     fn reaction(&mut self, event: &Event, session: &Session) -> Option<Beat> {
         let beat = match event.kind {
-            EventKind::BecamePrimary { server, group, .. } => {
+            EventKind::BecamePrimary { server, group, epoch } => {
                 let before = self.primaries.iter().position(|(known, _)| *known == group);
                 let before = before.map(|index| self.primaries.swap_remove(index).1);
                 self.primaries.push((group, server));
@@ -393,7 +394,7 @@ impl Narrator {
                 if before.is_none_or(|before| before == server) || all_serve || session.concerns_nobody(event) {
                     return None;
                 }
-                Beat::Takeover(server, group)
+                Beat::Takeover(server, group, epoch)
             }
             EventKind::InSyncChanged { ref servers, .. } => {
                 let index = self.catching_up.iter().position(|(server, ..)| servers.contains(server))?;

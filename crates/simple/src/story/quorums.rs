@@ -1,24 +1,33 @@
 //! The words for the writes and reads of a quorum system.
 
 use replicarium_engine::check::Verdict;
-use replicarium_engine::replication::Version;
+use replicarium_engine::replication::{Description, Quorums};
 use replicarium_engine::world::{OperationKind, View};
 use replicarium_session::Session;
 
+use super::answers::Versions;
 use super::beat::{Beat, Gathered, Request};
 use super::survival::losses;
 use super::words::{client_subject, list, short_name};
-use super::{Caption, Tone};
+use super::{Caption, Claim, Tone};
 use crate::settings;
 
-/// N, W and R.
-pub(super) type Sizes = (usize, usize, usize);
+/// Claims N, W and R, and returns them; none for a file that has no quorums.
+fn claim_sizes(caption: &mut Caption, protocol: Description) -> Option<(usize, usize, usize)> {
+    let (members, Quorums { read, write, .. }) = protocol.servers().zip(protocol.quorums())?;
+    caption.claim(Claim::Members(members));
+    caption.claim(Claim::QuorumSize { is_write: true, count: write });
+    caption.claim(Claim::QuorumSize { is_write: false, count: read });
+    Some((members, write, read))
+}
 
 /// Writes the caption of a beat that has its own words in a quorum system; returns whether it has.
-pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view: &View, (n, w, r): Sizes) -> bool {
+pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view: &View) -> bool {
     let name = |file| short_name(session.file_name(file));
+    let sizes = |caption: &mut Caption, file| claim_sizes(caption, session.describe(file)?.protocol);
     match *beat {
         Beat::Opening if settings::is_changed(session.scenario()) => {
+            let Some((n, w, r)) = claim_sizes(caption, session.description()) else { return false };
             caption.say(&format!("The same story with N = {n}, W = {w} and R = {r}."));
             caption.say(if w + r > n {
                 "W + R is more than N, so any W of these replicas overlap with any R."
@@ -26,7 +35,8 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
                 "W + R is not more than N, so a read can miss a write."
             });
         }
-        Beat::Request(Request { client, kind, file }) if kind != OperationKind::Call => {
+        Beat::Request(Request { client, kind, file, .. }) if kind != OperationKind::Call => {
+            let Some((n, w, r)) = sizes(caption, file) else { return false };
             let (verb, wait) = match kind {
                 OperationKind::Read => ("reads", format!("{r} of the {n} replicas to answer (R = {r})")),
                 OperationKind::Delete => ("deletes", format!("{w} of the {n} replicas to store a tombstone")),
@@ -36,25 +46,29 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             caption.say(&format!("{client} {verb} {}. The server that it asks waits for {wait}.", name(file)));
         }
         Beat::Stored { server, file, version, ref servers } => {
-            let version = version.map(|version| format!(" {version}")).unwrap_or_default();
             let verb = if servers.len() == 1 { "has" } else { "have" };
-            caption.say(&format!("{} {verb} acknowledged {}{version},", list(servers, 3, "servers"), name(file)));
+            let servers = caption.claim(Claim::WriteQuorum { file, version, servers: servers.clone() });
+            let version = version.map(|version| format!(" {version}")).unwrap_or_default();
+            caption.say(&format!("{servers} {verb} acknowledged {}{version},", name(file)));
             caption.say(&format!("so {server} confirms the write."));
         }
         Beat::Read { request, found, acknowledged, is_corrupt: false, gathered: Some(ref gathered) } => {
-            let client = client_subject(request.client, view);
+            let (client, read) = (client_subject(request.client, view), request.operation);
             let row = view.ledger.rows.iter().find(|row| row.file == request.file);
             if gathered.siblings.len() > 1 {
-                let (count, versions) = (gathered.siblings.len(), list(&gathered.siblings, 3, "versions"));
+                let count = caption.claim(Claim::Siblings { read, count: gathered.siblings.len() });
+                let versions = list(&gathered.siblings, 3, "versions");
                 caption.say(&format!("{client} reads {} and gets", name(request.file)));
                 caption.sentence(Tone::Strong, &format!("{count} siblings:")).then(&format!(" {versions}."));
                 caption.say("They were concurrent, so the client must merge them.");
             } else if row.is_some_and(|row| row.verdict == Verdict::LostAcknowledged) {
-                caption.say(&format!("{client} reads {} and gets {}.", name(request.file), value(found)));
-                losses(caption, view, false);
+                let got = caption.claim(Claim::Found { read, version: found });
+                caption.say(&format!("{client} reads {} and gets {got}.", name(request.file)));
+                losses(caption, session, view, false);
             } else {
-                let is_deleted = row.is_some_and(|row| row.is_deletion);
-                overlap(caption, gathered, (found, acknowledged, is_deleted), (w, r));
+                let Some((_, w, r)) = sizes(caption, request.file) else { return false };
+                quorum_sets(caption, request, gathered, (w, r));
+                overlap(caption, request, gathered, (found, acknowledged), row.is_some_and(|row| row.is_deletion));
             }
         }
         _ => return false,
@@ -62,41 +76,53 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
     true
 }
 
-fn value(found: Option<Version>) -> String {
-    found.map_or_else(|| "nothing".to_owned(), |version| version.to_string())
+fn quorum_sets(caption: &mut Caption, request: Request, gathered: &Gathered, (w, r): (usize, usize)) {
+    let Gathered { sets, written, .. } = gathered;
+    if !sets.written.is_empty() {
+        let servers = sets.written.clone();
+        let servers = caption.claim(Claim::WriteQuorum { file: request.file, version: *written, servers });
+        caption.say(&format!("The write went to {servers} (W = {w})."));
+    }
+    let servers = caption.claim(Claim::ReadQuorum { read: request.operation, servers: sets.read.clone() });
+    caption.say(&format!("The read asks {servers} (R = {r})."));
 }
 
-/// What a read found, what was acknowledged when it began, and whether the last write was a deletion.
-type Result = (Option<Version>, Option<Version>, bool);
-
-fn overlap(
-    caption: &mut Caption,
-    gathered: &Gathered,
-    (found, acknowledged, is_deleted): Result,
-    sizes: (usize, usize),
-) {
-    let (Gathered { sets, written, .. }, (w, r), got) = (gathered, sizes, value(found));
-    if !sets.written.is_empty() {
-        caption.say(&format!("The write went to {} (W = {w}).", list(&sets.written, 3, "servers")));
-    }
-    caption.say(&format!("The read asks {} (R = {r}).", list(&sets.read, 3, "servers")));
-    let shared = list(&sets.overlap(), 3, "servers");
-    let is_latest = found == *written || (is_deleted && found.is_none());
-    match (is_latest, shared.is_empty()) {
-        _ if written.is_none() || found > *written => caption.say(&format!("The client gets {got}.")),
-        (true, false) => caption
-            .sentence(Tone::Good, &format!("They overlap in {shared},"))
-            .then(&format!(" so the client gets {got}.")),
-        (true, true) => caption
-            .sentence(Tone::Strong, "They don't overlap,")
-            .then(&format!(" but the write has spread since, so the client gets {got}.")),
-        (false, true) if found < acknowledged || is_deleted => {
-            let got = if found.is_some() { format!("the stale {got}") } else { got };
-            caption.sentence(Tone::Bad, "They don't overlap,").then(&format!(" so the client gets {got}."))
-        }
-        (false, false) if found < acknowledged => caption
-            .say(&format!("They overlap in {shared},"))
-            .sentence(Tone::Bad, &format!("yet the client gets {got}.")),
-        (false, _) => caption.say(&format!("The read began before the write ended, and the client gets {got}.")),
+fn overlap(caption: &mut Caption, request: Request, gathered: &Gathered, versions: Versions, is_deleted: bool) {
+    let (read, (found, acknowledged)) = (request.operation, versions);
+    let got = caption.claim(Claim::Found { read, version: found });
+    let Some(written) = gathered.written.filter(|written| found <= Some(*written)) else {
+        caption.say(&format!("The client gets {got}."));
+        return;
     };
+    let shared = caption.claim(Claim::Overlap(gathered.sets.overlap()));
+    let is_latest = found == Some(written) || (is_deleted && found.is_none());
+    let missed =
+        acknowledged.filter(|_| found < acknowledged).or((is_deleted && !gathered.is_concurrent).then_some(written));
+    match (is_latest, shared.is_empty(), missed) {
+        (true, false, _) => {
+            caption.sentence(Tone::Good, &format!("They overlap in {shared},"));
+            caption.then(&format!(" so the client gets {got}."));
+        }
+        (true, true, _) => {
+            let spread = if found.is_some() { "but the write has spread since, so" } else { "and" };
+            caption.sentence(Tone::Strong, "They don't overlap,").then(&format!(" {spread} the client gets {got}."));
+        }
+        (false, is_disjoint, Some(version)) => {
+            caption.claim(Claim::Missed { read, version });
+            if is_disjoint {
+                let got = if found.is_some() { format!("the stale {got}") } else { got };
+                caption.sentence(Tone::Bad, "They don't overlap,").then(&format!(" so the client gets {got}."));
+            } else {
+                caption.say(&format!("They overlap in {shared},"));
+                caption.sentence(Tone::Bad, &format!("yet the client gets {got}."));
+            }
+        }
+        (false, _, None) if gathered.is_concurrent => {
+            caption.claim(Claim::Concurrent { read, version: written });
+            caption.say(&format!("The read began before the write was acknowledged, and the client gets {got}."));
+        }
+        (false, _, None) => {
+            caption.say(&format!("The client gets {got}."));
+        }
+    }
 }

@@ -1,36 +1,36 @@
 //! The words for each beat. Statements about the present come from the view, so they hold whatever else has happened.
 
-use replicarium_engine::event::refusal_sentence;
-use replicarium_engine::replication::{Redundancy, Station, counted};
+use replicarium_engine::replication::{Epoch, Roles, Station, counted};
 use replicarium_engine::sim::{FileId, GroupId, NodeId, ServerId};
 use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, OperationKind, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 
 use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, primaries, summary};
-use super::words::{client_subject, first_sentence, list, short_name};
-use super::{Caption, Tone, consensus, quorums, shards};
+use super::words::{client_subject, first_sentence, list, short_name, with_client_names};
+use super::{Caption, Claim, Tone, answers, consensus, quorums, shards};
 use crate::action::is_service;
-use crate::spread::{featured, redundancy};
 
 /// The caption for a beat of a run that is now as `view` shows it.
 pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
-    let (group, caption) = (session.consensus_view(), Caption { topic: beat.topic(), parts: Vec::new() });
-    let mut writer = Writer { session, view, has_elections: group.is_some(), caption };
-    let caption = &mut writer.caption;
-    let is_written = match redundancy(session) {
-        Redundancy::Replicas => group.as_ref().is_some_and(|group| consensus::write(caption, beat, session, group)),
-        Redundancy::Quorums { replicas, read, write } => {
-            quorums::write(caption, beat, session, view, (replicas, write, read))
-        }
-        Redundancy::Shards { data, parity } => shards::write(caption, beat, session, view, (data, parity)),
+    let (group, protocol) = (session.consensus_view(), session.description());
+    let mut caption = Caption { topic: beat.topic(), parts: Vec::new(), claims: Vec::new() };
+    let is_written = if protocol.shards_needed().is_some() {
+        shards::write(&mut caption, beat, session, view)
+    } else if protocol.quorums().is_some() {
+        quorums::write(&mut caption, beat, session, view)
+    } else {
+        group.as_ref().is_some_and(|group| consensus::write(&mut caption, beat, session, group))
     };
+    // Services have a primary whatever protocol keeps the files.
+    let roles = protocol.roles().unwrap_or(Roles::PRIMARY);
+    let mut writer = Writer { session, view, roles, has_elections: group.is_some(), caption };
     if !is_written {
         writer.beat(beat);
     }
     match (beat, group) {
         (Beat::Summary | Beat::Failure(..), Some(group)) => consensus::leadership(&mut writer.caption, &group),
-        (Beat::Discarded(..), Some(_)) => losses(&mut writer.caption, view, false),
+        (Beat::Discarded(..), Some(_)) => writer.losses(),
         _ => {}
     }
     writer.caption
@@ -39,6 +39,7 @@ pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
 struct Writer<'a> {
     session: &'a Session,
     view: &'a View,
+    roles: Roles,
     has_elections: bool,
     caption: Caption,
 }
@@ -66,10 +67,32 @@ impl Writer<'_> {
     }
 
     /// What is left of an erasure-coded file, or else what `of_copies` says.
-    fn survival(&mut self, of_copies: fn(&mut Caption, &View)) {
-        let spread = featured(self.session, self.view);
-        if !spread.is_some_and(|spread| shards::survival(&mut self.caption, &spread, self.view)) {
-            of_copies(&mut self.caption, self.view);
+    fn survival(&mut self, of_copies: fn(&mut Caption, &Session, &View)) {
+        let is_split = self.session.description().shards_needed().is_some();
+        if !(is_split && shards::survival(&mut self.caption, self.session, self.view)) {
+            of_copies(&mut self.caption, self.session, self.view);
+        }
+    }
+
+    fn losses(&mut self) {
+        losses(&mut self.caption, self.session, self.view, false);
+    }
+
+    /// A scenario's story is true only of the scenario as it is written.
+    fn opening(&mut self) {
+        let scenario = self.session.scenario();
+        let is_structural =
+            |key: &str| ["protocol", "policy", "cluster", "files"].iter().any(|part| key.starts_with(part));
+        let is_changed = scenario.overrides.iter().any(|one| is_structural(&one.key));
+        match scenario.tried() {
+            Some(tried) if !is_changed => {
+                self.say(&format!("Variation: {}.", tried.title.trim_end_matches('.')));
+                if !tried.note.is_empty() {
+                    self.say(first_sentence(&tried.note));
+                }
+            }
+            None if !is_changed && !scenario.story.is_empty() => self.say(first_sentence(&scenario.story)),
+            _ => self.survival(summary),
         }
     }
 
@@ -79,8 +102,7 @@ impl Writer<'_> {
 
     fn beat(&mut self, beat: &Beat) {
         match *beat {
-            Beat::Opening if self.session.scenario().story.is_empty() => self.survival(summary),
-            Beat::Opening => self.say(first_sentence(&self.session.scenario().story)),
+            Beat::Opening => self.opening(),
             Beat::Summary => self.survival(summary),
             Beat::Request(request) => self.request(request),
             Beat::Update { update, ref to, after_ack } => self.update(update, to, after_ack),
@@ -91,7 +113,16 @@ impl Writer<'_> {
                 ));
             }
             Beat::Confirmed { update, acks } => self.confirmed(update, acks),
-            Beat::Read { .. } | Beat::Served { .. } | Beat::Refused(..) | Beat::Unanswered(_) => self.answer(beat),
+            Beat::Read { request, found, acknowledged, is_corrupt, .. } => {
+                let (client, file) = (self.client(request.client), self.file(request.file));
+                answers::read(&mut self.caption, (&client, &file), request, (found, acknowledged), is_corrupt);
+            }
+            Beat::Served { by: Some(server), .. } => self.say(&format!("{server} has answered the call.")),
+            Beat::Served { by: None, .. } => self.say("The service has answered the call."),
+            Beat::Refused(request, refusal) => {
+                answers::failure(&mut self.caption, self.session, self.view, request, Some(refusal));
+            }
+            Beat::Unanswered(request) => answers::failure(&mut self.caption, self.session, self.view, request, None),
             Beat::Failure(ref servers, failure) => self.failure(servers, failure),
             Beat::ZoneOutage(ref zones) => {
                 self.say(&format!(
@@ -104,15 +135,8 @@ impl Writer<'_> {
             Beat::Links { count, are_cut } => {
                 self.say(&format!("{count} network links are {}.", if are_cut { "cut" } else { "restored" }));
             }
-            Beat::Suspected(server) if self.server(server).is_some_and(|one| one.status == ServerStatus::Up) => {
-                self.say(&format!(
-                    "{server}'s heartbeats don't arrive, so it is declared failed. In fact it is still running."
-                ));
-            }
-            Beat::Suspected(server) => {
-                self.say(&format!("{server}'s heartbeats have stopped, so the cluster declares it failed."));
-            }
-            Beat::Takeover(server, group) => self.takeover(server, group),
+            Beat::Suspected(server) => self.suspected(server),
+            Beat::Takeover(server, group, epoch) => self.takeover(server, group, epoch),
             // These occur only where `consensus`, `quorums` or `shards` has the words.
             Beat::Campaign(_) | Beat::Resigned(..) | Beat::Stored { .. } => {}
             Beat::NoCandidate => {
@@ -121,14 +145,13 @@ impl Writer<'_> {
             Beat::WaitsForOperator => self.say("No server takes over automatically. An operator has to promote one."),
             Beat::SteppedDown(server) => {
                 self.say(&format!("{server} learns that it has been replaced, and steps down."));
-                losses(&mut self.caption, self.view, false);
+                self.losses();
             }
-            Beat::Fenced { server, from } => {
-                self.say(&format!("{server} rejects a message from {from}, which has been replaced. This is fencing."));
-            }
+            Beat::Fenced { server, from } => self.fenced(server, from),
             Beat::Discarded(server, count) => {
-                self.say(&format!("{server} discards {} that the primary doesn't have.", counted(count, "update")));
-                losses(&mut self.caption, self.view, false);
+                let (updates, leader) = (counted(count, "update"), self.roles.leader);
+                self.say(&format!("{server} discards {updates} that the {leader} doesn't have."));
+                self.losses();
             }
             Beat::Added(server) => self.say(&format!("{server} joins the cluster with an empty disk.")),
             Beat::Restarted { server, is_empty: true } => self.say(&format!("{server} restarts with an empty disk.")),
@@ -156,7 +179,7 @@ impl Writer<'_> {
             (Failure::Wiped, false) => format!("The disks of {names} are wiped."),
         });
         if self.has_elections {
-            losses(&mut self.caption, self.view, true);
+            losses(&mut self.caption, self.session, self.view, true);
         } else {
             self.survival(outlook);
         }
@@ -168,25 +191,16 @@ impl Writer<'_> {
             return self.say(&if coordinators > 1 {
                 format!("One of the {coordinators} coordinators crashes.")
             } else {
-                "The coordinator crashes. Its job is to detect failures and choose the primary.".to_owned()
+                format!("The coordinator crashes. Its job is to detect failures and choose the {}.", self.roles.leader)
             });
         }
-        // The engine calls a client C1, and the stage doesn't.
-        let word = |(index, word): (usize, &str)| {
-            let name = word.trim_end_matches([',', '.']);
-            let Some(client) = self.view.clients.iter().find(|client| client.id.to_string() == name) else {
-                return word.to_owned();
-            };
-            let client = self.client(NodeId::Client(client.id));
-            format!("{}{}", if index == 0 { client } else { client.to_lowercase() }, &word[name.len()..])
-        };
-        self.say(&self.session.sentence(event).split(' ').enumerate().map(word).collect::<Vec<_>>().join(" "));
+        self.say(&with_client_names(&self.session.sentence(event), self.view));
         if matches!(event.kind, EventKind::CopyRotted { .. }) {
-            losses(&mut self.caption, self.view, false);
+            self.losses();
         }
     }
 
-    fn request(&mut self, Request { client, kind, file }: Request) {
+    fn request(&mut self, Request { client, kind, file, .. }: Request) {
         let (client, file) = (self.client(client), self.file(file));
         self.say(&match kind {
             OperationKind::Write => format!("{client} writes {file}."),
@@ -197,15 +211,17 @@ impl Writer<'_> {
     }
 
     fn update(&mut self, Update { server, file: id, version }: Update, to: &[ServerId], after_ack: bool) {
-        let file = self.file(id);
-        let replicas = match to {
-            [only] => format!("its replica, {only}"),
-            _ if to.len() > 3 => list(to, 3, "replicas"),
-            _ => format!("its replicas, {}", list(to, 3, "")),
+        let (file, leader) = (self.file(id), self.roles.leader);
+        let receivers = self.caption.claim(Claim::Sent { server, file: id, version, to: to.to_vec() });
+        let version = self.caption.claim(Claim::Logged { server, file: id, version });
+        let replicas = match to.len() {
+            1 => format!("its replica, {receivers}"),
+            2 | 3 => format!("its replicas, {receivers}"),
+            _ => receivers,
         };
         self.say(&match to {
             _ if self.station(server).is_some() && self.is_replicated(id) => {
-                format!("{server}, the head, stores {file} {version} and passes it down the chain.")
+                format!("{server}, the {leader}, stores {file} {version} and passes it down the chain.")
             }
             [] if self.is_replicated(id) || self.view.servers.len() == 1 => {
                 format!("{server} stores {file} {version}.")
@@ -214,16 +230,18 @@ impl Writer<'_> {
             _ if after_ack => {
                 format!("The ack that {server} was waiting for allows the next update: {file} {version}.")
             }
-            _ => format!("{server}, the primary, sends {file} {version} to {replicas}."),
+            _ => format!("{server}, the {leader}, sends {file} {version} to {replicas}."),
         });
     }
 
-    fn confirmed(&mut self, Update { server, file: id, version }: Update, acks: usize) {
+    fn confirmed(&mut self, Update { server, file: id, version }: Update, count: usize) {
         let file = self.file(id);
-        self.say(&match acks {
-            _ if self.station(server).is_some() && self.is_replicated(id) => {
-                format!("{file} {version} has reached the end of the chain, so {server} confirms the write.")
-            }
+        if self.station(server).is_some() && self.is_replicated(id) {
+            return self
+                .say(&format!("{file} {version} has reached the end of the chain, so {server} confirms the write."));
+        }
+        let acks = self.caption.claim(Claim::Acks { server, file: id, version, count });
+        self.say(&match count {
             0 if self.is_replicated(id) => {
                 format!("{server} confirms {file} {version} without an ack from any replica.")
             }
@@ -233,56 +251,40 @@ impl Writer<'_> {
         });
     }
 
-    fn answer(&mut self, beat: &Beat) {
-        match *beat {
-            Beat::Read { request, found, acknowledged, is_corrupt, .. } => {
-                let (client, file) = (self.client(request.client), self.file(request.file));
-                self.say(&match found {
-                    Some(version) => format!("{client} reads {file} {version}."),
-                    None => format!("{client} finds no {file}."),
-                });
-                if is_corrupt {
-                    self.caption.sentence(Tone::Bad, "The data is corrupt").then(", and nothing warns the client.");
-                } else if let (None, Some(written)) = (found, acknowledged) {
-                    self.say(&format!("Yet {written} had already been acknowledged."));
-                } else if let Some(newer) = acknowledged.filter(|_| found < acknowledged) {
-                    self.caption.sentence(Tone::Bad, "This read is stale:");
-                    self.caption.then(&format!(" {newer} had already been acknowledged."));
-                }
-            }
-            Beat::Served { by: Some(server), .. } => self.say(&format!("{server} has answered the call.")),
-            Beat::Served { by: None, .. } => self.say("The service has answered the call."),
-            Beat::Refused(request, refusal) => {
-                self.caption.sentence(Tone::Bad, &format!("The {} fails.", self.operation(request)));
-                self.say(&refusal_sentence(refusal));
-            }
-            Beat::Unanswered(request) => {
-                let (client, operation) = (self.client(request.client), self.operation(request));
-                self.say(&format!("{client} never got an answer, so it can't know whether its {operation} succeeded."));
-            }
-            _ => {}
+    fn suspected(&mut self, server: ServerId) {
+        let is_up = self.server(server).is_some_and(|one| one.status == ServerStatus::Up);
+        let server = self.caption.claim(Claim::Running { server, is_up });
+        self.say(&if is_up {
+            format!("{server}'s heartbeats don't arrive, so it is declared failed. In fact it is still running.")
+        } else {
+            format!("{server}'s heartbeats have stopped, so the cluster declares it failed.")
+        });
+    }
+
+    /// Without fencing, only the new leader rejects the messages of the old one.
+    fn fenced(&mut self, server: ServerId, from: NodeId) {
+        let is_fenced = self.view.policy.promises().acks.is_fenced;
+        self.caption.claim(Claim::Fencing(is_fenced));
+        self.say(&format!("{server} rejects a message from {from}, which has been replaced."));
+        if is_fenced {
+            self.say("This is fencing.");
+        } else {
+            self.say(&format!("Fencing is off, so a {} would have accepted it.", self.roles.follower));
         }
     }
 
-    fn operation(&self, Request { kind, file, .. }: Request) -> String {
-        match kind {
-            OperationKind::Write => format!("write of {}", self.file(file)),
-            OperationKind::Read => format!("read of {}", self.file(file)),
-            OperationKind::Delete => format!("deletion of {}", self.file(file)),
-            OperationKind::Call => "call".to_owned(),
-        }
-    }
-
-    fn takeover(&mut self, server: ServerId, group: GroupId) {
-        let (before, after) = match self.station(server) {
-            _ if is_service(self.view) => return self.say(&format!("Failover: {server} takes over the service.")),
-            _ if group != MAIN_GROUP => ("primary for some of the files", "primary"),
-            Some(_) => ("head of the chain", "head"),
-            None => ("primary", "primary"),
+    fn takeover(&mut self, server: ServerId, group: GroupId, epoch: Epoch) {
+        let (name, leader) = (self.caption.claim(Claim::TookOver { server, group, epoch }), self.roles.leader);
+        let scope = match self.station(server) {
+            _ if is_service(self.view) => return self.say(&format!("Failover: {name} takes over the service.")),
+            _ if group != MAIN_GROUP => " for some of the files",
+            Some(_) => " of the chain",
+            None => "",
         };
-        self.say(&format!("Failover: {server} takes over as the {before}."));
+        self.say(&format!("Failover: {name} takes over as the {leader}{scope}."));
         if let Some(rival) = primaries(group, self.view).into_iter().find(|other| *other != server) {
-            self.caption.sentence(Tone::Bad, &format!("{rival} still believes that it is the {after}."));
+            let rival = self.caption.claim(Claim::ClaimsToLead { server: rival, group });
+            self.caption.sentence(Tone::Bad, &format!("{rival} still believes that it is the {leader}."));
         }
     }
 }

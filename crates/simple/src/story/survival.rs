@@ -1,11 +1,12 @@
 //! The sentences about what is left of the files and services. They come from the ledger as it is now.
 
-use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
-use replicarium_engine::sim::{GroupId, ServerId};
-use replicarium_engine::world::{Duty, Role, ServerStatus, View};
+use replicarium_engine::check::{self, CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::sim::{FileId, GroupId, ServerId};
+use replicarium_engine::world::{Duty, OperationKind, Role, ServerStatus, View};
+use replicarium_session::Session;
 
 use super::words::{list, short_name};
-use super::{Caption, Tone};
+use super::{Caption, Claim, Tone};
 
 /// The running servers that have the acknowledged version of a file.
 pub(crate) fn live_copies(row: &LedgerRow, view: &View) -> Vec<ServerId> {
@@ -32,96 +33,163 @@ fn subject<'a>(rows: &[&LedgerRow], singular: &'a str, plural: &'a str) -> (Stri
     (list(&names, 2, "files"), if rows.len() == 1 { singular } else { plural })
 }
 
+/// Makes the same claim about each of these files; returns its words.
+fn claim_each(caption: &mut Caption, rows: &[&LedgerRow], claim: &dyn Fn(FileId) -> Claim) -> String {
+    rows.iter().fold(String::new(), |_, row| caption.claim(claim(row.file)))
+}
+
 /// After a failure: what survives, and what doesn't.
-pub(super) fn outlook(caption: &mut Caption, view: &View) {
+pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
     let (live, stranded): (Vec<&LedgerRow>, Vec<&LedgerRow>) =
         intact(view).partition(|row| !live_copies(row, view).is_empty());
     if let Some(first) = live.first() {
         let servers = live_copies(first, view);
         let (files, verb) = subject(&live, "survives", "survive");
-        caption.sentence(Tone::Good, &format!("{files} {verb}"));
-        if live.iter().all(|row| live_copies(row, view) == servers) {
-            caption.then(&format!(" on {}.", list(&servers, 3, "servers")));
+        let place = if live.iter().all(|row| live_copies(row, view) == servers) {
+            claim_each(caption, &live, &|file| Claim::RunningCopies { file, servers: servers.clone() })
         } else {
-            caption.then(" on other servers.");
-        }
+            claim_each(caption, &live, &|file| Claim::RunningCount { file, count: 1, is_exact: false });
+            "other servers".to_owned()
+        };
+        caption.sentence(Tone::Good, &format!("{files} {verb}")).then(&format!(" on {place}."));
     }
-    if !stranded.is_empty() {
-        let (files, verb) = subject(&stranded, "is", "are");
-        caption.say(&format!("{files} {verb} not lost, but no running server has an up-to-date copy."));
-    }
-    losses(caption, view, true);
+    without_running_copies(caption, &stranded);
+    losses(caption, session, view, true);
     services(caption, view);
 }
 
+fn without_running_copies(caption: &mut Caption, rows: &[&LedgerRow]) {
+    if !rows.is_empty() {
+        let (files, verb) = subject(rows, "is", "are");
+        claim_each(caption, rows, &Claim::NotLost);
+        claim_each(caption, rows, &|file| Claim::RunningCount { file, count: 0, is_exact: true });
+        caption.say(&format!("{files} {verb} not lost, but no running server has an up-to-date copy on disk."));
+    }
+}
+
 /// The acknowledged data that is lost, if any is.
-pub(super) fn losses(caption: &mut Caption, view: &View, with_reason: bool) {
+pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with_reason: bool) {
     let lost: Vec<&LedgerRow> =
         view.ledger.rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged).collect();
     let is_gone =
         |row: &LedgerRow| !row.is_deletion && row.copies.iter().all(|(_, health)| *health == CopyHealth::Missing);
+    let (files, verb) = subject(&lost, "is", "are");
+    claim_each(caption, &lost, &|file| Claim::Lost { file, version: None });
     match lost.as_slice() {
         [] => {}
-        [row] if row.is_deletion => {
-            caption.sentence(Tone::Bad, &format!("{} is back", short_name(&row.name)));
-            caption.then(", although its deletion was acknowledged.");
-        }
-        [row] if !is_gone(row) => {
-            let version = row.acknowledged.map(|version| format!(" {version}")).unwrap_or_default();
-            caption.sentence(Tone::Bad, &format!("{}{version} is lost", short_name(&row.name)));
-            caption.then(", although it was acknowledged.");
-        }
+        [row] if !is_gone(row) => lost_write(caption, session, row.file, &files),
         rows if rows.iter().all(|row| is_gone(row)) => {
-            let (files, verb) = subject(rows, "is", "are");
-            let reason = match rows {
-                _ if !with_reason => None,
-                [LedgerRow { copies, .. }] if copies.len() == 1 => Some(format!(" {} had the only copy.", copies[0].0)),
-                _ => Some(" no copy is left.".to_owned()),
-            };
-            caption.sentence(Tone::Bad, &format!("{files} {verb} lost{}", if reason.is_some() { ":" } else { "." }));
-            caption.then(&reason.unwrap_or_default());
+            claim_each(caption, rows, &Claim::NoCopyLeft);
+            caption.sentence(Tone::Bad, &format!("{files} {verb} lost{}", if with_reason { ":" } else { "." }));
+            // The one member of a larger group may have replaced the servers that had the file.
+            let is_unreplicated = |file| session.describe(file).is_some_and(|file| file.protocol.roles().is_none());
+            match rows {
+                _ if !with_reason => {}
+                [LedgerRow { file, copies, .. }] if copies.len() == 1 && is_unreplicated(*file) => {
+                    let server = caption.claim(Claim::HadOnlyCopy { file: *file, server: copies[0].0 });
+                    caption.then(&format!(" {server} had the only copy."));
+                }
+                _ => {
+                    caption.then(" no copy is left.");
+                }
+            }
         }
-        rows => {
-            let (files, _) = subject(rows, "", "");
+        _ => {
             caption.sentence(Tone::Bad, &format!("Acknowledged writes to {files} are lost."));
         }
     }
 }
 
-/// The state of a quiet cluster.
-pub(super) fn summary(caption: &mut Caption, view: &View) {
-    let rows: Vec<&LedgerRow> = intact(view).collect();
-    let (unavailable, available): (Vec<&LedgerRow>, Vec<&LedgerRow>) =
-        rows.iter().partition(|row| row.verdict == Verdict::Unavailable);
-    let copies = |row: &LedgerRow| live_copies(row, view).len();
-    let (redundant, single): (Vec<&LedgerRow>, Vec<&LedgerRow>) = available.iter().partition(|row| copies(row) > 1);
-    if let Some(least) = redundant.iter().map(|row| copies(row)).min() {
-        let (files, verb) = subject(&redundant, "has", "each have");
-        let at_least = if redundant.iter().all(|row| copies(row) == least) { "" } else { "at least " };
-        caption.say(&format!("{files} {verb} "));
-        caption.parts.push((Tone::Good, format!("{at_least}{least} copies.")));
+/// The lost write of a file of which something is left. It need not be the last one that was acknowledged.
+fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str) {
+    let lost = session.describe(file).and_then(|file| file.lost);
+    let is_deletion = lost.is_some_and(|lost| lost.deletes);
+    if is_deletion && session.ledger_reason(file).1.claims().any(|claim| matches!(claim, check::Claim::Has { .. })) {
+        caption.claim(Claim::Undeleted(file));
+        caption.sentence(Tone::Bad, &format!("{name} is back")).then(", although its deletion was acknowledged.");
+        return;
     }
-    if let Some(first) = single.first() {
-        let (files, verb) = subject(&single, "has", "each have");
-        let servers = live_copies(first, view);
-        let is_shared = servers.len() == 1 && single.iter().all(|row| live_copies(row, view) == servers);
-        let place = if is_shared { format!(", on {}", servers[0]) } else { String::new() };
-        let is_alone =
-            |row: &&LedgerRow| row.copies.iter().filter(|(_, health)| *health != CopyHealth::Missing).count() == 1;
-        let kind = if single.iter().all(is_alone) { "copy" } else { "up-to-date copy online" };
-        caption.say(&format!("{files} {verb} only one {kind}{place}."));
-    }
-    if !unavailable.is_empty() {
-        let (files, verb) = subject(&unavailable, "is", "are");
+    let version = caption.claim(Claim::Lost { file, version: lost.map(|lost| lost.version) });
+    let write = match lost {
+        Some(_) if is_deletion => format!("A deletion of {name}"),
+        Some(_) => format!("{name} {version}"),
+        None => format!("A write of {name}"),
+    };
+    caption.sentence(Tone::Bad, &format!("{write} is lost")).then(", although it was acknowledged.");
+}
+
+/// These files are unavailable, if there are any.
+pub(super) fn unavailable(caption: &mut Caption, rows: &[&LedgerRow]) {
+    if !rows.is_empty() {
+        let (files, verb) = subject(rows, "is", "are");
+        claim_each(caption, rows, &Claim::Unavailable);
+        claim_each(caption, rows, &Claim::NotLost);
         caption.sentence(Tone::Bad, &format!("{files} {verb} unavailable")).then(", but not lost.");
     }
-    losses(caption, view, false);
+}
+
+/// The state of a quiet cluster.
+pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
+    let copies = |row: &LedgerRow| live_copies(row, view).len();
+    let (blocked, available): (Vec<&LedgerRow>, Vec<&LedgerRow>) =
+        intact(view).partition(|row| row.verdict == Verdict::Unavailable);
+    let with_copies = |least: usize, most: usize| -> Vec<&LedgerRow> {
+        available.iter().copied().filter(|row| (least..=most).contains(&copies(row))).collect()
+    };
+    let redundant = with_copies(2, usize::MAX);
+    if let Some(count) = redundant.iter().map(|row| copies(row)).min() {
+        let (files, verb) = subject(&redundant, "has", "each have");
+        let is_exact = redundant.iter().all(|row| copies(row) == count);
+        let count = claim_each(caption, &redundant, &|file| Claim::RunningCount { file, count, is_exact });
+        caption.say(&format!("{files} {verb} "));
+        caption.parts.push((Tone::Good, format!("{count} copies.")));
+    }
+    single_copies(caption, &with_copies(1, 1), view);
+    without_running_copies(caption, &with_copies(0, 0));
+    unavailable(caption, &blocked);
+    losses(caption, session, view, false);
     services(caption, view);
     if view.servers.iter().all(|server| server.status != ServerStatus::Up) {
+        caption.claims.extend(view.servers.iter().map(|server| Claim::Running { server: server.id, is_up: false }));
         caption.say("No server is running.");
     } else if caption.parts.is_empty() {
-        let is_pending = view.ledger.rows.iter().any(|row| row.verdict == Verdict::Pending);
-        caption.say(if is_pending { "The first write is under way." } else { "The cluster stores no files." });
+        nothing_acknowledged(caption, view);
+    }
+}
+
+fn single_copies(caption: &mut Caption, rows: &[&LedgerRow], view: &View) {
+    let Some(first) = rows.first() else { return };
+    let ((files, verb), servers) = (subject(rows, "has", "each have"), live_copies(first, view));
+    let place = if rows.iter().all(|row| live_copies(row, view) == servers) {
+        format!(", on {}", claim_each(caption, rows, &|file| Claim::RunningCopies { file, servers: servers.clone() }))
+    } else {
+        claim_each(caption, rows, &|file| Claim::RunningCount { file, count: 1, is_exact: true });
+        String::new()
+    };
+    let is_alone =
+        |row: &&LedgerRow| row.copies.iter().filter(|(_, health)| *health != CopyHealth::Missing).count() == 1;
+    let kind = if rows.iter().all(is_alone) {
+        claim_each(caption, rows, &Claim::OnlyCopy);
+        "copy"
+    } else {
+        "up-to-date copy online"
+    };
+    caption.say(&format!("{files} {verb} only one {kind}{place}."));
+}
+
+fn nothing_acknowledged(caption: &mut Caption, view: &View) {
+    let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::Pending) else {
+        caption.say("The cluster stores no files.");
+        return;
+    };
+    let mut open = view.operations.iter().filter(|one| one.file == row.file && one.ended.is_none());
+    let name = short_name(&row.name);
+    if open.any(|operation| operation.kind != OperationKind::Read) {
+        caption.claim(Claim::UnderWay(row.file));
+        caption.say(&format!("A write of {name} is under way."));
+    } else {
+        caption.claim(Claim::Unacknowledged(row.file));
+        caption.say(&format!("A server has stored {name}, but the write was not acknowledged."));
     }
 }
 

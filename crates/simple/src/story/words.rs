@@ -50,6 +50,19 @@ pub(super) fn client_subject(node: NodeId, view: &View) -> String {
     }
 }
 
+/// A text of the engine, which calls a client C1, with the names that the stage uses.
+pub(super) fn with_client_names(text: &str, view: &View) -> String {
+    let word = |(index, word): (usize, &str)| {
+        let name = word.trim_end_matches([',', '.']);
+        let Some(client) = view.clients.iter().find(|client| client.id.to_string() == name) else {
+            return word.to_owned();
+        };
+        let client = client_subject(NodeId::Client(client.id), view);
+        format!("{}{}", if index == 0 { client } else { client.to_lowercase() }, &word[name.len()..])
+    };
+    text.split(' ').enumerate().map(word).collect::<Vec<_>>().join(" ")
+}
+
 /// The first sentence of a text.
 pub(super) fn first_sentence(text: &str) -> &str {
     text.find(". ").map_or(text, |end| &text[..=end]).trim()

@@ -4,8 +4,8 @@ use replicarium_engine::sim::{NodeId, ServerId};
 use replicarium_stage::geometry::{Rect, px};
 use yew::prelude::*;
 
+use crate::featured::Sets;
 use crate::layout::{BRACKETS_WIDTH, Layout};
-use crate::spread::Sets;
 use crate::story::list;
 
 /// How far the two brackets and their labels are from the cards.

@@ -85,7 +85,7 @@ impl Stage {
             let layout = Layout::new(&input);
             self.layout = Some((input, layout));
         }
-        if !run.scene().topology.is_leaderless() {
+        if run.scene().protocol.quorums().is_none() {
             self.thumbnails.update(run.view());
         }
     }
@@ -126,14 +126,14 @@ impl Stage {
             html! {
                 <div class={classes!("world", is_roomy.then_some("spacious"), scene.logs.as_ref().map(|_| "ring"))} {onclick}>
                     <svg class="links" aria-hidden="true">{ for scene.links.iter().filter_map(|one| link(one, layout)) }</svg>
-                    { scene.sets.as_ref().filter(|_| scene.topology.is_leaderless()).map(|sets| brackets::draw(sets, layout)) }
+                    { scene.protocol.quorums().and(scene.sets.as_ref()).map(|sets| brackets::draw(sets, layout)) }
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
                     <div>{ for clients.map(|(id, name)| html! {
                         <div class="client" data-client={id.0.to_string()}>{ name.clone() }</div>
                     }) }</div>
                     <div>{ for scene.cards.iter().filter_map(card) }</div>
                     { for scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)) }
-                    { scene.rebuilt.as_ref().filter(|_| scene.topology.is_leaderless()).map(rebuilt::draw) }
+                    { scene.protocol.shards_needed().and(scene.rebuilt.as_ref()).map(rebuilt::draw) }
                     if let Some((text, works)) = coordinator(scene, layout).and(scene.coordinator.clone()) {
                         <div class={classes!("coordinator", (!works).then_some("down"))}>{ text }</div>
                     }
@@ -263,7 +263,8 @@ impl Surface for Labelled<'_> {
     fn label<'a>(&self, message: &'a MessageView) -> Cow<'a, str> {
         let name = message.file.map(|file| short_name(self.run.session().file_name(file))).unwrap_or_default();
         let version = message.label.as_str();
-        let is_short = self.run.scene().topology.is_leaderless()
+        let protocol = self.run.scene().protocol;
+        let is_short = matches!(self.run.scene().topology, Topology::Column | Topology::Row)
             || self.way(message.from, message.to).is_some_and(|way| way.length() < text_width(&name) + 45.0);
         let mut operations = self.run.view().operations.iter().rev();
         let client = if message.kind == MessageKind::Request { message.from } else { message.to };
@@ -278,7 +279,7 @@ impl Surface for Labelled<'_> {
         let is_between_servers = matches!((message.from, message.to), (NodeId::Server(_), NodeId::Server(_)));
         let (topology, has_data) = (self.run.scene().topology, !version.is_empty());
         match message.kind {
-            MessageKind::Request if is_between_servers && topology.is_leaderless() => "read".into(),
+            MessageKind::Request if is_between_servers && protocol.quorums().is_some() => "read".into(),
             MessageKind::Update | MessageKind::Answer
                 if is_between_servers && has_data && topology == Topology::Row =>
             {

@@ -7,7 +7,7 @@ use web_sys::{CssStyleSheet, Element, ShadowRoot};
 const STYLES: [&str; 6] = [
     include_str!("player.css"),
     include_str!("stage.css"),
-    include_str!("leaderless.css"),
+    include_str!("quorums.css"),
     include_str!("front.css"),
     history::STYLES,
     logs::STYLES,

@@ -5,11 +5,10 @@ use replicarium_session::analysis::Explanation;
 use yew::prelude::*;
 
 use super::dialog::Dialog;
-use crate::spread::redundancy;
 
 pub(super) fn explain(session: &Session, file: &str) -> Result<Explanation, String> {
-    // A program without the leaderless protocols can then leave the analysis out.
-    if !redundancy(session).is_leaderless() {
+    // A program without the protocols that have quorums can then leave the analysis out.
+    if session.description().quorums().is_none() {
         return Err("Open the lab to see why.".to_owned());
     }
     session.why(file).map_err(|error| format!("There is no explanation: {error}."))

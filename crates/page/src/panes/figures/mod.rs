@@ -12,7 +12,6 @@ use yew::prelude::*;
 
 use self::sheet::{Cell, Label, Row, Section};
 use crate::labels::{self, Shared};
-use crate::leaderless::is_leaderless;
 use crate::stage::service::serves_only;
 
 /// What was measured up to one moment.
@@ -34,7 +33,7 @@ impl Figures {
         let servers = view.servers.iter().map(|server| server.id);
         let replicas = servers.filter(|server| Some(*server) != view.coordinator.primary).collect();
         let replicas = (!serves_only(view)).then_some(replicas);
-        Self { metrics, names, replicas, has_primary: !is_leaderless(view) }
+        Self { metrics, names, replicas, has_primary: view.policy.description().roles().is_some() }
     }
 }
 

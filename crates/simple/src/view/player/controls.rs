@@ -63,7 +63,7 @@ impl Controls<'_> {
                     if has(Button::Picture) && !is_service(view) { { self.picture(is_next(Button::Picture)) } }
                     if has(Button::Variations) { { self.variations(is_next(Button::Variations)) } }
                 </div>
-                if self.props.is_front && !self.run.scene().topology.is_leaderless() { { tallies(&self.run.scene().tallies) } }
+                if self.props.is_front && self.run.scene().protocol.quorums().is_none() { { tallies(&self.run.scene().tallies) } }
                 <div class="transport">
                     if has(Button::Play) {
                         { self.button("play", if is_playing { "Pause" } else { "Play" }, false, move || Message::Play(!is_playing)) }

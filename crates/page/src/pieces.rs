@@ -1,25 +1,13 @@
-//! What the lab says differently about files that have no leader: shards, siblings and hints.
+//! What a server has of a file besides a plain copy: shards, siblings, tombstones and hints.
 
-use replicarium_engine::replication::Redundancy;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{CopyView, View};
 use replicarium_session::Session;
 use replicarium_stage::shard::shard_name;
 
-/// Whether the cluster's files have neither a primary nor epochs.
-pub(crate) fn is_leaderless(view: &View) -> bool {
-    view.policy.files.redundancy(&view.policy).is_leaderless()
-}
-
-/// The same for a run.
-pub(crate) fn has_no_epochs(session: &Session) -> bool {
-    let policy = &session.settings().policy;
-    policy.files.redundancy(policy).is_leaderless()
-}
-
 /// Whether the bytes of a copy are a shard, and not the file. A file on one server is never split.
 pub(crate) fn is_shard(copy: &CopyView, view: &View) -> bool {
-    matches!(view.policy.files.redundancy(&view.policy), Redundancy::Shards { .. })
+    view.policy.description().shards_needed().is_some()
         && view.ledger.rows.iter().any(|row| row.file == copy.file && row.copies.len() > 1)
 }
 
@@ -32,8 +20,8 @@ pub(crate) fn version(copy: &CopyView, view: &View) -> String {
 pub(crate) fn lines(session: &Session, view: &View, server: ServerId) -> Vec<(&'static str, String)> {
     let [mut shards, mut siblings, mut tombstones, mut hints] = [const { Vec::<String>::new() }; 4];
     for row in &view.ledger.rows {
-        let Some(spread) = session.spread(row.file) else { continue };
-        let Some(holder) = spread.holders.iter().find(|one| one.server == server && !one.copies.is_empty()) else {
+        let Some(file) = session.describe(row.file).filter(|file| file.protocol.quorums().is_some()) else { continue };
+        let Some(holder) = file.holders.iter().find(|one| one.server == server && !one.copies.is_empty()) else {
             continue;
         };
         let name = &row.name;
@@ -43,7 +31,7 @@ pub(crate) fn lines(session: &Session, view: &View, server: ServerId) -> Vec<(&'
         }
         if holder.copies.iter().any(|copy| copy.content.is_none()) {
             tombstones.push(name.clone());
-        } else if let (Redundancy::Shards { data, .. }, Some(shard)) = (spread.redundancy, holder.shard) {
+        } else if let Some((data, shard)) = file.protocol.shards_needed().zip(holder.shard) {
             shards.push(format!("{} of {name}", shard_name(shard, data)));
         }
         hints.extend(holder.hints.iter().map(|member| format!("{name} for {member}")));

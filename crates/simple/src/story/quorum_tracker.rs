@@ -1,4 +1,4 @@
-//! Follows a run without a leader: whom each write and read reached, and what the protocol does in the background.
+//! Follows a run whose operations wait for quorums: whom each write and read reached, and what the protocol does in the background.
 
 use replicarium_engine::replication::{Describe as _, Importance, Version};
 use replicarium_engine::sim::{FileId, NodeId, OperationId, ServerId};
@@ -7,23 +7,35 @@ use replicarium_session::Session;
 
 use super::beat::{Beat, Gathered};
 use super::words::excerpt;
-use crate::spread::{Sets, sorted};
+use crate::featured::{Sets, sorted};
+
+/// A write that has reached its quorum.
+#[derive(Clone)]
+struct Write {
+    file: FileId,
+    operation: OperationId,
+    version: Option<Version>,
+    servers: Vec<ServerId>,
+    /// The last operation that began before it was acknowledged; none until then.
+    last_concurrent: Option<OperationId>,
+}
 
 #[derive(Clone, Default)]
-pub(super) struct Leaderless {
+pub(super) struct QuorumTracker {
     /// The server that each client asked last, the most recent at the end.
     pub(super) contacts: Vec<(NodeId, ServerId)>,
     /// The last read, which is told again in the place of a summary until a write or a fault follows it.
     pub(super) conclusion: Option<Beat>,
     /// The last write of each file.
-    written: Vec<(FileId, Option<Version>, Vec<ServerId>)>,
+    written: Vec<Write>,
+    last_started: Option<OperationId>,
     /// The reads whose answers are under way.
     reads: Vec<(OperationId, Gathered)>,
     /// The labels of the facts that were reported since the last fault.
     reported: Vec<String>,
 }
 
-impl Leaderless {
+impl QuorumTracker {
     /// `follows` says whether the caption follows an operation.
     pub(super) fn read(
         &mut self,
@@ -38,18 +50,24 @@ impl Leaderless {
                 self.contacts.retain(|(known, _)| *known != client);
                 self.contacts.push((client, server));
             }
+            EventKind::OperationStarted { operation, .. } => self.last_started = Some(operation),
+            EventKind::OperationDone { operation, .. } => {
+                self.written.iter_mut().find(|write| write.operation == operation)?.last_concurrent = self.last_started;
+            }
             EventKind::QuorumReached { is_write: true, server, file, operation, version, ref servers } => {
                 self.conclusion = None;
-                self.written.retain(|(known, ..)| *known != file);
-                self.written.push((file, version, sorted(servers)));
+                self.written.retain(|write| write.file != file);
+                self.written.push(Write { file, operation, version, servers: sorted(servers), last_concurrent: None });
                 return follows(operation).then(|| Beat::Stored { server, file, version, servers: sorted(servers) });
             }
             EventKind::QuorumReached { file, operation, ref servers, .. } => {
-                let last = self.written.iter().find(|(known, ..)| *known == file);
-                let (written, by) = last.map(|(_, version, by)| (*version, by.clone())).unwrap_or_default();
+                let last = self.written.iter().find(|write| write.file == file);
+                let (written, by) = last.map(|write| (write.version, write.servers.clone())).unwrap_or_default();
+                let is_concurrent =
+                    last.is_some_and(|write| write.last_concurrent.is_none_or(|last| operation <= last));
                 let sets = Sets { written: by, read: sorted(servers) };
                 self.reads.retain(|(known, _)| *known != operation);
-                self.reads.push((operation, Gathered { written, sets, siblings: Vec::new() }));
+                self.reads.push((operation, Gathered { written, is_concurrent, sets, siblings: Vec::new() }));
             }
             EventKind::SiblingsFound { operation, ref versions, .. } => {
                 let copies = session.siblings(operation);

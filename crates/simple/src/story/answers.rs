@@ -1,0 +1,64 @@
+//! The words for the end of an operation: what a read found, or why the operation failed.
+
+use replicarium_engine::client::Refusal;
+use replicarium_engine::event::refusal_sentence;
+use replicarium_engine::replication::Version;
+use replicarium_engine::world::{OperationKind, View};
+use replicarium_session::Session;
+
+use super::beat::Request;
+use super::words::{client_subject, short_name, with_client_names};
+use super::{Caption, Claim, Tone};
+
+/// What a read found, and the newest version that had been acknowledged when it began.
+pub(super) type Versions = (Option<Version>, Option<Version>);
+
+pub(super) fn read(caption: &mut Caption, subject: (&str, &str), request: Request, versions: Versions, corrupt: bool) {
+    let ((client, file), read, (found, acknowledged)) = (subject, request.operation, versions);
+    let version = caption.claim(Claim::Found { read, version: found });
+    caption.say(&match found {
+        Some(_) => format!("{client} reads {file} {version}."),
+        None => format!("{client} finds no {file}."),
+    });
+    if corrupt {
+        caption.sentence(Tone::Bad, "The data is corrupt").then(", and nothing warns the client.");
+    } else if let Some(version) = acknowledged.filter(|_| found < acknowledged) {
+        let missed = caption.claim(Claim::Missed { read, version });
+        match found {
+            Some(_) => caption.sentence(Tone::Bad, "This read is stale:"),
+            None => caption.say("Yet"),
+        };
+        caption.then(&format!(" {missed} had already been acknowledged."));
+    }
+}
+
+/// An operation that was refused, or whose outcome the client can't know.
+pub(super) fn failure(
+    caption: &mut Caption,
+    session: &Session,
+    view: &View,
+    request: Request,
+    refusal: Option<Refusal>,
+) {
+    let file = short_name(session.file_name(request.file));
+    let operation = match request.kind {
+        OperationKind::Write => format!("write of {file}"),
+        OperationKind::Read => format!("read of {file}"),
+        OperationKind::Delete => format!("deletion of {file}"),
+        OperationKind::Call => "call".to_owned(),
+    };
+    let why = session.failure(request.operation);
+    let end = if why.is_some() { ":" } else { "." };
+    if refusal.is_some() {
+        caption.sentence(Tone::Bad, &format!("The {operation} fails{end}"));
+    } else {
+        let client = client_subject(request.client, view);
+        caption.say(&format!("{client} can't know whether its {operation} succeeded{end}"));
+    }
+    if let Some(why) = why {
+        caption.claims.extend(why.claims().map(|claim| Claim::Failure(request.operation, claim.clone())));
+        caption.then(&with_client_names(&format!(" {}.", why.in_the_past()), view));
+    } else if let Some(refusal) = refusal {
+        caption.say(&refusal_sentence(refusal));
+    }
+}
