@@ -1,5 +1,7 @@
 //! The story as a visitor meets it, played on a wall clock of sixty frames a second.
 
+mod captions;
+mod claims;
 mod quorums;
 
 use std::sync::Arc;

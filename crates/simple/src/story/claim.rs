@@ -23,6 +23,8 @@ pub enum Claim {
     OnlyCopy(FileId),
     /// No disk has anything of the file.
     NoCopyLeft(FileId),
+    /// No disk has an intact copy of what was acknowledged last.
+    NoIntactCopy(FileId),
     /// This server had the file, and no other server ever did.
     HadOnlyCopy { file: FileId, server: ServerId },
     /// So many disks have only corrupt shards of the file.

@@ -144,7 +144,7 @@ impl Writer<'_> {
             }
             Beat::WaitsForOperator => self.say("No server takes over automatically. An operator has to promote one."),
             Beat::SteppedDown(server) => {
-                self.say(&format!("{server} learns that it has been replaced, and steps down."));
+                self.say(&format!("{server} learns of the failover, and steps down."));
                 self.losses();
             }
             Beat::Fenced { server, from } => self.fenced(server, from),

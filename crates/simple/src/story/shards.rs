@@ -121,7 +121,9 @@ fn intact(
         let left = if count < all { format!(", and {online} {} usable", verb(count)) } else { String::new() };
         caption.sentence(Tone::Good, &format!("{name} is intact:"));
         caption.then(&format!(" any {enough} of its {total} shards are enough{left}."));
-        if count < all {
+        // The ledger's margin doesn't allow for the shards of an unfinished write, which can hold up a read.
+        let mut shards = description.holders.iter().flat_map(|holder| &holder.copies);
+        if count < all && shards.all(|shard| Some(shard.version) <= row.acknowledged) {
             margin(caption, session, file);
         }
     }

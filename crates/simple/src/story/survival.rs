@@ -69,8 +69,14 @@ fn without_running_copies(caption: &mut Caption, rows: &[&LedgerRow]) {
 
 /// The acknowledged data that is lost, if any is.
 pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with_reason: bool) {
-    let lost: Vec<&LedgerRow> =
-        view.ledger.rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged).collect();
+    let (rotten, lost): (Vec<&LedgerRow>, Vec<&LedgerRow>) = (view.ledger.rows.iter())
+        .filter(|row| row.verdict == Verdict::LostAcknowledged)
+        .partition(|row| is_corrupted(session, row));
+    // Such a file need not be lost for good, because a log may still have its update intact.
+    if !rotten.is_empty() {
+        claim_each(caption, &rotten, &Claim::NoIntactCopy);
+        caption.sentence(Tone::Bad, &format!("No up-to-date copy of {} is intact.", subject(&rotten, "", "").0));
+    }
     let is_gone =
         |row: &LedgerRow| !row.is_deletion && row.copies.iter().all(|(_, health)| *health == CopyHealth::Missing);
     let (files, verb) = subject(&lost, "is", "are");
@@ -98,6 +104,13 @@ pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with
             caption.sentence(Tone::Bad, &format!("Acknowledged writes to {files} are lost."));
         }
     }
+}
+
+/// Whether corruption is why the ledger calls a file lost.
+fn is_corrupted(session: &Session, row: &LedgerRow) -> bool {
+    let is_corrupt = |claim: &check::Claim| matches!(claim, check::Claim::Copies { health: CopyHealth::Corrupt, .. });
+    row.copies.iter().any(|(_, health)| *health == CopyHealth::Corrupt)
+        && session.ledger_reason(row.file).1.claims().any(is_corrupt)
 }
 
 /// The lost write of a file of which something is left. It need not be the last one that was acknowledged.

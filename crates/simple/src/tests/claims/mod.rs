@@ -1,0 +1,203 @@
+//! Every claim of every caption in random runs of all protocols, checked against disks, events and experiments.
+//!
+//! `REPLICARIUM_SEEDS` sets the number of runs, and `REPLICARIUM_SEED` chooses a single one.
+
+mod evidence;
+mod files;
+mod judge;
+mod runs;
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use replicarium_engine::check;
+use replicarium_engine::replication::{Epoch, Held, Version};
+use replicarium_engine::sim::{NodeId, ServerId, Span};
+use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, MessageKind};
+use replicarium_session::Session;
+
+use self::evidence::Log;
+use self::judge::Judge;
+use self::runs::Random;
+use crate::story::{Beat, Claim, Narrator, caption};
+
+const SEEDS: u64 = 240;
+const COMMANDS: usize = 24;
+const STEP: Span = Span::from_millis(4);
+
+/// Plays a random run, and shows `inspect` each caption as it appears, and the summary before each command.
+///
+/// Returns the transcript up to the first caption that `inspect` finds wrong.
+fn play(seed: u64, inspect: &mut dyn FnMut(&Judge<'_>) -> Result<(), String>) -> Result<(), String> {
+    let mut random = Random::new(seed);
+    let (scenario, design) = random.cluster(seed);
+    let mut session = Session::new(&scenario, seed);
+    session.stop_saving_worlds();
+    let mut narrator = Narrator::new(&session);
+    let is_heartbeat = |event: &Event| {
+        matches!(event.kind, EventKind::MessageSent { cargo, .. } | EventKind::MessageReceived { cargo, .. }
+            if cargo.kind == MessageKind::Heartbeat)
+    };
+    let mut events: Vec<Event> = session.events().iter().filter(|event| !is_heartbeat(event)).collect();
+    let (opening, mut read) = (events.len(), session.events().len());
+    let (mut transcript, mut shown) = (scenario.source.to_string(), 0);
+    let mut look = |session: &Session, beat: &Beat, transcript: &mut String| {
+        events.extend(session.events().skip(read).iter().filter(|event| !is_heartbeat(event)));
+        read = session.events().len();
+        let caption = caption(beat, session, &session.view());
+        let _ = writeln!(transcript, "{}   {}", session.now(), caption.text());
+        if caption.claims().is_empty() {
+            return Ok(());
+        }
+        let judge =
+            Judge { world: session.copy_of_world(), log: Log(&events), opening, design, claims: caption.claims() };
+        inspect(&judge).map_err(|claim| {
+            let describe = |row: check::LedgerRow| {
+                let copies = |held: Held<'_>| {
+                    held.all().iter().map(|copy| (copy.version.0, copy.write.operation.0)).collect::<Vec<_>>()
+                };
+                let disks = evidence::disks(&judge.world, row.file)
+                    .into_iter()
+                    .map(|(id, held)| format!("{id} {:?}", copies(held)));
+                format!("{} On disk: {}", row.reason, disks.collect::<Vec<_>>().join(", "))
+            };
+            let reasons: Vec<String> = session.ledger().rows.into_iter().map(describe).collect();
+            format!("{transcript}{reasons:?}\nseed {seed}: {claim} is false")
+        })
+    };
+    let mut prelude = random.prelude().into_iter();
+    for _ in 0..COMMANDS {
+        let planned = prelude.next().map(|command| (command, 200));
+        let (command, steps) =
+            planned.unwrap_or_else(|| (random.command(&session.view()), random.pick(&[1, 4, 15, 15, 40, 120])));
+        let note = format!("{} {command:?}", session.now());
+        let _ = writeln!(transcript, "{note}{}", if session.apply(command).is_ok() { "" } else { " (refused)" });
+        for step in 0..=steps {
+            if step > 0 {
+                session.advance(session.now() + STEP);
+            }
+            narrator.read(&session);
+            if std::mem::replace(&mut shown, narrator.number()) != narrator.number() {
+                look(&session, narrator.beat(), &mut transcript)?;
+            }
+        }
+        look(&session, &Beat::Summary, &mut transcript)?;
+    }
+    Ok(())
+}
+
+fn seeds() -> std::ops::Range<u64> {
+    let number = |name| std::env::var(name).ok().map(|text| text.parse::<u64>().expect("a number"));
+    number("REPLICARIUM_SEED").map_or(0..number("REPLICARIUM_SEEDS").unwrap_or(SEEDS), |seed| seed..seed + 1)
+}
+
+#[test]
+fn every_claim_of_every_caption_is_true() {
+    let mut checked = 0;
+    let mut inspect = |judge: &Judge<'_>| {
+        checked += judge.claims.len();
+        judge.claims.iter().find(|claim| !judge.holds(claim)).map_or(Ok(()), |claim| Err(format!("{claim:?}")))
+    };
+    let failures: Vec<String> = seeds().filter_map(|seed| play(seed, &mut inspect).err()).collect();
+    let last_lines: Vec<&str> = failures.iter().filter_map(|failure| failure.lines().last()).collect();
+    assert!(failures.is_empty(), "{}\n\n{}", failures[0], last_lines.join("\n"));
+    println!("{checked} claims hold");
+}
+
+/// The name of a claim's variant, with that of the engine's claim inside it.
+fn kind(claim: &Claim) -> String {
+    let name = |text: String| text.chars().take_while(char::is_ascii_alphabetic).collect::<String>();
+    match claim {
+        Claim::Ledger(_, inner) | Claim::Failure(_, inner) => name(format!("{inner:?}")),
+        _ => name(format!("{claim:?}")),
+    }
+}
+
+/// Claims that are false, or likely to be, where this one is true.
+fn contradictions(claim: &Claim, judge: &Judge<'_>) -> Vec<Claim> {
+    let next = |server: ServerId| ServerId(server.0 % judge.design.servers + 1);
+    let mut changed = claim.clone();
+    match &mut changed {
+        Claim::RunningCopies { file, servers } => {
+            let (file, only) = (*file, servers.pop().expect("a server"));
+            let (server, version) = (next(only), None);
+            let mut all = vec![changed, Claim::OnlyCopy(file), Claim::NoCopyLeft(file), Claim::Unavailable(file)];
+            all.extend([Claim::Lost { file, version }, Claim::HadOnlyCopy { file, server }, Claim::Undeleted(file)]);
+            all.extend([Claim::UnderWay(file), Claim::Unacknowledged(file)]);
+            all.push(Claim::NoIntactCopy(file));
+            return all;
+        }
+        Claim::NoCopyLeft(file) => return vec![Claim::NotLost(*file)],
+        Claim::Missed { read, version } => return vec![Claim::Concurrent { read: *read, version: *version }],
+        Claim::Concurrent { read, version } => return vec![Claim::Missed { read: *read, version: *version }],
+        Claim::TimedOut { server, .. } => return vec![Claim::Transferred { from: next(*server), to: *server }],
+        Claim::Transferred { to: server, .. } => {
+            let group = MAIN_GROUP;
+            let state = check::Oracle::consensus_state(&judge.world, *server, group);
+            return state.map(|state| Claim::TimedOut { server: *server, term: state.term }).into_iter().collect();
+        }
+        Claim::Ledger(file, check::Claim::SurvivesOneFailure) => {
+            return [check::Claim::CouldLose, check::Claim::CouldBlock].map(|claim| Claim::Ledger(*file, claim)).into();
+        }
+        Claim::Ledger(_, inner @ check::Claim::CouldLose) => *inner = check::Claim::SurvivesOneFailure,
+        Claim::Failure(operation, inner) => {
+            let others = other_failures(inner, next(ServerId(1)), judge.log.start_of(*operation).expect("a start").1);
+            return others.into_iter().map(|other| Claim::Failure(*operation, other)).collect();
+        }
+        Claim::RunningCount { count, .. }
+        | Claim::CorruptShards { count, .. }
+        | Claim::Members(count)
+        | Claim::QuorumSize { count, .. }
+        | Claim::Acks { count, .. }
+        | Claim::Siblings { count, .. }
+        | Claim::Votes { count, .. }
+        | Claim::NoMajority { needed: count, .. }
+        | Claim::Ledger(_, check::Claim::Shards { left: count, .. } | check::Claim::ShardsNeeded(count)) => *count += 1,
+        Claim::Fencing(flag) | Claim::Running { is_up: flag, .. } => *flag = !*flag,
+        Claim::Logged { version, .. } | Claim::OnMajority { version, .. } => version.0 += 1,
+        Claim::Found { version, .. } => *version = Some(Version(version.map_or(1, |version| version.0 + 1))),
+        Claim::Sent { to: servers, .. }
+        | Claim::WriteQuorum { servers, .. }
+        | Claim::ReadQuorum { servers, .. }
+        | Claim::Overlap(servers)
+        | Claim::VotedFor { voters: servers, .. } => servers.extend((1..=judge.design.servers).map(ServerId)),
+        Claim::TookOver { server, .. } | Claim::ClaimsToLead { server, .. } => *server = next(*server),
+        Claim::Leads { term, .. } => *term = Epoch(term.0 + 1),
+        _ => return Vec::new(),
+    }
+    vec![changed]
+}
+
+/// Other reasons why an operation might have failed.
+fn other_failures(claim: &check::Claim, server: ServerId, client: NodeId) -> Vec<check::Claim> {
+    use check::Claim as Reason;
+    let mut all = vec![Reason::NoLeader, Reason::Undetected, Reason::CoordinatorDown, Reason::WaitsForOperator];
+    all.extend([Reason::Received(server), Reason::Answered(server), Reason::NotDelivered { client, server }]);
+    all.extend([Reason::NothingSent(client), Reason::CutFromCoordinator(client), Reason::Cut(client, server.into())]);
+    all.extend([Reason::Stopped { server, is_paused: false }, Reason::Voters { needed: 2, running: 1 }]);
+    all.extend([Reason::VotersLost, Reason::Obstacle(check::Obstacle::NoQuorum(server))]);
+    if let Reason::Waited { wait, .. } = claim {
+        all.push(Reason::Waited { server, wait: wait.clone() });
+    }
+    all
+}
+
+#[test]
+fn each_kind_of_claim_is_made_and_is_rejected_when_it_is_false() {
+    let (mut made, mut rejected) = (BTreeSet::new(), BTreeSet::new());
+    let mut inspect = |judge: &Judge<'_>| {
+        for claim in judge.claims {
+            made.insert(kind(claim));
+            for wrong in contradictions(claim, judge) {
+                if !rejected.contains(&kind(&wrong)) && !judge.holds(&wrong) {
+                    rejected.insert(kind(&wrong));
+                }
+            }
+        }
+        Ok(())
+    };
+    for seed in 0..SEEDS {
+        assert_eq!(play(seed, &mut inspect), Ok(()));
+    }
+    assert_eq!(made, rejected);
+}
