@@ -351,6 +351,17 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_failed_operation_is_shown_with_the_reason_that_its_protocol_gives() {
+        let scenario = replicarium_scenario::Scenario::by_slug("erasure-one-too-many").expect("a built-in scenario");
+        let mut session = replicarium_session::Session::new(scenario, scenario.seed);
+        session.advance(session.start() + scenario.until);
+        let view = session.view();
+        let read = view.operations.iter().find(|one| outcome_slug(&one.outcome) == "refused").expect("a refused read");
+        let text = outcome(read, session.failure(read.id));
+        assert!(text.starts_with("refused: S1 needed 4 intact shards and got only 3"), "{text}");
+    }
+
+    #[test]
     fn sizes_are_told_in_words() {
         assert_eq!(size(0), "0 bytes");
         assert_eq!(size(1), "1 byte");

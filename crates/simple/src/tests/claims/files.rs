@@ -183,7 +183,7 @@ impl Judge<'_> {
         })
     }
 
-    /// Whether the same client's next change replaced a write, with no other client's between them and no fault before.
+    /// Whether the same client's next change replaced a write, with no other change between them and no fault before.
     fn is_replaced(&self, file: FileId, write: &Acknowledged) -> bool {
         let is_upheaval = |kind: &EventKind| {
             matches!(
@@ -200,7 +200,9 @@ impl Judge<'_> {
         let done = self.log.acknowledged(file);
         done.iter().any(|later| {
             let is_rival = |other: &Acknowledged| {
-                other.client != write.client && other.ended > write.began && other.began < later.ended
+                ![write.operation, later.operation].contains(&other.operation)
+                    && other.ended > write.began
+                    && other.began < later.ended
             };
             later.client == write.client
                 && later.began > write.ended
