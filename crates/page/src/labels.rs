@@ -354,7 +354,7 @@ mod tests {
     fn a_failed_operation_is_shown_with_the_reason_that_its_protocol_gives() {
         let scenario = replicarium_scenario::Scenario::by_slug("erasure-one-too-many").expect("a built-in scenario");
         let mut session = replicarium_session::Session::new(scenario, scenario.seed);
-        session.advance(session.start() + scenario.until);
+        session.advance(session.start() + scenario.until + Span::from_millis(1_000));
         let view = session.view();
         let read = view.operations.iter().find(|one| outcome_slug(&one.outcome) == "refused").expect("a refused read");
         let text = outcome(read, session.failure(read.id));

@@ -200,6 +200,9 @@ fn nothing_acknowledged(caption: &mut Caption, view: &View) {
     if open.any(|operation| operation.kind != OperationKind::Read) {
         caption.claim(Claim::UnderWay(row.file));
         caption.say(&format!("A write of {name} is under way."));
+    } else if row.is_deletion {
+        // This may be a late attempt of a write that was acknowledged before.
+        caption.say(&format!("{name} was written again after its deletion."));
     } else {
         caption.claim(Claim::Unacknowledged(row.file));
         caption.say(&format!("A server has stored {name}, but the write was not acknowledged."));
