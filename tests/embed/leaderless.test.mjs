@@ -69,6 +69,7 @@ test("a dropped photo comes back byte for byte after two kills, and is lost afte
   assert.equal(await page.locator(".rebuilt img, [data-testid=download]").count(), 0);
   await page.getByTestId("why").press("Enter");
   await says(page.locator("dialog"), /S6/);
+  await says(page.getByTestId("why-causes"), /3 faults/);
   await page.keyboard.press("Escape");
   await checkAndClose(page);
 });

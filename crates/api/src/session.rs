@@ -121,6 +121,12 @@ impl Session {
         self.read(|session| Ok(session.engine_notice()))
     }
 
+    /// A one-line warning that a file of the scenario was not acknowledged before the run began. Otherwise `undefined`.
+    #[wasm_bindgen(getter, js_name = openingNotice)]
+    pub fn opening_notice(&self) -> Result<Option<String>, Error> {
+        self.read(|session| Ok(session.opening_notice()))
+    }
+
     /// Gives a command now, as in `{ kill: "S1" }`. Given in the past, it replaces all that was to come.
     ///
     /// @returns The number of the operation that a client began by it, as in `view().operations`, if it asks a client for one.

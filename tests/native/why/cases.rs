@@ -9,7 +9,7 @@ use replicarium::session::{
 };
 use replicarium::sim::Span;
 
-use super::texts::{FILE, at, lines, run_text};
+use super::texts::{FILE, at, lines, run_text, write_a};
 use super::{causes, explained, remedy};
 
 fn opened(name: &str) -> Session {
@@ -38,7 +38,7 @@ fn compared(name: &str) -> Comparison {
     let [a, b] = [0, 1].map(|_| Contender::new("run", opened(name)));
     let until = a.session().scenario().until;
     let mut comparison = Comparison::new(a, b, until);
-    comparison.finish();
+    while comparison.step().is_some() {}
     comparison
 }
 
@@ -235,6 +235,27 @@ fn a_pending_failover_an_expired_lease_and_a_missing_head_are_explained() {
         let found = why(&run_text(&["until = \"2 s\"\n", &setup, FILE, &plan].concat()));
         assert!(found.trouble == Trouble::Unavailable && found.summary.ends_with(end), "{found:#?}");
     }
+}
+
+#[test]
+fn a_write_is_not_lost_while_its_update_is_in_flight() {
+    let plan = [write_a("100 ms"), at("125 ms", "kill = \"S1\"")].concat();
+    let verdict =
+        |until: &str| run_text(&[until, "[policy]\nacks = \"none\"\n", FILE, &plan].concat()).ledger().rows.remove(0);
+    let (during, after) = (verdict("until = \"125 ms\"\n"), verdict("until = \"1 s\"\n"));
+    assert!(
+        during.reason.starts_with("The disks no longer have all of v2, but data in memory or in flight"),
+        "{during:?}"
+    );
+    assert_eq!((during.verdict, after.verdict), (Verdict::Unavailable, Verdict::Safe));
+}
+
+#[test]
+fn another_server_refuses_a_write_of_a_file_with_one_copy() {
+    let write = at("100 ms", "write = { file = \"a\", text = \"two\", via = \"S2\" }");
+    let session = run_text(&["until = \"2 s\"\n", FILE, "copies = \"one server S1\"\n", &write].concat());
+    assert_eq!(session.ledger().rows[0].reason, "Its only copy is on S1.");
+    assert!(why(&session).summary.ends_with("the client asked only S2, which was not the file's server."));
 }
 
 #[test]

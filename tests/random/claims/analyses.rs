@@ -63,7 +63,7 @@ pub fn time_without_leader(session: &Session) -> Option<Span> {
         Contender::new("run", run)
     };
     let mut comparison = Comparison::new(at_start(), at_start(), session.now().since(session.start()));
-    comparison.finish();
+    while comparison.step().is_some() {}
     comparison.outcome_at_end().iter().find_map(|row| match row.a {
         Measure::Span(span) if row.key == "withoutPrimary" => Some(span),
         _ => None,

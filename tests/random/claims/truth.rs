@@ -76,6 +76,12 @@ impl<'a> Moment<'a> {
             }
             Claim::InSyncNeeded(needed) => Some(*needed) == self.setting("min_in_sync"),
             Claim::ShardsNeeded(needed) => Some(*needed) == self.setting("data_shards"),
+            Claim::InTransit(servers) => {
+                !self.is_on_disks()
+                    && all(servers, &|server| {
+                        matches!(self.status(server), Some(ServerStatus::Up | ServerStatus::Paused))
+                    })
+            }
             Claim::Gone => !self.is_on_disks(),
             Claim::SurvivesOneLoss => {
                 self.world.servers().all(|server| self.after(Command::Kill { server }).may_be_whole())
@@ -95,7 +101,16 @@ impl<'a> Moment<'a> {
         };
         Some(match claim {
             Claim::ReadNeeds(needed) => Some(*needed) == self.setting("read_quorum").or(self.setting("data_shards")),
-            Claim::ReadReaches(count) => self.most_reached(&in_reach) == *count,
+            Claim::ReadReaches(count) => {
+                // A shard of a later write counts only if that write can be read.
+                let [least, most] = [true, false].map(|is_exact| self.most_reached(&in_reach, is_exact));
+                (least..=most).contains(count)
+                    || (*count <= most
+                        && self
+                            .world
+                            .servers()
+                            .any(|server| self.may_have(self.on_disk(server)) && !self.has_exactly(server)))
+            }
             Claim::Readers(servers) => {
                 !servers.is_empty() && servers.iter().all(|server| in_reach(*server)) && experiments::can_read(self)
             }
@@ -205,8 +220,8 @@ impl<'a> Moment<'a> {
             }
             Claim::Received(server) => requests(true, Some(*server)) > 0,
             Claim::Answered(server) => during().any(|event| matches!(event.kind, EventKind::MessageSent { from, to, .. } if from == (*server).into() && Some(to) == client)),
-            // Without an operation, it is about any read.
-            Claim::Waited { wait: Wait::Rule(_), server } if self.operation.is_none() => self.world.is_up(*server) && experiments::is_not_served_at_once(self, *server),
+            // Without a failed operation, it is about any read.
+            Claim::Waited { wait: Wait::Rule(_), server } if self.operation.is_none_or(|operation| self.world.failure(operation).is_none()) => self.world.is_up(*server) && experiments::is_not_served_at_once(self, *server),
             Claim::Waited { wait: Wait::Rule(_), server } => requests(true, Some(*server)) > 0,
             Claim::Waited { server, wait: Wait::Replies { noun, has, needed, missing } } => {
                 let logged = during().find_map(|event| match event.kind {
@@ -314,10 +329,11 @@ impl<'a> Moment<'a> {
     }
 
     /// The most running servers that a member within a client's reach can ask; for shards, only those that have one.
-    fn most_reached(&self, in_reach: &dyn Fn(ServerId) -> bool) -> usize {
+    fn most_reached(&self, in_reach: &dyn Fn(ServerId) -> bool, is_exact: bool) -> usize {
         let members = self.world.fixed_members(self.group());
         let is_sloppy = self.is_on("sloppy");
         let counts = |other: &ServerId| match self.setting("data_shards") {
+            Some(_) if is_exact => self.has_exactly(*other),
             Some(_) => self.may_have(self.on_disk(*other)),
             None => is_sloppy || members.contains(other),
         };

@@ -1,5 +1,6 @@
 //! Claims: what a sentence says about one file, as data that a test can check against the world.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use super::{CopyHealth, Obstacle};
@@ -51,6 +52,8 @@ pub enum Claim {
     Outranked { version: Version, winner: Version },
     /// The disks no longer have the data, not even together.
     Gone,
+    /// What the disks lack of the data is in the memory of these servers, or in flight to them.
+    InTransit(Vec<ServerId>),
     /// The data outlives the loss of any one disk.
     SurvivesOneLoss,
     /// A client can still read the data after any one server has stopped.
@@ -119,6 +122,7 @@ impl fmt::Display for Claim {
             Self::Holders(servers)
             | Self::OnlyHolders(servers)
             | Self::InMemory(servers)
+            | Self::InTransit(servers)
             | Self::Copies { servers, .. }
             | Self::Readers(servers)
             | Self::WasOnDisks { servers, .. }
@@ -181,7 +185,11 @@ impl fmt::Display for Claim {
                 let (gets, needs) = (tense("gets", "got"), tense("needs", "needed"));
                 let got = if *has == 0 { "none".to_owned() } else { format!("only {has}") };
                 write!(formatter, "{server} {needs} {} and {gets} {got}", count_of(*needed, noun))?;
-                if missing.is_empty() { Ok(()) } else { write!(formatter, ", waiting for {}", listed(missing)) }
+                if missing.is_empty() {
+                    Ok(())
+                } else {
+                    write!(formatter, ", waiting for {}", listed(&Vec::from_iter(BTreeSet::from_iter(missing))))
+                }
             }
             Self::Gone
             | Self::SurvivesOneLoss

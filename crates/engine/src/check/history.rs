@@ -132,6 +132,12 @@ impl WriteHistory {
         }
     }
 
+    /// Whether the last acknowledged change is a deletion, and this write builds on nothing from before it.
+    pub(crate) fn began_after_deletion(&self, file: FileId, revision: Revision) -> bool {
+        let last = self.last_acknowledged(file).zip(self.files.get(&file));
+        last.is_some_and(|(last, history)| history.began_after_deletion(revision, last.revision))
+    }
+
     /// The acknowledged writes that were lost and replaced by other writes.
     pub(crate) fn losses(&self, file: FileId) -> &[LostWrite] {
         self.files.get(&file).map_or(&[], |history| &history.losses)
@@ -270,7 +276,10 @@ impl FileHistory {
                 self.lose(revision, None);
                 return;
             }
-            self.lose(last, None);
+            // A deletion that is gone together with all that it deleted has had its effect.
+            if !self.began_after_deletion(revision, last) {
+                self.lose(last, None);
+            }
         }
         concurrent.push(revision);
         // A value beside a concurrent deletion means that the file exists, and the tombstone is free to expire.
@@ -300,6 +309,11 @@ impl FileHistory {
         }
     }
 
+    fn began_after_deletion(&self, revision: Revision, deletion: Revision) -> bool {
+        let order = |revision| self.written.get(&revision).map(|written| written.order);
+        self.deletes(deletion) && self.lineage(revision).all(|member| order(member) > order(deletion))
+    }
+
     fn is_missing(&self, write: Revision) -> bool {
         self.written.get(&write).is_some_and(|written| written.is_missing)
     }
@@ -323,7 +337,9 @@ impl FileHistory {
     }
 
     fn descends_from(&self, revision: Revision, ancestor: Revision) -> bool {
-        revision == ancestor || self.lineage(revision).any(|member| member == ancestor)
+        // Two primaries that each log a retried write under the same version have the same write.
+        let is_it = |member: Revision| (member.version, member.write) == (ancestor.version, ancestor.write);
+        is_it(revision) || self.lineage(revision).any(is_it)
     }
 
     /// A revision and all those before it, each once. Their versions count down, so there is an end.

@@ -1,6 +1,6 @@
 //! The verdict on a file whose reads wait for a quorum of servers.
 
-use super::ledger::{CopyHealth, FileEvidence, Verdict, is_whole};
+use super::ledger::{CopyHealth, FileEvidence, Holding, Verdict, is_whole};
 use super::verdict::Judgement;
 use super::{Claim, LostWrite, Statement};
 use crate::replication::{Description, Redundancy, Roles};
@@ -13,7 +13,7 @@ use crate::sim::ServerId;
 pub struct QuorumEvidence {
     /// How the file is spread.
     pub redundancy: Redundancy,
-    /// For each member that a client can reach, the servers that it can ask, beginning with itself.
+    /// For each member that a client can reach, the servers that it can ask: itself, other members, then fallbacks.
     pub reachable: Vec<Vec<ServerId>>,
     /// Whether the last writer wins.
     pub has_timestamps: bool,
@@ -54,12 +54,17 @@ impl QuorumEvidence {
         self.description.quorums().map_or(1, |quorums| quorums.read)
     }
 
+    fn members(&self) -> usize {
+        self.description.servers().unwrap_or(usize::MAX)
+    }
+
     /// Whether a client reaches a member that gets the data from enough servers, even if one server has failed.
     fn can_read(&self, file: &FileEvidence, failed: Option<ServerId>) -> bool {
         self.reachable.iter().filter(|asked| asked.first().copied() != failed).any(|asked| {
-            let answers = |server: &ServerId| asked.contains(server) && Some(*server) != failed;
-            asked.iter().filter(|server| answers(server)).count() >= self.needed()
-                && is_whole(file.holdings.iter().filter(|holding| answers(&holding.server)), file.writes)
+            // A fallback server takes the place of a member that has failed.
+            let answering = || asked.iter().filter(|server| Some(**server) != failed).take(self.members());
+            let answers = |holding: &&Holding| answering().any(|server| *server == holding.server);
+            answering().count() >= self.needed() && is_whole(file.holdings.iter().filter(answers), file.writes)
         })
     }
 
@@ -73,7 +78,7 @@ impl QuorumEvidence {
         // A server without the current shard is of no use to a read, but one with a stale copy counts towards its quorum.
         let usable =
             |asked: &Vec<ServerId>| asked.iter().filter(|one| shards.is_none() || holders.contains(one)).count();
-        let reached = self.reachable.iter().map(usable).max().unwrap_or(0);
+        let reached = self.reachable.iter().map(usable).max().unwrap_or(0).min(self.members());
         let place = match &shards {
             Some((left, _)) => say![file.data(), " has ", left.clone()],
             None if file.writes > 1 => say![file.data(), " are kept as siblings on ", Claim::Holders(holders.clone())],

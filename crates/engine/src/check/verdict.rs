@@ -96,7 +96,7 @@ impl FileEvidence {
     }
 
     /// The data's version, or its number of concurrent writes.
-    pub(super) fn data(&self) -> Claim {
+    pub(crate) fn data(&self) -> Claim {
         Claim::Acknowledged { version: self.acknowledged.unwrap_or(Version(0)), writes: self.writes }
     }
 

@@ -466,6 +466,16 @@ pub trait Observed: Protocol {
         &[]
     }
 
+    /// The copies of a file that a message carries, each with the index of its shard, or 0 if it is whole.
+    fn carried(_message: &Self::Message, _file: FileId) -> Vec<(u8, super::Copy)> {
+        Vec::new()
+    }
+
+    /// The same for what it has in memory and may still write to some disk, apart from [`Observed::file_map`].
+    fn pending(&self, _file: FileId) -> Vec<(u8, super::Copy)> {
+        Vec::new()
+    }
+
     /// What an inspector shows of it beside what any protocol has: labels and values, for people.
     fn lines(&self) -> Vec<(&'static str, String)> {
         Vec::new()

@@ -20,6 +20,11 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
+    /// Its copy of a file, as shard 0.
+    pub(crate) fn copy_of(&self, file: FileId) -> Vec<(u8, Copy)> {
+        Vec::from_iter(self.files.get(&file).map(|copy| (0, copy.clone())))
+    }
+
     /// The bytes that the files take.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {

@@ -84,6 +84,11 @@ pub struct Update {
 }
 
 impl Update {
+    /// The copy that it makes, as shard 0, if it changes this file.
+    pub(crate) fn copy_of(&self, file: FileId) -> Option<(u8, Copy)> {
+        (self.file == file).then(|| (0, self.copy()))
+    }
+
     /// The update by which a write changes a file of which there is this copy so far.
     #[must_use]
     pub fn of(before: Option<&Copy>, position: Position, file: FileId, change: Change, write: WriteId) -> Self {

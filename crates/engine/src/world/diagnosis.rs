@@ -8,7 +8,7 @@ use super::view::ServerStatus;
 use crate::check::{Claim, Obstacle, Oracle as _, Statement};
 use crate::client::{Outcome, Refusal};
 use crate::event::{MAIN_GROUP, OperationKind};
-use crate::replication::{Inquiry, Roles, Wait};
+use crate::replication::{Inquiry, Wait};
 use crate::say;
 use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
 
@@ -35,7 +35,7 @@ impl World {
         let reported =
             trail.wait.as_deref().map(|(server, wait)| Claim::Waited { server: *server, wait: wait.clone() });
         if let Some((server, reply)) = trail.reply {
-            let role = self.description(group).roles().unwrap_or(Roles::PRIMARY).leader;
+            let role = self.description(group).roles().map_or("file's server", |roles| roles.leader);
             let (by, is) = (Claim::Answered(server), (" is", " was"));
             match (outcome, reply, &reported) {
                 (Outcome::Refused(Refusal::DiskFull), ..) => return say!["the disk of ", by, is, " full"],

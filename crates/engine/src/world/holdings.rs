@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::engine::World;
 use crate::check::{CopyHealth, Holding, Oracle as _, Share};
-use crate::replication::{Copy, Held, Revision, intact_shards};
-use crate::sim::{Content, FileId, GroupId, ServerId};
+use crate::replication::{Copy, Held, Packet, Revision, intact_shards};
+use crate::sim::{Content, FileId, GroupId, NodeId, ServerId};
 
 impl World {
     /// The members, and the other servers that have something of the file.
@@ -31,6 +31,46 @@ impl World {
             Holding { server, is_up: self.servers.is_up(server), health, share }
         };
         servers.into_iter().zip(&held).map(holding).collect()
+    }
+
+    /// The servers that hold or are about to receive what the disks lack of a file's acknowledged writes. Empty unless that
+    /// makes all of them whole again.
+    pub(super) fn in_transit(&self, file: FileId, group: GroupId) -> Vec<ServerId> {
+        let mut moving: Vec<(ServerId, (u8, Copy))> = Vec::new();
+        for flight in self.network.flights().filter(|flight| flight.lost.is_none() && self.is_there(flight.to)) {
+            if let (Packet::Peer(message), NodeId::Server(to)) = (&flight.message.packet, flight.to) {
+                moving.extend(message.carried(file).into_iter().map(|piece| (to, piece)));
+            }
+        }
+        let mut stored = Vec::new();
+        for (server, instance) in self.servers.instances_of(group) {
+            let held = instance.held_on_disk(file);
+            let pieces: Vec<_> =
+                held.all().iter().map(|copy| (held.shard().map_or(0, |(index, _)| index), copy.clone())).collect();
+            moving.extend(
+                instance.pending(file).into_iter().filter(|piece| !pieces.contains(piece)).map(|piece| (server, piece)),
+            );
+            stored.extend(pieces);
+        }
+        let needed = self.description(group).holders_needed();
+        // Shards count together only if they are of one write.
+        let is_of = |copy: &Copy, write: Revision| {
+            !copy.is_corrupt()
+                && if needed > 1 {
+                    copy.revision() == write
+                } else {
+                    self.history.descends_from(file, copy.revision(), write)
+                }
+        };
+        let is_whole = |write: &Revision| {
+            let pieces = stored.iter().chain(moving.iter().map(|(_, piece)| piece));
+            pieces.filter(|(_, copy)| is_of(copy, *write)).map(|(index, _)| index).collect::<BTreeSet<_>>().len()
+                >= needed
+        };
+        let writes = self.history.frontier(file);
+        let useful = moving.iter().filter(|(_, (_, copy))| writes.iter().any(|write| is_of(copy, *write)));
+        let servers: BTreeSet<ServerId> = useful.map(|(server, _)| *server).collect();
+        if writes.iter().all(is_whole) { servers.into_iter().collect() } else { Vec::new() }
     }
 
     /// Whether a copy is of the last acknowledged change or a later one, corrupt or not.

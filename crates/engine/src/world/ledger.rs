@@ -112,6 +112,27 @@ impl World {
         under_way: bool,
         lost: &[LostWrite],
     ) -> Assessment {
+        let assessment = self.assess_servers(file, instances, paths, under_way, lost);
+        let is_gone = assessment.reason.claims().any(|claim| *claim == Claim::Gone);
+        let receivers = if is_gone { self.in_transit(file, self.group_of_row(file)) } else { Vec::new() };
+        if receivers.is_empty() {
+            return assessment;
+        }
+        let rest =
+            say![", but data in memory or in flight may still restore that on ", Claim::InTransit(receivers), "."];
+        let reason = say!["The disks no longer have all of ", assessment.evidence.data(), rest];
+        Assessment { verdict: Verdict::Unavailable, reason, is_reachable: false, ..assessment }
+    }
+
+    /// The same without the messages that are under way.
+    fn assess_servers(
+        &self,
+        file: FileId,
+        instances: &[ServerId],
+        paths: &ReadPaths,
+        under_way: bool,
+        lost: &[LostWrite],
+    ) -> Assessment {
         let group = self.group_of_row(file);
         // The reason names only the first.
         let lost_before = lost.iter().take(1).map(|lost| lost.version).collect();
@@ -236,12 +257,14 @@ impl World {
         if !self.history.last_acknowledged(file).is_some_and(|last| last.deletes) {
             return current.is_some_and(|copy| copy.content.is_none()).then_some(Deletion::Untold);
         }
-        if current.is_some_and(|copy| copy.content.is_some()) {
+        let is_newer = |copy: &Copy| self.history.began_after_deletion(file, copy.revision());
+        if current.or(shown.filter(|copy| is_newer(copy))).is_some_and(|copy| copy.content.is_some()) {
             return Some(Deletion::Rewritten);
         }
         // A deletion that is gone together with all versions before it still has its effect.
         let undone = |server: ServerId, copy: Option<&Copy>| {
-            let earlier = copy.filter(|copy| copy.content.is_some() && !self.has_acknowledged(file, Some(copy)))?;
+            let earlier = copy
+                .filter(|copy| copy.content.is_some() && !self.has_acknowledged(file, Some(copy)) && !is_newer(copy))?;
             Some(Deletion::Undone { server, version: earlier.version })
         };
         let on_disks =

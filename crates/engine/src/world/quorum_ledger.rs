@@ -51,7 +51,8 @@ impl World {
         }
     }
 
-    /// For each member that a client can reach, the servers that it can ask, beginning with itself.
+    /// For each member that a client can reach, the servers that it can ask, beginning with itself. One fallback
+    /// is to spare.
     fn reachable_sets(&self, group: GroupId) -> Vec<Vec<ServerId>> {
         let members = self.catalogue.members(group);
         let asked_by = |coordinator: ServerId| {
@@ -59,7 +60,7 @@ impl World {
                 *other == coordinator || (self.servers.is_up(*other) && self.talks(coordinator.into(), (*other).into()))
             };
             let all = members.iter().chain(self.catalogue.fallbacks(group)).copied();
-            let mut asked: Vec<ServerId> = all.filter(answers).take(members.len()).collect();
+            let mut asked: Vec<ServerId> = all.filter(answers).take(members.len() + 1).collect();
             asked.sort_by_key(|server| *server != coordinator);
             asked
         };

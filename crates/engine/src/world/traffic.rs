@@ -10,7 +10,7 @@ use crate::event::{Cargo, EventKind, LossReason, MessageKind};
 use crate::replication::coordinator::{CoordinatorEffect, CoordinatorOut};
 use crate::replication::{
     Answer, ClientMessage, ControlMessage, Coordinator, Incarnation, Input, Instance, Packet, Payload as _,
-    ProtocolKind,
+    ProtocolKind, Request,
 };
 use crate::sim::{CoordinatorId, EventId, GroupId, MessageId, Network, NodeId, ServerId, Span, Time};
 
@@ -219,6 +219,13 @@ impl World {
     fn handle_in_group(&mut self, id: ServerId, from: NodeId, group: GroupId, packet: Packet) {
         let is_managed = self.catalogue.protocol(group).is_some_and(ProtocolKind::is_managed);
         match (packet, from) {
+            // A file with one copy must not get a second one that nobody reads.
+            (Packet::Client(ClientMessage::Request { operation, sending, request: Request::Change { .. } }), _)
+                if self.fixed_servers(group).is_some_and(|servers| !servers.contains(&id)) =>
+            {
+                let answer = ClientMessage::Answer { operation, sending: Some(sending), answer: Answer::NotPrimary };
+                self.send(id.into(), from, Some(group), answer.into());
+            }
             (Packet::Client(ClientMessage::Request { operation, sending, request }), _) => {
                 let effects = self.effects_of(id, group, Input::Client { from, operation, request });
                 self.carry_out(id, group, effects, Some((operation, sending)));

@@ -116,7 +116,7 @@ fn explained(explanation: &Explanation, shown: &Shown, act: &Callback<Act>) -> H
             if let Some(causes) = &explanation.causes {
                 <p class="pane-note" data-testid="why-causes">{ &causes.sentence }</p>
             } else if let Some(Progress { done, total }) = shown.testing {
-                <p class="pane-note" data-testid="why-testing">{ format!("Rerunning without each fault in turn. Tested {done} of {total}.") }</p>
+                <p class="pane-note" data-testid="why-testing">{ format!("Repeating the run with fewer faults. Tested {done} of {total}.") }</p>
             }
             <h3>{ "What would have saved it?" }</h3>
             <div class="remedies" tabindex="-1" data-testid="remedies">{ remedy(shown, act) }</div>
@@ -151,7 +151,7 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::SeekRemedy));
     html! {
         <>
-            <p class="pane-note">{ "The search reruns the same faults with one setting changed at a time. A fix must also work with other seeds." }</p>
+            <p class="pane-note">{ "The search repeats the run with other settings. A fix must also work with other seeds." }</p>
             <button class="primary" data-testid="seek-remedy" {onclick}>{ "Find the cheapest fix" }</button>
         </>
     }

@@ -1,4 +1,4 @@
-//! The notice that the current run comes from another engine and may play differently.
+//! The notice that the current run comes from another engine and may play differently, or began without its files.
 
 use yew::prelude::*;
 
@@ -17,7 +17,8 @@ impl Playground {
     pub(super) fn refresh_engine_notice(&mut self) {
         let opened = self.course.as_ref().and_then(|course| course.opened.as_ref());
         let of_submission = opened.and_then(|opened| opened.submitted.as_ref()?.engine_notice());
-        self.engine_notice.current = of_submission.or_else(|| self.session().engine_notice());
+        self.engine_notice.current =
+            of_submission.or_else(|| self.session().engine_notice()).or_else(|| self.session().opening_notice());
     }
 
     pub(super) fn dismiss_engine_notice(&mut self) {

@@ -19,4 +19,5 @@ mod share;
 pub(crate) mod shared_run;
 pub mod stage;
 pub mod style;
+mod time_slice;
 mod why;

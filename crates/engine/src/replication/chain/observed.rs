@@ -1,7 +1,7 @@
 //! What those who watch may see of a member of a chain.
 
 use super::{Chain, Message};
-use crate::replication::{FileMap, Inquiry, Observed, Position, Rank, Station, Version, Wait, Waiting};
+use crate::replication::{Copy, FileMap, Inquiry, Observed, Position, Rank, Station, Version, Wait, Waiting};
 use crate::sim::{FileId, ServerId, Time};
 
 impl Observed for Chain {
@@ -95,6 +95,15 @@ impl Observed for Chain {
 
     fn held_bytes(&self) -> u64 {
         self.store.size_bytes() + self.queued_bytes()
+    }
+
+    fn carried(message: &Message, file: FileId) -> Vec<(u8, Copy)> {
+        match message {
+            Message::Pass { updates, .. } => updates.iter().filter_map(|passed| passed.update.copy_of(file)).collect(),
+            Message::FullCopy { snapshot, .. } => snapshot.copy_of(file),
+            Message::GoodCopy { file: of, copy } if *of == file => vec![(0, copy.clone())],
+            _ => Vec::new(),
+        }
     }
 
     fn held_bytes_after(member: Option<&Self>, message: &Message) -> Option<u64> {

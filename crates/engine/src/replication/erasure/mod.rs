@@ -38,8 +38,8 @@ use self::code::Code;
 use self::read::{Read, Reader};
 use self::write::Write;
 use super::{
-    AfterSync, Answer, ControlPolicy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out, Promises,
-    Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Wait,
+    AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out,
+    Promises, Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Wait,
 };
 use crate::sim::{Content, Durable as _, FileId, NodeId, OperationId, ServerId, SharedMap, Span, Stream, Time};
 
@@ -338,6 +338,28 @@ impl Observed for Erasure {
 
     fn held_bytes(&self) -> u64 {
         self.store.size_bytes()
+    }
+
+    fn carried(message: &Message, file: FileId) -> Vec<(u8, Copy)> {
+        match message {
+            Message::Ask { file: of, index, ask: Ask::Store { shard, .. }, .. } if *of == file => {
+                vec![(*index, shard.clone())]
+            }
+            Message::Reply { file: of, index, reply: Reply::Shards { shards, is_repair: true }, .. } if *of == file => {
+                shards.indexed(*index).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn pending(&self, file: FileId) -> Vec<(u8, Copy)> {
+        let own = self.store.get(file);
+        let fetched = self
+            .reads
+            .values()
+            .filter(|read| read.reader == Reader::Repair && read.file == file)
+            .flat_map(Read::shards);
+        self.index().into_iter().flat_map(|index| own.indexed(index)).chain(fetched).collect()
     }
 
     fn held_bytes_after(member: Option<&Self>, message: &Message) -> Option<u64> {

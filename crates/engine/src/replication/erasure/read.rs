@@ -37,6 +37,13 @@ pub(super) struct Read {
     write_back: Option<(Decoded, BTreeSet<u8>)>,
 }
 
+impl Read {
+    /// The shards that it has fetched so far.
+    pub(super) fn shards(&self) -> impl Iterator<Item = (u8, Copy)> {
+        self.replies.iter().flat_map(|(index, (_, shards))| shards.indexed(*index))
+    }
+}
+
 impl Erasure {
     pub(super) fn begin_read(&mut self, reader: Reader, file: FileId, out: &mut Out<Self>) {
         let request = self.last_request.advance();

@@ -47,6 +47,11 @@ impl Shards {
         self.copies.iter().zip(&self.stripes)
     }
 
+    /// Its shards of all versions, each with this index.
+    pub(super) fn indexed(&self, index: u8) -> impl Iterator<Item = (u8, Copy)> {
+        self.iter().map(move |(shard, _)| (index, shard.clone()))
+    }
+
     pub(super) fn get(&self, round: u64) -> Option<(&Copy, &Arc<Stripe>)> {
         self.iter().find(|(_, stripe)| stripe.round == round)
     }

@@ -2,7 +2,7 @@
 
 use super::peer::Peer;
 use super::{Message, PrimaryReplica};
-use crate::replication::{FileMap, Inquiry, Observed, Position, Rank, Version, Wait, Waiting};
+use crate::replication::{Copy, FileMap, Inquiry, Observed, Position, Rank, Version, Wait, Waiting};
 use crate::sim::{FileId, ServerId, Time};
 
 impl Observed for PrimaryReplica {
@@ -67,6 +67,15 @@ impl Observed for PrimaryReplica {
 
     fn held_bytes(&self) -> u64 {
         self.store.size_bytes() + self.queued_bytes()
+    }
+
+    fn carried(message: &Message, file: FileId) -> Vec<(u8, Copy)> {
+        match message {
+            Message::Append { updates, .. } => updates.iter().filter_map(|update| update.copy_of(file)).collect(),
+            Message::FullCopy { snapshot, .. } => snapshot.copy_of(file),
+            Message::GoodCopy { file: of, copy } if *of == file => vec![(0, copy.clone())],
+            _ => Vec::new(),
+        }
     }
 
     fn held_bytes_after(member: Option<&Self>, message: &Message) -> Option<u64> {

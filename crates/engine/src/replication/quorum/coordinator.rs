@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::siblings::{Clock, Siblings};
 use super::{Conflicts, Fact, Message, Quorum, Settings, Timer};
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Answer, Note, Out, RequestId, Update, VersionVector, Wait};
+use crate::replication::{Answer, Copy, Note, Out, RequestId, Update, VersionVector, Wait};
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Time};
 
 /// An operation under way.
@@ -45,6 +45,11 @@ impl Coordination {
             None => Wait::Rule("answer without an intact copy of the newest version"),
         };
         (self.operation == operation && !self.is_answered).then_some(wait)
+    }
+
+    /// The values that a hint or a read repair may still store.
+    pub(super) fn copies_of(&self, file: FileId) -> &[Copy] {
+        if self.file == file { self.value.copies() } else { &[] }
     }
 
     fn quorum(&self) -> Note {

@@ -31,8 +31,9 @@ pub use siblings::Siblings;
 
 use self::coordinator::Coordination;
 use super::{
-    AfterSync, Answer, ControlPolicy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out, Promises,
-    Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Wait, WriteContext, WriteOrder, counted,
+    AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out,
+    Promises, Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Wait, WriteContext, WriteOrder,
+    counted,
 };
 use crate::sim::{Durable as _, FileId, NodeId, OperationId, ServerId, Span, Time};
 use crate::text::listed;
@@ -331,6 +332,17 @@ impl Observed for Quorum {
 
     fn held_bytes(&self) -> u64 {
         self.entries.size_bytes()
+    }
+
+    fn carried(message: &Message, file: FileId) -> Vec<(u8, Copy)> {
+        let values = message.values().filter(|(of, _)| *of == file);
+        values.into_iter().flat_map(|(_, siblings)| siblings.copies()).map(|copy| (0, copy.clone())).collect()
+    }
+
+    fn pending(&self, file: FileId) -> Vec<(u8, Copy)> {
+        let own = self.entries.get(file).siblings;
+        let coordinated = self.coordinations.values().flat_map(|coordination| coordination.copies_of(file));
+        own.copies().iter().chain(coordinated).map(|copy| (0, copy.clone())).collect()
     }
 
     fn held_bytes_after(member: Option<&Self>, message: &Message) -> Option<u64> {

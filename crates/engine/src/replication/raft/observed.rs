@@ -2,7 +2,8 @@
 
 use super::{Entry, Message, Raft, Role, Rpc};
 use crate::replication::{
-    ConsensusLog, ConsensusRole, ConsensusState, FileMap, Inquiry, Observed, Position, Rank, Version, Wait, Waiting,
+    ConsensusLog, ConsensusRole, ConsensusState, Copy, FileMap, Inquiry, Observed, Position, Rank, Version, Wait,
+    Waiting,
 };
 use crate::sim::{FileId, Time};
 
@@ -93,6 +94,16 @@ impl Observed for Raft {
             ("Commit index", self.commit_index.to_string()),
             ("Snapshot index", self.log.snapshot_end().index.to_string()),
         ]
+    }
+
+    fn carried(message: &Message, file: FileId) -> Vec<(u8, Copy)> {
+        match &message.rpc {
+            Rpc::AppendEntries { entries, .. } => {
+                entries.iter().filter_map(|entry| entry.update()?.copy_of(file)).collect()
+            }
+            Rpc::InstallSnapshot { snapshot, .. } => snapshot.state.copy_of(file),
+            _ => Vec::new(),
+        }
     }
 
     fn held_bytes_after(member: Option<&Self>, message: &Message) -> Option<u64> {

@@ -23,6 +23,13 @@ macro_rules! instances {
         }
 
         impl PeerMessage {
+            /// The copies or shards of a file that it carries.
+            pub(crate) fn carried(&self, file: FileId) -> Vec<(u8, Copy)> {
+                match self {
+                    $($(#[$on])* Self::$name(own) => $name::carried(own, file)),+
+                }
+            }
+
             /// The bytes that a member would hold after this message; none where it changes nothing.
             fn held_bytes_after(&self, instance: Option<&Instance>) -> Option<u64> {
                 match self {
@@ -223,6 +230,11 @@ impl Instance {
     /// Why it can't finish a request, while it runs; `now` is what the server's own clock shows.
     pub(crate) fn wait(&self, now: Time, inquiry: Inquiry) -> Option<Wait> {
         with_member!(self, member => member.state().and_then(|state| Observed::wait(state, now, inquiry)))
+    }
+
+    /// The copies or shards of a file that it may still write to some disk, while it runs.
+    pub(crate) fn pending(&self, file: FileId) -> Vec<(u8, Copy)> {
+        with_member!(self, member => member.state().map(|state| state.pending(file)).unwrap_or_default())
     }
 
     /// What the writer of a version on the disk had seen.

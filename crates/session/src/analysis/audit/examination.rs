@@ -131,15 +131,22 @@ impl Examination {
     /// Takes in what failed of that which was asked for.
     fn take(&mut self, world: &World, what: Next, failed: Vec<(String, String)>) {
         match what {
-            Next::Read(_) => self.outcome.unreadable.extend(failed),
+            Next::Read(_) => {
+                for (name, reason) in failed {
+                    let file = self.readable.iter().find(|subject| subject.name == name);
+                    let offline = file.and_then(|subject| reason::of_offline_file(world, subject.file));
+                    self.outcome.unreadable.insert(name, offline.unwrap_or(reason));
+                }
+            }
             Next::Write => {
                 let failed: BTreeMap<String, String> = failed.into_iter().collect();
                 for files in self.groups.values() {
                     let Some(reason) = failed.get(first(files)) else { continue };
-                    let names = files.iter().map(|subject| subject.name.as_str());
-                    for name in names.chain(files.is_empty().then_some(NEW_FILE)) {
-                        self.outcome.unwritable.insert(name.to_owned(), reason.clone());
+                    for subject in files {
+                        let offline = reason::of_offline_file(world, subject.file);
+                        self.outcome.unwritable.insert(subject.name.clone(), offline.unwrap_or_else(|| reason.clone()));
                     }
+                    self.outcome.unwritable.extend(files.is_empty().then(|| (NEW_FILE.to_owned(), reason.clone())));
                 }
             }
             Next::Call => {

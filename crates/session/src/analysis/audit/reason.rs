@@ -1,7 +1,7 @@
 //! Why a client could not read, write or call, as the end of a sentence.
 
 use replicarium_engine::check::{Claim, Oracle as _, Verdict};
-use replicarium_engine::sim::OperationId;
+use replicarium_engine::sim::{FileId, OperationId};
 use replicarium_engine::world::{EventKind, World};
 
 use super::report::as_clause;
@@ -16,17 +16,20 @@ pub(super) fn of_ending(world: &World, kind: &EventKind) -> Option<(OperationId,
         EventKind::OperationDone { operation, .. }
         | EventKind::OperationFound { operation, .. }
         | EventKind::OperationServed { operation, .. } => return Some((*operation, None)),
-        EventKind::OperationRefused { operation, file, .. } | EventKind::OperationUnknown { operation, file, .. } => {
-            // If no running server has the file, how the request fared is beside the point.
-            let (verdict, reason) = world.ledger_reason(*file);
-            let is_offline = verdict == Verdict::Unavailable
-                && reason.claims().any(|claim| matches!(claim, Claim::StoppedHolders { .. }));
-            let failure = world.failure(*operation).map_or_else(|| NO_ANSWER.to_owned(), ToString::to_string);
-            (operation, if is_offline { as_clause(&reason.to_string()) } else { failure })
+        EventKind::OperationRefused { operation, .. } | EventKind::OperationUnknown { operation, .. } => {
+            (operation, world.failure(*operation).map_or_else(|| NO_ANSWER.to_owned(), ToString::to_string))
         }
         _ => return None,
     };
     Some((*operation, Some(reason)))
+}
+
+/// The ledger's reason, if no running server has the file. How a request fared is then beside the point.
+pub(super) fn of_offline_file(world: &World, file: FileId) -> Option<String> {
+    let (verdict, reason) = world.ledger_reason(file);
+    let is_offline =
+        verdict == Verdict::Unavailable && reason.claims().any(|claim| matches!(claim, Claim::StoppedHolders { .. }));
+    is_offline.then(|| as_clause(&reason.to_string()))
 }
 
 pub(super) const NO_SUCH_FILE: &str = "the responding server does not have the file";

@@ -76,7 +76,9 @@ impl RemedyChange {
             Self::OneMoreServer => (Price::Machines, 1),
             Self::ThreeCoordinators => (Price::Machines, 2),
             Self::Setting(setting) if setting.weakens() => (Price::Machines, u8::MAX),
-            Self::Setting(setting) => (Price::Refusals, if setting.is_default() { 1 } else { 2 }),
+            Self::Setting(setting) if setting.is_default() => (Price::Refusals, 1),
+            // Nobody recommends these, so their price is unknown.
+            Self::Setting(_) => (Price::Machines, 3),
         }
     }
 

@@ -1,7 +1,7 @@
 //! Decides whether a claim about what is left of a file is true.
 
 use replicarium_engine::check::{self, Oracle as _};
-use replicarium_engine::replication::{Copy, Held, Version};
+use replicarium_engine::replication::{Copy, Describe as _, Held, Version};
 use replicarium_engine::sim::{CoordinatorId, FileId, NodeId, ServerId};
 use replicarium_engine::world::{Command, EventKind, World};
 
@@ -217,10 +217,20 @@ impl Judge<'_> {
         let mut world = recovered(&self.world);
         let client = world.clients().next().expect("a client");
         let found = read(&mut world, file, (client, None), 1_000).unwrap_or_default();
+        let has_expired = self.log.kinds().any(|kind| matches!(kind, EventKind::Protocol { fact, .. } if fact.forgets_deletion() && fact.file() == Some(file)));
+        let was_dropped = |version| {
+            self.log.kinds().any(|kind| matches!(kind, EventKind::Protocol { fact, .. } if fact.discards() == Some(version) && fact.file() == Some(file)))
+        };
+        let has_older_value =
+            |version| self.copies(file, None).iter().any(|(_, copy)| copy.content.is_some() && copy.version < version);
+        let has_returned = |write: &Acknowledged| {
+            if write.deletes { has_older_value(write.version) } else { was_dropped(write.version) }
+        };
         self.log.acknowledged(file).iter().any(|write| {
-            version.is_none_or(|version| version == write.version)
-                && !found.iter().any(|copy| write.made(copy))
-                && !self.is_replaced(file, write)
+            // Once a tombstone has expired, a value that it had replaced or outranked can return. That undoes the deletion.
+            let is_undone = has_expired && self.log.acknowledged(file).iter().any(|other| other.deletes);
+            let is_gone = !found.iter().any(|copy| write.made(copy)) && !self.is_replaced(file, write);
+            version.is_none_or(|version| version == write.version) && (is_gone || (is_undone && has_returned(write)))
         })
     }
 }

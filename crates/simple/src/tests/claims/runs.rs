@@ -97,8 +97,7 @@ impl Random {
             1 => ("c.txt".to_owned(), Placement::EveryServer),
             _ => ("a.txt".to_owned(), Placement::EveryServer),
         };
-        // Any server that a client asks directly stores a one-server file, which the ledger doesn't expect.
-        let via = self.pick(&[None, None, None, Some(server)]).filter(|_| placement == Placement::EveryServer);
+        let via = self.pick(&[None, None, None, Some(server)]);
         let by_client = |request| Command::ByClient { client, via, request };
         match self.below(40) {
             0..=9 => {

@@ -22,7 +22,9 @@ use self::controls::{Controls, SPEEDS, TIMELINE_STEPS};
 use super::pictures::{self, Upload};
 use super::shared_run::SharedRun;
 use super::stage::{RingHandlers, Stage, usual_button};
-use super::{caption, history, placed, why};
+use super::time_slice::time_slice;
+use super::why::Question;
+use super::{caption, history, placed};
 use crate::action::{Action, Button};
 use crate::options::{Captions, Options, Source, varied};
 use crate::run::Run;
@@ -33,8 +35,6 @@ use crate::suggestion::{Step, Suggestion, suggest};
 
 /// A frame never counts for more than this, so that a tab that slept doesn't leap.
 const LONGEST_FRAME_MS: f64 = 100.0;
-/// How long opening a run may keep the browser busy at a time.
-const SLICE_MS: f64 = 25.0;
 const NOTICE_MS: u32 = 8_000;
 /// The most files of one drop.
 const MOST_FILES: usize = 8;
@@ -77,6 +77,7 @@ pub(crate) enum Message {
     Set(Vec<Override>),
     /// Explains the loss of a file, or closes the explanation.
     Why(Option<String>),
+    Explained(Box<Explanation>),
     Files(Vec<File>),
     Uploaded(Result<Upload, String>),
     Notice(String),
@@ -106,7 +107,7 @@ pub(crate) struct Player {
     selectors: Vec<Selector>,
     /// The write of the visitor's own file, with which each replay of an erasure code begins.
     own_file: Option<Action>,
-    explanation: Option<Explanation>,
+    question: Option<Question>,
     drawn: Option<Drawn>,
     stage: Stage,
     timeline: NodeRef,
@@ -125,10 +126,6 @@ fn media(query: &str) -> Option<web_sys::MediaQueryList> {
     web_sys::window()?.match_media(query).ok()?
 }
 
-fn now_ms() -> f64 {
-    web_sys::window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
-}
-
 const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
 
 impl Component for Player {
@@ -142,7 +139,7 @@ impl Component for Player {
             opening: None,
             selectors: Vec::new(),
             own_file: None,
-            explanation: None,
+            question: None,
             drawn: None,
             stage: Stage::default(),
             timeline: NodeRef::default(),
@@ -291,9 +288,15 @@ impl Player {
                 ctx.props().notify.emit(Notice::Action("settings", None));
             }
             Message::Why(file) => {
-                match file.and_then(|file| run.read(|run| why::explain(run.session(), &file))).transpose() {
-                    Ok(explanation) => self.explanation = explanation,
+                let answered = ctx.link().callback(Message::Explained);
+                match file.and_then(|file| run.read(|run| Question::ask(run.session(), &file, answered))).transpose() {
+                    Ok(question) => self.question = question,
                     Err(error) => self.show_notice(ctx, error),
+                }
+            }
+            Message::Explained(explanation) => {
+                if let Some(question) = &mut self.question {
+                    question.explanation = *explanation;
                 }
             }
             Message::Files(files) => self.upload(ctx, files),
@@ -367,8 +370,8 @@ impl Player {
     /// Continues to open the run for a moment.
     fn slice(&mut self, ctx: &Context<Self>) {
         let Some((mut opening, _)) = self.opening.take() else { return };
-        let (Props { run, notify, .. }, ends_ms) = (ctx.props(), now_ms() + SLICE_MS);
-        match opening.go_on(|| now_ms() < ends_ms) {
+        let Props { run, notify, .. } = ctx.props();
+        match opening.go_on(time_slice()) {
             Ok(None) => {
                 let link = ctx.link().clone();
                 self.opening = Some((opening, Some(Timeout::new(0, move || link.send_message(Message::Slice)))));
@@ -385,7 +388,9 @@ impl Player {
                 if self.is_playing {
                     session.seek(session.start());
                 }
-                session.engine_notice().into_iter().for_each(|notice| self.show_notice(ctx, notice));
+                if let Some(notice) = session.engine_notice().or_else(|| session.opening_notice()) {
+                    self.show_notice(ctx, notice);
+                }
                 self.selectors = settings::selectors(session.scenario());
                 if run.replace(Some(Run::new(session).with_history(ctx.props().options.history))).is_none() {
                     notify.emit(Notice::Ready);
@@ -502,7 +507,7 @@ impl Player {
                     if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
                 </div>
                 { Controls { props, buttons, selectors: &self.selectors, run, send, next, is_playing, speed: self.speed, timeline: &self.timeline }.draw() }
-                { self.explanation.as_ref().map(|explanation| why::draw(explanation, ctx.link().callback(|()| Message::Why(None)))) }
+                { self.question.as_ref().map(|question| question.draw(ctx.link().callback(|()| Message::Why(None)))) }
             </>
         }
     }
