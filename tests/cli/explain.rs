@@ -95,12 +95,7 @@ fn why_tells_a_refusal_as_what_it_is() {
     assert_eq!(remedy["withholds"], Value::from(true));
     assert_eq!((&remedy["told"]["acknowledgedBefore"], &remedy["told"]["acknowledgedWith"]), (&2.into(), &1.into()));
     let text = replicarium(&["why", path, "a"]).out;
-    assert!(
-        text.contains(
-            "Only 1 of the 2 changes to the file that were acknowledged in this run would still be acknowledged."
-        ),
-        "{text}"
-    );
+    assert!(text.contains("One fewer write or deletion of the file would be acknowledged."), "{text}");
     assert!(text.contains("  --set protocol.when_short=wait\n"), "{text}");
 }
 

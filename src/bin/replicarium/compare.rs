@@ -12,6 +12,7 @@ use crate::interruption::Interruption;
 use crate::lines::Lines;
 use crate::load::{Choice, varied};
 use crate::output::{self, Target};
+use crate::value::seconds;
 use crate::{Ending, link, progress, table, value};
 
 /// How many later differences people are told; JSON has more.
@@ -219,8 +220,4 @@ fn title(world: &WorldReport) -> String {
 
 fn or_nothing(text: &str) -> &str {
     if text.is_empty() { "nothing" } else { text }
-}
-
-fn seconds(milliseconds: f64) -> String {
-    format!("{:.3} s", milliseconds / 1_000.0)
 }

@@ -22,6 +22,7 @@ use crate::load::Choice;
 use crate::orders::{self, Order};
 use crate::output::Target;
 use crate::trace::{self, CSV, HISTORY, OutputFile, Trace};
+use crate::value::seconds;
 use crate::{Ending, table, value};
 
 /// How many refused commands the text lists; JSON has them all.
@@ -187,7 +188,6 @@ impl RunReport {
         if let Some(one) = &self.variation {
             lines.add(format_args!("{}. {}", one.title, one.note));
         }
-        let seconds = |milliseconds: f64| format!("{:.3} s", milliseconds / 1_000.0);
         if self.interrupted {
             let (ran, asked) = (seconds(self.ran_ms), seconds(self.asked_ms));
             lines.add(format_args!("Interrupted after {ran} of {asked}. The results below are partial."));

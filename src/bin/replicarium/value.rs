@@ -44,7 +44,13 @@ pub fn shown(span: Span) -> String {
 /// A time of a report as the command line prints it: measured from `start`, when the initial files were written.
 pub fn moment(at_ms: f64, start: Time) -> String {
     let passed_ms = at_ms - milliseconds(start);
-    if passed_ms < 0.0 { "setup".to_owned() } else { format!("{:.3} s", passed_ms / 1_000.0) }
+    if passed_ms < 0.0 { "setup".to_owned() } else { seconds(passed_ms) }
+}
+
+/// Seconds with three decimals, rounded down as in the engine's sentences.
+pub fn seconds(milliseconds: f64) -> String {
+    // Half a microsecond makes up for the rounding errors of a difference.
+    format!("{:.3} s", (milliseconds + 0.000_5).floor() / 1_000.0)
 }
 
 #[cfg(test)]

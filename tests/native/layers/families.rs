@@ -31,10 +31,7 @@ fn questions(module: &[String], source: &Source) -> Vec<String> {
 #[test]
 fn only_the_protocols_and_the_released_views_name_a_family() {
     let sources = project();
-    // The course lists the slugs of its exercises, and one of them is about redundancy.
-    let is_exempt = |module: &[String]| {
-        module.first().is_some_and(|layer| layer == "replication") || module == ["course", "built_in"]
-    };
+    let is_exempt = |module: &[String]| module.first().is_some_and(|layer| layer == "replication");
     let outside = sources.iter().filter(|(module, _)| !is_exempt(module));
     let complaints: Vec<String> = outside.flat_map(|(module, source)| questions(module, source)).collect();
     assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));

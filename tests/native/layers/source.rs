@@ -145,7 +145,9 @@ fn fields_of<'a>(name: &'a str, line: &'a str) -> impl Iterator<Item = String> +
 
 /// The names and paths of a line.
 fn paths(line: &str) -> impl Iterator<Item = Vec<String>> + '_ {
-    let words = line.split(|letter: char| !letter.is_alphanumeric() && letter != '_' && letter != ':');
+    let outside_strings = line.split('"').step_by(2);
+    let words = outside_strings
+        .flat_map(|code| code.split(|letter: char| !letter.is_alphanumeric() && letter != '_' && letter != ':'));
     let words = words.map(|word| word.trim_matches(':')).filter(|word| !word.is_empty());
     words.map(|word| word.split("::").map(str::to_owned).collect())
 }

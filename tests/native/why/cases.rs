@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use replicarium::check::Verdict;
 use replicarium::session::{
-    CauseSearch, Comparison, Contender, Explanation, Fulfilment, Measure, Remedies, Scenario, Session, Side, Trouble,
-    WhyError,
+    CauseSearch, Comparison, Contender, Explanation, Fulfilment, Measure, Remedies, RemediesFound, Scenario, Session,
+    Side, Trouble, WhyError,
 };
 use replicarium::sim::Span;
 
@@ -84,7 +84,9 @@ fn no_protocol_forgets_a_loss_at_the_next_write() {
     let rot = |server: &str| at("100 ms", &format!("rot = {{ server = \"{server}\", file = \"a\", bit = 1 }}"));
     let plan = [["S1", "S2", "S3"].map(rot).concat(), at("1 s", "write = { file = \"a\", text = \"two\" }")].concat();
     for protocol in PROTOCOLS {
-        let session = run_text(&["until = \"2 s\"\n", protocol, FILE, &plan].concat());
+        // With checksums, Raft's log would still count as a copy.
+        let policy = if protocol.contains("raft") { "[policy]\nchecksums = false\n" } else { "" };
+        let session = run_text(&["until = \"2 s\"\n", protocol, policy, FILE, &plan].concat());
         assert_eq!(
             session.ledger().rows[0].reason,
             "v1 was acknowledged, then lost and replaced by another write.",
@@ -239,7 +241,8 @@ fn a_pending_failover_an_expired_lease_and_a_missing_head_are_explained() {
 
 #[test]
 fn a_write_is_not_lost_while_its_update_is_in_flight() {
-    let plan = [write_a("100 ms"), at("125 ms", "kill = \"S1\"")].concat();
+    let slow = |to: &str| at("90 ms", &format!("link = {{ from = \"S1\", to = \"{to}\", slow_factor = 5 }}"));
+    let plan = [slow("S2"), slow("S3"), write_a("100 ms"), at("125 ms", "kill = \"S1\"")].concat();
     let verdict =
         |until: &str| run_text(&[until, "[policy]\nacks = \"none\"\n", FILE, &plan].concat()).ledger().rows.remove(0);
     let (during, after) = (verdict("until = \"125 ms\"\n"), verdict("until = \"1 s\"\n"));
@@ -265,4 +268,74 @@ fn an_initial_write_that_times_out_has_a_notice() {
     let notice = session.opening_notice().expect("the client gave up");
     assert!(notice.starts_with("The initial write of a was not acknowledged before the run began."), "{notice}");
     assert_eq!(session.why("a").map(|found| found.trouble), Ok(Trouble::Failed));
+}
+
+fn rot_everywhere() -> String {
+    ["S1", "S2", "S3"].map(|server| at("100 ms", &format!("rot = {{ file = \"a\", server = \"{server}\" }}"))).concat()
+}
+
+#[test]
+fn a_raft_log_counts_while_it_can_repair_a_corrupt_copy() {
+    let text = |until: &str, policy: &str| {
+        let read = at("300 ms", "read = { file = \"a\" }");
+        format!("until = \"{until}\"\n[protocol]\nname = \"raft\"\n{policy}{FILE}{}{read}", rot_everywhere())
+    };
+    let before = run_text(&text("300 ms", "")).ledger().rows.remove(0);
+    assert_eq!(before.reason, "The copies on S1, S2 and S3 are corrupt, but v1 can be rebuilt from the log.");
+    assert_eq!((before.verdict, before.is_reachable), (Verdict::AtRisk, true));
+    let after = run_text(&text("2 s", "")).ledger().rows.remove(0);
+    assert!(after.verdict.is_intact() && !after.reason.contains("would lose it"), "{after:?}");
+    let unnoticed = run_text(&text("300 ms", "[policy]\nchecksums = false\n")).ledger().rows.remove(0);
+    assert_eq!(unnoticed.verdict, Verdict::LostAcknowledged);
+}
+
+fn remedy_of(session: &Session) -> RemediesFound {
+    let mut search = Remedies::new(session, "a").expect("something is wrong");
+    while search.step().is_some() {}
+    search.finish()
+}
+
+#[test]
+fn a_remedy_addresses_what_the_user_saw() {
+    let one_copy = "[[files]]\nname = \"a\"\ntext = \"one\"\ncopies = \"one server S1\"\n";
+    let (rot, read) = (at("100 ms", "rot = { file = \"a\", server = \"S1\" }"), at("1 s", "read = { file = \"a\" }"));
+    let by_hand = [at("100 ms", "cut = [\"S1\", \"S2\"]"), write_a("1 s"), at("2 s", "promote = \"S2\"")].concat();
+    let hasty = "[[clients]]\ntime_out = \"20 ms\"\nattempt_time_out = \"20 ms\"\n";
+    for (text, start) in [
+        (
+            ["[policy]\nchecksums = false\n", one_copy, &rot, &read].concat(),
+            "Verify the checksum on each read, and keep 2 copies",
+        ),
+        ([FILE, &by_hand].concat(), "Promote no server by hand"),
+        ([hasty, FILE, &write_a("100 ms")].concat(), "Raise the clients' timeouts"),
+    ] {
+        let found = remedy_of(&run_text(&format!("until = \"4 s\"\n{text}")));
+        assert!(found.sentence.starts_with(start), "{found:#?}");
+    }
+}
+
+#[test]
+fn a_remedy_for_an_undone_deletion_leaves_the_file_deleted() {
+    let setup =
+        "until = \"3 s\"\n[protocol]\nname = \"quorum\"\nconflicts = \"last writer wins\"\n[[clients]]\n[[clients]]\n";
+    let plan = [
+        at("50 ms", "clock = { server = \"S1\", offset = \"5 s\" }"),
+        at("100 ms", "write = { file = \"a\", text = \"x\", via = \"S1\" }"),
+        at("1 s", "delete = { file = \"a\", client = \"C2\", via = \"S2\" }"),
+    ];
+    // With version vectors the value would stay as a sibling, since C2 has never read it.
+    let found = remedy_of(&run_text(&[setup, FILE, &plan.concat()].concat()));
+    assert!(!found.sentence.contains("version vectors"), "{found:#?}");
+}
+
+#[test]
+fn the_summary_and_the_steps_name_what_held_up_or_defeated_a_change() {
+    let plan = [at("100 ms", "disk = { server = \"S2\", full = true }"), write_a("200 ms")].concat();
+    let blocked = why(&run_text(&["until = \"2 s\"\n[protocol]\nname = \"chain\"\n", FILE, &plan].concat()));
+    assert!(blocked.summary.ends_with(", while the disk of S2 was full."), "{blocked:#?}");
+
+    let plan = [at("1 s", "delete = { file = \"a\", client = \"C2\" }"), at("2 s", "read = { file = \"a\" }")].concat();
+    let setup = "until = \"3 s\"\n[protocol]\nname = \"quorum\"\n[[clients]]\n[[clients]]\n";
+    let defeated = why(&run_text(&[setup, FILE, &plan].concat()));
+    assert!(defeated.steps.iter().any(|step| step.sentence.contains("are concurrent")), "{defeated:#?}");
 }

@@ -406,7 +406,7 @@ fn no_settings_help_where_the_damage_is_everywhere() {
     assert_eq!((search.is_complete, search.runs), (false, 0));
     let report = remedy(&session, "notes.txt");
     assert_eq!(report.remedy, None);
-    assert_eq!(report.sentence, "None of the tested changes saves notes.txt.");
+    assert_eq!(report.sentence, "None of the tested changes prevents the outage.");
     assert!(report.runs > 10);
 }
 
@@ -473,9 +473,7 @@ fn semi_synchronous_replication_that_degraded() {
     let found = report.remedy.expect("to wait keeps what was acknowledged");
     assert_eq!((found.changes.as_slice(), found.withholds), ([own(Remedy::WaitForAcks)].as_slice(), true));
     assert!(
-        found.sentence.contains(
-            "Only 1 of the 2 changes to the file that were acknowledged in this run would still be acknowledged."
-        ),
+        found.sentence.contains("One fewer write or deletion of the file would be acknowledged."),
         "{}",
         found.sentence
     );

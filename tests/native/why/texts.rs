@@ -56,7 +56,11 @@ fn check_settings(session: &Session, file: &str, found: &Remedy) {
     let changed = Scenario::parse_with("t.toml", &scenario.source, &all).expect("the settings can be set");
     let saved = run_scenario(changed);
     let row = saved.view().ledger.rows.into_iter().find(|row| row.name == file).expect("the file has a row");
-    assert!(found.evidence.sentence.ends_with(&row.reason), "{found:#?}\n{row:#?}");
+    if found.evidence.sentence.starts_with("With this change, no acknowledged write is lost") {
+        assert!(found.withholds && row.verdict.is_intact(), "{found:#?}\n{row:#?}");
+    } else {
+        assert!(found.evidence.sentence.ends_with(&row.reason), "{found:#?}\n{row:#?}");
+    }
     assert_eq!(found.evidence.with.version, row.acknowledged);
     assert_ne!(row.verdict, Verdict::Pending);
     assert_ne!(saved.why(file).map(|why| why.summary), Ok(trouble));
@@ -113,7 +117,9 @@ fn a_link_that_loses_updates_and_a_slow_disk_are_causes_of_acks_that_stay_out() 
         let expected = [kind, "OperationStarted", "UpdateLogged", "OperationUnknown"];
         assert_eq!(kinds(&session, &found), expected, "{fault}");
         assert!(matches!(&causes(&session, &found)[..], [one] if one.contains(clause)), "{found:#?}");
-        assert!(found.summary.ends_with("S1 needed 2 acks and got only 1, waiting for S3."), "{}", found.summary);
+        let full = if clause == "is full" { ", while the disk of S3 was full" } else { "" };
+        let end = format!("S1 needed 2 acks and got only 1, waiting for S3{full}.");
+        assert!(found.summary.ends_with(&end), "{}", found.summary);
     }
 }
 
@@ -225,9 +231,7 @@ fn where_nothing_keeps_the_file_a_no_in_place_of_a_false_yes_is_told_as_such() {
     let found = remedy_by_settings(&session, "a");
     assert_eq!((found.changes.as_slice(), found.withholds), ([own(Own::WaitForAcks)].as_slice(), true));
     assert!(
-        found.sentence.ends_with(
-            "Only 1 of the 2 changes to the file that were acknowledged in this run would still be acknowledged."
-        ),
+        found.sentence.ends_with("One fewer write or deletion of the file would be acknowledged."),
         "{}",
         found.sentence
     );

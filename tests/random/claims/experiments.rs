@@ -43,10 +43,13 @@ fn start_reads(world: &mut World, moment: &Moment<'_>, through: &[ServerId]) -> 
     let file = moment.world.file_name(moment.file);
     let clients: Vec<ClientId> = world.clients().collect();
     let ways = || [None].into_iter().chain(through.iter().copied().map(Some));
+    let from = |via: Option<ServerId>| {
+        via.filter(|_| moment.is_on("apportioned_reads")).map_or(ReadFrom::Primary, ReadFrom::Server)
+    };
     let read = |(client, via)| Command::ByClient {
         client,
         via,
-        request: FileRequest::Read { file: file.to_owned(), from: ReadFrom::Primary },
+        request: FileRequest::Read { file: file.to_owned(), from: from(via) },
     };
     let commands = clients.iter().flat_map(|client| ways().map(move |via| (*client, via))).map(read);
     commands.filter_map(|command| world.apply(command).ok().flatten()).collect()

@@ -1,10 +1,10 @@
 //! Whether a claim is true, by the disks, the links and the events.
 
 use replicarium::check::{Claim, CopyHealth, Obstacle, Oracle as _};
-use replicarium::replication::{Copy, Describe as _, Version, Wait};
+use replicarium::replication::{Copy, Describe as _, EntryKind, Version, Wait};
 use replicarium::session::{Session, Subject};
 use replicarium::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span};
-use replicarium::world::{Command, Event, EventKind, MessageKind, Role, ServerStatus, World};
+use replicarium::world::{Command, Event, EventKind, LogEntryView, MessageKind, Role, ServerStatus, World};
 
 use super::experiments;
 
@@ -82,7 +82,10 @@ impl<'a> Moment<'a> {
                         matches!(self.status(server), Some(ServerStatus::Up | ServerStatus::Paused))
                     })
             }
-            Claim::Gone => !self.is_on_disks(),
+            Claim::InLog(servers) => {
+                all(servers, &|server| self.on_disk(server).iter().any(Copy::is_corrupt) && self.has_in_log(server))
+            }
+            Claim::Gone => !self.is_on_disks() && !self.world.servers().any(|server| self.has_in_log(server)),
             Claim::SurvivesOneLoss => {
                 self.world.servers().all(|server| self.after(Command::Kill { server }).may_be_whole())
             }
@@ -139,6 +142,7 @@ impl<'a> Moment<'a> {
             Claim::Stopped { server, is_paused } => {
                 !world.is_up(*server) && (self.status(*server) == Some(ServerStatus::Paused)) == *is_paused
             }
+            Claim::DiskFull(full) => world.view().servers.iter().any(|server| server.id == *full && server.disk.full),
             Claim::Cut(first, second) => world.is_cut(*first, *second),
             Claim::NoLeader => {
                 let view = world.view();
@@ -361,6 +365,16 @@ impl<'a> Moment<'a> {
             .collect()
     }
 
+    /// Whether a server's replicated log has an entry for the acknowledged version, and checksums would lead it there.
+    fn has_in_log(&self, server: ServerId) -> bool {
+        let version = self.world.frontier(self.file).first().map(|write| write.version);
+        let is_it = |entry: &LogEntryView| matches!(entry.kind, EntryKind::Update { file, version: of, .. } if (file, Some(of)) == (self.file, version));
+        let servers = self.world.consensus_view_of(self.group()).into_iter().flat_map(|view| view.servers);
+        self.world.policy().checksums
+            && self.on_disk(server).iter().any(|copy| Some(copy.version) == version)
+            && servers.filter(|found| found.id == server).any(|found| found.log.iter().any(is_it))
+    }
+
     fn is_acknowledged(&self, copy: &Copy) -> bool {
         !copy.is_corrupt() && self.world.frontier(self.file).contains(&copy.revision())
     }
@@ -398,7 +412,9 @@ impl<'a> Moment<'a> {
     }
 
     pub fn may_be_whole(&self) -> bool {
-        let has = |server: &ServerId| self.may_have(self.on_disk(*server)) || self.may_have(&self.in_memory(*server));
+        let has = |server: &ServerId| {
+            self.may_have(self.on_disk(*server)) || self.may_have(&self.in_memory(*server)) || self.has_in_log(*server)
+        };
         self.world.servers().filter(has).count() >= self.holders_needed()
     }
 

@@ -54,6 +54,8 @@ pub enum Claim {
     Gone,
     /// What the disks lack of the data is in the memory of these servers, or in flight to them.
     InTransit(Vec<ServerId>),
+    /// The copies on these servers are corrupt, but each has the data intact in its log.
+    InLog(Vec<ServerId>),
     /// The data outlives the loss of any one disk.
     SurvivesOneLoss,
     /// A client can still read the data after any one server has stopped.
@@ -65,6 +67,8 @@ pub enum Claim {
 
     /// This server is down, or paused.
     Stopped { server: ServerId, is_paused: bool },
+    /// This server's disk accepts no more data.
+    DiskFull(ServerId),
     /// The link from the first node to the second is cut in at least one direction.
     Cut(NodeId, NodeId),
     /// The policy requires so many servers in sync.
@@ -123,6 +127,7 @@ impl fmt::Display for Claim {
             | Self::OnlyHolders(servers)
             | Self::InMemory(servers)
             | Self::InTransit(servers)
+            | Self::InLog(servers)
             | Self::Copies { servers, .. }
             | Self::Readers(servers)
             | Self::WasOnDisks { servers, .. }
@@ -164,6 +169,7 @@ impl fmt::Display for Claim {
             Self::Stopped { server, is_paused } => {
                 write!(formatter, "{server} {is} {}", if *is_paused { "paused" } else { "down" })
             }
+            Self::DiskFull(server) => write!(formatter, "the disk of {server} {is} full"),
             Self::Cut(first, second) => write!(formatter, "{first} {} reach {second}", tense("can't", "could not")),
             Self::Voters { needed, running } => {
                 let (needs, has) = (tense("needs", "needed"), tense("has", "had"));

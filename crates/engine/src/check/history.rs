@@ -27,8 +27,10 @@ struct Written {
     is_forgotten: bool,
     /// Whether no server had it when the last write of its file began.
     is_missing: bool,
-    /// Whether its loss is recorded.
+    /// Whether its loss is in `losses`.
     is_lost: bool,
+    /// Whether it is in `lost`.
+    is_overwritten: bool,
 }
 
 /// An acknowledged write that is lost.
@@ -54,9 +56,9 @@ struct FileHistory {
     count: u64,
     /// The acknowledged writes that no other acknowledged one comes after. Where writes are ordered there is one at most.
     frontier: Revisions,
-    /// Acknowledged versions that were lost and replaced by others since.
+    /// Acknowledged versions that another acknowledged write replaced without having seen them.
     lost: Vec<Version>,
-    /// The same in more detail.
+    /// Those, and the ones that were on no server when a write that had seen them began.
     losses: Vec<LostWrite>,
     /// Whether any deletion was ever forgotten, which spares most reads the search for one.
     has_forgotten: bool,
@@ -98,6 +100,7 @@ impl WriteHistory {
             is_forgotten: false,
             is_missing: false,
             is_lost: false,
+            is_overwritten: false,
         };
         history.count += 1;
         history.written.insert(revision, written);
@@ -128,7 +131,7 @@ impl WriteHistory {
             history.is_missing(**write) && **write != revision && history.descends_from(revision, **write)
         };
         for write in history.frontier.as_slice().iter().filter(is_hidden).copied().collect::<Vec<_>>() {
-            self.file(file).lose(write, None);
+            self.file(file).record_loss(write, None);
         }
     }
 
@@ -302,9 +305,15 @@ impl FileHistory {
     }
 
     fn lose(&mut self, write: Revision, outranked_by: Option<Version>) {
+        if !self.written.get_mut(&write).is_some_and(|written| core::mem::replace(&mut written.is_overwritten, true)) {
+            self.lost.push(write.version);
+        }
+        self.record_loss(write, outranked_by);
+    }
+
+    fn record_loss(&mut self, write: Revision, outranked_by: Option<Version>) {
         let (version, operation, deletes) = (write.version, write.write.operation, self.deletes(write));
         if !self.written.get_mut(&write).is_some_and(|written| core::mem::replace(&mut written.is_lost, true)) {
-            self.lost.push(version);
             self.losses.push(LostWrite { version, operation, deletes, outranked_by });
         }
     }

@@ -25,6 +25,11 @@ pub trait Stored: Durable {
         None
     }
 
+    /// The copy that the server rebuilds from its own log when a read finds the stored one corrupt, if it does that.
+    fn logged_copy(&self, _file: FileId) -> Option<super::Copy> {
+        None
+    }
+
     /// One bit of a copy flips. Returns whether there was one.
     fn rot(&mut self, _file: FileId, _bit: u64) -> bool {
         false

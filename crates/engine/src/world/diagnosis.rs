@@ -67,7 +67,7 @@ impl World {
         let needs_leader = is_write || operation.asks_primary || operation.kind == OperationKind::Call;
         self.votes(group)
             .and_then(|votes| votes.shortage().filter(|_| needs_leader))
-            .or_else(|| Some(self.with_coordinator_state(group, waits.or(reported)?)))
+            .or_else(|| Some(self.with_circumstances(group, waits.or(reported)?)))
             .or_else(|| self.missing_leader(group).filter(|_| needs_leader && !operation.is_directed))
             .unwrap_or_else(|| self.last_attempt(group, operation))
     }
@@ -83,12 +83,17 @@ impl World {
         Some(Claim::Waited { server, wait: self.servers.instance(server, group)?.wait(now, inquiry)? })
     }
 
-    /// A leader that waits for replicas needs the coordinator to stop waiting for them.
-    fn with_coordinator_state(&self, group: GroupId, wait: Claim) -> Statement {
+    /// A full disk holds back an ack, and a leader that waits for replicas needs the coordinator to stop waiting for them.
+    fn with_circumstances(&self, group: GroupId, wait: Claim) -> Statement {
         let is_for_replies = matches!(wait, Claim::Waited { wait: Wait::Replies { .. }, .. });
         let is_stuck = is_for_replies && self.is_appointed(group) && !self.has_coordinator_majority();
+        let is_for_acks = matches!(wait, Claim::Waited { wait: Wait::Replies { noun: "ack", .. }, .. });
+        let is_full =
+            |id: &ServerId| self.servers.get(*id).is_some_and(|server| server.is_up() && server.disk_condition().full);
+        let full = self.servers.instances_of(group).map(|(id, _)| id).find(is_full).filter(|_| is_for_acks);
         say![
             wait,
+            full.map(|server| say![", while ", Claim::DiskFull(server)]),
             is_stuck.then(|| say![
                 ", and ",
                 coordinator_down(),

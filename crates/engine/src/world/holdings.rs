@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::engine::World;
 use crate::check::{CopyHealth, Holding, Oracle as _, Share};
-use crate::replication::{Copy, Held, Packet, Revision, intact_shards};
+use crate::replication::{Copy, Held, Packet, Payload as _, Revision, intact_shards};
 use crate::sim::{Content, FileId, GroupId, NodeId, ServerId};
 
 impl World {
@@ -33,13 +33,20 @@ impl World {
         servers.into_iter().zip(&held).map(holding).collect()
     }
 
-    /// The servers that hold or are about to receive what the disks lack of a file's acknowledged writes. Empty unless that
+    /// The servers that hold or are about to receive what the disks lack of these writes of a file. Empty unless that
     /// makes all of them whole again.
-    pub(super) fn in_transit(&self, file: FileId, group: GroupId) -> Vec<ServerId> {
+    pub(super) fn in_transit(&self, file: FileId, group: GroupId, writes: &[Revision]) -> Vec<ServerId> {
+        // A leader's log decides what the group keeps, so nothing that arrives later adds to it.
+        let lacks = |(leader, _)| !self.has_acknowledged(file, self.copy_in_memory(leader, group, file));
+        if self.current_primary(group).is_some_and(lacks) {
+            return Vec::new();
+        }
         let mut moving: Vec<(ServerId, (u8, Copy))> = Vec::new();
         for flight in self.network.flights().filter(|flight| flight.lost.is_none() && self.is_there(flight.to)) {
             if let (Packet::Peer(message), NodeId::Server(to)) = (&flight.message.packet, flight.to) {
-                moving.extend(message.carried(file).into_iter().map(|piece| (to, piece)));
+                let is_fenced = self.promises(group).acks.is_fenced
+                    && message.cargo().epoch.is_some_and(|epoch| epoch < self.epoch_of(to, group));
+                moving.extend(message.carried(file).into_iter().filter(|_| !is_fenced).map(|piece| (to, piece)));
             }
         }
         let mut stored = Vec::new();
@@ -52,6 +59,12 @@ impl World {
             );
             stored.extend(pieces);
         }
+        // Without checksums, a server sees no reason to replace its corrupt copy of the same write.
+        let is_ignored = |server: ServerId, copy: &Copy| {
+            let held = self.held_on_disk(server, group, file);
+            !self.policy().checksums && held.all().iter().any(|own| own.revision() == copy.revision())
+        };
+        moving.retain(|(server, (_, copy))| !is_ignored(*server, copy));
         let needed = self.description(group).holders_needed();
         // Shards count together only if they are of one write.
         let is_of = |copy: &Copy, write: Revision| {
@@ -67,10 +80,17 @@ impl World {
             pieces.filter(|(_, copy)| is_of(copy, *write)).map(|(index, _)| index).collect::<BTreeSet<_>>().len()
                 >= needed
         };
-        let writes = self.history.frontier(file);
         let useful = moving.iter().filter(|(_, (_, copy))| writes.iter().any(|write| is_of(copy, *write)));
         let servers: BTreeSet<ServerId> = useful.map(|(server, _)| *server).collect();
         if writes.iter().all(is_whole) { servers.into_iter().collect() } else { Vec::new() }
+    }
+
+    /// Whether a server's copy is corrupt, and it would notice that and rebuild what was acknowledged from its log.
+    pub(super) fn has_only_in_log(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
+        let Some(instance) = self.servers.instance(server, group) else { return false };
+        instance.copy_on_disk(file).is_some_and(Copy::is_corrupt)
+            && self.policy().checksums
+            && self.health(file, instance.logged_copy(file).as_ref()) == CopyHealth::Fresh
     }
 
     /// Whether a copy is of the last acknowledged change or a later one, corrupt or not.

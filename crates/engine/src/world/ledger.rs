@@ -114,7 +114,11 @@ impl World {
     ) -> Assessment {
         let assessment = self.assess_servers(file, instances, paths, under_way, lost);
         let is_gone = assessment.reason.claims().any(|claim| *claim == Claim::Gone);
-        let receivers = if is_gone { self.in_transit(file, self.group_of_row(file)) } else { Vec::new() };
+        let receivers = if is_gone {
+            self.in_transit(file, self.group_of_row(file), self.history.frontier(file))
+        } else {
+            Vec::new()
+        };
         if receivers.is_empty() {
             return assessment;
         }
@@ -146,7 +150,8 @@ impl World {
         let roles = self.description(group).roles().unwrap_or(Roles::PRIMARY);
         let reach = self.reach(file, group, self.current_primary(group).map(|(id, _)| id), paths);
         let readers = if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) };
-        let evidence = FileEvidence { lost_before, readers, ..self.evidence(file, group, instances, under_way) };
+        let mut evidence = FileEvidence { lost_before, readers, ..self.evidence(file, group, instances, under_way) };
+        let in_log = self.count_logs(file, group, &mut evidence);
         let (mut verdict, mut reason) = match &paths.votes {
             Some(votes) => evidence.assess_votes(roles, reach, *votes),
             None => evidence.assess_reach(roles, reach),
@@ -157,6 +162,12 @@ impl World {
                 verdict = Verdict::AtRisk;
                 reason = say![evidence.intact(), ", but clients can reach only ", Claim::OnlyInReach(only), "."];
             }
+        }
+        if !in_log.is_empty() && matches!(verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable) {
+            let (copies, are) = if in_log.len() == 1 { ("copy", "is") } else { ("copies", "are") };
+            let corrupt = say!["The ", copies, " on ", Claim::InLog(in_log), " ", are, " corrupt"];
+            let blocked = (verdict == Verdict::Unavailable).then_some(say![" No client can read it now."]);
+            reason = say![corrupt, ", but ", evidence.data(), " can be rebuilt from the log.", blocked];
         }
         let is_served = !matches!(reach, Reach::Blocked(_)) || !evidence.readers.is_empty();
         let is_reachable = is_served && verdict != Verdict::Unavailable;
@@ -238,6 +249,20 @@ impl World {
                 holding.share = Share::All;
             }
         }
+    }
+
+    /// Counts the corrupt copies that a log can repair, unless enough copies are intact. Returns their servers.
+    fn count_logs(&self, file: FileId, group: GroupId, evidence: &mut FileEvidence) -> Vec<ServerId> {
+        let is_intact = |holding: &&Holding| holding.is_up && holding.share != Share::Nothing;
+        if evidence.holdings.iter().filter(is_intact).count() > 1 {
+            return Vec::new();
+        }
+        let in_log = evidence.holdings.iter_mut().filter(|holding| self.has_only_in_log(holding.server, group, file));
+        let count = |holding: &mut Holding| {
+            holding.share = Share::All;
+            holding.server
+        };
+        in_log.map(count).collect()
     }
 
     /// What is known of a file's deletion, if it was deleted.

@@ -29,7 +29,10 @@ impl World {
     fn missing_writes(&self, file: FileId) -> Vec<LostWrite> {
         let Some(group) = self.catalogue.group(file).filter(|_| self.is_data_lost(file)) else { return Vec::new() };
         let frontier = self.history.frontier(file);
-        let is_missing = |write: &&Revision| frontier.len() == 1 || !self.is_stored(file, group, **write, None);
+        let is_missing = |write: &&Revision| {
+            frontier.len() == 1
+                || (!self.is_stored(file, group, **write, None) && self.in_transit(file, group, &[**write]).is_empty())
+        };
         frontier.iter().filter(is_missing).map(|write| self.history.as_lost(file, *write)).collect()
     }
 
@@ -53,7 +56,9 @@ impl World {
             return self.have_together(servers().map(|(server, _)| server), group, file, write);
         }
         let has_it = |copy: &Copy| !copy.is_corrupt() && self.history.descends_from(file, copy.revision(), write);
-        servers().any(|(_, instance)| instance.held_on_disk(file).all().iter().any(has_it))
+        servers().any(|(server, instance)| {
+            instance.held_on_disk(file).all().iter().any(has_it) || self.has_only_in_log(server, group, file)
+        })
     }
 
     /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.

@@ -210,6 +210,9 @@ impl World {
         if copy.map(|copy| copy.write) != latest.map(|copy| copy.write) {
             return true;
         }
+        if self.has_only_in_log(server, group, file) {
+            return false;
+        }
         let can_repair = |member: &ServerId| {
             let other = self.copy_in_memory(*member, group, file);
             other.map(|other| other.write) == copy.map(|copy| copy.write)

@@ -46,7 +46,7 @@ impl Session {
             return Some("for reads from replicas");
         }
         let survives_failover = consistency == Consistency::Linearizable;
-        let is_managed = self.world.description(group).roles().is_none_or(|roles| roles.is_appointed);
+        let has_no_election = self.world.description(group).roles().is_none_or(|roles| roles.is_appointed);
         let mut incidents = self.events().incidents().iter().filter(|event| event.at >= self.start());
         let is_election = |event: &Event| matches!(event.kind, EventKind::ElectionStarted { group: of, .. } | EventKind::BecameCandidate { group: of, .. } if of == group);
         if !survives_failover && incidents.clone().any(is_election) {
@@ -57,18 +57,20 @@ impl Session {
             EventKind::InSyncChanged { group: of, .. } if *of == group && promises.reads == ReadsForward::FromTail => {
                 Some("while the chain changes")
             }
-            EventKind::PromotionAsked { .. } if is_managed => Some("after a manual promotion"),
-            EventKind::ServerKilled { .. } | EventKind::DiskWiped { .. } if is_managed => {
+            EventKind::PromotionAsked { .. } if has_no_election => Some("after a manual promotion"),
+            EventKind::ServerKilled { .. } | EventKind::DiskWiped { .. } if has_no_election => {
                 Some("after the loss of a disk")
             }
-            EventKind::ServerRemoved { .. } if is_managed => Some("after a server is removed"),
-            EventKind::CopyRotted { .. } if is_managed || !promises.corrupt_unserved => Some("once a copy is corrupt"),
+            EventKind::ServerRemoved { .. } if has_no_election => Some("after a server is removed"),
+            EventKind::CopyRotted { .. } if has_no_election || !promises.corrupt_unserved => {
+                Some("once a copy is corrupt")
+            }
             EventKind::ClockSkewed { .. } | EventKind::TimeoutForced { .. }
                 if promises.reads == ReadsForward::UnderLease =>
             {
                 Some("once a clock is wrong")
             }
-            EventKind::LinkChanged { quality, .. } if is_managed && quality.duplicate_per_mille > 0 => {
+            EventKind::LinkChanged { quality, .. } if has_no_election && quality.duplicate_per_mille > 0 => {
                 Some("when the network duplicates requests")
             }
             _ => None,

@@ -81,7 +81,7 @@ fn a_reason_names_the_servers_that_matter() {
         ),
         (vec![down(Fresh), up(Stale)], "v2 is only on the disk of S1, which is down."),
         (vec![down(Fresh), down(Fresh)], "v2 is only on the disks of S1 and S2, which are down."),
-        (vec![down(Fresh), up(Fresh)], "No primary serves it, but v2 is intact on S2 and S1."),
+        (vec![down(Fresh), up(Fresh)], "No primary serves it, but v2 is intact on S1 and S2."),
         (vec![up(Stale), up(Stale)], "v2 was acknowledged, but only a stale copy is left on S1 and S2."),
         (vec![up(Stale), up(Corrupt)], "v2 was acknowledged, but only a corrupt copy is left on S2."),
         (vec![up(Missing)], "v2 was acknowledged, but no copy is left on any disk."),

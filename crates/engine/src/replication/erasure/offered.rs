@@ -33,7 +33,7 @@ pub(super) const OFFERED: &[Offered] = &[
         About::Acknowledging,
         "Extra shards for a write",
         Choice::Ordered(EXTRA),
-        "How many shards beyond k a write needs. More survives more lost disks, but fewer servers may be down.",
+        "How many shards beyond k a write needs. With a higher value, a write survives more lost disks, but tolerates fewer servers that are down.",
     )
     .with_brief("extra shards "),
     Offered::new(

@@ -22,7 +22,7 @@ pub(super) const OFFERED: &[Offered] = &[
         About::Acknowledging,
         "Write quorum (W)",
         Choice::Ordered(REPLICAS),
-        "How many replicas must store a write. More survives more lost disks, but fewer servers may be down.",
+        "How many replicas must store a write. With a higher value, a write survives more lost disks, but tolerates fewer servers that are down.",
     )
     .with_brief("W "),
     Offered::new(

@@ -82,6 +82,10 @@ impl Stored for Disk {
         Some(self.log.files())
     }
 
+    fn logged_copy(&self, file: FileId) -> Option<Copy> {
+        self.log.logged_copy(file)
+    }
+
     fn rot(&mut self, file: FileId, bit: u64) -> bool {
         self.log.rot(file, bit)
     }

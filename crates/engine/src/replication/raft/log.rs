@@ -214,6 +214,12 @@ impl Log {
         files
     }
 
+    /// The latest copy of a file, rebuilt from its entry if the log still has that.
+    pub(super) fn logged_copy(&self, file: FileId) -> Option<Copy> {
+        let Seen::InLog(update) = self.seen(self.files().get(&file)?.write) else { return None };
+        Some(update.copy())
+    }
+
     pub(super) fn rot(&mut self, file: FileId, bit: u64) -> bool {
         rot(self.files.get_mut(&file), bit)
     }

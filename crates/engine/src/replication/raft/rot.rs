@@ -1,7 +1,6 @@
 //! Bit rot, which the paper leaves out. It is handled as in the other protocols.
 
 use super::leadership::Caller;
-use super::log::Seen;
 use super::{Raft, RaftOut, Record, Rpc, Settings, Timer};
 use crate::replication::rot_repair::RotRepair;
 use crate::replication::store::{repair, rot};
@@ -42,8 +41,7 @@ impl RotRepair for Raft {
     }
 
     fn logged_copy(&self, file: FileId) -> Option<Copy> {
-        let Seen::InLog(update) = self.log.seen(self.log.files().get(&file)?.write) else { return None };
-        Some(update.copy())
+        self.log.logged_copy(file)
     }
 
     fn fetch_good_copy(&self, file: FileId, out: &mut RaftOut) {

@@ -237,6 +237,11 @@ impl Instance {
         with_member!(self, member => member.state().map(|state| state.pending(file)).unwrap_or_default())
     }
 
+    /// The copy that it would rebuild from the log on its disk.
+    pub(crate) fn logged_copy(&self, file: FileId) -> Option<Copy> {
+        with_member!(self, member => member.logged_copy(file))
+    }
+
     /// What the writer of a version on the disk had seen.
     pub(crate) fn vector_on_disk(&self, file: FileId, version: Version) -> Option<&VersionVector> {
         with_member!(self, member => member.vector_on_disk(file, version))

@@ -145,6 +145,10 @@ impl<P: Registered> Member<P> {
         self.volume.durable().held(file)
     }
 
+    pub(super) fn logged_copy(&self, file: FileId) -> Option<crate::replication::Copy> {
+        self.volume.durable().logged_copy(file)
+    }
+
     pub(super) fn vector_on_disk(&self, file: FileId, version: Version) -> Option<&VersionVector> {
         self.volume.durable().vector(file, version)
     }

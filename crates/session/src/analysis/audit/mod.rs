@@ -14,7 +14,7 @@ mod harmed;
 mod list;
 pub(super) mod probe;
 mod reason;
-mod report;
+pub(super) mod report;
 mod trial;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,14 +4,12 @@ use replicarium_engine::check::{Claim, Oracle as _, Verdict};
 use replicarium_engine::sim::{FileId, OperationId};
 use replicarium_engine::world::{EventKind, World};
 
-use super::report::as_clause;
+use super::report::{CORRUPT, as_clause};
 
 /// The operation that an event ends, and why it failed, if it did.
 pub(super) fn of_ending(world: &World, kind: &EventKind) -> Option<(OperationId, Option<String>)> {
     let (operation, reason) = match kind {
-        EventKind::OperationFound { operation, corrupt: true, .. } => {
-            (operation, "a server returns corrupt data".to_owned())
-        }
+        EventKind::OperationFound { operation, corrupt: true, .. } => (operation, CORRUPT.to_owned()),
         EventKind::OperationFound { operation, version: None, .. } => (operation, NO_SUCH_FILE.to_owned()),
         EventKind::OperationDone { operation, .. }
         | EventKind::OperationFound { operation, .. }

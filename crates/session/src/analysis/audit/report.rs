@@ -47,6 +47,9 @@ pub struct HarmDone {
     pub reason: String,
 }
 
+/// The one reason for which a harmed read still gets an answer.
+pub(super) const CORRUPT: &str = "a server returns a corrupt copy without noticing";
+
 impl HarmDone {
     /// The harm as the rest of a sentence, as in `blocks reads of a.txt for C1 because …`.
     #[must_use]
@@ -58,6 +61,7 @@ impl HarmDone {
         let Self { files, client, reason, .. } = self;
         let plural = if self.harm == Harm::StopsService && files.len() > 1 { "s" } else { "" };
         let whom = client.map_or_else(String::new, |client| format!(" for {client}"));
+        let what = if reason == CORRUPT { "corrupts reads of" } else { what };
         format!("{what}{plural} {}{whom} because {reason}", list(files))
     }
 }
@@ -156,7 +160,7 @@ pub(super) fn list<T: ToString>(items: &[T]) -> String {
 }
 
 /// A sentence as a clause: without its full stop, and with a small letter where no name begins it.
-pub(super) fn as_clause(sentence: &str) -> String {
+pub(crate) fn as_clause(sentence: &str) -> String {
     let clause = sentence.trim_end_matches('.');
     let mut characters = clause.chars();
     match (characters.next(), characters.clone().next()) {

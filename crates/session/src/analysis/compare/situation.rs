@@ -108,6 +108,7 @@ fn lost(session: &Session, row: &LedgerRow) -> Situation {
     if let Some(fault) = events.iter().find(is_cause) {
         let later = fault.at.since(told.at);
         let first = first_sentence(&session.sentence(fault));
+        let first = crate::analysis::audit::report::as_clause(&first);
         let when = if later == Span::ZERO {
             "At the same moment,".to_owned()
         } else if is_from_the_start {
@@ -115,7 +116,7 @@ fn lost(session: &Session, row: &LedgerRow) -> Situation {
         } else {
             format!("{} later,", super::table::shown_span(later))
         };
-        sentence = format!("{sentence} {when} {first}");
+        sentence = format!("{sentence} {when} {first}.");
     }
     let detail = match waited_for(session, told) {
         _ if session.describe(row.file).is_some_and(|file| file.protocol.quorums().is_some()) => detail,

@@ -86,7 +86,7 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
             world.without_primary.map_or(Measure::Missing, Measure::Span)
         });
     }
-    rows.add("faultToOk", "Time from fault to next success", Favours::Less, |world| match world.recovery {
+    rows.add("faultToOk", "Time from fault to next ack", Favours::Less, |world| match world.recovery {
         Recovery::None => Measure::Missing,
         Recovery::After(span) => Measure::Span(span),
         Recovery::Never => Measure::Never,

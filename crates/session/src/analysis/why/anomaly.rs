@@ -1,7 +1,10 @@
 //! Why the clients' history of a file is not linearizable, although the file is in order now.
 
+use std::collections::BTreeSet;
+
 use replicarium_consistency::{Call, Operation, Outcome, Verdict};
 use replicarium_engine::check::{Claim, Statement};
+use replicarium_engine::replication::{Describe as _, Importance};
 use replicarium_engine::say;
 use replicarium_engine::sim::{EventId, NodeId};
 use replicarium_engine::world::{Event, EventKind};
@@ -9,6 +12,9 @@ use replicarium_engine::world::{Event, EventKind};
 use super::builder::Steps;
 use super::symptom::ended;
 use crate::session::{Session, Subject};
+
+/// The most reports of the protocol that are listed for one write.
+const REPORTS_LIMIT: usize = 2;
 
 /// Lists the operations that the judge blames.
 pub(super) fn explain(steps: &mut Steps<'_>, session: &Session, file: &str) -> Option<Statement> {
@@ -35,7 +41,8 @@ pub(super) fn explain(steps: &mut Steps<'_>, session: &Session, file: &str) -> O
 /// Lists how a write fared, or which server answered a read.
 fn list_operation(steps: &mut Steps<'_>, session: &Session, operation: &Operation) -> Option<()> {
     let events = session.events();
-    let EventKind::OperationStarted { operation: id, .. } = events.find(EventId(operation.reference?))?.kind else {
+    let EventKind::OperationStarted { operation: id, file, .. } = events.find(EventId(operation.reference?))?.kind
+    else {
         return None;
     };
     if let (Call::Read, Outcome::Read(at, _)) = (&operation.call, &operation.outcome) {
@@ -51,6 +58,12 @@ fn list_operation(steps: &mut Steps<'_>, session: &Session, operation: &Operatio
         ended(&event.kind).is_some()
             || matches!(event.kind, EventKind::UpdateLogged { .. } | EventKind::UpdateNotConfirmed { .. })
     };
-    steps.list_all(events.about(Subject::Operation(id)).filter(is_step).map(|event| event.id));
+    let own: Vec<EventId> = events.about(Subject::Operation(id)).filter(is_step).map(|event| event.id).collect();
+    // What the protocol reported about the file meanwhile, such as a conflict. Each server reports the same.
+    let mut labels = BTreeSet::new();
+    let is_news = |event: &Event| matches!(&event.kind, EventKind::Protocol { fact, .. } if fact.importance() != Importance::Routine && labels.insert(fact.label()));
+    let meanwhile = events.after(*own.first()?).up_to(*own.last()?).about(Subject::File(file));
+    steps.list_all(meanwhile.filter(is_news).take(REPORTS_LIMIT).map(|event| event.id));
+    steps.list_all(own);
     Some(())
 }

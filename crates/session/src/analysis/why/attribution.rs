@@ -112,8 +112,8 @@ impl Attribution {
         };
         match self.irrelevant.len() {
             0 => needed,
-            1 => format!("{needed} It also happens without the run's one other fault."),
-            count => format!("{needed} It also happens without the run's {count} other faults."),
+            1 => format!("{needed} The run's one other fault is not needed."),
+            count => format!("{needed} The run's {count} other faults are not needed."),
         }
     }
 

@@ -1,10 +1,10 @@
 //! Changes that may save a file, from the cheapest to the dearest: rules of the policy, each of which knows its price, and
 //! what else a scenario says.
 
-use replicarium_engine::client::ReadTarget;
+use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::replication::{ControlRemedy, Policy, PolicyChange, PolicyRemedy, Price};
 use replicarium_engine::sim::{ServerId, ZoneId};
-use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, WorldSettings};
+use replicarium_engine::world::{Command, Event, EventKind, FileRequest, Placement, ReadFrom, WorldSettings};
 use replicarium_scenario::{Scenario, TimedCommand};
 
 use super::Trouble;
@@ -31,6 +31,8 @@ pub enum RemedyChange {
     OneMoreServer,
     /// A setting of the protocol has another of the values that it offers.
     Setting(SettingValue),
+    /// No client gives up sooner than a client does by default.
+    DefaultTimeouts,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -58,6 +60,7 @@ impl RemedyChange {
             found.push(Self::ThreeCoordinators);
         }
         found.push(Self::OneMoreServer);
+        found.extend(settings.clients.iter().any(|client| patient(client) != *client).then_some(Self::DefaultTimeouts));
         // No protocol replicates a file with one copy, so its settings can't matter.
         if copies.now != Some(1) {
             found
@@ -72,6 +75,7 @@ impl RemedyChange {
         match self {
             Self::Rule(remedy) => (remedy.price(), 0),
             Self::ReadFromPrimary => (Price::Load, 0),
+            Self::DefaultTimeouts => (Price::Waiting, 1),
             Self::Copies { copies } => (Price::Disks, copies),
             Self::OneMoreServer => (Price::Machines, 1),
             Self::ThreeCoordinators => (Price::Machines, 2),
@@ -83,9 +87,14 @@ impl RemedyChange {
     }
 
     /// Whether it has anything to do with this trouble. If not, it could only help by shifting the timing.
-    pub(super) fn can_help(self, trouble: Trouble, has_rot: bool) -> bool {
+    pub(super) fn can_help(self, trouble: Trouble, incidents: &[Event]) -> bool {
+        let happened = |is_it: fn(&EventKind) -> bool| incidents.iter().any(|event| is_it(&event.kind));
         match self {
-            Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums | ControlRemedy::Scrub)) => has_rot,
+            Self::ThreeCoordinators => happened(|kind| matches!(kind, EventKind::CoordinatorCrashed { .. })),
+            Self::DefaultTimeouts => trouble == Trouble::Failed,
+            Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums | ControlRemedy::Scrub)) => {
+                happened(|kind| matches!(kind, EventKind::CopyRotted { .. }))
+            }
             Self::Rule(PolicyRemedy::Control(ControlRemedy::ReadLease)) | Self::ReadFromPrimary => !trouble.is_loss(),
             Self::Setting(setting) if setting.weakens() => matches!(trouble, Trouble::Unavailable | Trouble::Failed),
             _ => true,
@@ -134,6 +143,7 @@ impl RemedyChange {
                 }
             }
             Self::ThreeCoordinators => settings.coordinators = 3,
+            Self::DefaultTimeouts => settings.clients = settings.clients.iter().map(patient).collect(),
             Self::OneMoreServer => {
                 let used = |zone: &ZoneId| settings.servers.contains(zone);
                 let zone = (0..26).map(ZoneId).find(|zone| !used(zone)).unwrap_or(ZoneId(0));
@@ -198,6 +208,7 @@ impl RemedyChange {
             Self::Copies { .. } => "more disk space and more acks for each write",
             Self::ThreeCoordinators => "two more machines for the coordinator",
             Self::OneMoreServer => "one more machine",
+            Self::DefaultTimeouts => "a longer wait before a client learns of a failure",
             Self::Setting(setting) if setting.weakens() => "a weaker guarantee",
             Self::Setting(_) => "the setting's usual trade-off",
         }
@@ -213,7 +224,18 @@ impl RemedyChange {
             Self::ThreeCoordinators => "run the coordinator on three nodes".to_owned(),
             Self::OneMoreServer => "add one server in a new zone".to_owned(),
             Self::Setting(setting) => setting.describe(),
+            Self::DefaultTimeouts => "raise the clients' timeouts to their defaults".to_owned(),
         }
+    }
+}
+
+/// The same client with timeouts no shorter than the defaults.
+pub(super) fn patient(client: &ClientSettings) -> ClientSettings {
+    let default = ClientSettings::default();
+    ClientSettings {
+        time_out: client.time_out.max(default.time_out),
+        attempt_time_out: client.attempt_time_out.max(default.attempt_time_out),
+        ..client.clone()
     }
 }
 

@@ -53,23 +53,10 @@ impl Told {
 
     /// What clients are no longer told, or not answered, with a change; none if they lose nothing by it.
     pub(super) fn price(before: Self, with: Self) -> Option<String> {
-        let (fewer, of) = (before.acknowledged.saturating_sub(with.acknowledged), before.acknowledged);
-        if fewer > 0 {
-            return Some(match of {
-                1 => "The client's only change to the file would no longer be acknowledged.".to_owned(),
-                of if of == fewer => {
-                    format!(
-                        "None of the {of} changes to the file that were acknowledged in this run would still be acknowledged."
-                    )
-                }
-                of => format!(
-                    "Only {} of the {of} changes to the file that were acknowledged in this run would still be acknowledged.",
-                    of - fewer
-                ),
-            });
-        }
-        if let (Some(version), true) = (before.version, with.version < before.version) {
-            return Some(format!("{version} would no longer be acknowledged."));
+        match before.acknowledged.saturating_sub(with.acknowledged) {
+            0 => {}
+            1 => return Some("One fewer write or deletion of the file would be acknowledged.".to_owned()),
+            fewer => return Some(format!("{fewer} fewer writes or deletions of the file would be acknowledged.")),
         }
         match with.failed_reads.saturating_sub(before.failed_reads) {
             0 => None,
@@ -94,7 +81,7 @@ impl Goal {
     }
 
     /// What became of the file in a changed run, if it is free of the trouble. `is_lasting` is false if it does not stay so.
-    pub(super) fn saved(&self, session: &Session, is_lasting: bool) -> Option<String> {
+    pub(super) fn saved(&self, session: &Session, is_lasting: bool, before: Told) -> Option<String> {
         let row = row_of(&session.world, &self.file);
         if self.trouble() == Trouble::Lost && row.as_ref().is_none_or(|row| row.acknowledged.is_none()) {
             let file = &self.file;
@@ -103,6 +90,14 @@ impl Goal {
             ));
         }
         let row = row.filter(|row| is_lasting && self.is_met(session, row))?;
+        // The ledger's reason would name a version that may belong to another write here.
+        if self.trouble() == Trouble::Lost && Told::of(session, &self.file).acknowledged < before.acknowledged {
+            return Some(format!(
+                "With this change, no acknowledged write is lost, and {} is {}.",
+                row.name,
+                state(&row)
+            ));
+        }
         Some(format!("With this change, {} is {}. {}", row.name, state(&row), row.reason))
     }
 
@@ -123,7 +118,14 @@ impl Goal {
         let mut troubles =
             session.events().about(Subject::File(row.file)).filter_map(|event| trouble_of(session, &event.kind));
         match &self.symptom {
-            Symptom::Lost(_) | Symptom::LostUnacknowledged => row.acknowledged.is_some() && row.verdict.is_intact(),
+            Symptom::Lost(Some(lost)) if lost.deletes && ends_with_deletion(session, row) => {
+                matches!(row.verdict, Verdict::Deleted | Verdict::Pending)
+            }
+            Symptom::Lost(_) | Symptom::LostUnacknowledged => {
+                row.acknowledged.is_some()
+                    && row.verdict.is_intact()
+                    && troubles.all(|trouble| trouble != Trouble::Corrupt)
+            }
             _ if !is_readable => false,
             Symptom::Unavailable => true,
             Symptom::NoLeader => !has_no_leader(&session.world, row.file),
@@ -136,6 +138,12 @@ impl Goal {
             Symptom::Anomaly => !has_anomaly(session, &self.file),
         }
     }
+}
+
+/// Whether the last change that a client was told of deleted the file.
+fn ends_with_deletion(session: &Session, row: &LedgerRow) -> bool {
+    let last = session.events().about(Subject::Acknowledged(row.file)).next_back();
+    last.is_some_and(|event| matches!(event.kind, EventKind::OperationDone { kind: OperationKind::Delete, .. }))
 }
 
 fn state(row: &LedgerRow) -> &'static str {

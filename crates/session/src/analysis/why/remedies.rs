@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::replication::{Description, Roles};
+use replicarium_engine::replication::{Description, Failover, Roles};
 use replicarium_engine::sim::{EventId, Span};
-use replicarium_engine::world::{Command, EventKind};
+use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
 use super::change::{FileCopies, RemedyChange, by_cost};
@@ -113,10 +113,8 @@ impl Remedies {
         let planned = scenario.plan.iter().map(|timed| &timed.command);
         let copies = FileCopies::of(&scenario, commands.iter().map(|timed| &timed.command).chain(planned), file);
         let since = explanation.steps.first().map_or(EventId(0), |step| step.event);
-        let has_rot =
-            session.events().incidents().iter().any(|event| matches!(event.kind, EventKind::CopyRotted { .. }));
         let mut singles = RemedyChange::candidates(&scenario, &weakest_since(session, file, since), copies);
-        singles.retain(|change| change.can_help(trouble, has_rot));
+        singles.retain(|change| change.can_help(trouble, session.events().incidents()));
         singles.retain(|change| change.has_effect(&scenario, &commands, file));
         let mut waiting = by_cost(&singles);
         waiting.reverse();
@@ -189,16 +187,20 @@ impl Remedies {
         } else {
             candidate.confirming = self.propose(candidate, outcome);
         }
-        // A client that could not reach the file is not helped by fewer acknowledgements.
-        let may_withhold =
-            self.withholding.is_none() && !matches!(self.goal.trouble(), Trouble::Unavailable | Trouble::Failed);
+        // A client that could not reach the file is not helped by fewer acknowledgements. And any setting that happens to
+        // block a write keeps every copy up to date.
+        let is_accident = matches!(self.goal.symptom, Symptom::Copy(..))
+            && candidate.changes.iter().any(|change| change.is_speculative());
+        let may_withhold = self.withholding.is_none()
+            && !matches!(self.goal.trouble(), Trouble::Unavailable | Trouble::Failed)
+            && !is_accident;
         candidate.confirming.as_ref().is_some_and(|confirming| may_withhold || !confirming.remedy.withholds)
     }
 
     /// The remedy and the variations to test it in, if the changes saved the file in the original run.
     fn propose(&self, candidate: &Candidate, outcome: &Outcome) -> Option<Confirming> {
         let Candidate { changes, tried, .. } = candidate;
-        let sentence = self.goal.saved(&outcome.session, outcome.is_lasting)?;
+        let sentence = self.goal.saved(&outcome.session, outcome.is_lasting, self.told)?;
         let with = Told::of(&outcome.session, &self.goal.file);
         let dropped = self.commands.iter().filter(|timed| self.translate(changes, timed.command.clone()).is_none());
         let commands_skipped = outcome.skipped + dropped.count();
@@ -211,7 +213,7 @@ impl Remedies {
             changes: changes.clone(),
             settings: self.settings(changes, tried),
             withholds: price.is_some(),
-            sentence: [advice(changes).replace(Roles::PRIMARY.leader, leader)]
+            sentence: [advice(changes, &self.scenario).replace(Roles::PRIMARY.leader, leader)]
                 .into_iter()
                 .chain(price)
                 .collect::<Vec<_>>()
@@ -290,20 +292,20 @@ impl Remedies {
     #[must_use]
     pub fn finish(&self) -> RemediesFound {
         let is_complete = self.remedy.is_some() || self.waiting.is_empty();
-        let file = &self.goal.file;
+        let prevents = format!("prevents the {}", self.goal.symptom.noun());
         let sentence = match (&self.remedy, is_complete, self.lucky) {
             (Some(remedy), ..) => remedy.sentence.clone(),
-            (None, true, 0) => format!("None of the tested changes saves {file}."),
+            (None, true, 0) => format!("None of the tested changes {prevents}."),
             (None, true, lucky) => format!(
-                "None of the tested changes reliably saves {file}. {lucky} of them helped in this run, but not against similar failures or with other seeds."
+                "None of the tested changes reliably {prevents}. {lucky} of them helped in this run, but not against similar failures or with other seeds."
             ),
             (None, false, _) if self.events_left == 0 => {
                 let Progress { done, total } = self.progress();
                 format!(
-                    "The search reached its limit after testing {done} of {total} changes. None of those saves {file}."
+                    "The search reached its limit after testing {done} of {total} changes. None of those {prevents}."
                 )
             }
-            (None, false, _) => format!("None of the {} changes tested so far saves {file}.", self.progress().done),
+            (None, false, _) => format!("None of the {} changes tested so far {prevents}.", self.progress().done),
         };
         let alternative = self.withholding.clone().filter(|_| self.remedy.is_some());
         RemediesFound { remedy: self.remedy.clone(), alternative, runs: self.runs, is_complete, sentence }
@@ -349,8 +351,15 @@ impl Remedies {
     }
 }
 
-fn advice(changes: &[RemedyChange]) -> String {
-    let orders: Vec<String> = changes.iter().map(|change| change.describe()).collect();
+fn advice(changes: &[RemedyChange], scenario: &Scenario) -> String {
+    let is_automatic = scenario.settings.policy.control.failover == Failover::Automatic;
+    let order = |change: &RemedyChange| match *change {
+        RemedyChange::AutomaticFailover if is_automatic => {
+            "promote no server by hand, and rely on automatic failover".to_owned()
+        }
+        change => change.describe(),
+    };
+    let orders: Vec<String> = changes.iter().map(order).collect();
     let costs: Vec<&str> = changes.iter().map(|change| change.cost()).collect();
     let orders = orders.join(", and ");
     let mut characters = orders.chars();

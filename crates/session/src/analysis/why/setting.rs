@@ -6,7 +6,7 @@ use replicarium_engine::sim::ZoneId;
 use replicarium_engine::world::{Command, Placement, ReadFrom};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
-use super::change::{RemedyChange, placement_of};
+use super::change::{RemedyChange, patient, placement_of};
 
 /// The settings that make of the text of a scenario the one that was tried; none if no settings do, as where a
 /// planned command is left out.
@@ -56,6 +56,7 @@ impl RemedyChange {
                 Vec::from_iter(value.map(|value| set(format!("protocol.{table}{}", setting.name()), value.setting())))
             }
             Self::ReadFromPrimary => reads_from_primary(scenario),
+            Self::DefaultTimeouts => default_timeouts(scenario),
             Self::Copies { copies } => copies_of(scenario, file, placement_of(copies, &scenario.settings)),
             Self::ThreeCoordinators => vec![set("cluster.coordinators", "3")],
             Self::OneMoreServer => {
@@ -74,6 +75,23 @@ fn set(key: impl Into<String>, value: impl Into<String>) -> Override {
 fn zones(servers: &[ZoneId]) -> String {
     let letters: Vec<String> = servers.iter().map(|zone| format!("\"{}\"", char::from(b'A' + zone.0 % 26))).collect();
     format!("[{}]", letters.join(", "))
+}
+
+fn default_timeouts(scenario: &Scenario) -> Vec<Override> {
+    let mut settings = Vec::new();
+    for (number, client) in (1..).zip(&scenario.settings.clients) {
+        let changed = patient(client);
+        for (key, old, new) in [
+            ("time_out", client.time_out, changed.time_out),
+            ("attempt_time_out", client.attempt_time_out, changed.attempt_time_out),
+        ] {
+            settings.extend(
+                (old != new)
+                    .then(|| set(format!("clients[{number}].{key}"), format!("\"{} ms\"", new.as_micros() / 1_000))),
+            );
+        }
+    }
+    settings
 }
 
 fn reads_from_primary(scenario: &Scenario) -> Vec<Override> {
@@ -126,6 +144,7 @@ failover = "manual"
 fencing = false
 checksums = false
 [[clients]]
+time_out = "20 ms"
 [[clients]]
 read_from = "any"
 [[files]]
@@ -161,6 +180,7 @@ write = { file = "b", text = "x", copies = 1 }
             RemedyChange::Copies { copies: 3 },
             RemedyChange::ThreeCoordinators,
             RemedyChange::OneMoreServer,
+            RemedyChange::DefaultTimeouts,
         ]
     }
 

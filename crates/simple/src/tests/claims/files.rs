@@ -35,7 +35,7 @@ impl Judge<'_> {
                 on_disks(file).iter().filter(|(_, held)| is_corrupt(held)).count() == count
             }
             Claim::NoIntactCopy(file) => self.up_to_date(file, false).0.is_empty(),
-            Claim::NotLost(file) => self.is_kept(file, None),
+            Claim::NotLost(file) => self.is_kept(file, None) || self.is_restored(file),
             Claim::Unavailable(file) => !self.is_readable_at_once(file),
             Claim::Lost { file, version } => self.is_lost(file, version),
             Claim::Undeleted(file) => {
@@ -117,6 +117,14 @@ impl Judge<'_> {
         })
     }
 
+    /// Whether messages that are under way bring back what no server has now.
+    fn is_restored(&self, file: FileId) -> bool {
+        let mut world = recovered(&self.world);
+        let (client, newest) = (world.clients().next().expect("a client"), self.log.newest(file));
+        read(&mut world, file, (client, None), 1_000);
+        disks(&world, file).iter().any(|(_, held)| held.all().iter().any(|copy| is_recent(copy, newest)))
+    }
+
     /// Whether `is_valid` accepts what any client's read returns, given the world after the read.
     fn is_readable(world: &World, file: FileId, limit_ms: u64, is_valid: impl Fn(&World, &[Copy]) -> bool) -> bool {
         let group = world.group_of(file).filter(|group| world.description(*group).quorums().is_some());
@@ -142,7 +150,7 @@ impl Judge<'_> {
         })
     }
 
-    /// A read that has to wait for a failover, a commit or a repair doesn't count.
+    /// A read that has to wait for a failover, a commit, a change of members or a repair doesn't count.
     fn is_readable_at_once(&self, file: FileId) -> bool {
         let is_recovery = |kind: &EventKind| {
             matches!(
@@ -150,6 +158,7 @@ impl Judge<'_> {
                 EventKind::BecamePrimary { .. }
                     | EventKind::Promoted { .. }
                     | EventKind::Committed { .. }
+                    | EventKind::EntryOnDisk { .. }
                     | EventKind::UpdateOnDisk { .. }
                     | EventKind::UpdateApplied { .. }
                     | EventKind::FullCopyTaken { .. }
@@ -217,18 +226,28 @@ impl Judge<'_> {
         let mut world = recovered(&self.world);
         let client = world.clients().next().expect("a client");
         let found = read(&mut world, file, (client, None), 1_000).unwrap_or_default();
-        let has_expired = self.log.kinds().any(|kind| matches!(kind, EventKind::Protocol { fact, .. } if fact.forgets_deletion() && fact.file() == Some(file)));
+        let expiry = self.log.kinds().rposition(|kind| matches!(kind, EventKind::Protocol { fact, .. } if fact.forgets_deletion() && fact.file() == Some(file)));
+        let held_at_expiry = |id| {
+            Log(&self.log.0[..expiry?]).kinds().rev().find_map(|kind| match *kind {
+                EventKind::UpdateOnDisk { server, file: of, version, .. } if (server, of) == (id, file) => {
+                    Some(version)
+                }
+                _ => None,
+            })
+        };
         let was_dropped = |version| {
             self.log.kinds().any(|kind| matches!(kind, EventKind::Protocol { fact, .. } if fact.discards() == Some(version) && fact.file() == Some(file)))
         };
-        let has_older_value =
-            |version| self.copies(file, None).iter().any(|(_, copy)| copy.content.is_some() && copy.version < version);
+        let has_older_value = |version| {
+            self.copies(file, None).iter().any(|(_, copy)| copy.content.is_some() && copy.version < version)
+                || self.world.servers().filter_map(held_at_expiry).any(|held| held < version)
+        };
         let has_returned = |write: &Acknowledged| {
             if write.deletes { has_older_value(write.version) } else { was_dropped(write.version) }
         };
         self.log.acknowledged(file).iter().any(|write| {
             // Once a tombstone has expired, a value that it had replaced or outranked can return. That undoes the deletion.
-            let is_undone = has_expired && self.log.acknowledged(file).iter().any(|other| other.deletes);
+            let is_undone = expiry.is_some() && self.log.acknowledged(file).iter().any(|other| other.deletes);
             let is_gone = !found.iter().any(|copy| write.made(copy)) && !self.is_replaced(file, write);
             version.is_none_or(|version| version == write.version) && (is_gone || (is_undone && has_returned(write)))
         })

@@ -223,6 +223,9 @@ impl Judge<'_> {
             check::Claim::Stopped { server, is_paused } => {
                 !then.is_up(server) && (then.status(server) == ServerStatus::Paused) == is_paused
             }
+            check::Claim::DiskFull(full) => {
+                self.world.view().servers.iter().any(|server| server.id == full && server.disk.full)
+            }
             check::Claim::Cut(first, second) => self.world.is_cut(first, second),
             check::Claim::CutFromCoordinator(client) => self
                 .world

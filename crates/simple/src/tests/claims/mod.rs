@@ -175,7 +175,7 @@ fn other_failures(claim: &check::Claim, server: ServerId, client: NodeId) -> Vec
     all.extend([Reason::Received(server), Reason::Answered(server), Reason::NotDelivered { client, server }]);
     all.extend([Reason::NothingSent(client), Reason::CutFromCoordinator(client), Reason::Cut(client, server.into())]);
     all.extend([Reason::Stopped { server, is_paused: false }, Reason::Voters { needed: 2, running: 1 }]);
-    all.extend([Reason::VotersLost, Reason::Obstacle(check::Obstacle::NoQuorum(server))]);
+    all.extend([Reason::DiskFull(server), Reason::VotersLost, Reason::Obstacle(check::Obstacle::NoQuorum(server))]);
     if let Reason::Waited { wait, .. } = claim {
         all.push(Reason::Waited { server, wait: wait.clone() });
     }
