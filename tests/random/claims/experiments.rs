@@ -85,8 +85,9 @@ fn answers(
 /// Whether a client gets the data. A read takes time, so the experiment is void once the ledger says something else.
 fn reads_data(moment: &Moment<'_>) -> Option<bool> {
     let reason = moment.world.ledger_reason(moment.file);
-    let all: Vec<ServerId> = moment.world.servers().collect();
-    let through = if moment.is_on("apportioned_reads") { &all[..] } else { &[] };
+    // A server that was taken out of the chain may still answer, but promises nothing.
+    let in_sync = moment.world.group_status(moment.group()).map(|status| status.members).unwrap_or_default();
+    let through = if moment.is_on("apportioned_reads") { &in_sync[..] } else { &[] };
     let is_data = |copy: Option<&Copy>| {
         copy.is_some_and(|copy| {
             moment.may_have(std::slice::from_ref(copy)) || (copy.is_corrupt() && !moment.world.policy().checksums)
@@ -123,7 +124,8 @@ pub fn is_blocked(moment: &Moment<'_>) -> bool {
     };
     // Repair and changes of membership may end it later, so only the first reads count.
     let end = world.now() + Span::from_millis(150);
-    !members.iter().any(has_data) || answers(moment, &members, |_| true, |world| world.now() > end) != Some(true)
+    let is_data = |copy: Option<&Copy>| copy.is_some_and(|copy| moment.may_have(std::slice::from_ref(copy)));
+    !members.iter().any(has_data) || answers(moment, &members, is_data, |world| world.now() > end) != Some(true)
 }
 
 /// Whether a server that is asked now fails to answer by itself.

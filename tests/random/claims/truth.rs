@@ -59,7 +59,11 @@ impl<'a> Moment<'a> {
                 all(servers, &|server| self.on_disk(server).iter().chain(&self.in_memory(server)).any(Copy::is_corrupt))
             }
             Claim::Copies { servers, .. } => {
-                all(servers, &|server| !self.on_disk(server).is_empty() && !self.has_all(server))
+                let committed = |server| self.world.held_on_disk(server, self.group(), self.file).committed();
+                all(servers, &|server| {
+                    !self.on_disk(server).is_empty()
+                        && !(self.has_all(server) && committed(server).iter().any(|copy| self.is_acknowledged(copy)))
+                })
             }
             Claim::Lacks(server) => !self.in_memory(*server).iter().any(|copy| self.is_acknowledged(copy)),
             Claim::Has { server, version } => {
@@ -130,6 +134,9 @@ impl<'a> Moment<'a> {
                         && self.term(*voter) <= self.term(*leader)
                 };
                 voters().filter(follows).count() < status.as_ref().and_then(|status| status.quorum).unwrap_or(0)
+            }
+            Claim::Obstacle(Obstacle::NotReady(server)) => {
+                experiments::cannot_read(self) || experiments::is_not_served_at_once(self, *server)
             }
             Claim::Obstacle(_) => experiments::cannot_read(self),
             Claim::SurvivesOneFailure => {
@@ -232,7 +239,11 @@ impl<'a> Moment<'a> {
                     EventKind::UpdateLogged { operation, version, .. } if Some(operation) == self.operation => Some(version),
                     _ => None,
                 });
-                let is_pending = |event: &Event| !matches!(event.kind, EventKind::UpdateNotConfirmed { operation, .. } if Some(operation) == self.operation);
+                let is_pending = |event: &Event| match event.kind {
+                    EventKind::UpdateNotConfirmed { operation, .. } => Some(operation) != self.operation,
+                    EventKind::SteppedDown { server: former, .. } => former != *server,
+                    _ => true,
+                };
                 let is_missing_ack = |event: Event| match event.kind {
                     EventKind::MessageReceived { from: NodeId::Server(from), to, cargo, .. } => {
                         to == (*server).into() && missing.contains(&from) && cargo.kind == MessageKind::Ack && (cargo.file, cargo.version) == (Some(self.file), logged)
@@ -299,7 +310,9 @@ impl<'a> Moment<'a> {
     /// The world just before the instant of an event, or just after it.
     fn at(&self, event: EventId, is_after: bool) -> Self {
         let at = self.session.events().find(event).map_or(self.world.now(), |event| event.at);
-        let at = if is_after { at } else { at - Span::from_micros(1) };
+        // A seek to the very start shows the world before any command.
+        let after = if at == self.session.start() { at + Span::from_micros(1) } else { at };
+        let at = if is_after { after } else { at - Span::from_micros(1) };
         Self { world: experiments::world_at(self.session, at), ..self.clone() }
     }
 
@@ -371,7 +384,7 @@ impl<'a> Moment<'a> {
         let is_it = |entry: &LogEntryView| matches!(entry.kind, EntryKind::Update { file, version: of, .. } if (file, Some(of)) == (self.file, version));
         let servers = self.world.consensus_view_of(self.group()).into_iter().flat_map(|view| view.servers);
         self.world.policy().checksums
-            && self.on_disk(server).iter().any(|copy| Some(copy.version) == version)
+            && self.on_disk(server).iter().any(|copy| Some(copy.version) >= version)
             && servers.filter(|found| found.id == server).any(|found| found.log.iter().any(is_it))
     }
 

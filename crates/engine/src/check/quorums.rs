@@ -21,6 +21,8 @@ pub struct QuorumEvidence {
     pub serves_corrupt: bool,
     pub(crate) description: Description,
     pub(crate) first_loss: Option<LostWrite>,
+    /// Whether some disk has a shard of a later write that was not acknowledged.
+    pub(crate) has_unfinished_write: bool,
 }
 
 impl QuorumEvidence {
@@ -96,6 +98,9 @@ impl QuorumEvidence {
         } else if self.serves_corrupt && !corrupt.is_empty() {
             let corrupt = Claim::Copies { servers: corrupt, health: CopyHealth::Corrupt };
             but(Verdict::AtRisk, say!["without checksums a read may use the corrupt data on ", corrupt])
+        } else if self.has_unfinished_write && reached > self.needed() && reached < self.members() {
+            // Its commit drops the earlier shards, so the margin depends on how it ends.
+            but(Verdict::AtRisk, say!["not all are in reach while a later write is unfinished"])
         } else if self.reachable.iter().flatten().all(|failed| self.can_read(file, Some(*failed))) {
             let margin =
                 shards.map_or(say!["Any one server can fail."], |(_, any)| say!["Rebuilding it takes any ", any, "."]);

@@ -8,7 +8,15 @@ use crate::sim::{FileId, GroupId, ServerId};
 impl World {
     pub(super) fn quorum_evidence(&self, file: FileId, group: GroupId) -> QuorumEvidence {
         let description = self.description(group);
+        let acknowledged = self.history.last_acknowledged(file).map(|last| last.revision.version);
+        let is_later = |copy: &Copy| Some(copy.version) > acknowledged;
+        let has_unfinished_write = description.shards_needed().is_some()
+            && self
+                .servers
+                .instances_of(group)
+                .any(|(_, instance)| instance.held_on_disk(file).all().iter().any(is_later));
         QuorumEvidence {
+            has_unfinished_write,
             redundancy: description.redundancy(),
             reachable: self.reachable_sets(group),
             has_timestamps: self.write_order(file) == WriteOrder::LastWriterWins,

@@ -134,7 +134,8 @@ impl World {
         let reader = self.reader_for(group, primary)?;
         let mut connected = self.clients.iter().filter(|client| self.is_connected(client, primary, reader)).peekable();
         if connected.peek().is_none() {
-            return Err(Obstacle::Cut(if self.has_client(primary) { reader } else { primary }));
+            let cut_off = [primary, reader].into_iter().find(|server| !self.has_client(*server));
+            return Err(cut_off.map_or(Obstacle::NotReady(primary), Obstacle::Cut));
         }
         let is_asked = connected.any(|client| self.asks(client, group, primary));
         let unknown = if self.reads_at_tail(group) { Obstacle::UnknownTail } else { Obstacle::Unknown };

@@ -108,7 +108,7 @@ fn intact(
     let enough = caption.claim(Claim::Ledger(file, check::Claim::ShardsNeeded(needed)));
     let verb = |count: usize| if count == 1 { "is" } else { "are" };
     if row.verdict == Verdict::Unavailable {
-        unavailable(caption, &[row]);
+        unavailable(caption, session, &[row]);
         if count < needed {
             caption.say(&format!("{online} of its {total} shards {} online, and it takes {enough}.", verb(count)));
         }
@@ -121,7 +121,7 @@ fn intact(
         let left = if count < all { format!(", and {online} {} usable", verb(count)) } else { String::new() };
         caption.sentence(Tone::Good, &format!("{name} is intact:"));
         caption.then(&format!(" any {enough} of its {total} shards are enough{left}."));
-        // The ledger's margin doesn't allow for the shards of an unfinished write, which can hold up a read.
+        // The shards of an unfinished write make the margin uncertain.
         let mut shards = description.holders.iter().flat_map(|holder| &holder.copies);
         if count < all && shards.all(|shard| Some(shard.version) <= row.acknowledged) {
             margin(caption, session, file);

@@ -53,12 +53,32 @@ pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
         };
         caption.sentence(Tone::Good, &format!("{files} {verb}")).then(&format!(" on {place}."));
     }
-    without_running_copies(caption, &stranded);
+    without_running_copies(caption, session, &stranded);
     losses(caption, session, view, true);
     services(caption, view);
 }
 
-fn without_running_copies(caption: &mut Caption, rows: &[&LedgerRow]) {
+/// Tells of the files that only data in transit can still save, and returns the others.
+fn in_doubt<'a>(caption: &mut Caption, session: &Session, rows: &[&'a LedgerRow]) -> Vec<&'a LedgerRow> {
+    let (mut doubtful, mut kept) = (Vec::new(), Vec::new());
+    for row in rows {
+        let (_, reason) = session.ledger_reason(row.file);
+        if let Some(claim) = reason.claims().find(|claim| matches!(claim, check::Claim::InTransit(_))) {
+            caption.claim(Claim::Ledger(row.file, claim.clone()));
+            doubtful.push(*row);
+        } else {
+            kept.push(*row);
+        }
+    }
+    if !doubtful.is_empty() {
+        let (files, verb) = subject(&doubtful, "depends", "depend");
+        caption.sentence(Tone::Bad, &format!("{files} now {verb} on data in memory or in flight."));
+    }
+    kept
+}
+
+fn without_running_copies(caption: &mut Caption, session: &Session, rows: &[&LedgerRow]) {
+    let rows = &in_doubt(caption, session, rows);
     if !rows.is_empty() {
         let (files, verb) = subject(rows, "is", "are");
         claim_each(caption, rows, &Claim::NotLost);
@@ -132,7 +152,8 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
 }
 
 /// These files are unavailable, if there are any.
-pub(super) fn unavailable(caption: &mut Caption, rows: &[&LedgerRow]) {
+pub(super) fn unavailable(caption: &mut Caption, session: &Session, rows: &[&LedgerRow]) {
+    let rows = &in_doubt(caption, session, rows);
     if !rows.is_empty() {
         let (files, verb) = subject(rows, "is", "are");
         claim_each(caption, rows, &Claim::Unavailable);
@@ -158,8 +179,8 @@ pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
         caption.parts.push((Tone::Good, format!("{count} copies.")));
     }
     single_copies(caption, &with_copies(1, 1), view);
-    without_running_copies(caption, &with_copies(0, 0));
-    unavailable(caption, &blocked);
+    without_running_copies(caption, session, &with_copies(0, 0));
+    unavailable(caption, session, &blocked);
     losses(caption, session, view, false);
     services(caption, view);
     if view.servers.iter().all(|server| server.status != ServerStatus::Up) {

@@ -126,7 +126,9 @@ impl Trace {
             {
                 self.gain(*server, Medium::Disk);
             }
-            EventKind::MessageReceived { to: NodeId::Server(server), .. } if self.is_brought_by(event) => {
+            EventKind::MessageReceived { to: NodeId::Server(server), .. }
+                if self.is_brought_by(event) && !is_paused(events.before(event.id), *server) =>
+            {
                 self.gain(*server, Medium::Memory);
             }
             // Who refuses the message that brought it does not have it.
@@ -259,6 +261,22 @@ impl Trace {
     pub fn having(&self, held: Medium) -> Vec<ServerId> {
         self.at_answer.iter().filter(|(_, found)| **found == held).map(|(server, _)| *server).collect()
     }
+}
+
+/// Whether a server is paused at the end of these events, and so leaves its messages unread.
+fn is_paused(events: EventList<'_>, of: ServerId) -> bool {
+    let change = |event: &Event| match event.kind {
+        EventKind::ServerPaused { server } if server == of => Some(true),
+        EventKind::ServerResumed { server }
+        | EventKind::ServerRestarted { server, .. }
+        | EventKind::DiskWiped { server }
+            if server == of =>
+        {
+            Some(false)
+        }
+        _ => None,
+    };
+    events.incidents().iter().rev().find_map(change) == Some(true)
 }
 
 /// The outage of the zone that a crash is a part of, or else the event itself.

@@ -180,6 +180,8 @@ pub(super) fn experiment(world: &World) -> World {
 /// The same, some time after everything that can be repaired has been.
 pub(super) fn recovered(world: &World) -> World {
     let mut world = experiment(world);
+    // What is in flight to a stopped server is lost, unless that server is restarted at this very moment.
+    world.advance(world.now() + Span::from_millis(100));
     let mut repairs = vec![Command::HealAll, Command::RestartCoordinator { node: CoordinatorId(1) }];
     for server in world.servers() {
         let condition = DiskCondition::default();

@@ -1,9 +1,9 @@
 //! Decides whether a claim about what is left of a file is true.
 
 use replicarium_engine::check::{self, Oracle as _};
-use replicarium_engine::replication::{Copy, Describe as _, Held, Version};
+use replicarium_engine::replication::{Copy, Describe as _, EntryKind, Held, Version};
 use replicarium_engine::sim::{CoordinatorId, FileId, NodeId, ServerId};
-use replicarium_engine::world::{Command, EventKind, World};
+use replicarium_engine::world::{Command, EventKind, ServerStatus, World};
 
 use super::evidence::{Acknowledged, Log, disks, distinct, experiment, read, recovered};
 use super::judge::Judge;
@@ -35,7 +35,7 @@ impl Judge<'_> {
                 on_disks(file).iter().filter(|(_, held)| is_corrupt(held)).count() == count
             }
             Claim::NoIntactCopy(file) => self.up_to_date(file, false).0.is_empty(),
-            Claim::NotLost(file) => self.is_kept(file, None) || self.is_restored(file),
+            Claim::NotLost(file) => self.is_kept(file, None) || self.is_in_log(file),
             Claim::Unavailable(file) => !self.is_readable_at_once(file),
             Claim::Lost { file, version } => self.is_lost(file, version),
             Claim::Undeleted(file) => {
@@ -45,17 +45,25 @@ impl Judge<'_> {
                     |copy: &Copy| copy.content.is_some() && deletion.is_some_and(|one| began(copy) < Some(one.ended));
                 self.copies(file, None).iter().any(|(_, copy)| is_back(copy))
             }
-            Claim::Ledger(file, ref claim) => self.holds_of_shards(file, claim),
+            Claim::Ledger(file, ref claim) => self.holds_of_ledger(file, claim),
             _ => panic!("there is no check for {claim:?}"),
         }
     }
 
-    fn holds_of_shards(&self, file: FileId, claim: &check::Claim) -> bool {
+    fn holds_of_ledger(&self, file: FileId, claim: &check::Claim) -> bool {
         let mut running = self.world.servers().filter(|server| self.log.is_up(*server));
         match *claim {
             check::Claim::Shards { left, all } => {
                 let (certain, possible) = self.up_to_date(file, false);
                 all == self.design.members && (certain.len()..=possible.len()).contains(&left)
+            }
+            check::Claim::InTransit(ref servers) => {
+                let (on_disks, is_split) = (
+                    self.up_to_date(file, false).0,
+                    disks(&self.world, file).iter().any(|(_, held)| held.shard().is_some()),
+                );
+                self.pieces(file, &on_disks) < if is_split { self.design.read } else { 1 }
+                    && servers.iter().all(|server| self.log.status(*server) != ServerStatus::Killed)
             }
             check::Claim::ShardsNeeded(count) => count == self.design.read,
             check::Claim::SurvivesOneFailure => running.all(|server| self.is_readable_without(file, server, false)),
@@ -117,12 +125,13 @@ impl Judge<'_> {
         })
     }
 
-    /// Whether messages that are under way bring back what no server has now.
-    fn is_restored(&self, file: FileId) -> bool {
-        let mut world = recovered(&self.world);
-        let (client, newest) = (world.clients().next().expect("a client"), self.log.newest(file));
-        read(&mut world, file, (client, None), 1_000);
-        disks(&world, file).iter().any(|(_, held)| held.all().iter().any(|copy| is_recent(copy, newest)))
+    /// Whether a replicated log has the entry from which a server with checksums repairs its copy.
+    fn is_in_log(&self, id: FileId) -> bool {
+        let newest = self.log.newest(id).map(|write| write.version);
+        let view = self.world.group_of(id).and_then(|group| self.world.consensus_view_of(group));
+        let mut entries = view.into_iter().flat_map(|view| view.servers).flat_map(|server| server.log);
+        self.world.policy().checksums
+            && entries.any(|entry| matches!(entry.kind, EntryKind::Update { file, version, .. } if (file, Some(version)) == (id, newest)))
     }
 
     /// Whether `is_valid` accepts what any client's read returns, given the world after the read.
@@ -248,7 +257,9 @@ impl Judge<'_> {
         self.log.acknowledged(file).iter().any(|write| {
             // Once a tombstone has expired, a value that it had replaced or outranked can return. That undoes the deletion.
             let is_undone = expiry.is_some() && self.log.acknowledged(file).iter().any(|other| other.deletes);
-            let is_gone = !found.iter().any(|copy| write.made(copy)) && !self.is_replaced(file, write);
+            // A small read quorum can still find a write that the other servers have dropped.
+            let is_found = found.iter().any(|copy| write.made(copy)) && !was_dropped(write.version);
+            let is_gone = !is_found && !self.is_replaced(file, write);
             version.is_none_or(|version| version == write.version) && (is_gone || (is_undone && has_returned(write)))
         })
     }

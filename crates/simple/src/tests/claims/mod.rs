@@ -124,7 +124,7 @@ fn contradictions(claim: &Claim, judge: &Judge<'_>) -> Vec<Claim> {
             let mut all = vec![changed, Claim::OnlyCopy(file), Claim::NoCopyLeft(file), Claim::Unavailable(file)];
             all.extend([Claim::Lost { file, version }, Claim::HadOnlyCopy { file, server }, Claim::Undeleted(file)]);
             all.extend([Claim::UnderWay(file), Claim::Unacknowledged(file)]);
-            all.push(Claim::NoIntactCopy(file));
+            all.extend([Claim::NoIntactCopy(file), Claim::Ledger(file, check::Claim::InTransit(vec![only]))]);
             return all;
         }
         Claim::NoCopyLeft(file) => return vec![Claim::NotLost(*file)],
