@@ -132,8 +132,9 @@ pub fn is_blocked(moment: &Moment<'_>) -> bool {
 pub fn is_not_served_at_once(moment: &Moment<'_>, server: ServerId) -> bool {
     let (file, world) = (moment.file, &moment.world);
     let outage = world.outage(file);
-    answers(moment, &[server], |_| true, |world| world.outage(file) != outage) != Some(true)
-        || world.ledger_row(file).is_reachable
+    let shown = |world: &World| world.copy_shown(server, moment.group(), file).map(Copy::revision);
+    let has_changed = |later: &World| later.outage(file) != outage || shown(later) != shown(world);
+    answers(moment, &[server], |_| true, has_changed) != Some(true) || world.ledger_row(file).is_reachable
 }
 
 /// Whether no leader is elected even after every server has been started and every link restored.

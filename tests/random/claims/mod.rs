@@ -20,7 +20,7 @@ use crate::model::{Failure, failure};
 use crate::options::pick;
 use crate::pace::Pace;
 use crate::scripted::{Draft, Run, Scripted};
-use crate::seeds::for_each_seed;
+use crate::seeds::{for_each_seed, passed};
 use crate::trial::{Draw, Trial};
 
 const CHECK: &str = "claims-hold";
@@ -83,6 +83,17 @@ families! {
         let (servers, data, parity) = pick(stream, &[(3, 2, 1), (4, 2, 2), (5, 2, 2), (5, 3, 2)]);
         format!("servers = {servers}\n[protocol]\nname = \"erasure\"\ndata_shards = {data}\nparity_shards = {parity}")
     },
+}
+
+#[test]
+fn seeds_that_have_found_a_false_claim() {
+    let [_, chain, raft, quorum, erasure] = ALL;
+    let seeds = [(chain, &[320, 358, 370][..]), (raft, &[21, 67]), (quorum, &[394]), (erasure, &[48, 59, 389])];
+    for (family, seeds) in seeds {
+        for seed in seeds {
+            passed(&family.draw(*seed));
+        }
+    }
 }
 
 fn draft(seed: u64, cluster: &str, stream: &mut Stream) -> Draft {

@@ -42,8 +42,13 @@ impl World {
             return Vec::new();
         }
         let mut moving: Vec<(ServerId, (u8, Copy))> = Vec::new();
-        for flight in self.network.flights().filter(|flight| flight.lost.is_none() && self.is_there(flight.to)) {
-            if let (Packet::Peer(message), NodeId::Server(to)) = (&flight.message.packet, flight.to) {
+        let flights = self.network.flights().filter(|flight| flight.lost.is_none());
+        let unread =
+            self.servers.iter().flat_map(|(id, server)| server.unread().map(move |packet| (packet, id.into())));
+        for (packet, to) in
+            flights.map(|flight| (&flight.message.packet, flight.to)).chain(unread).filter(|(_, to)| self.is_there(*to))
+        {
+            if let (Packet::Peer(message), NodeId::Server(to)) = (packet, to) {
                 let is_fenced = self.promises(group).acks.is_fenced
                     && message.cargo().epoch.is_some_and(|epoch| epoch < self.epoch_of(to, group));
                 moving.extend(message.carried(file).into_iter().filter(|_| !is_fenced).map(|piece| (to, piece)));

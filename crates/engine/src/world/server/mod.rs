@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use super::due::Due;
 use super::settings::DiskSettings;
 use super::view::ServerStatus;
-use crate::replication::{Incarnation, Instance, Policy, ProtocolKind};
+use crate::replication::{Incarnation, Instance, Packet, Policy, ProtocolKind};
 use crate::sim::{Clock, Disk, DiskCondition, GroupId, Span, Stream, Time, ZoneId};
 
 /// A server.
@@ -136,6 +136,14 @@ impl Server {
             self.deferred.push(due());
         }
         self.is_up()
+    }
+
+    /// The messages that have arrived while it was paused.
+    pub fn unread(&self) -> impl Iterator<Item = &Packet> {
+        self.deferred.iter().filter_map(|due| match due {
+            Due::Served { delivery, .. } => Some(&delivery.packet),
+            _ => None,
+        })
     }
 
     /// Takes on something that takes so long, after all that it has taken on before; returns when it is done.

@@ -127,7 +127,9 @@ impl Trace {
                 self.gain(*server, Medium::Disk);
             }
             EventKind::MessageReceived { to: NodeId::Server(server), .. }
-                if self.is_brought_by(event) && !is_paused(events.before(event.id), *server) =>
+                if self.is_brought_by(event)
+                    && !is_paused(events.before(event.id), *server)
+                    && !is_rejected(events, event) =>
             {
                 self.gain(*server, Medium::Memory);
             }
@@ -261,6 +263,16 @@ impl Trace {
     pub fn having(&self, held: Medium) -> Vec<ServerId> {
         self.at_answer.iter().filter(|(_, found)| **found == held).map(|(server, _)| *server).collect()
     }
+}
+
+/// Whether the receiver of an update answered it at once with an objection, as it does to a gap in its log.
+fn is_rejected(events: EventList<'_>, received: &Event) -> bool {
+    let EventKind::MessageReceived { from: sender, .. } = received.kind else { return false };
+    let mut effects = events.after(received.id).iter().take_while(|event| event.at == received.at);
+    effects.any(|event| {
+        event.cause == Some(received.id)
+            && matches!(event.kind, EventKind::MessageSent { to, cargo, .. } if to == sender && cargo.kind == MessageKind::Control)
+    })
 }
 
 /// Whether a server is paused at the end of these events, and so leaves its messages unread.

@@ -86,9 +86,13 @@ fn play(seed: u64, inspect: &mut dyn FnMut(&Judge<'_>) -> Result<(), String>) ->
     Ok(())
 }
 
-fn seeds() -> std::ops::Range<u64> {
+/// Later seeds that have found a false claim.
+const FAILED_SEEDS: [u64; 8] = [344, 580, 1_280, 1_539, 2_029, 2_038, 3_454, 3_898];
+
+fn seeds() -> Vec<u64> {
     let number = |name| std::env::var(name).ok().map(|text| text.parse::<u64>().expect("a number"));
-    number("REPLICARIUM_SEED").map_or(0..number("REPLICARIUM_SEEDS").unwrap_or(SEEDS), |seed| seed..seed + 1)
+    let all = || (0..number("REPLICARIUM_SEEDS").unwrap_or(SEEDS)).chain(FAILED_SEEDS).collect();
+    number("REPLICARIUM_SEED").map_or_else(all, |seed| vec![seed])
 }
 
 #[test]
@@ -98,7 +102,7 @@ fn every_claim_of_every_caption_is_true() {
         checked += judge.claims.len();
         judge.claims.iter().find(|claim| !judge.holds(claim)).map_or(Ok(()), |claim| Err(format!("{claim:?}")))
     };
-    let failures: Vec<String> = seeds().filter_map(|seed| play(seed, &mut inspect).err()).collect();
+    let failures: Vec<String> = seeds().into_iter().filter_map(|seed| play(seed, &mut inspect).err()).collect();
     let last_lines: Vec<&str> = failures.iter().filter_map(|failure| failure.lines().last()).collect();
     assert!(failures.is_empty(), "{}\n\n{}", failures[0], last_lines.join("\n"));
     println!("{checked} claims hold");
