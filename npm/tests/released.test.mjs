@@ -44,6 +44,12 @@ test("a run of this engine has no notice, and a scenario of version 1 has one", 
   assert.match(new Session(fixture("f00cbcb/scenarios/split-brain.toml")).engineNotice, /earlier engine/);
 });
 
+test("an initial write that times out has a notice", () => {
+  assert.equal(new Session("three-copies").openingNotice, undefined);
+  const slow = new Session("three-copies", 61, { "disk.sync_time": "2 s" });
+  assert.match(slow.openingNotice, /not acknowledged before the run began/);
+});
+
 test("earlier names of fields and settings work", () => {
   const rot = new Session("rot-unseen");
   rot.advance(5000);
