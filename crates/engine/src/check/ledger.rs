@@ -90,7 +90,7 @@ impl Ledger {
     pub fn headline(&self) -> (Verdict, String, String) {
         let names = |verdict: Verdict| self.subjects(verdict).join(", ");
         let any = |verdict: Verdict| self.rows.iter().any(|row| row.verdict == verdict);
-        let survives_one = "Every file can survive the loss of one more server.".to_owned();
+        let survives_one = "Every acknowledged file can survive the loss of one more server.".to_owned();
         let unavailable = || format!("Intact, but unavailable: {}.", names(Verdict::Unavailable));
         if any(Verdict::LostAcknowledged) {
             let lost = format!("Lost: {}.", names(Verdict::LostAcknowledged));
@@ -102,7 +102,7 @@ impl Ledger {
             (
                 Verdict::AtRisk,
                 "No acknowledged data lost.".to_owned(),
-                format!("One more failure could make {} unreadable.", names(Verdict::AtRisk)),
+                format!("At risk: {}.", names(Verdict::AtRisk)),
             )
         } else if self.rows.is_empty() {
             (Verdict::Safe, "No files yet.".to_owned(), "Write one to see where its copies go.".to_owned())

@@ -118,7 +118,7 @@ fn explained(explanation: &Explanation, shown: &Shown, act: &Callback<Act>) -> H
             } else if let Some(Progress { done, total }) = shown.testing {
                 <p class="pane-note" data-testid="why-testing">{ format!("Repeating the run with fewer faults. Tested {done} of {total}.") }</p>
             }
-            <h3>{ "What would have saved it?" }</h3>
+            <h3>{ "How to prevent it" }</h3>
             <div class="remedies" tabindex="-1" data-testid="remedies">{ remedy(shown, act) }</div>
         </>
     }

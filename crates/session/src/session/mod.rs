@@ -335,7 +335,7 @@ impl Session {
     /// this world: what is called safe or at risk can be read, what is called deleted is gone, and nothing else that is
     /// not lost is said not to exist.
     ///
-    /// It holds whatever the policy promises, since it is about what the ledger claims.
+    /// It skips the files whose policy lets stale copies remain, since a read may meet only those.
     #[must_use]
     pub fn check_readable(&self) -> Vec<Violation> {
         readable::check_readable(self)

@@ -273,8 +273,8 @@ fn a_headline_tells_the_worst() {
     let worst_first = [
         (Verdict::LostAcknowledged, "Lost: c, d. Intact, but unavailable: x."),
         (Verdict::Unavailable, "Intact, but unavailable: c, d."),
-        (Verdict::AtRisk, "One more failure could make c, d unreadable."),
-        (Verdict::Safe, "Every file can survive the loss of one more server."),
+        (Verdict::AtRisk, "At risk: c, d."),
+        (Verdict::Safe, "Every acknowledged file can survive the loss of one more server."),
     ];
     for (place, (worst, expected)) in worst_first.into_iter().enumerate() {
         let others = worst_first[place + 1..].iter().map(|(verdict, _)| row("x", *verdict));

@@ -23,14 +23,14 @@
 //! **Hand-over**: a primary that is being removed sends new writes back to their clients, which retry, and tells the
 //! coordinator when its replicas have its whole log.
 //!
-//! **Promises**, if acks come from disks and fencing is on: with `Acks::All` an acknowledged update survives
-//! as long as one in-sync server keeps its disk; with `Acks::Count(k)` it survives any `k` lost disks; a server
-//! that promised an epoch takes nothing from an earlier primary; a copy whose checksum is wrong is not
+//! **Promises**, if acks come from disks, fencing is on and the primary never goes asynchronous: with `Acks::All` an
+//! acknowledged update survives as long as one in-sync server keeps its disk; with `Acks::Count(k)` it survives any `k`
+//! lost disks; a server that promised an epoch takes nothing from an earlier primary; a copy whose checksum is wrong is not
 //! served. **Does not promise**: with `Acks::None`, or acks before the disk, a failover or a crash may lose
 //! what was acknowledged; without a read lease a deposed primary that doesn't know it yet may answer reads
 //! with what is no longer the last version; with `Acks::Count` a read after a failover may show an update that
-//! was never acknowledged and that a further failover takes back. A request that comes again is known by its key as
-//! long as at most 64 updates came between.
+//! was never acknowledged and that a further failover takes back. A retried request is recognized by its key while its
+//! update is in the log, or among the 64 before that.
 
 mod acks;
 mod fact;
