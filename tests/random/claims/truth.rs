@@ -60,10 +60,9 @@ impl<'a> Moment<'a> {
             }
             Claim::Copies { servers, .. } => {
                 let committed = |server| self.world.held_on_disk(server, self.group(), self.file).committed();
-                all(servers, &|server| {
-                    !self.on_disk(server).is_empty()
-                        && !(self.has_all(server) && committed(server).iter().any(|copy| self.is_acknowledged(copy)))
-                })
+                let is_fresh =
+                    |server| self.has_all(server) && committed(server).iter().any(|copy| self.is_acknowledged(copy));
+                all(servers, &|server| !self.on_disk(server).is_empty() && !is_fresh(server))
             }
             Claim::Lacks(server) => !self.in_memory(*server).iter().any(|copy| self.is_acknowledged(copy)),
             Claim::Has { server, version } => {
@@ -229,11 +228,10 @@ impl<'a> Moment<'a> {
                 let sent = requests(false, Some(*server));
                 sent > 0 && (requests(true, Some(*server)) < sent || !is_alone() || self.has_duplicates())
             }
-            Claim::Received(server) => requests(true, Some(*server)) > 0,
             Claim::Answered(server) => during().any(|event| matches!(event.kind, EventKind::MessageSent { from, to, .. } if from == (*server).into() && Some(to) == client)),
             // Without a failed operation, it is about any read.
             Claim::Waited { wait: Wait::Rule(_), server } if self.operation.is_none_or(|operation| self.world.failure(operation).is_none()) => self.world.is_up(*server) && experiments::is_not_served_at_once(self, *server),
-            Claim::Waited { wait: Wait::Rule(_), server } => requests(true, Some(*server)) > 0,
+            Claim::Received(server) | Claim::Waited { wait: Wait::Rule(_), server } => requests(true, Some(*server)) > 0,
             Claim::Waited { server, wait: Wait::Replies { noun, has, needed, missing } } => {
                 let logged = during().find_map(|event| match event.kind {
                     EventKind::UpdateLogged { operation, version, .. } if Some(operation) == self.operation => Some(version),

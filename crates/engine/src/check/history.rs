@@ -27,10 +27,14 @@ struct Written {
     is_forgotten: bool,
     /// Whether no server had it when the last write of its file began.
     is_missing: bool,
-    /// Whether its loss is in `losses`.
-    is_lost: bool,
-    /// Whether it is in `lost`.
-    is_overwritten: bool,
+    recorded: Recorded,
+}
+
+/// Which lists of lost writes have a write.
+#[derive(Clone, Copy, Debug, Default)]
+struct Recorded {
+    in_losses: bool,
+    in_lost: bool,
 }
 
 /// An acknowledged write that is lost.
@@ -99,8 +103,7 @@ impl WriteHistory {
             timestamp: None,
             is_forgotten: false,
             is_missing: false,
-            is_lost: false,
-            is_overwritten: false,
+            recorded: Recorded::default(),
         };
         history.count += 1;
         history.written.insert(revision, written);
@@ -305,7 +308,8 @@ impl FileHistory {
     }
 
     fn lose(&mut self, write: Revision, outranked_by: Option<Version>) {
-        if !self.written.get_mut(&write).is_some_and(|written| core::mem::replace(&mut written.is_overwritten, true)) {
+        if !self.written.get_mut(&write).is_some_and(|written| core::mem::replace(&mut written.recorded.in_lost, true))
+        {
             self.lost.push(write.version);
         }
         self.record_loss(write, outranked_by);
@@ -313,7 +317,11 @@ impl FileHistory {
 
     fn record_loss(&mut self, write: Revision, outranked_by: Option<Version>) {
         let (version, operation, deletes) = (write.version, write.write.operation, self.deletes(write));
-        if !self.written.get_mut(&write).is_some_and(|written| core::mem::replace(&mut written.is_lost, true)) {
+        if !self
+            .written
+            .get_mut(&write)
+            .is_some_and(|written| core::mem::replace(&mut written.recorded.in_losses, true))
+        {
             self.losses.push(LostWrite { version, operation, deletes, outranked_by });
         }
     }

@@ -99,11 +99,7 @@ impl Ledger {
         } else if any(Verdict::Unavailable) {
             (Verdict::Unavailable, "Some data is unavailable.".to_owned(), unavailable())
         } else if any(Verdict::AtRisk) {
-            (
-                Verdict::AtRisk,
-                "No acknowledged data lost.".to_owned(),
-                format!("At risk: {}.", names(Verdict::AtRisk)),
-            )
+            (Verdict::AtRisk, "No acknowledged data lost.".to_owned(), format!("At risk: {}.", names(Verdict::AtRisk)))
         } else if self.rows.is_empty() {
             (Verdict::Safe, "No files yet.".to_owned(), "Write one to see where its copies go.".to_owned())
         } else {

@@ -117,7 +117,7 @@ impl World {
         let holders: Vec<HolderView> = self.holdings(file, group).into_iter().map(holder).collect();
         let Last { write, read, size_bytes } = self.quorums.get(file);
         let fresh = holders.iter().filter(|holder| holder.health == CopyHealth::Fresh);
-        let size_of_copy = fresh.flat_map(|holder| holder.copies.last()).map(Copy::size_bytes).next().unwrap_or(0);
+        let size_of_copy = fresh.filter_map(|holder| holder.copies.last()).map(Copy::size_bytes).next().unwrap_or(0);
         Some(FileDescription {
             file,
             protocol,

@@ -150,7 +150,7 @@ impl World {
         let roles = self.description(group).roles().unwrap_or(Roles::PRIMARY);
         let reach = self.reach(file, group, self.current_primary(group).map(|(id, _)| id), paths);
         let readers = if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) };
-        let mut evidence = FileEvidence { lost_before, readers, ..self.evidence(file, group, instances, under_way) };
+        let mut evidence = FileEvidence { readers, lost_before, ..self.evidence(file, group, instances, under_way) };
         let in_log = self.count_logs(file, group, &mut evidence);
         let (mut verdict, mut reason) = match &paths.votes {
             Some(votes) => evidence.assess_votes(roles, reach, *votes),

@@ -124,7 +124,9 @@ impl OperationRecords {
     pub fn on_sent(&mut self, from: NodeId, to: NodeId, message: &ClientMessage) {
         if let (ClientMessage::Answer { operation, answer, .. }, NodeId::Server(server)) = (message, from) {
             let trail = self.trail(*operation).filter(|trail| !matches!(trail.reply, Some((_, Reply::Result))));
-            trail.into_iter().for_each(|trail| trail.reply = Some((server, answer.into())));
+            if let Some(trail) = trail {
+                trail.reply = Some((server, answer.into()));
+            }
         } else if let (Some((operation, ..)), NodeId::Server(server)) = (message.request(), to) {
             self.trail(operation).into_iter().for_each(|trail| trail.asked = Some(server));
         }

@@ -1,5 +1,7 @@
 //! What the analyses need to repeat a run.
 
+use std::collections::BTreeSet;
+
 use replicarium_engine::world::{Command, Event};
 use replicarium_scenario::TimedCommand;
 
@@ -18,7 +20,7 @@ impl Session {
 
     /// From now on it saves no worlds and checks no invariants.
     pub(super) fn become_experiment(&mut self) {
-        self.saved.save_only_at(Default::default());
+        self.saved.save_only_at(BTreeSet::new());
         self.observer.skips_checks = true;
     }
 

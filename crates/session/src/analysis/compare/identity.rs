@@ -27,9 +27,15 @@ impl Names {
     pub fn deed(&mut self, session: &Session, event: &Event) -> EventKind {
         let mut kind = event.kind.clone();
         let Numbers { operation, message, file } = Numbers::of(&mut kind);
-        operation.into_iter().for_each(|operation| *operation = OperationId(0));
-        message.into_iter().for_each(|message| *message = MessageId(0));
-        file.into_iter().for_each(|file| *file = self.number(session.file_name(*file)));
+        if let Some(operation) = operation {
+            *operation = OperationId(0);
+        }
+        if let Some(message) = message {
+            *message = MessageId(0);
+        }
+        if let Some(file) = file {
+            *file = self.number(session.file_name(*file));
+        }
         kind
     }
 }

@@ -177,19 +177,16 @@ fn waiting(session: &Session, verdict: &str) -> Option<Situation> {
     } else {
         format!("{} are still waiting for a response to {what}.", join(&who))
     };
-    let detail = match stuck {
-        Some((server, waiting)) => {
-            let file = waiting.next_file.as_ref().map_or_else(String::new, |file| format!(" for an update to {file}"));
-            format!(
-                "{server} has {} of the {} it needs{file}. A pending write is not acknowledged, so it does not count as lost.",
-                waiting.acks,
-                super::table::plural(waiting.acks_needed as u64, "ack")
-            )
-        }
-        None => {
-            let leader = session.description().roles().unwrap_or(Roles::PRIMARY).leader;
-            format!("No {leader} is running. A pending write is not acknowledged, so it does not count as lost.")
-        }
+    let detail = if let Some((server, waiting)) = stuck {
+        let file = waiting.next_file.as_ref().map_or_else(String::new, |file| format!(" for an update to {file}"));
+        format!(
+            "{server} has {} of the {} it needs{file}. A pending write is not acknowledged, so it does not count as lost.",
+            waiting.acks,
+            super::table::plural(waiting.acks_needed as u64, "ack")
+        )
+    } else {
+        let leader = session.description().roles().unwrap_or(Roles::PRIMARY).leader;
+        format!("No {leader} is running. A pending write is not acknowledged, so it does not count as lost.")
     };
     Some(Situation { mood: Mood::Waiting, verdict: verdict.to_owned(), sentence, detail })
 }

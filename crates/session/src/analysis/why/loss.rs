@@ -37,9 +37,10 @@ pub(super) fn explain(
         return Some(say![headline, Claim::Outranked { version: lost.version, winner }, "."]);
     }
     let (end, reason) = (list_end(steps, session, &trace, attribution), session.ledger_reason(file).1);
-    let shards = reason.claims().filter(|claim| matches!(claim, Claim::Shards { .. }));
-    let left =
-        shards.cloned().find(|shards| matches!(shards, Claim::Shards { left, .. } if *left == trace.holders.len()));
+    let left = reason
+        .claims()
+        .find(|claim| matches!(claim, Claim::Shards { left, .. } if *left == trace.holders.len()))
+        .cloned();
     let needed = trace.protocol.shards_needed().map(|needed| {
         say![" Rebuilding it takes ", Claim::ShardsNeeded(needed), if needed == 1 { " shard." } else { " shards." }]
     });
@@ -108,10 +109,10 @@ fn list_isolation(steps: &mut Steps<'_>, session: &Session, trace: &Trace) {
     for event in session.events().before(answered).incidents() {
         match &event.kind {
             EventKind::WentAsync { server, group } if (*server, *group) == (trace.primary, trace.group) => {
-                alone = Some(event)
+                alone = Some(event);
             }
             EventKind::BackInSync { server, group } if (*server, *group) == (trace.primary, trace.group) => {
-                alone = None
+                alone = None;
             }
             EventKind::InSyncChanged { group, servers } if *group == trace.group => match servers.len() {
                 1 if !servers.contains(&trace.primary) => {}

@@ -235,7 +235,9 @@ impl Judge<'_> {
                 .iter()
                 .all(|node| !node.is_up || self.world.is_cut(client, NodeId::Coordinator(node.id))),
             check::Claim::CoordinatorDown => matches!(coordinator(), Some(EventKind::CoordinatorCrashed { .. })),
-            check::Claim::Received(server) => requests_to(server) > 0,
+            check::Claim::Received(server) | check::Claim::Waited { server, wait: Wait::Rule(_) } => {
+                requests_to(server) > 0
+            }
             check::Claim::Answered(server) => during.sent(server.into()).any(|(to, _)| to == client),
             check::Claim::NotDelivered { client: sender, server } => {
                 let is_removed = then.kinds().any(|kind| *kind == EventKind::ServerRemoved { server });
@@ -244,7 +246,6 @@ impl Judge<'_> {
             check::Claim::NothingSent(sender) => {
                 sender == client && (requests.is_empty() || then.has_overlapping(operation, began, client))
             }
-            check::Claim::Waited { server, wait: Wait::Rule(_) } => requests_to(server) > 0,
             check::Claim::Waited { server, wait: Wait::Replies { has, needed, .. } } => {
                 requests_to(server) > 0 && has < needed
             }
