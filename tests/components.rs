@@ -103,7 +103,7 @@ async fn the_page_opens_on_a_running_cluster_with_a_file_in_it() {
         found(&format!("[data-testid='server-{server}'][data-status='up']")).await;
         found(&format!("[data-testid='copy-{server}-notes.txt'][data-health='fresh']")).await;
     }
-    let label = found("[data-testid='server-S1']").await.get_attribute("aria-description").expect("a label");
+    let label = found("[data-testid='server-S1']").await.text_content().expect("a text");
     assert!(label.contains("primary") && label.contains("notes.txt"), "{label}");
 }
 

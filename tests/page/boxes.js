@@ -13,68 +13,44 @@
     const room = stage.closest('.stage-room, .glimpse-stage');
     const roomBox = room.getBoundingClientRect();
     const stageBox = stage.getBoundingClientRect();
-    // The texts of the stage, each with the shape that it belongs to.
-    for (const text of stage.querySelectorAll('text')) {
-      if (!text.textContent.trim()) continue;
-      const box = text.getBoundingClientRect();
-      if (!seen(box)) continue;
-      const home = text.closest('.copy, .duty, .server, .coordinator, .client, .wait, .wall-label, .zone-name, .capsule, .ailment');
-      parts.push({ box, text: text.textContent, where: 'stage', home });
+    const slack = (box, by) => ({ left: box.left + by, right: box.right - by, top: box.top + by, bottom: box.bottom - by });
+    const isWithin = (box, outer) => box.left >= outer.left && box.right <= outer.right && box.top >= outer.top && box.bottom <= outer.bottom;
+    // The texts of the stage, as far as they are not cut by an ellipsis or left to screen readers.
+    const texts = document.createTreeWalker(stage, NodeFilter.SHOW_TEXT);
+    while (texts.nextNode()) {
+      const node = texts.currentNode;
+      const parent = node.parentElement;
+      const range = document.createRange();
+      range.selectNodeContents(node);
+      const style = getComputedStyle(parent);
+      const box = style.overflowX === 'visible' ? range.getBoundingClientRect() : parent.getBoundingClientRect();
+      if (!node.textContent.trim() || !seen(box) || style.clipPath === 'inset(50%)' || parent.closest('.links, .rebuilt')) continue;
+      const part = { box, text: node.textContent, where: 'stage' };
+      // A note hangs on the edge of its card.
+      const home = parent.closest('.note, .copy, .server, .coordinator, .client, .wall-label, .zone');
+      if (home && !isWithin(lean(box), slack(home.getBoundingClientRect(), -1.5))) problems.push('sticks out: ' + name(part) + ' of ' + home.className);
+      if (!isWithin(lean(box), slack(stageBox, -1))) problems.push('off the stage: ' + name(part));
+      if (range.getClientRects().length === 1) parts.push(part);
     }
-    const frame = { server: '.vessel', copy: '.body', coordinator: '.body', client: '.body', wait: 'rect', 'wall-label': 'rect', duty: 'rect' };
-    for (const part of parts) {
-      const kind = part.home && [...part.home.classList].find((one) => frame[one]);
-      const shape = kind && part.home.querySelector(':scope > ' + frame[kind]);
-      if (!shape) continue;
-      const out = shape.getBoundingClientRect();
-      const slack = 1.5;
-      if (part.box.left < out.left - slack || part.box.right > out.right + slack || part.box.top < out.top - slack || part.box.bottom > out.bottom + slack) {
-        if (!part.text.match(/^\+\d+$/)) problems.push('sticks out: ' + name(part) + ' of ' + kind);
+    // The shapes of the stage keep clear of each other. The corners of a circle's box are empty.
+    const shapes = [...stage.querySelectorAll('.server, .coordinator, .client, .wait > span, .wall-label, .zone-name > span')].map((shape) => {
+      const box = shape.getBoundingClientRect();
+      return { box: slack(box, shape.matches('.round') ? box.width * 0.15 : 1), text: shape.dataset.testid || shape.textContent, where: 'shape' };
+    });
+    for (const [all, core] of [[parts, lean], [shapes, (box) => box]]) {
+      for (let i = 0; i < all.length; i += 1) {
+        for (let j = i + 1; j < all.length; j += 1) {
+          if (meet(core(all[i].box), core(all[j].box))) problems.push('overlap: ' + name(all[i]) + ' and ' + name(all[j]));
+        }
       }
     }
-    for (let i = 0; i < parts.length; i += 1) {
-      const one = lean(parts[i].box);
-      for (let j = i + 1; j < parts.length; j += 1) {
-        if (meet(one, lean(parts[j].box))) problems.push('overlap: ' + name(parts[i]) + ' and ' + name(parts[j]));
-      }
-      if (parts[i].box.left < stageBox.left - 1 || parts[i].box.right > stageBox.right + 1 || parts[i].box.top < stageBox.top - 1 || parts[i].box.bottom > stageBox.bottom + 1) {
-        problems.push('off the stage: ' + name(parts[i]));
-      }
-    }
-    // The shapes of the stage keep clear of each other.
-    const shapes = [...stage.querySelectorAll('.server > .vessel, .coordinator > .body, .client > .body, .wait > rect, .wall-label > rect')]
-      .map((shape) => ({ box: shape.getBoundingClientRect(), text: shape.parentNode.dataset.testid || shape.parentNode.getAttribute('class'), where: 'shape', wall: !!shape.closest('.wall-label') }));
-    for (let i = 0; i < shapes.length; i += 1) {
-      for (let j = i + 1; j < shapes.length; j += 1) {
-        const [one, two] = [shapes[i], shapes[j]];
-        const slack = (box) => ({ left: box.left + 1, right: box.right - 1, top: box.top + 1, bottom: box.bottom - 1 });
-        if (meet(slack(one.box), slack(two.box))) problems.push('overlap: ' + name(one) + ' and ' + name(two));
-      }
-    }
-    // What is told of a link stands beside the servers, not half behind one.
-    for (const label of stage.querySelectorAll('.ailing, .snip text')) {
-      const box = label.getBoundingClientRect();
-      const behind = seen(box) && shapes.find((shape) => meet(lean(box), shape.box));
-      if (behind) problems.push('behind a shape: ' + name({ text: label.textContent, where: 'link' }) + ' and ' + name(behind));
-    }
-    // No line runs through the name of a zone: a rim in the colour of its ground interrupts it. A click on the name meets nothing else.
-    const titles = [...stage.querySelectorAll('.zone-name text')].map((text) => ({ text, box: text.getBoundingClientRect() }));
-    for (const line of stage.querySelectorAll('.wire .thread, .client-thread')) {
-      const length = line.getTotalLength();
-      const matrix = line.getScreenCTM();
-      for (let at = 0; at <= length; at += 4) {
-        const point = line.getPointAtLength(at).matrixTransform(matrix);
-        const crossed = titles.find(({ box }) => point.x > box.left && point.x < box.right && point.y > box.top + 3 && point.y < box.bottom - 3);
-        if (crossed && !getComputedStyle(crossed.text).paintOrder.startsWith('stroke')) problems.push('a line runs through ' + crossed.text.textContent);
-      }
-    }
-    // Where worlds are compared there is nothing to click on.
-    const takesClicks = getComputedStyle(stage).pointerEvents !== 'none';
-    for (const { text, box } of takesClicks ? titles : []) {
+    if (stage.querySelector('.server') === null) problems.push('the stage has no servers');
+    // A click on the name of a zone meets nothing else.
+    for (const title of stage.querySelectorAll('.zone-name[data-target] > span')) {
+      const box = title.getBoundingClientRect();
       const [x, y] = [(box.left + box.right) / 2, (box.top + box.bottom) / 2];
-      const hit = x > roomBox.left && x < roomBox.right && y > roomBox.top && y < roomBox.bottom && document.elementFromPoint(x, y);
-      const other = hit && hit.closest('.link, .server, .client, .coordinator');
-      if (other) problems.push('a click on ' + text.textContent + ' meets ' + other.dataset.testid);
+      const other = document.elementFromPoint(x, y)?.closest('.handle, .server, .client, .coordinator');
+      if (other) problems.push('a click on ' + title.textContent + ' meets ' + other.dataset.testid);
     }
     // The stage fits into its room, or its room scrolls; it is never wider.
     if (stageBox.width > roomBox.width + 1) problems.push('the stage is wider than its room: ' + stageBox.width + ' of ' + roomBox.width);

@@ -32,7 +32,7 @@ const TIGHTEST: [(u32, u32); 2] = [(360, 640), (900, 700)];
 
 /// What the arrangement of the stage depends on: how many there are of each part.
 const ARRANGEMENT: &str = "const stage = document.querySelector('[data-testid=stage]');
-    return ['.server', '.zone-name', '.client', '.coordinator', '.capsule', '.duty']
+    return ['.server', '.zone-name', '.client', '.coordinator', '.instance', '.round', '.brackets', '.upright']
         .map(part => stage.querySelectorAll(part).length)
         .concat(Math.max(0, ...[...stage.querySelectorAll('.server')].map(server => server.querySelectorAll('.copy').length)))
         .join();";
@@ -241,7 +241,7 @@ fn nothing_overlaps_with_long_wide_and_right_to_left_names_on_1_to_50_servers() 
             page.find_css("[data-testid='scenario'] option[value='file:']:checked").await;
             found.extend(problems(&page, &format!("{servers} servers")).await);
         }
-        // A service that shares its servers with files is one capsule.
+        // A service that shares its servers with files.
         let service = "\n[[services]]\nname = \"clock\"\nmode = \"active-standby\"\nservers = [\"S4\", \"S5\"]\n";
         choose(&page, "mixed.toml", &format!("{}{service}", names(5))).await;
         page.find("service").await;

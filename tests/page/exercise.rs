@@ -85,7 +85,7 @@ fn a_run_stops_at_the_last_moment_for_a_command() {
 fn a_phone_shows_the_task_and_the_primary() {
     with_page(PHONE, "#/course/survive-any-server", async |page| {
         page.expect("exercise", "data-step", "work").await;
-        for task in ["[data-testid=exercise] .prose", "[data-testid=server-S1] .vessel"] {
+        for task in ["[data-testid=exercise] .prose", "[data-testid=server-S1]"] {
             let task = below(&page, task).await;
             assert!(task <= 0.0, "it ends {task} pixels too low");
         }

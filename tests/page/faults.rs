@@ -46,11 +46,11 @@ fn a_client_that_is_cut_off_says_so_and_can_be_healed() {
     with_page(DESKTOP, "", async |page| {
         page.click("client-C1").await;
         page.click("action-cut-client").await;
-        page.find("cut-S1").await;
+        page.find_css(".link.cut[data-ends=S1-C1]").await;
         assert!(page.text("client-C1").await.contains("cut off"));
         assert!(page.text("hint").await.starts_with("C1 is cut off from"), "{}", page.text("hint").await);
         page.click("heal-all").await;
-        page.find_css("body:not(:has([data-testid=cut-S1]))").await;
+        page.find_css("body:not(:has(.link.cut))").await;
         assert!(!page.text("client-C1").await.contains("cut"));
     });
 }

@@ -38,7 +38,7 @@ fn each_question_of_a_challenge_fits_a_phone_beside_the_stage() {
 fn a_phone_shows_the_primary_and_its_copies_at_once() {
     with_page(PHONE, "", async |page| {
         page.find("copy-S1-draft.txt").await;
-        let below = "return document.querySelector('[data-testid=server-S1] .vessel').getBoundingClientRect().bottom
+        let below = "return document.querySelector('[data-testid=server-S1]').getBoundingClientRect().bottom
             - document.querySelector('footer').getBoundingClientRect().top;";
         let below = page.measure(below, Vec::new()).await.as_f64().expect("a distance");
         assert!(below < 0.0, "S1 ends {below} pixels below the edge");
@@ -99,7 +99,7 @@ fn letters_typed_in_a_list_are_for_the_list() {
 fn no_server_moves_because_another_one_lost_its_copies() {
     with_page(LAPTOP, "", async |page| {
         page.find("copy-S1-draft.txt").await;
-        let places = "return [...document.querySelectorAll('[data-server] .vessel')].map(vessel => [vessel.getAttribute('x'), vessel.getAttribute('y')]);";
+        let places = "return [...document.querySelectorAll('[data-server]')].map(card => card.dataset.box);";
         let before = page.measure(places, Vec::new()).await;
         page.click("server-S1").await;
         page.click("action-kill").await;

@@ -9,10 +9,11 @@ fn a_forced_timeout_elects_another_leader() {
         page.find("scenario").await.select_by_value("raft-election").await.expect("the scenario is in the list");
         // This pauses at the start, so that the commands come at the same moment on every machine.
         page.click("back").await;
-        assert!(page.text("log-S1").await.contains("leader"));
+        page.expect("server-S1", "data-role", "leader").await;
         page.check_accessibility().await;
-        page.click("drop-S2").await;
-        page.click("timeout-S3").await;
+        for step in ["server-S2", "action-drop", "server-S3", "action-timeout"] {
+            page.click(step).await;
+        }
         page.speed("1×").await;
         page.click("play").await;
         page.until(

@@ -41,7 +41,7 @@ fn a_first_visitor_sees_what_to_press() {
 fn the_smallest_phone_shows_the_primary_and_the_clock_beside_its_buttons() {
     with_page(SMALL_PHONE, "", async |page| {
         page.find("copy-S1-draft.txt").await;
-        assert_eq!(hidden(&page, "[data-testid=server-S1] .vessel", "footer").await, json!([]));
+        assert_eq!(hidden(&page, "[data-testid=server-S1]", "footer").await, json!([]));
         let apart = "const middle = id => { const box = document.querySelector(`[data-testid=${id}]`).getBoundingClientRect(); return (box.top + box.bottom) / 2; };
             return Math.abs(middle('clock') - middle('play'));";
         let apart = page.measure(apart, Vec::new()).await.as_f64().expect("a distance");
@@ -73,7 +73,7 @@ fn the_names_of_the_lines_stay_over_a_diagram_that_is_scrolled() {
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn two_worlds_and_what_is_true_of_them_are_seen_at_once() {
     for (screen, parts) in
-        [(TABLET, ".world .vessel, .situation, [data-testid=compare-summary]"), (PHONE, ".world.a .vessel, .situation")]
+        [(TABLET, ".world .server, .situation, [data-testid=compare-summary]"), (PHONE, ".world.a .server, .situation")]
     {
         with_page(screen, "", async |page| {
             page.click("compare").await;

@@ -8,7 +8,7 @@ use replicarium_engine::check::Statement;
 use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::replication::counted;
-use replicarium_engine::sim::{CoordinatorId, FileId, LinkQuality, NodeId, ServerId, Span, Time};
+use replicarium_engine::sim::{FileId, LinkQuality, ServerId, Span, Time};
 use replicarium_engine::world::{
     CopyView, MAIN_GROUP, OperationKind, OperationView, OutcomeView, Role, ServerStatus, ServerView, View,
 };
@@ -16,6 +16,7 @@ use replicarium_scenario::{Health, Override, Scenario, StatusLabel, VerdictLabel
 
 use crate::pieces;
 pub(crate) use replicarium_stage::hue::{HUES, hue_index};
+pub(crate) use replicarium_stage::words::node_slug;
 
 /// A value that children compare by identity, so that a frame costs nothing where nothing changed.
 pub(crate) struct Shared<T>(Rc<T>);
@@ -102,15 +103,9 @@ pub(crate) fn shown_role(server: &ServerView, sharded: bool) -> Role {
     }
 }
 
-/// Whether a server runs and holds itself for the primary.
-fn leads(server: &ServerView) -> bool {
-    server.status == ServerStatus::Up && server.role == Role::Primary
-}
-
-/// The primary that has taken the place of a server which still holds itself for one.
+/// The newer primary, if this server still believes that it is the primary of all files.
 pub(crate) fn successor(server: &ServerView, view: &View) -> Option<ServerId> {
-    let rivals = view.servers.iter().filter(|other| leads(server) && leads(other) && other.epoch > server.epoch);
-    rivals.max_by_key(|other| other.epoch).filter(|_| !is_sharded(view)).map(|other| other.id)
+    replicarium_stage::scene::successor(server, view).filter(|_| !is_sharded(view))
 }
 
 /// What is wrong with a server that runs: that another one took its place, its disk, its clock.
@@ -202,15 +197,6 @@ pub(crate) fn verdict_tone(verdict: Verdict) -> &'static str {
         Verdict::AtRisk | Verdict::Unavailable => "risk",
         Verdict::LostAcknowledged | Verdict::LostUnacknowledged => "lost",
         Verdict::Pending | Verdict::Deleted => "quiet",
-    }
-}
-
-/// The letters and digits by which tests find a link.
-pub(crate) fn node_slug(node: NodeId) -> String {
-    match node {
-        NodeId::Coordinator(CoordinatorId(1)) => "coordinator".to_owned(),
-        NodeId::Coordinator(node) => format!("coordinator-{}", node.0),
-        other => other.to_string(),
     }
 }
 

@@ -9,7 +9,6 @@ mod export;
 mod flags;
 mod history;
 mod incoming;
-mod logs;
 mod look;
 mod opening;
 mod pace;
@@ -34,6 +33,8 @@ use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::{OperationId, ServerId};
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Opening, Session, Stop};
+use replicarium_stage::layout::Adjustments;
+use replicarium_stage::scene::Detail;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -74,13 +75,9 @@ use crate::policy::chaos::ChaosPanel;
 use crate::policy::drawer::Drawer;
 use crate::spacetime::moment::Moments;
 use crate::spacetime::state::Diagrammer;
-use crate::stage::Stage;
-use crate::stage::arrangement::Arrangement;
-use crate::stage::cast::Cast;
-use crate::stage::feed::Feed;
-use crate::stage::layout::Layout;
-use crate::stage::messages::Painter;
-use crate::stage::scene::Scene;
+use crate::stage::LabStage;
+use crate::stage::handle::Handle;
+use crate::stage::snapshot::Snapshot;
 use crate::time::full;
 use crate::time::log::Log;
 use crate::time::speed::{DEFAULT_SPEED, Pacer};
@@ -93,9 +90,6 @@ use crate::time::turns::{Due, Turns};
 const OPENING: (&str, u64) = ("at-work", 61);
 /// The name of a run that hangs on no other.
 pub(crate) const AS_IT_WAS: &str = "original";
-
-/// Who is on the stage, the width and the height of its room, and how it was arranged by hand.
-type LaidOut = (Cast, (f64, f64), Arrangement);
 
 /// A line that appears over the stage for a while.
 struct Toast {
@@ -140,10 +134,9 @@ pub(crate) struct Playground {
     /// The run that is being opened, if one is.
     awaited: Option<Awaited>,
     attempts: Attempts,
-    scene: Scene,
+    scene: Snapshot,
     timeline: Timeline,
-    /// The way to the stage for what changes there alone.
-    feed: Feed,
+    stage: Handle,
     /// What is read follows in turns while time runs; what of it does in this frame.
     turns: Turns,
     due: Due,
@@ -166,10 +159,8 @@ pub(crate) struct Playground {
     writing: Option<Writing>,
     /// The next slice in which the page reads on in what has happened.
     reading: Option<Next>,
-    layout: Shared<Layout>,
-    /// What the layout was made for, and how the stages of scenarios were arranged by hand.
-    laid_out: Option<LaidOut>,
-    arrangements: BTreeMap<String, Arrangement>,
+    /// How the stages of scenarios were arranged by hand, by their titles.
+    arrangements: BTreeMap<String, Adjustments>,
     playing: bool,
     speed: usize,
     /// What a step goes to, and until when it is looked for, if it is.
@@ -210,8 +201,6 @@ pub(crate) struct Playground {
     room: NodeRef,
     /// The same, once it is there: it grows and shrinks with the footer, the tools and the panes.
     watched: Option<Watched>,
-    canvas: NodeRef,
-    painter: Painter,
     act: Callback<Act>,
     _listeners: Vec<EventListener>,
 }
@@ -226,11 +215,11 @@ impl Component for Playground {
         let scenario = Scenario::by_slug(OPENING.0).unwrap_or_else(|| &Scenario::all()[0]);
         let runs = runs.take().unwrap_or_else(|| Branches::new(Session::new(scenario, OPENING.1), AS_IT_WAS));
         let session = runs.session();
-        let scene = Scene::new(session);
+        let scene = Snapshot::new(session, Detail::FULL);
         crash::remember(session.to_link());
         let mut page = Self {
             timeline: Timeline::new(session),
-            feed: Feed::default(),
+            stage: Handle::default(),
             turns: Turns::default(),
             due: Due::ALL,
             surveys: Surveys::default(),
@@ -241,8 +230,6 @@ impl Component for Playground {
             flags: flags::Flags::default(),
             writing: None,
             reading: None,
-            layout: Shared::new(Layout::default()),
-            laid_out: None,
             arrangements: BTreeMap::new(),
             scene,
             attempts: Attempts::new(runs.session()),
@@ -282,8 +269,6 @@ impl Component for Playground {
             rules: Rules::default(),
             room: NodeRef::default(),
             watched: None,
-            canvas: NodeRef::default(),
-            painter: Painter::default(),
             _listeners: outside::listen(&act).into_iter().chain(shelf::keep_when_hidden(ctx.link())).collect(),
             act,
         };
@@ -355,7 +340,7 @@ impl Component for Playground {
         if let Some(page) = self.view_map().or_else(|| self.view_lesson()) {
             return page;
         }
-        let (view, calm, act) = (&self.scene.still, &self.scene.calm, &self.act);
+        let (calm, act) = (&self.scene.calm, &self.act);
         let scenario = self.session().scenario();
         let choices = self.attempts.choices(scenario);
         let locks = self.locked();
@@ -384,12 +369,11 @@ impl Component for Playground {
                             if let Some(diagram) = self.view_asked_history().or_else(|| self.space_time()) {
                                 { diagram }
                             } else {
-                                <Stage key="stage" view={view.clone()} feed={self.feed.clone()} layout={self.layout.clone()} selected={self.open}
-                                    canvas={self.canvas.clone()} start={self.session().start()} calls={self.scene.calls} locks={locks.clone()} act={act.clone()} />
+                                <LabStage key="stage" frame={self.scene.frame()} handle={self.stage.clone()} adjustments={self.adjustments()}
+                                    has_menus=true selected={self.open} start={self.session().start()} locks={locks.clone()} act={act.clone()} />
                             }
                         </div>
                         <div key="tools" class={"tools-row"}>
-                            { for self.view_logs() }
                             <ChaosPanel key="chaos" tally={self.tally()} settings={self.settings_now()} runs={self.is_in_chaos()}
                                 start={self.session().start()} is_open={self.rules.chaos_is_open} speed={self.speed} act={act.clone()} />
                             { self.foot() }
@@ -433,7 +417,7 @@ impl Playground {
         self.runs.session()
     }
 
-    /// Lays the stage out anew whenever its room has another size.
+    /// Measures again whenever the room of the stage and the diagram changes its size.
     fn watch_room(&mut self) {
         let room = self.room.cast::<Element>();
         if self.watched.as_ref().is_some_and(|watched| room.as_ref().is_some_and(|room| watched.is(room))) {
@@ -456,12 +440,10 @@ impl Playground {
         }
         if let Some(comparing) = &mut self.comparing {
             comparing.paint();
-        } else if let Some(canvas) = Stage::canvas(&self.canvas) {
-            let live = self.scene.traffic();
-            match &self.moments.shown {
-                Some(moment) => self.painter.paint(&canvas, &moment.layout, moment.messages(live)),
-                None => self.painter.paint(&canvas, &self.layout, live),
-            }
+        } else if let Some(moment) = &self.moments.shown {
+            moment.paint(self.scene.traffic());
+        } else {
+            self.stage.paint(&self.scene.scene, &self.scene.live, self.scene.traffic());
         }
     }
 

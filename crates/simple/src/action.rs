@@ -2,11 +2,12 @@
 
 use replicarium_engine::sim::{ClientId, Content, MessageId, NodeId, ServerId};
 use replicarium_engine::world::{
-    Command, Direction, FileRequest, MessageKind, MessageView, OperationKind, Placement, ReadFrom, View,
+    Command, Direction, FileRequest, MessageKind, MessageView, OperationKind, Placement, ReadFrom, ServerStatus, View,
 };
 use replicarium_session::Session;
 
-use crate::featured::featured;
+use replicarium_stage::scene::featured::featured;
+pub(crate) use replicarium_stage::scene::is_service;
 
 /// *Add a server* is offered until the cluster has this many.
 pub(crate) const MOST_SERVERS: usize = 8;
@@ -69,6 +70,15 @@ pub enum Button {
 }
 
 impl Action {
+    /// The label and the action of a server's button, where running servers are stopped by `stop`.
+    pub(crate) fn of_button(server: ServerId, status: ServerStatus, stop: Self) -> (&'static str, Self) {
+        match status {
+            ServerStatus::Up => (if matches!(stop, Self::Crash(_)) { "Crash" } else { "Kill" }, stop),
+            ServerStatus::Paused => ("Resume", Self::Resume(server)),
+            ServerStatus::Crashed | ServerStatus::Killed => ("Restart", Self::Restart(server)),
+        }
+    }
+
     /// Its name in a figure's events.
     pub(crate) fn name(&self) -> &'static str {
         match self {
@@ -159,11 +169,6 @@ impl Action {
 fn leader_first(view: &View) -> impl Iterator<Item = NodeId> {
     let first = view.servers.iter().position(|server| Some(server.id) == view.coordinator.primary).unwrap_or(0);
     view.servers[first..].iter().chain(&view.servers[..first]).map(|server| server.id.into())
-}
-
-/// Whether the cluster runs a service and keeps no files.
-pub(crate) fn is_service(view: &View) -> bool {
-    !view.services.is_empty() && view.ledger.rows.is_empty()
 }
 
 /// The newest text file that is intact and replicated, as far as this cluster can replicate.

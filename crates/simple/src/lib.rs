@@ -3,19 +3,16 @@
 //! Everything but [`view`] and [`program`] is free of the browser, and tested natively.
 
 pub mod action;
-mod featured;
 mod gallery;
 mod history;
-mod layout;
 mod options;
 mod pace;
 pub mod program;
-mod rebuilt;
 pub mod run;
-mod scene;
 mod settings;
 pub mod story;
 mod suggestion;
+mod tally;
 #[cfg(test)]
 mod tests;
 pub mod view;

@@ -8,7 +8,7 @@ use replicarium_session::Opening;
 
 use crate::action::Button;
 use crate::run::Run;
-use crate::scene::Topology;
+use replicarium_stage::scene::Topology;
 
 const BUTTONS: [(&str, Button); 17] = [
     ("write", Button::Write),

@@ -7,6 +7,8 @@ use replicarium_engine::world::{MessageKind, MessageView};
 const FLIGHT_MS: f64 = 1_300.0;
 /// The same for background traffic that has gone on for a while.
 const FASTEST_FLIGHT_MS: f64 = 180.0;
+/// The same for a heartbeat.
+const HEARTBEAT_FLIGHT_MS: f64 = 400.0;
 /// The rate doubles in this time while messages travel, and while none does.
 const DOUBLING_MS: f64 = 700.0;
 const IDLE_DOUBLING_MS: f64 = 110.0;
@@ -29,6 +31,8 @@ pub(crate) struct Moment<'a> {
     pub(crate) unread_ms: f64,
     /// Whether the caption follows one operation.
     pub(crate) is_following: bool,
+    /// Whether heartbeats are to be followed too.
+    pub(crate) shows_heartbeats: bool,
     /// The longest election timeout that is running.
     pub(crate) timeout: Option<Span>,
 }
@@ -75,7 +79,7 @@ impl Pace {
 }
 
 /// The rate at which the quickest message can be followed, and arrives when the caption has been read.
-fn limit(Moment { now, messages, unread_ms, is_following, .. }: Moment<'_>) -> Option<f64> {
+fn limit(Moment { now, messages, unread_ms, is_following, shows_heartbeats, .. }: Moment<'_>) -> Option<f64> {
     let bored_ms = if is_following { 0.0 } else { (-unread_ms).max(0.0) };
     let flight_ms = (FLIGHT_MS / (bored_ms / 1_500.0).exp2()).max(FASTEST_FLIGHT_MS);
     let rates = messages.iter().filter(|message| message.kind != MessageKind::Heartbeat).map(|message| {
@@ -87,5 +91,8 @@ fn limit(Moment { now, messages, unread_ms, is_following, .. }: Moment<'_>) -> O
             whole / flight_ms
         }
     });
-    rates.reduce(f64::min)
+    let heartbeats = messages.iter().filter(|_| shows_heartbeats);
+    let of_heartbeats =
+        heartbeats.map(|message| milliseconds(message.arrives.since(message.sent)) / HEARTBEAT_FLIGHT_MS);
+    rates.reduce(f64::min).or_else(|| of_heartbeats.reduce(f64::min))
 }

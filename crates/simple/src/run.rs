@@ -2,18 +2,17 @@
 
 use std::mem::{Discriminant, discriminant};
 
-use replicarium_engine::replication::ElectionTimer;
-use replicarium_engine::sim::{ServerId, Span, Time};
-use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, View};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, Traffic, View};
 use replicarium_session::{Fulfilment, Session};
-use replicarium_stage::logs::Logs;
+use replicarium_stage::scene::{Detail, Scene};
 
 use crate::action::Action;
 use crate::history::HistoryPanel;
 use crate::pace::{Moment, Pace, milliseconds};
-use crate::scene::{Scene, Topology, is_drawn};
 use crate::settings;
 use crate::story::{Beat, Caption, Narrator, QUIET, Topic, caption};
+use crate::tally::{Tally, tally};
 
 /// The run continues for at least this long after an action.
 const AFTER_ACTION: Span = Span::from_millis(1_000);
@@ -32,18 +31,25 @@ pub struct Hidden {
     pub acks: bool,
 }
 
+/// What is shown of a moment, apart from the caption and the messages.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Shown {
+    pub(crate) scene: Scene,
+    pub(crate) tallies: Vec<Tally>,
+    pub(crate) history: Option<HistoryPanel>,
+}
+
 /// A run that is being watched.
 pub struct Run {
     session: Session,
     narrator: Narrator,
     view: View,
-    scene: Scene,
+    shown: Shown,
     /// The messages that are drawn.
     messages: Vec<MessageView>,
-    timers: Vec<(ServerId, ElectionTimer)>,
     caption: Caption,
     /// The number of the beat that the caption reports.
-    shown: u64,
+    beat: u64,
     unread_ms: f64,
     /// How long the caption has had its present text.
     written_ms: f64,
@@ -66,13 +72,12 @@ impl Run {
     #[must_use]
     pub fn without(session: Session, hidden: Hidden) -> Self {
         let (narrator, view) = (Narrator::new(&session), session.view());
-        let topology = if narrator.has_elections() { Topology::Ring } else { Topology::of(&view, Topology::Fan) };
+        let scene = Scene::of(&session, &view, Detail::default(), None);
         let mut run = Self {
-            scene: Scene::of(&session, &view, &narrator, topology, None),
+            shown: Shown { scene, tallies: Vec::new(), history: None },
             messages: Vec::new(),
-            timers: Vec::new(),
             caption: Caption::plain(Topic::Opening, ""),
-            shown: 0,
+            beat: 0,
             unread_ms: 0.0,
             written_ms: 0.0,
             seen: Vec::new(),
@@ -91,7 +96,7 @@ impl Run {
     /// The same run, with the clients' history below the stage if `is_shown`.
     #[must_use]
     pub fn with_history(mut self, is_shown: bool) -> Self {
-        self.scene.history = is_shown.then(|| HistoryPanel::of(&self.session, &self.view, None));
+        self.shown.history = is_shown.then(|| HistoryPanel::of(&self.session, &self.view, None));
         self
     }
 
@@ -114,20 +119,16 @@ impl Run {
     }
 
     pub(crate) fn scene(&self) -> &Scene {
-        &self.scene
+        &self.shown.scene
     }
 
-    pub(crate) fn messages(&self) -> &[MessageView] {
-        &self.messages
+    pub(crate) fn shown(&self) -> &Shown {
+        &self.shown
     }
 
-    /// What is left of a server's election timer, from 1 to 0.
-    pub(crate) fn timer(&self, server: ServerId) -> f64 {
-        let left = |timer: &ElectionTimer| {
-            milliseconds(timer.expires.since(self.session.now()))
-                / milliseconds(timer.expires.since(timer.set)).max(0.001)
-        };
-        self.timers.iter().find(|(id, _)| *id == server).map_or(0.0, |(_, timer)| left(timer).min(1.0))
+    /// The messages that are drawn.
+    pub(crate) fn traffic(&self) -> Traffic<'_> {
+        Traffic { now: self.session.now(), messages: &self.messages }
     }
 
     pub(crate) fn narrator(&self) -> &Narrator {
@@ -136,7 +137,7 @@ impl Run {
 
     /// Whether the caption reports the latest beat. If not, time waits until the caption has been read.
     pub(crate) fn is_caption_current(&self) -> bool {
-        self.shown == self.narrator.number()
+        self.beat == self.narrator.number()
     }
 
     /// Whether nothing is left to see.
@@ -175,14 +176,20 @@ impl Run {
         self.written_ms += frame_ms;
         if self.is_caption_current() {
             let (now, is_following) = (self.session.now(), self.narrator.is_following());
-            let timeout = self.timers.iter().map(|(_, timer)| timer.expires.since(timer.set)).max();
-            let moment = Moment { now, messages: &self.messages, unread_ms: self.unread_ms, is_following, timeout };
+            let timeout = self.scene().timers.iter().map(|(_, timer)| timer.expires.since(timer.set)).max();
+            let (messages, unread_ms, shows_heartbeats) = (&self.messages, self.unread_ms, self.shows_heartbeats());
+            let moment = Moment { now, messages, unread_ms, is_following, shows_heartbeats, timeout };
             let step = self.pace.step(frame_ms, moment);
             self.advance((now + step).min(self.horizon).min(limit));
         }
         if !self.is_caption_current() && self.unread_ms <= 0.0 {
             self.show_beat();
         }
+    }
+
+    /// Whether time slows down for the coordinator's heartbeats: only while there is a caption to read beside them.
+    fn shows_heartbeats(&self) -> bool {
+        !self.scene().coordinators.is_empty() && self.unread_ms > 0.0
     }
 
     /// Plays towards a time, which may be past the scenario's end; returns whether the run is there.
@@ -195,19 +202,18 @@ impl Run {
     /// Advances in small steps, and stops early at a new beat or at the first message after a wait.
     fn advance(&mut self, until: Time) {
         let step = Span::from_micros((until.since(self.session.now()).as_micros() / 32).max(500));
-        let topology = self.scene.topology;
-        let is_paced = |message: &MessageView| message.kind != MessageKind::Heartbeat && is_drawn(message, topology);
+        let (scene, shows_heartbeats) = (&self.shown.scene, self.shows_heartbeats());
+        let is_paced = |message: &MessageView| {
+            (shows_heartbeats || message.kind != MessageKind::Heartbeat) && scene.draws(message)
+        };
         let was_idle = !self.messages.iter().any(is_paced);
-        let mut has_changed = false;
+        let (mut has_changed, events) = (false, self.session.events().len());
         while self.session.now() < until && self.session.check_room().is_ok() {
             self.session.advance((self.session.now() + step).min(until));
-            if self.narrator.read(&self.session) {
-                has_changed = true;
-                if was_idle && self.session.messages().iter().any(is_paced) {
-                    break;
-                }
-            }
-            if !self.is_caption_current() {
+            let is_new = self.narrator.read(&self.session);
+            has_changed |= is_new;
+            let has_message = was_idle && (is_new || shows_heartbeats) && self.session.messages().iter().any(is_paced);
+            if has_message || !self.is_caption_current() {
                 break;
             }
         }
@@ -221,6 +227,8 @@ impl Run {
             if self.is_caption_current() && (is_due || is_ending) {
                 self.write_caption();
             }
+        } else if !self.scene().coordinators.is_empty() && self.session.events().len() > events {
+            self.keep_drawn(self.session.messages());
         }
     }
 
@@ -236,24 +244,27 @@ impl Run {
 
     fn look(&mut self) {
         self.view = self.session.view();
-        let topology = Topology::of(&self.view, self.scene.topology);
-        let is_shown = |message: &&MessageView| {
-            is_drawn(message, topology) && !(self.hidden.acks && message.kind == MessageKind::Ack)
-        };
-        self.messages = self.view.messages.iter().filter(is_shown).cloned().collect();
-        let history = self.scene.history.take();
-        self.scene = Scene::of(&self.session, &self.view, &self.narrator, topology, self.scene.rebuilt.take());
-        self.scene.history = history.map(|before| HistoryPanel::of(&self.session, &self.view, Some(before)));
-        if let Some(group) = self.session.consensus_view().filter(|_| topology == Topology::Ring) {
-            self.scene.logs = Some(Logs::of(&group));
-            self.timers = group.servers.iter().filter_map(|server| Some((server.id, server.timer?))).collect();
-        }
+        let (session, view) = (&self.session, &self.view);
+        let detail = Detail::for_story(session);
+        let detail = Detail { coordinator: detail.coordinator && !self.hidden.roles, ..detail };
+        let mut scene = Scene::of(session, view, detail, Some(&self.shown.scene));
         if self.hidden.roles {
-            self.scene.hide_roles();
+            scene.hide_roles();
         }
         if self.hidden.acks {
-            self.scene.waiting = None;
+            scene.waiting = None;
         }
+        self.shown = Shown {
+            scene,
+            tallies: view.ledger.rows.iter().map(|row| tally(row, view)).collect(),
+            history: self.shown.history.take().map(|before| HistoryPanel::of(session, view, Some(before))),
+        };
+        self.keep_drawn(self.view.messages.clone());
+    }
+
+    fn keep_drawn(&mut self, mut messages: Vec<MessageView>) {
+        messages.retain(|one| self.scene().draws(one) && !(self.hidden.acks && one.kind == MessageKind::Ack));
+        self.messages = messages;
         if self.is_over() {
             // A background workload would leave its messages hanging.
             self.messages.clear();
@@ -277,7 +288,7 @@ impl Run {
     }
 
     fn show_beat(&mut self) {
-        self.shown = self.narrator.number();
+        self.beat = self.narrator.number();
         self.look();
         self.write_caption();
         let beat = self.narrator.beat();
@@ -301,7 +312,7 @@ impl Run {
             self.seen.pop();
         }
         self.narrator = Narrator::new(&self.session);
-        self.shown = self.narrator.number();
+        self.beat = self.narrator.number();
         self.extend_horizon();
         self.show_beat();
     }

@@ -4,10 +4,10 @@ use replicarium_engine::sim::{ServerId, Time};
 use replicarium_engine::world::{Command, ServerStatus, ServerView};
 
 use crate::action::{Action, Button, MOST_SERVERS, is_service};
-use crate::rebuilt::Reading;
 use crate::run::Run;
-use crate::scene::Topology;
 use crate::story::{Topic, live_copies};
+use replicarium_stage::scene::Topology;
+use replicarium_stage::scene::rebuilt::Reading;
 
 /// What to press.
 #[derive(Clone, Debug, PartialEq)]

@@ -297,7 +297,7 @@ fn a_ring_comes_to_rest_and_marks_only_what_a_majority_has_whatever_the_visitor_
                 0..=2 if server.status == ServerStatus::Up => Some(Action::Crash(server.id)),
                 0..=2 => Some(Action::Restart(server.id)),
                 3 => Some(Action::TimeOut(server.id)),
-                4 => Action::drop_any(visit.run.messages(), visit.run.view()),
+                4 => Action::drop_any(visit.run.traffic().messages, visit.run.view()),
                 5 => Some([Action::Split, Action::Heal][below(2)].clone()),
                 _ => Some(Action::Write),
             };

@@ -1,4 +1,4 @@
-//! What the simple view and the lab share: geometry, the drawing of messages, and the ways from one view to the other.
+//! The stage of every view: the [`scene`] says what is shown of a run, the [`layout`] where, and the [`view`] draws it.
 
 pub mod flight;
 mod flows;
@@ -6,10 +6,15 @@ pub mod geometry;
 pub mod handover;
 pub mod history;
 pub mod hue;
+pub mod layout;
 pub mod logs;
+mod media;
 pub mod painter;
+pub mod scene;
 pub mod shapes;
 pub mod shard;
 pub mod size;
 pub mod snippet;
 mod sprites;
+pub mod view;
+pub mod words;

@@ -10,9 +10,6 @@ pub const STYLES: &str = include_str!("logs.css");
 /// The most entries of a log that are shown.
 pub const MOST_COLUMNS: usize = 14;
 
-/// The heading of a column, and its cell in each row.
-pub type Column<'a> = (&'static str, &'a dyn Fn(&Row) -> Html);
-
 /// What a log has at one index.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cell {
@@ -108,8 +105,8 @@ impl Logs {
         Self { first_index, rows: view.servers.iter().map(row).collect() }
     }
 
-    /// A table of the last `columns` indices. An `extra` column follows the names.
-    pub fn table(&self, columns: usize, extra: Option<Column<'_>>) -> Html {
+    /// A table of the last `columns` indices.
+    pub fn table(&self, columns: usize) -> Html {
         let length = self.rows.first().map_or(0, |row| row.cells.len());
         let skipped = length.saturating_sub(columns);
         let indices = (self.first_index..).take(length).skip(skipped);
@@ -117,7 +114,6 @@ impl Logs {
             html! {
                 <tr class={row.is_leader.then_some("leading")} data-testid={format!("log-{}", row.server)}>
                     <th scope="row">{ row.server.to_string() }</th>
-                    if let Some((_, cell)) = extra { <td class="extra">{ cell(row) }</td> }
                     <td class="term">{ row.term }</td>
                     { for row.cells[skipped..].iter().map(draw) }
                 </tr>
@@ -129,7 +125,6 @@ impl Logs {
                 <thead>
                     <tr>
                         <td></td>
-                        if let Some((heading, _)) = extra { <th scope="col" class="extra">{ heading }</th> }
                         <th scope="col" class="term">{ "term" }</th>
                         { for indices.map(|index| html! { <th scope="col" title={format!("Log index {index}")}>{ format!("#{index}") }</th> }) }
                     </tr>

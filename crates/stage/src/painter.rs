@@ -42,11 +42,6 @@ pub trait Surface {
     /// The way of a message; none if one of its ends isn't drawn.
     fn way(&self, from: NodeId, to: NodeId) -> Option<Way>;
 
-    /// Whether a message at this point is behind a server.
-    fn hides(&self, _at: Point, _message: &MessageView) -> bool {
-        false
-    }
-
     /// Whether a label may cover this area.
     fn has_room(&self, label: &Rect) -> bool;
 
@@ -84,12 +79,7 @@ impl Painter {
     }
 
     /// Clears the canvas for a frame of so many messages; none if there is nothing to draw.
-    pub fn begin(
-        &mut self,
-        canvas: &HtmlCanvasElement,
-        extent: Extent,
-        messages: usize,
-    ) -> Option<(&CanvasRenderingContext2d, &Palette)> {
+    fn begin(&mut self, canvas: &HtmlCanvasElement, extent: Extent, messages: usize) -> Option<()> {
         if self.target.as_ref().is_none_or(|target| target.canvas != *canvas) {
             self.target = Target::of(canvas);
             self.sprites = Sprites::default();
@@ -103,7 +93,7 @@ impl Painter {
         let scale = target.pixel_ratio * extent.scale;
         target.context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0).ok()?;
         target.context.clear_rect(0.0, 0.0, extent.width, extent.height);
-        Some((&target.context, &target.palette))
+        Some(())
     }
 
     /// Draws one frame.
@@ -130,9 +120,6 @@ impl Painter {
         for message in single.iter().filter(is_heartbeat).chain(single.iter().filter(|one| !is_heartbeat(one))) {
             let Some(way) = surface.way(message.from, message.to) else { continue };
             let flight = Flight::of(message, &way, now, target.reduced_motion);
-            if surface.hides(flight.at, message) {
-                continue;
-            }
             let is_copied = flight.dying.is_none()
                 && scale <= 3.5
                 && self.sprites.put(&target.context, &target.palette, message, &flight, (scale, size)).is_some();

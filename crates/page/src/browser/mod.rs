@@ -13,5 +13,6 @@ pub(crate) mod shelf;
 pub(crate) mod slice;
 pub(crate) mod tab;
 pub(crate) mod theme;
+pub(crate) mod vector;
 
 pub(crate) use replicarium_stage::size;

@@ -45,7 +45,7 @@ const OF_TEXT: [&str; 8] = [
     "font-variant-numeric",
 ];
 /// The attributes that are part of the drawing; what else an element has is the page's.
-const DRAWN: [&str; 36] = [
+const DRAWN: [&str; 37] = [
     "x",
     "y",
     "x1",
@@ -61,6 +61,7 @@ const DRAWN: [&str; 36] = [
     "height",
     "d",
     "points",
+    "pathLength",
     "transform",
     "viewBox",
     "fill",
@@ -96,8 +97,8 @@ pub(crate) struct Drawing {
     pub(crate) height: f64,
 }
 
-/// A drawing of an element of the page, on the ground that the page has, with more of it over it.
-pub(crate) fn drawing(element: &Element, over: &str) -> Option<Drawing> {
+/// A copy of an SVG element as text, with its computed styles.
+pub(super) fn standalone(element: &Element) -> Option<String> {
     let copy: Element = element.clone_node_with_deep(true).ok()?.dyn_into().ok()?;
     let (shown, copied) = (element.query_selector_all("*").ok()?, copy.query_selector_all("*").ok()?);
     let mut gone = Vec::new();
@@ -110,14 +111,10 @@ pub(crate) fn drawing(element: &Element, over: &str) -> Option<Drawing> {
     }
     dress(element, &copy)?;
     gone.iter().for_each(Element::remove);
-    let text = XmlSerializer::new().ok()?.serialize_to_string(&copy).ok()?;
-    let bounds = element.get_bounding_client_rect();
-    let ground = style_of(&dom::document()?.document_element()?)?.get_property_value("--paper").ok()?;
-    let svg = with_ground(&text, ground.trim(), over);
-    Some(Drawing { svg, width: bounds.width(), height: bounds.height() })
+    XmlSerializer::new().ok()?.serialize_to_string(&copy).ok()
 }
 
-fn style_of(element: &Element) -> Option<CssStyleDeclaration> {
+pub(super) fn style_of(element: &Element) -> Option<CssStyleDeclaration> {
     dom::window()?.get_computed_style(element).ok()?
 }
 
@@ -152,11 +149,11 @@ fn dress(shown: &Element, copied: &Element) -> Option<bool> {
     Some(true)
 }
 
-/// Puts a ground under a drawing and more over it.
-fn with_ground(svg: &str, ground: &str, over: &str) -> String {
-    let (head, body) = svg.split_once('>').unwrap_or((svg, ""));
-    let body = body.strip_suffix("</svg>").unwrap_or(body);
-    format!("{head}><rect width=\"100%\" height=\"100%\" style=\"fill:{ground}\"/>{body}{over}</svg>\n")
+/// Puts the page's background under a drawing, and more elements over it.
+pub(super) fn with_ground(svg: &str, over: &str) -> Option<String> {
+    let ground = style_of(&dom::document()?.document_element()?)?.get_property_value("--paper").ok()?;
+    let (head, body) = svg.strip_suffix("</svg>")?.split_once('>')?;
+    Some(format!("{head}><rect width=\"100%\" height=\"100%\" style=\"fill:{}\"/>{body}{over}</svg>\n", ground.trim()))
 }
 
 /// Makes a picture in pixels of a drawing, and hands over the bytes of a PNG file, or nothing if the browser can't.
@@ -193,17 +190,4 @@ fn paint(image: &HtmlImageElement, width: f64, height: f64) -> Option<HtmlCanvas
     let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.dyn_into().ok()?;
     context.draw_image_with_html_image_element_and_dw_and_dh(image, 0.0, 0.0, width, height).ok()?;
     Some(canvas)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_ground_lies_under_all_and_what_is_added_over_it() {
-        let made = with_ground("<svg width=\"9\"><circle/></svg>", "#fff", "<path/>");
-        let expected =
-            "<svg width=\"9\"><rect width=\"100%\" height=\"100%\" style=\"fill:#fff\"/><circle/><path/></svg>\n";
-        assert_eq!(made, expected);
-    }
 }

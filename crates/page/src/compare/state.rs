@@ -6,90 +6,37 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Override, Scenario, nearest_setting, override_from_line};
 use replicarium_session::analysis::{Comparison, Contender, OutcomeRow, Progress, Side, Situation};
 use replicarium_session::{Branch, BranchId, Opened, Opening, Session};
-use web_sys::Element;
-use yew::prelude::*;
+use replicarium_stage::scene::Detail;
 
 use super::Pick;
 use super::clock::Lanes;
 use crate::browser::dom;
 use crate::labels::Shared;
 use crate::policy::protocol;
-use crate::stage::Stage;
-use crate::stage::cast::Cast;
-use crate::stage::layout::{self, Density, Layout};
-use crate::stage::messages::Painter;
-use crate::stage::scene::Scene;
+use crate::stage::handle::Handle;
+use crate::stage::snapshot::Snapshot;
 use crate::time::speed::{DEFAULT_SPEED, Pacer};
 
-/// The smallest that a stage is drawn: below this its texts can't be read. On a phone they are small as it is.
-const LEAST_ZOOM: f64 = 0.62;
-const LEAST_ZOOM_ON_PHONE: f64 = 0.75;
-/// The share of the window that a stage may take where the page scrolls as a whole: beside each other on a tablet, where each
-/// world's sentence stands below it, and above each other on a phone.
-const SHARE_OF_TABLET: f64 = 0.45;
-const SHARE_OF_PHONE: f64 = 0.36;
 /// How far apart two looks at situations and numbers are while time runs, in milliseconds: nobody reads faster.
 const LOOK_EVERY_MS: f64 = 200.0;
 
 /// What is shown of one world.
 pub(crate) struct Shown {
-    pub(crate) scene: Scene,
-    pub(crate) layout: Shared<Layout>,
-    /// For what it was laid out last.
-    laid_out: Option<(Cast, f64, f64)>,
-    /// When the learner entered.
+    pub(crate) scene: Snapshot,
+    pub(crate) stage: Handle,
+    /// The visible clock's 0.
     pub(crate) start: Time,
-    /// How big the stage is drawn.
-    pub(crate) zoom: f64,
     pub(crate) situation: Situation,
-    pub(crate) room: NodeRef,
-    pub(crate) canvas: NodeRef,
-    pub(crate) painter: Painter,
 }
 
 impl Shown {
     fn new(comparison: &Comparison, side: Side) -> Self {
-        Self {
-            scene: Scene::new(comparison.world(side).session()),
-            layout: Shared::new(Layout::default()),
-            laid_out: None,
-            start: comparison.world(side).session().start(),
-            zoom: 1.0,
-            situation: comparison.situation(side),
-            room: NodeRef::default(),
-            canvas: NodeRef::default(),
-            painter: Painter::default(),
-        }
-    }
-
-    /// Lays the stage out, with room for at least so many copies on a server.
-    fn lay_out(&mut self, copies: usize) {
-        let Some(room) = self.room.cast::<Element>() else { return };
-        let (height, least_zoom) = match dom::viewport() {
-            (width, height) if width <= 760.0 => (height * SHARE_OF_PHONE, LEAST_ZOOM_ON_PHONE),
-            (width, height) if width <= 1000.0 => (height * SHARE_OF_TABLET, LEAST_ZOOM),
-            _ => (f64::from(room.client_height()), LEAST_ZOOM),
-        };
-        let width = f64::from(room.client_width());
-        let copies = self.laid_out.as_ref().map_or(copies, |(before, ..)| before.most_copies().max(copies));
-        let asked = (Cast::of(&self.scene.live).with_room_for(copies), width, height);
-        if self.laid_out.as_ref() == Some(&asked) {
-            return;
-        }
-        let (Cast { guests, strip }, ..) = &asked;
-        let at = |zoom: f64| layout::lay_out(guests, *strip, (width / zoom).max(280.0), height / zoom);
-        let fits = |zoom: f64, layout: &Layout| {
-            let is_clear = layout.density != Density::Full || layout.is_clear();
-            layout.height * zoom <= height + 1.0 && is_clear
-        };
-        // Drawn smaller where need be, so that nobody has to scroll in two stages at once.
-        let zooms = std::iter::successors(Some(1.0), |zoom| Some(zoom - 0.1)).take_while(|zoom| *zoom > least_zoom);
-        let mut attempts = zooms.map(|zoom| (zoom, at(zoom)));
-        let found = attempts.find(|(zoom, layout)| fits(*zoom, layout));
-        let (zoom, layout) = found.unwrap_or_else(|| (least_zoom, at(least_zoom)));
-        self.zoom = zoom;
-        self.layout = Shared::new(layout);
-        self.laid_out = Some(asked);
+        let session = comparison.world(side).session();
+        // Both stages show the same parts.
+        let [a, b] = Side::BOTH.map(|side| Detail::for_story(comparison.world(side).session()));
+        let detail = Detail { zones: a.zones || b.zones, coordinator: a.coordinator || b.coordinator, ..a };
+        let scene = Snapshot::new(session, detail);
+        Self { scene, stage: Handle::default(), start: session.start(), situation: comparison.situation(side) }
     }
 }
 
@@ -104,17 +51,6 @@ pub(crate) struct Arena {
     looked_at_ms: f64,
     /// What is still to be done once both have come to their end.
     rest: Rest,
-}
-
-impl Arena {
-    /// Lays both stages out, so that each server has the same place and size in both.
-    fn lay_out(&mut self) {
-        let servers = self.shown.iter().flat_map(|shown| &shown.scene.live.servers);
-        let copies = servers.map(|server| server.copies.len()).max().unwrap_or(0);
-        for shown in &mut self.shown {
-            shown.lay_out(copies);
-        }
-    }
 }
 
 /// What is done, a slice each, once both have come to their end.
@@ -434,17 +370,11 @@ impl Comparing {
         let Some(arena) = &mut self.arena else { return };
         let now_ms = dom::now_ms();
         let looks = at_once || now_ms - arena.looked_at_ms >= LOOK_EVERY_MS;
-        let mut is_other = false;
         for (shown, side) in arena.shown.iter_mut().zip(Side::BOTH) {
-            let before = shown.scene.still.clone();
             shown.scene.refresh(arena.comparison.world(side).session());
-            is_other |= before != shown.scene.still;
             if looks {
                 shown.situation = arena.comparison.situation(side);
             }
-        }
-        if is_other {
-            arena.lay_out();
         }
         if looks {
             arena.looked_at_ms = now_ms;
@@ -460,22 +390,17 @@ impl Comparing {
         self.refresh(true);
     }
 
-    /// Lays both stages out for the room that they have.
-    pub(crate) fn lay_out(&mut self) {
-        let Some(arena) = &mut self.arena else { return };
-        arena.lay_out();
-        for shown in &mut arena.shown {
-            shown.painter.forget();
+    /// Makes both stages read the page's colours again.
+    pub(crate) fn measure(&mut self) {
+        for shown in self.arena.iter().flat_map(|arena| &arena.shown) {
+            shown.stage.stage().measure();
         }
     }
 
-    /// Draws the messages under way.
-    pub(crate) fn paint(&mut self) {
-        let Some(arena) = &mut self.arena else { return };
-        for shown in &mut arena.shown {
-            if let Some(canvas) = Stage::canvas(&shown.canvas) {
-                shown.painter.paint(&canvas, &shown.layout, shown.scene.traffic());
-            }
+    /// Draws the messages in flight.
+    pub(crate) fn paint(&self) {
+        for Shown { scene, stage, .. } in self.arena.iter().flat_map(|arena| &arena.shown) {
+            stage.paint(&scene.scene, &scene.live, scene.traffic());
         }
     }
 }

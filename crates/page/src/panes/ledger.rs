@@ -111,7 +111,7 @@ fn services(view: &View, broken: &Shared<Vec<Broken>>, act: &Callback<Act>) -> H
 /// What each instance of each service does.
 fn who_serves(view: &View) -> Html {
     let rows = view.services.iter().map(|service| {
-        let who = service.instances.iter().map(|instance| format!("{} {}", instance.server, service::duty(instance.duty).0));
+        let who = service.instances.iter().map(|instance| format!("{} {}", instance.server, replicarium_stage::scene::duty_word(instance.duty)));
         html! { <div key={service.name.clone()}><dt>{ &service.name }</dt><dd>{ who.collect::<Vec<_>>().join(", ") }</dd></div> }
     });
     html! {

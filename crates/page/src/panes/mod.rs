@@ -74,7 +74,7 @@ impl Component for Panes {
                 html! {
                     <>
                         if let Some(moment) = moment {
-                            <MomentStage key="moment" moment={moment.clone()} />
+                            <MomentStage key="moment" moment={moment.clone()} act={act.clone()} />
                         }
                         if let Some(told) = event {
                             <EventCard key="event" told={told.clone()} act={act.clone()} />

@@ -3,7 +3,7 @@
 use gloo::render::request_animation_frame;
 use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::{FileId, ServerId, Span, Time};
-use replicarium_engine::world::{Command, OutcomeView, ServerStatus, ServerView, View};
+use replicarium_engine::world::{Command, OutcomeView, ServerStatus};
 use replicarium_scenario::Scenario;
 use replicarium_session::{Begun, BranchError, Branches, Opening};
 use yew::{Callback, MouseEvent};
@@ -20,6 +20,7 @@ use crate::dialogs::why::Question;
 use crate::labels;
 use crate::panes::audit::Inquiry;
 use crate::pieces;
+use crate::stage::handle::Frame;
 use crate::stage::service;
 use crate::time::timeline::Timeline;
 use crate::time::turns::Due;
@@ -37,13 +38,7 @@ impl Playground {
         match act {
             Act::Frame(at_ms) => return self.frame(at_ms),
             Act::Opening(act) => return self.on_opening(act),
-            Act::Measure => {
-                self.painter.forget();
-                // The room of the diagram is not that of the stage.
-                if !self.diagram.is_shown() {
-                    self.lay_out();
-                }
-            }
+            Act::Measure => self.measure_stages(),
             Act::TogglePlay => self.play(!self.playing),
             Act::SetSpeed(speed) => self.set_speed(speed),
             Act::Faster => self.set_speed(self.speed.saturating_sub(1)),
@@ -117,7 +112,7 @@ impl Playground {
             Act::Exported(name, blob) => self.exported(&name, blob),
             Act::NextTheme => {
                 theme::apply(theme::shown().next());
-                self.painter.forget();
+                self.measure_stages();
             }
             Act::Drop(list) => self.take_dropped(list),
             Act::DragOver(over) => {
@@ -271,7 +266,7 @@ impl Playground {
 
     /// The same for what is due.
     pub(super) fn refresh_what_is(&mut self, due: Due) -> bool {
-        let before = self.scene.still.clone();
+        let Frame { view: before, scene: drawn } = self.scene.frame();
         self.due = due;
         if !self.playing {
             self.scene.refresh(self.runs.session());
@@ -283,13 +278,9 @@ impl Playground {
         self.answer();
         self.unspoken.extend(news.iter().map(|line| line.sentence.clone()));
         let is_stage_alone = self.playing && self.due.is_none();
-        if before == self.scene.still {
+        if before == self.scene.still && drawn == self.scene.scene {
             self.speak();
             return !is_stage_alone;
-        }
-        let has_same_places = has_same_places(&before, &self.scene.still);
-        if !has_same_places {
-            self.lay_out();
         }
         let ended: Vec<String> = self
             .scene
@@ -315,7 +306,7 @@ impl Playground {
             }
         }
         self.speak();
-        !(is_stage_alone && has_same_places && !is_told && self.feed.give(&self.scene.still))
+        !(is_stage_alone && !is_told && self.stage.show(self.scene.frame()))
     }
 
     /// A screen reader gets what happened at most about once a second, and only the latest of it.
@@ -444,12 +435,4 @@ impl Playground {
         let timer = Timeout::new(stays_ms, move || act.emit(Act::DismissToast));
         self.toast = Some(Toast { text, error, way, _timer: timer });
     }
-}
-
-/// Whether two views have the same boxes to be placed: the layout asks for nothing else.
-fn has_same_places(one: &View, other: &View) -> bool {
-    let place = |server: &ServerView| (server.id, server.zone, server.copies.len());
-    one.servers.iter().map(place).eq(other.servers.iter().map(place))
-        && one.clients.len() == other.clients.len()
-        && one.coordinator.nodes.len() == other.coordinator.nodes.len()
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_session::{Branch, BranchId, Fork, Opening, Session, Turn};
+use replicarium_stage::scene::Detail;
 
 use super::Playground;
 use super::opening::Way;
@@ -13,7 +14,7 @@ use crate::browser::dom;
 use crate::browser::history;
 use crate::browser::slice;
 use crate::labels::{self, Shared};
-use crate::stage::scene::Scene;
+use crate::stage::snapshot::Snapshot;
 use crate::time::outcome::BranchOutcome;
 use crate::time::timeline::{Timeline, Track};
 use crate::time::tree::Twig;
@@ -202,7 +203,7 @@ impl Playground {
 
     /// Another run is at hand: everything is drawn anew.
     pub(super) fn show_anew(&mut self) {
-        self.scene = Scene::new(self.session());
+        self.scene = Snapshot::new(self.session(), Detail::FULL);
         self.attempts.begin(self.runs.session());
         self.timeline = Timeline::new(self.session());
         self.timeline.show_all(self.show_all, self.runs.session());
@@ -221,8 +222,6 @@ impl Playground {
         let scenario = self.session().scenario();
         self.unspoken = vec![format!("{}. {}", scenario.title, scenario.invitation)];
         self.speak();
-        self.laid_out = None;
-        self.lay_out();
         self.changed();
     }
 

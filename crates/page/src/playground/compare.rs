@@ -46,7 +46,7 @@ impl Playground {
             Act::Slower => {
                 self.with_comparing(|comparing| comparing.speed = (comparing.speed + 1).min(SPEEDS.len() - 1));
             }
-            Act::Measure => self.with_comparing(Comparing::lay_out),
+            Act::Measure => self.with_comparing(Comparing::measure),
             // Escape, outside of a dialog.
             Act::Select(None) => self.move_comparison(Move::Close),
             Act::CloseDialog if self.dialog.is_none() => {
@@ -65,7 +65,7 @@ impl Playground {
             }
             Act::Inspect(_) | Act::Select(Some(_)) | Act::Seek(_) | Act::Arrange(_) | Act::SpaceTime(_) => {}
             Act::NextTheme => {
-                self.with_comparing(Comparing::lay_out);
+                self.with_comparing(Comparing::measure);
                 return Err(act);
             }
             // Another scenario, seed or run takes the page back to one world.

@@ -7,7 +7,7 @@ use replicarium_report as report;
 use super::Playground;
 use super::writing::Writing;
 use crate::act::{Act, Export};
-use crate::browser::{dom, files, picture};
+use crate::browser::{files, picture, vector};
 use crate::spacetime::{SpaceTimeAct, View, export};
 use crate::stage::picture::messages;
 
@@ -72,8 +72,9 @@ impl Playground {
     fn picture_of(&self, view: View) -> Option<picture::Drawing> {
         match view {
             View::Stage => {
-                let stage = dom::document()?.query_selector("svg.stage").ok()??;
-                picture::drawing(&stage, &messages(self.scene.traffic(), &self.layout))
+                let stage = self.stage.stage();
+                let messages = messages(self.scene.traffic(), &stage.surface(&self.scene.scene, &self.scene.live)?);
+                vector::drawing(&stage.element()?, &messages)
             }
             View::SpaceTime => export::drawing(),
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::Playground;
 use crate::browser::tab;
-use crate::stage::arrangement::Arrangement;
+use crate::stage::arrangement;
 use crate::time::speed::SPEEDS;
 
 impl Playground {
@@ -17,7 +17,9 @@ impl Playground {
     /// Lets the browser keep it, for as long as the tab is open.
     pub(super) fn keep_look(&self) {
         let mut lines = vec![self.speed.to_string()];
-        lines.extend(self.arrangements.iter().map(|(title, arranged)| format!("{}\t{title}", arranged.to_words())));
+        lines.extend(
+            self.arrangements.iter().map(|(title, arranged)| format!("{}\t{title}", arrangement::to_words(arranged))),
+        );
         tab::remember_look(&lines.join("\n"));
     }
 
@@ -30,7 +32,7 @@ impl Playground {
         }
         let arranged = lines.filter_map(|line| line.split_once('\t'));
         self.arrangements = arranged
-            .map(|(words, title)| (title.to_owned(), Arrangement::from_words(words)))
+            .map(|(words, title)| (title.to_owned(), arrangement::from_words(words)))
             .collect::<BTreeMap<_, _>>();
     }
 }

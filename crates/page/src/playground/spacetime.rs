@@ -20,10 +20,6 @@ use crate::stage::tools::{self, Tools};
 /// How far apart two drawings are while time runs, in milliseconds.
 const DRAW_EVERY_MS: f64 = 90.0;
 
-/// The room at both sides of the small stage in its pane, and how wide it is at most.
-const PANE_RIM: f64 = 34.0;
-const MOMENT_WIDEST: f64 = 400.0;
-
 /// How far apart two notes of what has happened are while the stage is shown, in milliseconds.
 const NOTE_EVERY_MS: f64 = 400.0;
 
@@ -125,11 +121,8 @@ impl Playground {
             self.moments.clear();
             return;
         }
-        let pane = dom::document().and_then(|document| document.get_element_by_id("pane"));
-        let width = pane.map_or(0.0, |pane| f64::from(pane.client_width()) - PANE_RIM).clamp(220.0, MOMENT_WIDEST);
         let told = self.diagram.told.as_deref();
-        let (present, shown) = (&self.scene.still, (width, &self.canvas));
-        self.moments.show(self.runs.session(), (told, present), shown);
+        self.moments.show(self.runs.session(), told, self.scene.frame());
     }
 
     fn show(&mut self, view: View) {
@@ -183,9 +176,10 @@ impl Playground {
 
     pub(super) fn view_bar(&self) -> Html {
         let heartbeats = self.diagram.picture.as_ref().map_or(0, |picture| picture.heartbeats);
+        let adjustments = self.adjustments();
         // Among very many servers nobody follows one update.
-        let beside = tools::many(&self.layout, &self.act).unwrap_or_else(|| self.ripple());
-        let reset = self.is_arranged().then(|| tools::reset(&self.act));
+        let beside = tools::many(&self.scene.scene, &adjustments, &self.act).unwrap_or_else(|| self.ripple());
+        let reset = (!adjustments.zones.is_empty() || !adjustments.offsets.is_empty()).then(|| tools::reset(&self.act));
         html! {
             <bar::ViewBar key="view-bar" view={self.diagram.view} options={self.diagram.options} {heartbeats} act={self.act.clone()}>
                 { beside }{ for reset }

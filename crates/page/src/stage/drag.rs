@@ -1,132 +1,113 @@
-//! Dragging on the stage: a server or a zone to another place, or a stroke over links that cuts them.
+//! Dragging on the stage: a server or a zone to another place, or a stroke that cuts links.
+
+use std::rc::Rc;
 
 use replicarium_engine::sim::{ServerId, ZoneId};
-use replicarium_engine::world::View;
-use wasm_bindgen::JsCast;
+use replicarium_stage::layout::Layout;
+use replicarium_stage::scene::Topology;
+use replicarium_stage::view::Stage;
+use replicarium_stage::view::placed::data_box;
 use web_sys::Element;
 use yew::prelude::*;
 
+use super::arrangement::Move;
+use super::handle::Frame;
+use super::target::Target;
+use super::wall;
 use crate::act::Act;
 use crate::geometry::Point;
-use crate::stage::arrangement::Move;
-use crate::stage::layout::{Density, Layout};
-use crate::stage::wall;
 
-/// How far the pointer goes before a press is a drag, in pixels.
+/// How far the pointer moves before a press is a drag, in pixels.
 const SLACK: f64 = 6.0;
 
-/// What is dragged.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Dragged {
+#[derive(Clone, Copy)]
+enum Dragged {
     Server(ServerId),
     Zone(ZoneId),
-    /// The points of a stroke, on the stage.
-    Stroke(Vec<Point>),
+    Stroke,
 }
 
 /// A press of the pointer that may become a drag.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Drag {
-    pub(crate) what: Dragged,
-    /// Where the pointer went down and where it is, in pixels of the window.
-    start: Point,
-    now: Point,
-    scale: f64,
-    moves: bool,
-}
-
-fn at(event: &PointerEvent) -> Point {
-    Point { x: f64::from(event.client_x()), y: f64::from(event.client_y()) }
+pub(super) struct Drag {
+    what: Dragged,
+    stage: Element,
+    layout: Rc<Layout>,
+    /// Where the pointer has been, in the units of the layout. It stays one point until the press is a drag.
+    path: Vec<Point>,
 }
 
 impl Drag {
-    /// A press of the main button of a mouse or pen, or of the first finger. A finger that goes up or down scrolls, which
-    /// the browser tells by taking the pointer away; one that sets out sideways drags, wherever it goes then.
-    pub(crate) fn begin(event: &PointerEvent, layout: &Layout) -> Option<Self> {
-        if event.button() != 0 || !event.is_primary() {
-            return None;
-        }
-        let element: Element = event.target()?.dyn_into().ok()?;
-        let within = |css: &str| element.closest(css).ok().flatten();
-        let number = |element: &Element, name: &str| element.get_attribute(name).and_then(|number| number.parse().ok());
-        let is_full = layout.density == Density::Full;
-        let what = if let Some(server) = within("[data-server]") {
-            Dragged::Server(ServerId(number(&server, "data-server").filter(|_| is_full)?))
-        } else if within(".zone-name").is_some() {
-            Dragged::Zone(ZoneId(u8::try_from(number(&within("[data-zone]")?, "data-zone")?).ok()?))
-        } else if is_full && within(".ground, .field, .link, .capsule").is_some() {
-            Dragged::Stroke(Vec::new())
-        } else {
-            return None;
+    /// Starts with the main button or the first finger. If a finger scrolls instead, the browser cancels the pointer.
+    pub(super) fn begin(event: &PointerEvent, frame: &Frame, stage: &Stage) -> Option<Self> {
+        let topology = frame.scene.topology;
+        let what = match Target::of_event(event, frame) {
+            _ if event.button() != 0 || !event.is_primary() => return None,
+            Some(Target::Zone(zone)) if topology.groups_zones() => Dragged::Zone(zone),
+            _ if topology == Topology::Crowd => return None,
+            Some(Target::Server(server)) => Dragged::Server(server),
+            Some(Target::Link(..)) | None => Dragged::Stroke,
+            Some(_) => return None,
         };
-        Some(Self { what, start: at(event), now: at(event), scale: layout.scale, moves: false })
+        let mut drag = Self { what, stage: stage.element()?, layout: stage.layout()?.clone(), path: Vec::new() };
+        drag.path.push(drag.point_of(event));
+        Some(drag)
     }
 
-    /// Whether the pointer has gone far enough.
-    pub(crate) fn moves(&self) -> bool {
-        self.moves
-    }
-
-    /// How far it went, in units of the stage.
-    pub(crate) fn by(&self) -> Point {
-        Point { x: (self.now.x - self.start.x) / self.scale, y: (self.now.y - self.start.y) / self.scale }
-    }
-
-    /// Follows the pointer; says whether there is something to draw.
-    pub(crate) fn go_on(&mut self, event: &PointerEvent, svg: &NodeRef) -> bool {
-        self.now = at(event);
-        let Some(svg) = svg.cast::<Element>() else { return false };
-        if !self.moves && self.now.distance(self.start) > SLACK {
-            self.moves = true;
-            // What follows comes here even over other things, and the click that ends it is no click on one of them.
-            svg.set_pointer_capture(event.pointer_id()).ok();
+    fn point_of(&self, event: &PointerEvent) -> Point {
+        let (stage, scale) = (self.stage.get_bounding_client_rect(), self.layout.scale);
+        Point {
+            x: (f64::from(event.client_x()) - stage.left()) / scale,
+            y: (f64::from(event.client_y()) - stage.top()) / scale,
         }
-        if let Dragged::Stroke(points) = &mut self.what
-            && self.moves
-        {
-            let frame = svg.get_bounding_client_rect();
-            let on_stage =
-                |at: Point| Point { x: (at.x - frame.left()) / self.scale, y: (at.y - frame.top()) / self.scale };
-            if points.is_empty() {
-                points.push(on_stage(self.start));
+    }
+
+    pub(super) fn has_moved(&self) -> bool {
+        self.path.len() > 1
+    }
+
+    fn offset(&self) -> Point {
+        let (first, last) = (self.path[0], self.path[self.path.len() - 1]);
+        Point { x: last.x - first.x, y: last.y - first.y }
+    }
+
+    /// Follows the pointer; returns whether the press is a drag by now.
+    pub(super) fn follow(&mut self, event: &PointerEvent) -> bool {
+        let point = self.point_of(event);
+        if self.has_moved() || point.distance(self.path[0]) * self.layout.scale > SLACK {
+            self.stage.set_pointer_capture(event.pointer_id()).ok();
+            self.path.push(point);
+        }
+        self.has_moved()
+    }
+
+    /// The outline of what is dragged, or the stroke.
+    pub(super) fn draw(&self) -> Html {
+        let rect = match self.what {
+            _ if !self.has_moved() => None,
+            Dragged::Server(server) => self.layout.node(server.into()).map(|node| node.rect),
+            Dragged::Zone(zone) => self.layout.areas.iter().find(|area| area.zone == zone).map(|area| area.rect),
+            Dragged::Stroke => {
+                let points: Vec<String> = self.path.iter().map(|at| format!("{:.1},{:.1}", at.x, at.y)).collect();
+                return html! { <svg class="overlay"><polyline class="stroke" points={points.join(" ")} /></svg> };
             }
-            points.push(on_stage(self.now));
-        }
-        self.moves
+        };
+        rect.map(|rect| html! { <div class="ghost" data-box={data_box(rect.moved(self.offset()))} /> })
+            .unwrap_or_default()
     }
 
-    /// What the drag does, now that it ends.
-    pub(crate) fn end(self, event: &PointerEvent, view: &View, layout: &Layout) -> Vec<Act> {
-        if !self.moves {
-            return Vec::new();
-        }
-        let by = self.by();
+    /// What the finished drag does.
+    pub(super) fn end(self, frame: &Frame) -> Vec<Act> {
         match self.what {
-            Dragged::Server(server) => vec![Act::Arrange(Move::Server(server, by))],
+            _ if !self.has_moved() => Vec::new(),
+            Dragged::Server(server) => vec![Act::Arrange(Move::Server(server, self.offset()))],
             Dragged::Zone(zone) => {
-                let dropped_on = element_under(event).and_then(|element| {
-                    let found = element.closest("[data-zone]").ok().flatten()?;
-                    found.get_attribute("data-zone")?.parse().ok().map(ZoneId)
-                });
-                // Over a server the zone is that of the place.
-                let found = layout.zones.iter().find(|(id, _)| *id == zone);
-                let centre = found.map(|(_, rect)| rect.moved(by).centre());
-                let below = centre.and_then(|centre| layout.zones.iter().find(|(_, rect)| rect.contains(centre)));
-                let other = dropped_on.filter(|other| *other != zone).or(below.map(|(other, _)| *other));
-                other
-                    .filter(|other| *other != zone)
-                    .map(|other| Act::Arrange(Move::Zones(zone, other)))
-                    .into_iter()
-                    .collect()
+                let end = self.path[self.path.len() - 1];
+                let other = self.layout.areas.iter().find(|area| area.zone != zone && area.rect.contains(end));
+                other.map(|other| Act::Arrange(Move::Zones(zone, other.zone))).into_iter().collect()
             }
-            Dragged::Stroke(points) => wall::cut_by(&points, view, layout).into_iter().map(Act::Apply).collect(),
+            Dragged::Stroke => {
+                wall::cut_by(&self.path, &frame.view, &self.layout).into_iter().map(Act::Apply).collect()
+            }
         }
     }
-}
-
-fn element_under(event: &PointerEvent) -> Option<Element> {
-    let document = crate::browser::dom::document()?;
-    // A window is some thousands of pixels wide.
-    #[allow(clippy::cast_precision_loss)]
-    document.element_from_point(event.client_x() as f32, event.client_y() as f32)
 }

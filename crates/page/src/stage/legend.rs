@@ -51,35 +51,28 @@ pub(super) fn shape(kind: MessageKind) -> &'static str {
     MESSAGES.iter().find(|entry| entry.class == class).map_or("", |entry| entry.path)
 }
 
-const SERVERS: [Entry; 8] = [
-    entry("l-crown", "M-9 6 L-9 -3 L-4 2 L0 -6 L4 2 L9 -3 L9 6 Z", "primary"),
-    entry("l-up", "M-5 0 a5 5 0 1 0 10 0 a5 5 0 1 0 -10 0", "up"),
-    entry(
-        "l-suspected",
-        "M-6 0 a6 6 0 1 0 12 0 a6 6 0 1 0 -12 0 M-2 -2 q2 -3 4 0 q0 1.6 -2 2 v1 M0 3.4 v.4",
-        "suspected",
-    ),
-    entry("l-paused", "M-3 -5 v10 M3 -5 v10", "paused"),
-    entry("l-crashed", "M-6 0 a6 6 0 1 0 12 0 a6 6 0 1 0 -12 0 M-3 0 h6", "crashed, disk kept"),
-    entry("l-killed", "M-5 -5 L5 5 M-5 5 L5 -5", "killed, disk lost"),
-    entry("l-joining", CARD, "joining (dashed outline)"),
+const SERVERS: [Entry; 5] = [
+    entry("l-server", CARD, "running server"),
+    entry("l-leader", CARD, "the one that takes writes"),
+    entry("l-down", CARD, "paused, crashed or killed"),
+    entry("l-timer", "M0 -9 a9 9 0 1 1 -9 9", "time left until an election"),
     entry("l-bar", "M-11 -2 h14 v4 h-14 Z", "bar: its last 64 updates"),
 ];
 
-const COPIES: [Entry; 4] = [
+const COPIES: [Entry; 5] = [
     entry("l-fresh", CARD, "fresh copy"),
-    entry("l-stale", CARD, "stale copy"),
-    entry("l-corrupt", "M-11 -6 h22 v12 h-22 Z M2 -6 l4 5 l-6 2 l3 5", "corrupt copy"),
+    entry("l-stale", CARD, "behind, stale or gone"),
+    entry("l-corrupt", "M-11 -6 h22 v12 h-22 Z M-8 6 l8 -12 M0 6 l8 -12", "corrupt copy"),
     entry("l-arriving", CARD, "arriving or dirty"),
+    entry("l-leading", CARD, "takes this file's writes"),
 ];
 
-const LINKS: [Entry; 6] = [
-    entry("l-main", LINE, "replication link"),
-    entry("l-thread", LINE, "other link"),
+const LINKS: [Entry; 5] = [
+    entry("l-main", LINE, "carries data"),
+    entry("l-thread", LINE, "carries no data"),
     entry("l-bad", LINE, "lossy or slow link"),
     entry("l-cut", "M-12 0 H-5 M5 0 H12 M-3 -3 L3 3 M-3 3 L3 -3", "cut link"),
     entry("l-wall", "M-12 -5 H12 M-12 5 H12 M-10 5 L-4 -5 M-3 5 L3 -5 M4 5 L10 -5", "partition"),
-    entry("l-client", LINE, "client's current server"),
 ];
 
 const TRACK: [Entry; 7] = [
@@ -93,37 +86,25 @@ const TRACK: [Entry; 7] = [
 ];
 
 const SQUARE: &str = "M-6 -6h12v12h-12z";
-const BARRED: &str = "M-6 -6h12v12h-12z M-3 0h6";
 
 /// The cells of the heat map.
-const CELLS: [Entry; 7] = [
+const CELLS: [Entry; 5] = [
     entry("l-cell-fresh", SQUARE, "up to date"),
-    entry("l-cell-behind", SQUARE, "behind or corrupt"),
-    entry("l-cell-primary", SQUARE, "primary"),
-    entry("l-cell-joining", SQUARE, "joining"),
-    entry("l-cell-paused", BARRED, "paused"),
-    entry("l-cell-crashed", BARRED, "crashed, disk kept"),
-    entry("l-cell-killed", "M-6 -6h12v12h-12z M-3 -3l6 6M3 -3l-6 6", "killed, disk lost"),
-];
-
-const PILL: &str = "M-6 -5 h12 a5 5 0 0 1 0 10 h-12 a5 5 0 0 1 0 -10 Z";
-const SERVICES: [Entry; 4] = [
-    entry("l-capsule", PILL, "service across its zones"),
-    entry("l-duty-serves", PILL, "active instance"),
-    entry("l-duty-stands-by", PILL, "standby or joining instance"),
-    entry("l-duty-down", PILL, "stopped instance"),
+    entry("l-cell-behind", SQUARE, "behind or faulty"),
+    entry("l-cell-leader", SQUARE, "takes writes"),
+    entry("l-server", SQUARE, "joining"),
+    entry("l-down", SQUARE, "paused, crashed or killed"),
 ];
 
 /// All shapes, by what they are of.
 pub(crate) fn draw() -> Html {
-    let groups: [(&str, &[Entry]); 7] = [
+    let groups: [(&str, &[Entry]); 6] = [
         ("Messages", &MESSAGES),
         ("Servers", &SERVERS),
         ("Copies", &COPIES),
         ("Links", &LINKS),
         ("Timeline", &TRACK),
         ("Heat map", &CELLS),
-        ("Services", &SERVICES),
     ];
     let groups = groups.into_iter().map(|(title, entries)| {
         html! {
@@ -145,15 +126,7 @@ pub(crate) fn draw() -> Html {
 
 #[cfg(test)]
 mod tests {
-    use replicarium_engine::world::Duty;
-
     use super::*;
-    use crate::stage::{boxes, service};
-
-    fn has(class: &str) -> bool {
-        let all = [&MESSAGES[..], &SERVERS, &COPIES, &LINKS, &TRACK, &CELLS, &SERVICES];
-        all.into_iter().flatten().any(|entry| entry.class == class)
-    }
 
     #[test]
     fn every_mark_has_a_row() {
@@ -169,19 +142,11 @@ mod tests {
         ] {
             assert!(!shape(kind).is_empty(), "{kind:?}");
         }
-        for tone in boxes::TONES {
-            let tone = if tone.is_empty() { "fresh" } else { tone };
-            assert!(has(&format!("l-cell-{tone}")), "{tone}");
-        }
-        for duty in [Duty::Serves, Duty::StandsBy, Duty::Joins, Duty::Down] {
-            let (_, tone) = service::duty(duty);
-            assert!(has(&format!("l-duty-{tone}")), "{tone}");
-        }
     }
 
     #[test]
     fn no_mark_means_two_things() {
-        let groups: [&[Entry]; 7] = [&MESSAGES, &SERVERS, &COPIES, &LINKS, &TRACK, &CELLS, &SERVICES];
+        let groups: [&[Entry]; 6] = [&MESSAGES, &SERVERS, &COPIES, &LINKS, &TRACK, &CELLS];
         for entries in groups {
             for (place, entry) in entries.iter().enumerate() {
                 let earlier = &entries[..place];

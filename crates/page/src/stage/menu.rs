@@ -4,6 +4,7 @@ use replicarium_engine::sim::{ClientId, NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{
     Command, CopyView, Direction, LinkView, ReadFrom, Role, ServerStatus, ServerView, View,
 };
+use replicarium_stage::scene::{Scene, Topology};
 use yew::prelude::*;
 
 use crate::act::{Act, Dialog, Draft, ServerAct, Tab};
@@ -13,10 +14,8 @@ use crate::labels;
 use crate::locks::Locks;
 use crate::pieces;
 use crate::stage::arrangement::Move;
-use crate::stage::layout::{Density, Layout};
-use crate::stage::opener::Go;
 use crate::stage::service;
-use crate::stage::target::Target;
+use crate::stage::target::{Go, Target};
 
 /// One line of a menu.
 pub(crate) struct Item {
@@ -55,7 +54,9 @@ const STEP: f64 = 16.0;
 #[derive(Clone, Copy)]
 pub(crate) struct Known<'a> {
     pub(crate) view: &'a View,
-    pub(crate) layout: &'a Layout,
+    pub(crate) scene: &'a Scene,
+    /// The zones in their order on the stage.
+    pub(crate) zones: &'a [ZoneId],
     pub(crate) act: &'a Callback<Act>,
     pub(crate) go: &'a Go,
     pub(crate) locks: &'a Locks,
@@ -174,8 +175,9 @@ impl Known<'_> {
                 ..self.item(*slug, *title, *hint, vec![Act::OnServer(id, *offer)])
             })
             .collect();
+        items.extend(self.election_items(id));
         items.push(self.leads_to("troubles", "Disk, clock, links…", "more faults", Target::Troubles(id)));
-        if self.layout.density == Density::Full {
+        if self.scene.topology != Topology::Crowd {
             items.push(self.leads_to("move", "Move…", "drag it or use the arrows", Target::MoveServer(id)));
         }
         let copies = server.copies.iter().map(|copy| {
@@ -194,6 +196,21 @@ impl Known<'_> {
                 Section { title: "Copies".to_owned(), items: copies.collect() },
             ],
         }
+    }
+
+    /// What can be done to a server of a group that elects its own leader.
+    fn election_items(&self, server: ServerId) -> Vec<Item> {
+        let rows = self.scene.logs.as_ref().map_or(&[][..], |logs| &logs.rows);
+        let time_out = rows
+            .iter()
+            .find(|row| row.server == server && row.can_time_out)
+            .map(|_| self.apply("timeout", "Time out", "its election timer expires", Command::ForceTimeout { server }));
+        let leader = rows.iter().filter(|row| row.is_leader && row.server != server).max_by_key(|row| row.term);
+        let drop = leader.map(|leader| {
+            let command = Command::DropMessage { from: leader.server.into(), to: server.into(), message: None };
+            self.apply("drop", "Drop", &format!("the next message from {}", leader.server), command)
+        });
+        time_out.into_iter().chain(drop).collect()
     }
 
     fn troubles(&self, server: &ServerView) -> Menu {
@@ -315,12 +332,12 @@ impl Known<'_> {
             items.push(self.apply("cut-zone", format!("Cut {zone} off"), "from the other zones", cut));
         }
         items.push(self.apply("add-here", "Add a server here", "", Command::AddServer { zone: Some(zone) }));
-        let places = &self.layout.zones;
-        let at = places.iter().position(|(found, _)| *found == zone);
+        let places = if self.scene.topology.groups_zones() { self.zones } else { &[] };
+        let at = places.iter().position(|found| *found == zone);
         let before = at.and_then(|at| at.checked_sub(1)).and_then(|at| places.get(at));
         let after = at.and_then(|at| places.get(at + 1));
         for (slug, other) in [("swap-before", before), ("swap-after", after)] {
-            if let Some((other, _)) = other {
+            if let Some(other) = other {
                 let title = format!("Swap places with {other}");
                 items.push(self.item(slug, title, "or drag its name", vec![Act::Arrange(Move::Zones(zone, *other))]));
             }

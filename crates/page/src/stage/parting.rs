@@ -8,7 +8,7 @@ use crate::geometry::{Point, Rect};
 /// How far apart the places are at which the stage is looked at.
 const STEP: f64 = 12.0;
 /// The line ends where the nearest node is further away than this.
-const REACH: f64 = 64.0;
+const REACH: f64 = 110.0;
 /// How far a simpler line may be from the one that it stands for.
 const TOLERANCE: f64 = 4.0;
 

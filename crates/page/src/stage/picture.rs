@@ -5,27 +5,24 @@ use std::fmt::Write as _;
 
 use replicarium_engine::world::{MessageKind, Traffic};
 use replicarium_stage::flight::Flight;
-use replicarium_stage::painter::{Painter, Surface as _};
+use replicarium_stage::painter::{Painter, Surface};
 use replicarium_stage::shapes::Palette;
 
 use crate::browser::dom;
+use crate::browser::vector::escaped;
 use crate::labels::hue_index;
-use crate::stage::layout::{Density, Layout};
 use crate::stage::legend;
 
-/// The messages of a view as elements of an SVG file. Where there are too many servers for single messages there are none.
-pub(crate) fn messages(traffic: Traffic<'_>, layout: &Layout) -> String {
+/// The messages of a view as elements of an SVG file.
+pub(crate) fn messages(traffic: Traffic<'_>, layout: &dyn Surface) -> String {
     let palette = dom::find(":root").and_then(|root| Palette::read(&root));
-    let Some(palette) = palette.filter(|_| layout.density == Density::Full) else { return String::new() };
+    let Some(palette) = palette else { return String::new() };
     let size = Painter::size(traffic.messages.len());
     let mut text = String::new();
     for message in traffic.messages {
         let Some(way) = layout.way(message.from, message.to) else { continue };
         let flight = Flight::of(message, &way, traffic.now, false);
         let Flight { at, angle, .. } = flight;
-        if layout.hides(at, message) {
-            continue;
-        }
         let colour = message.file.map_or(palette.accent.as_str(), |file| palette.files[hue_index(file)].as_str());
         let turn = if message.kind == MessageKind::Update { angle * 180.0 / PI } else { 0.0 };
         let shape = if message.lost.is_some() { legend::LOST } else { legend::shape(message.kind) };
@@ -49,7 +46,7 @@ pub(crate) fn messages(traffic: Traffic<'_>, layout: &Layout) -> String {
             );
         }
     }
-    text
+    format!("<g transform=\"scale({:.4})\">{text}</g>", layout.extent().scale)
 }
 
 fn looks(kind: MessageKind, is_lost: bool, is_bad: bool, colour: &str, palette: &Palette) -> String {
@@ -69,8 +66,4 @@ fn looks(kind: MessageKind, is_lost: bool, is_bad: bool, colour: &str, palette: 
         MessageKind::Answer => format!("fill:{panel};stroke:{};stroke-width:2", or_lost(colour)),
         MessageKind::Control => format!("fill:{panel};stroke:{};stroke-width:1.5", or_lost(quiet)),
     }
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }

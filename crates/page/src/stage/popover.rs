@@ -1,21 +1,19 @@
 //! The menu of a thing of the stage, beside it: one more click, or a key, does something.
 
-use replicarium_engine::world::View;
+use replicarium_engine::sim::ZoneId;
 use wasm_bindgen::JsCast;
 use web_sys::{DomRect, Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::act::Act;
 use crate::browser::dom;
-use crate::geometry::Point;
-use crate::labels::Shared;
+use crate::geometry::{Point, Rect};
+use crate::labels;
 use crate::locks::Locks;
 use crate::stage::arrangement::Move;
-use crate::stage::layout::Layout;
+use crate::stage::handle::Frame;
 use crate::stage::menu::{self, Item, Known, Section};
-use crate::stage::opener::Go;
-use crate::stage::target::Target;
-use crate::stage::text::{self, Font};
+use crate::stage::target::{Go, Target};
 
 const WIDTH: f64 = 264.0;
 /// How far the menu keeps from what it belongs to, and from the window's edges.
@@ -27,8 +25,10 @@ const LOCKS_NOTE: &str = "menu-locks";
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) target: Target,
-    pub(crate) view: Shared<View>,
-    pub(crate) layout: Shared<Layout>,
+    pub(crate) frame: Frame,
+    pub(crate) zones: Vec<ZoneId>,
+    /// The menu follows its target when these change.
+    pub(crate) bounds: Option<Rect>,
     pub(crate) go: Go,
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
@@ -51,10 +51,10 @@ impl Component for Popover {
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {
-        let Props { target, layout, .. } = ctx.props();
+        let Props { target, bounds, .. } = ctx.props();
         self.is_new |= *target != old.target;
         // The menu that moves a server stays where the hand is.
-        self.is_to_follow |= *layout != old.layout && !matches!(target, Target::MoveServer(_));
+        self.is_to_follow |= *bounds != old.bounds && !matches!(target, Target::MoveServer(_));
         true
     }
 
@@ -72,7 +72,7 @@ impl Component for Popover {
 
     fn destroy(&mut self, ctx: &Context<Self>) {
         // The focus goes back to where the menu was opened, unless it went elsewhere by itself.
-        let opener = format!("[data-target=\"{}\"]", ctx.props().target.slug());
+        let opener = format!("[data-target=\"{}\"]", ctx.props().target.part().slug());
         gloo::timers::callback::Timeout::new(0, move || {
             if dom::focused().is_none_or(|focused| focused.tag_name() == "BODY") {
                 focus(dom::document().and_then(|document| document.query_selector(&opener).ok().flatten()));
@@ -82,17 +82,17 @@ impl Component for Popover {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { target, view, layout, go, locks, act } = ctx.props();
+        let Props { target, frame: Frame { view, scene }, zones, go, locks, act, .. } = ctx.props();
         let close = {
             let go = go.clone();
             Callback::from(move |_: MouseEvent| go.emit(None))
         };
-        let Some(menu) = menu::menu(target, Known { view, layout, act, go, locks }) else {
+        let Some(menu) = menu::menu(target, Known { view, scene, zones, act, go, locks }) else {
             return html! { <div class="popover gone"></div> };
         };
         let is_locked = menu.sections.iter().flat_map(|section| &section.items).any(|item| item.is_locked);
         let server = target.server().map(|server| server.0.to_string());
-        let title = text::fit(&menu.title, Font::SERVER, WIDTH - 120.0);
+        let title = labels::fit(&menu.title, 18);
         html! {
             <div class="popover" role="dialog" aria-label={format!("Actions for {}", menu.title)} data-testid="popover"
                 data-actions-of={server} ref={self.frame.clone()} onkeydown={self.keys(ctx)}>
@@ -215,8 +215,9 @@ fn place(frame: &HtmlElement, target: &Target) {
     let set = |name: &str, value: f64| style.set_property(name, &format!("{value:.0}px")).ok();
     set("width", WIDTH);
     set("max-height", height - 2.0 * RIM);
-    let opener = dom::document()
-        .and_then(|document| document.query_selector(&format!("[data-target=\"{}\"]", target.slug())).ok().flatten());
+    let opener = dom::document().and_then(|document| {
+        document.query_selector(&format!("[data-target=\"{}\"]", target.part().slug())).ok().flatten()
+    });
     let tall = frame.get_bounding_client_rect().height();
     let (x, y) = opener.map_or((RIM, RIM), |opener| beside(&opener.get_bounding_client_rect(), width));
     set("left", x.min(width - WIDTH - RIM).max(RIM));

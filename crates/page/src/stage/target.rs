@@ -1,8 +1,14 @@
 //! What a menu of the stage belongs to.
 
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, ZoneId};
+use replicarium_stage::view::Part;
+use web_sys::{Element, Event};
+use yew::{Callback, TargetCast as _};
 
-use crate::labels;
+use super::handle::Frame;
+
+/// Opens the menu of a target, or closes the open one.
+pub(crate) type Go = Callback<Option<Target>>;
 
 /// A thing of the stage that has a menu.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,16 +32,35 @@ pub(crate) enum Target {
 }
 
 impl Target {
-    /// The name by which the element is found from which the menu opens, and to which the focus returns.
-    pub(crate) fn slug(&self) -> String {
-        match self {
+    /// The part of the stage on which an event happened.
+    pub(super) fn of_event(event: &Event, Frame { scene, .. }: &Frame) -> Option<Self> {
+        let slug = closest(event, "data-target")?;
+        let servers = scene.cards.iter().map(|card| Self::Server(card.id));
+        let clients = scene.clients.iter().map(|client| Self::Client(client.id));
+        let coordinators = scene.coordinators.iter().map(|node| Self::Coordinator(node.id));
+        let zones = scene.zones.iter().map(|zone| Self::Zone(zone.id));
+        let links = scene.links.iter().map(|link| Self::Link(link.from, link.to));
+        servers.chain(clients).chain(coordinators).chain(zones).chain(links).find(|one| one.part().slug() == slug)
+    }
+
+    /// The copy on whose chip an event happened.
+    pub(super) fn of_chip(event: &Event, Frame { view, .. }: &Frame) -> Option<Self> {
+        let (server, file) = (closest(event, "data-server")?, closest(event, "data-file")?);
+        let server = view.servers.iter().find(|one| one.id.0.to_string() == server)?;
+        let copy = server.copies.iter().find(|copy| copy.file.0.to_string() == file)?;
+        Some(Self::Copy(server.id, copy.name.clone()))
+    }
+
+    /// The part beside which the menu opens, and to which the focus returns.
+    pub(super) fn part(&self) -> Part {
+        match *self {
             Self::Server(server) | Self::Troubles(server) | Self::MoveServer(server) | Self::Copy(server, _) => {
-                format!("server-{server}")
+                Part::Node(server.into())
             }
-            Self::Link(first, second) => format!("link-{}-{}", labels::node_slug(*first), labels::node_slug(*second)),
-            Self::Zone(zone) => format!("zone-{}", zone.0),
-            Self::Client(client) => format!("client-{client}"),
-            Self::Coordinator(node) => format!("node-{}", labels::node_slug(NodeId::Coordinator(*node))),
+            Self::Link(first, second) => Part::Link(first, second),
+            Self::Zone(zone) => Part::Zone(zone),
+            Self::Client(client) => Part::Node(NodeId::Client(client)),
+            Self::Coordinator(node) => Part::Node(NodeId::Coordinator(node)),
         }
     }
 
@@ -51,4 +76,9 @@ impl Target {
             | Self::Coordinator(_) => None,
         }
     }
+}
+
+/// An attribute of the event's target, or of its nearest ancestor that has one.
+fn closest(event: &Event, attribute: &str) -> Option<String> {
+    event.target_dyn_into::<Element>()?.closest(&format!("[{attribute}]")).ok()??.get_attribute(attribute)
 }

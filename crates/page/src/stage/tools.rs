@@ -1,6 +1,8 @@
 //! The tools under the stage, and its legend.
 
 use replicarium_engine::world::Command;
+use replicarium_stage::layout::{Adjustments, MOST_BOXES};
+use replicarium_stage::scene::{Scene, Topology};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -8,8 +10,7 @@ use crate::act::{Act, Dialog, Draft, PolicyAct};
 use crate::browser::files;
 use crate::labels;
 use crate::locks::Locks;
-use crate::stage::arrangement::{Many, Move};
-use crate::stage::layout::{Density, Layout, MOST_BOXES, MOST_FULL};
+use crate::stage::arrangement::Move;
 use crate::stage::legend;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -94,19 +95,15 @@ impl Component for Tools {
     }
 }
 
-/// The switch between the two ways in which many servers are told; none where there is no choice.
-pub(crate) fn many(layout: &Layout, act: &Callback<Act>) -> Option<Html> {
-    let density = layout.density;
-    if density == Density::Full || !(MOST_FULL + 1..=MOST_BOXES).contains(&layout.servers.len()) {
+/// The switch between boxes and a heat map; none where there is no choice.
+pub(crate) fn many(scene: &Scene, adjustments: &Adjustments, act: &Callback<Act>) -> Option<Html> {
+    if scene.topology != Topology::Crowd || scene.cards.len() > MOST_BOXES {
         return None;
     }
-    let ways =
-        [(Many::Counts, Density::Compact, "Counts", "counts"), (Many::HeatMap, Density::Heat, "Heat map", "heat-map")];
-    let buttons = ways.into_iter().map(|(many, shown, title, slug)| {
-        let act = act.clone();
-        let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Arrange(Move::Tell(many))));
+    let buttons = [(false, "Counts", "counts"), (true, "Heat map", "heat-map")].map(|(is_heat_map, title, slug)| {
+        let onclick = act.reform(move |_: MouseEvent| Act::Arrange(Move::HeatMap(is_heat_map)));
         html! {
-            <button key={slug} aria-pressed={(shown == density).to_string()} data-testid={format!("many-{slug}")} {onclick}>{ title }</button>
+            <button key={slug} aria-pressed={(is_heat_map == adjustments.is_heat_map(scene.cards.len())).to_string()} data-testid={format!("many-{slug}")} {onclick}>{ title }</button>
         }
     });
     Some(html! {

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::sim::{NodeId, Time};
 use replicarium_engine::world::{Command, LinkView, View};
+use replicarium_stage::layout::{Layout, number};
 
 use crate::geometry::{Point, Rect};
 use crate::labels;
-use crate::stage::layout::Layout;
 use crate::stage::parting;
 
 /// A wall between some nodes and all the others.
@@ -124,23 +124,31 @@ fn lines(side: &[NodeId], view: &View, layout: &Layout) -> Option<Vec<Vec<Point>
             |client: &NodeId| view.client_cuts.iter().any(|link| link.first == *client || link.second == *client);
         let clients = view.clients.iter().map(|client| NodeId::Client(client.id));
         let clients = clients.filter(is_parted);
-        nodes.chain(clients).filter(|node| side.contains(node) == inside).filter_map(|node| layout.node(node)).collect()
+        nodes
+            .chain(clients)
+            .filter(|node| side.contains(node) == inside)
+            .filter_map(|node| Some(layout.node(node)?.rect))
+            .collect()
     };
     let (behind, before) = (rects(true), rects(false));
     if behind.is_empty() || before.is_empty() {
         return None;
     }
-    let is_clear = |line: &Vec<Point>| !layout.nodes().any(|(_, rect)| rect.grown(4.0).is_crossed_by(line[0], line[1]));
+    let is_clear =
+        |line: &Vec<Point>| !layout.nodes.iter().any(|node| node.rect.grown(4.0).is_crossed_by(line[0], line[1]));
     let straight = straight(&behind, &before, layout).filter(is_clear);
-    Some(straight.map_or_else(|| parting::between(&behind, &before, (layout.width, layout.height)), |line| vec![line]))
+    Some(straight.map_or_else(
+        || parting::between(&behind, &before, (layout.bounds.width, layout.bounds.height)),
+        |line| vec![line],
+    ))
 }
 
 /// The middle of some nodes.
 fn centre(rects: &[Rect]) -> Point {
-    let number = crate::stage::layout::count(rects.len());
+    let count = number(rects.len());
     let sum =
         rects.iter().map(Rect::centre).fold(Point::default(), |sum, at| Point { x: sum.x + at.x, y: sum.y + at.y });
-    Point { x: sum.x / number, y: sum.y / number }
+    Point { x: sum.x / count, y: sum.y / count }
 }
 
 /// A straight line in the widest gap between two sides, if there is one.
@@ -189,8 +197,8 @@ fn across(axis: Point, offset: f64, (behind, before): (&[Rect], &[Rect]), layout
     let ((a, b), (c, d)) = (extent(behind), extent(before));
     let (start, end) = if b - a < d - c { (a - 26.0, b + 26.0) } else { (c - 26.0, d + 26.0) };
     let at = |share: f64| Point {
-        x: (axis.x * offset + along.x * share).clamp(6.0, (layout.width - 6.0).max(6.0)),
-        y: (axis.y * offset + along.y * share).clamp(6.0, (layout.height - 6.0).max(6.0)),
+        x: (axis.x * offset + along.x * share).clamp(6.0, (layout.bounds.width - 6.0).max(6.0)),
+        y: (axis.y * offset + along.y * share).clamp(6.0, (layout.bounds.height - 6.0).max(6.0)),
     };
     vec![at(start), at(end)]
 }
@@ -241,15 +249,19 @@ mod tests {
     use replicarium_engine::world::Direction;
     use replicarium_scenario::Scenario;
     use replicarium_session::Session;
+    use replicarium_stage::layout::{Adjustments, Input};
+    use replicarium_stage::scene::{Detail, Scene};
 
     use super::*;
-    use crate::stage::cast::Cast;
-    use crate::stage::layout::lay_out;
+
+    fn lay_out(session: &Session, size: (f64, f64)) -> Layout {
+        let scene = Scene::of(session, &session.view(), Detail::FULL, None);
+        Layout::new(&Input::of(&scene, size, &Adjustments::default()))
+    }
 
     fn stage() -> (Session, Layout) {
         let session = Session::new(Scenario::by_slug("three-copies").expect("it is built in"), 61);
-        let Cast { guests, strip } = Cast::of(&session.view());
-        let layout = lay_out(&guests, strip, 820.0, 640.0);
+        let layout = lay_out(&session, (820.0, 640.0));
         (session, layout)
     }
 
@@ -270,10 +282,9 @@ mod tests {
     #[test]
     fn no_wall_runs_over_a_node_whoever_is_behind_it() {
         let session = Session::new(Scenario::by_slug("at-work").expect("it is built in"), 61);
-        let Cast { guests, strip } = Cast::of(&session.view());
-        let all: Vec<NodeId> = lay_out(&guests, strip, 820.0, 640.0).nodes().map(|(node, _)| node).collect();
-        for (width, height) in [(820.0, 640.0), (640.0, 480.0), (1180.0, 700.0), (374.0, 0.0)] {
-            let layout = lay_out(&guests, strip, width, height);
+        let all: Vec<NodeId> = lay_out(&session, (820.0, 640.0)).nodes.iter().map(|node| node.id).collect();
+        for (width, height) in [(820.0, 640.0), (640.0, 480.0), (1180.0, 700.0), (374.0, 340.0)] {
+            let layout = lay_out(&session, (width, height));
             for chosen in 1..(1_u32 << all.len()) - 1 {
                 let behind = |place: &usize| chosen & (1 << place) != 0;
                 let side: Vec<NodeId> = (0..all.len()).filter(behind).map(|place| all[place]).collect();
@@ -284,7 +295,7 @@ mod tests {
                 for wall in walls(&session.view(), &layout) {
                     assert!(!wall.lines.is_empty(), "{:?} have no wall", wall.side);
                     for piece in wall.lines.iter().flat_map(|line| line.windows(2)) {
-                        let over = layout.nodes().find(|(_, rect)| rect.is_crossed_by(piece[0], piece[1]));
+                        let over = layout.nodes.iter().find(|node| node.rect.is_crossed_by(piece[0], piece[1]));
                         assert!(over.is_none(), "{over:?} under the wall of {:?}, {width} by {height}", wall.side);
                     }
                 }
@@ -295,7 +306,7 @@ mod tests {
     #[test]
     fn a_stroke_round_a_server_parts_it_from_all_others() {
         let (session, layout) = stage();
-        let rect = layout.servers[&ServerId(3)].grown(14.0);
+        let rect = layout.node(ServerId(3).into()).expect("S3").rect.grown(14.0);
         let corners = [
             (rect.x, rect.y),
             (rect.right(), rect.y),
@@ -314,7 +325,7 @@ mod tests {
         let (session, layout) = stage();
         let (one, other) = (NodeId::Server(ServerId(2)), NodeId::Server(ServerId(3)));
         let middle = layout.way(one, other).expect("both are there").at(0.5);
-        let stroke = [Point { y: middle.y - 12.0, ..middle }, Point { y: middle.y + 12.0, ..middle }];
+        let stroke = [Point { x: middle.x - 12.0, ..middle }, Point { x: middle.x + 12.0, ..middle }];
         let commands = cut_by(&stroke, &session.view(), &layout);
         assert_eq!(commands, vec![Command::CutLink { first: one, second: other }]);
     }

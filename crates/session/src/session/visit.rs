@@ -65,6 +65,12 @@ impl Visit {
         self.there.now() >= self.to
     }
 
+    /// The copy of the run. It has only the events since the saved world from which it started.
+    #[must_use]
+    pub fn session(&self) -> &Session {
+        &self.there
+    }
+
     /// A picture of where it has got.
     #[must_use]
     pub fn view(&self) -> View {

@@ -5,7 +5,7 @@ use replicarium_engine::replication::{Epoch, Version};
 use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId, ZoneId};
 use replicarium_engine::world::{Event, EventKind, OperationKind};
 
-use crate::featured::Sets;
+use replicarium_stage::scene::featured::Sets;
 
 /// How a server fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

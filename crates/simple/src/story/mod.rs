@@ -18,7 +18,7 @@ pub use beat::Topic;
 pub use claim::Claim;
 pub(crate) use narrator::{Narrator, QUIET};
 pub(crate) use sentences::caption;
-pub(crate) use survival::{live_copies, primaries};
+pub(crate) use survival::live_copies;
 pub(crate) use words::{client_name, list, short_name};
 
 /// How a part of a caption is emphasized.

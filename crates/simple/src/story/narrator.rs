@@ -3,7 +3,7 @@
 use std::mem::{Discriminant, discriminant};
 
 use replicarium_engine::replication::Version;
-use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
+use replicarium_engine::sim::{GroupId, NodeId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::{Cargo, Command, Event, EventKind, LossReason, MAIN_GROUP, MessageKind, OperationKind};
 use replicarium_session::Session;
 
@@ -59,8 +59,6 @@ pub(crate) struct Narrator {
     primaries: Vec<(GroupId, ServerId)>,
     /// With the time at which each began, and whether data was sent to it.
     catching_up: Vec<(ServerId, Time, bool)>,
-    /// The servers that lost their disks, each with the number of files that existed then.
-    killed: Vec<(ServerId, usize)>,
     /// Only if the servers elect their own leader.
     elections: Option<Elections>,
     /// Only if operations wait for quorums.
@@ -86,7 +84,6 @@ impl Narrator {
             acknowledged: Vec::new(),
             primaries: Vec::new(),
             catching_up: Vec::new(),
-            killed: Vec::new(),
             elections: session.consensus_view().map(|_| Elections::default()),
             quorums: session.description().quorums().map(|_| QuorumTracker::default()),
         };
@@ -117,11 +114,6 @@ impl Narrator {
         self.elections.is_some()
     }
 
-    /// The server that each client asked last where there is no leader, the most recent at the end.
-    pub(crate) fn contacts(&self) -> &[(NodeId, ServerId)] {
-        self.quorums.as_ref().map_or(&[], |tracker| &tracker.contacts)
-    }
-
     /// Whether the beat stays instead of a summary.
     pub(crate) fn is_lasting(&self) -> bool {
         self.beat.is_lasting() || self.conclusion() == Some(&self.beat)
@@ -133,16 +125,6 @@ impl Narrator {
 
     pub(crate) fn is_catching_up(&self) -> bool {
         !self.catching_up.is_empty()
-    }
-
-    /// The last server that was the primary of all servers.
-    pub(crate) fn last_primary(&self) -> Option<ServerId> {
-        self.primaries.iter().find(|(group, _)| *group == MAIN_GROUP).map(|(_, server)| *server)
-    }
-
-    /// Whether the file existed when this server last lost its disk.
-    pub(crate) fn existed_when_killed(&self, server: ServerId, file: FileId) -> bool {
-        self.killed.iter().any(|(killed, files)| *killed == server && (file.0 as usize) < *files)
     }
 
     /// Reads the new events; returns whether any of them can change the picture.
@@ -350,15 +332,11 @@ impl Narrator {
             _ => return None,
         };
         match beat {
-            Beat::Failure(ref servers, failure) => {
+            Beat::Failure(ref servers, _) => {
                 let server = servers[0];
                 // Acks that are still under way would distract from the failure.
                 self.followed.iter_mut().for_each(|followed| followed.is_acked = true);
                 self.catching_up.retain(|(other, ..)| *other != server);
-                if failure == Failure::Killed {
-                    self.killed.retain(|(other, _)| *other != server);
-                    self.killed.push((server, self.acknowledged.len()));
-                }
             }
             Beat::Added(server) | Beat::Restarted { server, .. } => self.begin_catch_up(server, event.at),
             _ => {}

@@ -1,13 +1,13 @@
 //! Follows a run whose operations wait for quorums: whom each write and read reached, and what the protocol does in the background.
 
 use replicarium_engine::replication::{Describe as _, Importance, Version};
-use replicarium_engine::sim::{FileId, NodeId, OperationId, ServerId};
-use replicarium_engine::world::{Event, EventKind, MessageKind};
+use replicarium_engine::sim::{FileId, OperationId, ServerId};
+use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::Session;
 
 use super::beat::{Beat, Gathered};
 use super::words::excerpt;
-use crate::featured::{Sets, sorted};
+use replicarium_stage::scene::featured::{Sets, sorted};
 
 /// A write that has reached its quorum.
 #[derive(Clone)]
@@ -22,8 +22,6 @@ struct Write {
 
 #[derive(Clone, Default)]
 pub(super) struct QuorumTracker {
-    /// The server that each client asked last, the most recent at the end.
-    pub(super) contacts: Vec<(NodeId, ServerId)>,
     /// The last read, which is told again in the place of a summary until a write or a fault follows it.
     pub(super) conclusion: Option<Beat>,
     /// The last write of each file.
@@ -44,12 +42,6 @@ impl QuorumTracker {
         follows: impl Fn(OperationId) -> bool,
     ) -> Option<Beat> {
         match event.kind {
-            EventKind::MessageSent { from: client @ NodeId::Client(_), to: NodeId::Server(server), cargo, .. }
-                if cargo.kind == MessageKind::Request =>
-            {
-                self.contacts.retain(|(known, _)| *known != client);
-                self.contacts.push((client, server));
-            }
             EventKind::OperationStarted { operation, .. } => self.last_started = Some(operation),
             EventKind::OperationDone { operation, .. } => {
                 self.written.iter_mut().find(|write| write.operation == operation)?.last_concurrent = self.last_started;

@@ -4,9 +4,10 @@ use replicarium_engine::replication::{Epoch, Roles, Station, counted};
 use replicarium_engine::sim::{FileId, GroupId, NodeId, ServerId};
 use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, OperationKind, ServerStatus, ServerView, View};
 use replicarium_session::Session;
+use replicarium_stage::scene::primaries;
 
 use super::beat::{Beat, Failure, Request, Update};
-use super::survival::{losses, outlook, primaries, summary};
+use super::survival::{losses, outlook, summary};
 use super::words::{client_subject, first_sentence, list, short_name, with_client_names};
 use super::{Caption, Claim, Tone, answers, consensus, quorums, shards};
 use crate::action::is_service;

@@ -10,8 +10,8 @@ use super::beat::{Beat, Request};
 use super::survival::{losses, unavailable};
 use super::words::{client_subject, short_name};
 use super::{Caption, Claim, Tone};
-use crate::featured::{featured, shards_online};
 use crate::settings;
+use replicarium_stage::scene::featured::{featured, shards_online};
 
 /// How many shards rebuild a file, and how many it has.
 fn code(protocol: Description) -> Option<(usize, usize)> {

@@ -1,8 +1,8 @@
 //! The sentences about what is left of the files and services. They come from the ledger as it is now.
 
 use replicarium_engine::check::{self, CopyHealth, LedgerRow, Verdict};
-use replicarium_engine::sim::{FileId, GroupId, ServerId};
-use replicarium_engine::world::{Duty, OperationKind, Role, ServerStatus, View};
+use replicarium_engine::sim::{FileId, ServerId};
+use replicarium_engine::world::{Duty, OperationKind, ServerStatus, View};
 use replicarium_session::Session;
 
 use super::words::{list, short_name};
@@ -12,14 +12,6 @@ use super::{Caption, Claim, Tone};
 pub(crate) fn live_copies(row: &LedgerRow, view: &View) -> Vec<ServerId> {
     let is_up = |id: ServerId| view.servers.iter().any(|server| server.id == id && server.status == ServerStatus::Up);
     row.copies.iter().filter(|(id, health)| *health == CopyHealth::Fresh && is_up(*id)).map(|(id, _)| *id).collect()
-}
-
-/// The running servers that consider themselves the primary of a group.
-pub(crate) fn primaries(group: GroupId, view: &View) -> Vec<ServerId> {
-    let running = view.servers.iter().filter(|server| server.status == ServerStatus::Up);
-    let leading =
-        running.filter(|server| server.groups.iter().any(|one| one.group == group && one.role == Role::Primary));
-    leading.map(|server| server.id).collect()
 }
 
 /// The files that were acknowledged, and are neither lost nor deleted.

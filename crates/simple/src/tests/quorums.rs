@@ -7,8 +7,8 @@ use replicarium_scenario::Scenario;
 
 use super::Visit;
 use crate::action::Action;
-use crate::rebuilt::Reading;
 use crate::settings::{self, Selector};
+use replicarium_stage::scene::rebuilt::Reading;
 
 fn built_in(slug: &str) -> &'static Scenario {
     Scenario::by_slug(slug).expect("a built-in scenario")

@@ -1,20 +1,20 @@
 //! The stage alone, inside a page that has its own styles and drives the run itself.
 
 use replicarium_engine::sim::ServerId;
+use replicarium_stage::layout::Adjustments;
+use replicarium_stage::view::{Controls, ServerButton, Stage};
 use web_sys::{Element, ShadowRootInit, ShadowRootMode};
 use yew::prelude::*;
 
-use super::stage::{ServerButton, Stage};
 use super::{history, style};
-use crate::run::Run;
-use crate::scene::Scene;
+use crate::run::{Run, Shown};
 
 /// A stage in a shadow tree of its own. It takes its colours from the page.
 pub struct EmbeddedStage {
     stage: Stage,
     /// The shadow host, and the element in its tree.
     elements: Option<(Element, Element)>,
-    drawn: Option<Scene>,
+    drawn: Option<Shown>,
 }
 
 impl EmbeddedStage {
@@ -40,16 +40,16 @@ impl EmbeddedStage {
 
     /// Follows the run; returns whether it must be drawn again. If not, the messages have been moved.
     pub fn update(&mut self, run: &Run) -> bool {
-        self.stage.prepare(run);
-        if self.drawn.as_ref() == Some(run.scene()) {
-            self.stage.paint(run);
+        self.stage.prepare(run.scene(), &Adjustments::default());
+        if self.drawn.as_ref() == Some(run.shown()) {
+            self.stage.paint(run.scene(), run.view(), run.traffic());
             return false;
         }
-        self.drawn = Some(run.scene().clone());
+        self.drawn = Some(run.shown().clone());
         true
     }
 
-    /// The stage, as [`Stage::draw`] has it. `seek` gets the time of a bar of the history that is clicked.
+    /// The stage, with one server highlighted. `seek` gets the time of a bar of the history that is clicked.
     pub fn draw(
         &self,
         run: &Run,
@@ -58,11 +58,13 @@ impl EmbeddedStage {
         seek: Option<&Callback<u64>>,
     ) -> Html {
         let Some((host, root)) = self.elements.clone() else { return Html::default() };
-        html! { <>{ Html::VRef(host.into()) }{ create_portal(html! { <>{ self.stage.draw(run, button, next) }{ history::draw(run, seek) }</> }, root) }</> }
+        let stage = self.stage.draw(run.scene(), &Controls { button: Some(button), next, ..Controls::default() });
+        html! { <>{ Html::VRef(host.into()) }{ create_portal(html! { <>{ stage }{ history::draw(run, seek) }</> }, root) }</> }
     }
 
     /// See [`Stage::rendered`].
     pub fn rendered(&mut self, run: &Run, resized: &Callback<()>) {
-        self.stage.rendered(run, resized);
+        self.stage.rendered(run.scene(), resized);
+        self.stage.paint(run.scene(), run.view(), run.traffic());
     }
 }

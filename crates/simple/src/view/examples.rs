@@ -9,12 +9,12 @@ use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_stage::geometry::{Point, px};
 use replicarium_stage::hue::hue_index;
+use replicarium_stage::layout::{Adjustments, Input, Layout, Node};
 use replicarium_stage::logs::Cell;
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::gallery::GALLERY;
-use crate::layout::{Input, Layout, Node};
 use crate::run::Run;
 
 const THUMBNAIL: (f64, f64) = (640.0, 320.0);
@@ -116,14 +116,14 @@ fn miniature(scenario: &Arc<Scenario>) -> Html {
     let first = first_fault.or(scenario.plan.first()).map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
     session.advance(session.start() + first + Span::from_millis(25));
     let run = Run::new(session);
-    let layout = Layout::new(&Input::of(run.scene(), THUMBNAIL.0, THUMBNAIL.1));
+    let layout = Layout::new(&Input::of(run.scene(), THUMBNAIL, &Adjustments::default()));
     let rect = |class: String, (x, y, width, height): (f64, f64, f64, f64)| {
         html! { <rect {class} x={px(x)} y={px(y)} width={px(width)} height={px(height)} rx="10" /> }
     };
     let node = |Node { id, rect: at, .. }: &Node| {
         let whole = (at.x, at.y, at.width, at.height);
         let Some(card) = run.scene().cards.iter().find(|card| NodeId::Server(card.id) == *id) else {
-            return rect("client".to_owned(), whole);
+            return rect(if matches!(id, NodeId::Client(_)) { "client" } else { "server" }.to_owned(), whole);
         };
         let state = if card.status == ServerStatus::Up { if card.is_leader { "leader" } else { "" } } else { "down" };
         if layout.logs.is_some() {
@@ -142,7 +142,7 @@ fn miniature(scenario: &Arc<Scenario>) -> Html {
         html! { <>{ rect(format!("server {state}"), whole) }{ for copies }</> }
     };
     let links = run.scene().links.iter().filter_map(|link| Some((link.state, layout.way(link.from, link.to)?)));
-    let messages = run.messages().iter().take(12).filter_map(|message| layout.way(message.from, message.to));
+    let messages = run.traffic().messages.iter().take(12).filter_map(|message| layout.way(message.from, message.to));
     let mut entries = Vec::new();
     if let Some((logs, area)) = run.scene().logs.as_ref().zip(layout.logs) {
         for (row, y) in logs.rows.iter().zip(0_u8..) {

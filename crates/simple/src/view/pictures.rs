@@ -1,12 +1,11 @@
-//! The visitor's own files: reading them, and thumbnails of those that are pictures.
+//! The visitor's own files, which are scaled down if they are big pictures.
 
-use gloo::file::{Blob, ObjectUrl};
+use gloo::file::Blob;
 use replicarium_engine::sim::Content;
-use replicarium_engine::world::{FILE_SIZE_LIMIT_BYTES, View};
+use replicarium_engine::world::FILE_SIZE_LIMIT_BYTES;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{File, ImageBitmap, ImageEncodeOptions, OffscreenCanvas, OffscreenCanvasRenderingContext2d};
-use yew::AttrValue;
 
 use crate::story::short_name;
 
@@ -75,39 +74,4 @@ async fn scaled(file: &File) -> Result<Content, JsValue> {
     let options = ImageEncodeOptions::new();
     options.set_type("image/jpeg");
     content(JsFuture::from(canvas.convert_to_blob_with_options(&options)?).await?.unchecked_ref()).await
-}
-
-/// The media type of a picture, by its first bytes: a scenario's `photo.png` is often filler.
-pub(super) fn media_type(bytes: &[u8]) -> Option<&'static str> {
-    let signatures: [(usize, &[u8], &str); 5] = [
-        (0, b"\x89PNG", "image/png"),
-        (0, b"\xff\xd8\xff", "image/jpeg"),
-        (0, b"GIF8", "image/gif"),
-        (8, b"WEBP", "image/webp"),
-        (4, b"ftypavif", "image/avif"),
-    ];
-    let mut matching = signatures.into_iter();
-    matching
-        .find(|(at, signature, _)| bytes.get(*at..).is_some_and(|rest| rest.starts_with(signature)))
-        .map(|one| one.2)
-}
-
-/// The addresses of the pictures in a view, by their checksums.
-#[derive(Default)]
-pub(super) struct Thumbnails(Vec<(u32, ObjectUrl)>);
-
-impl Thumbnails {
-    pub(super) fn update(&mut self, view: &View) {
-        let contents = || view.servers.iter().flat_map(|server| &server.copies).map(|copy| &copy.content);
-        self.0.retain(|(checksum, _)| contents().any(|content| content.checksum() == *checksum));
-        for content in contents() {
-            if let Some(media_type) = media_type(content.bytes()).filter(|_| self.get(content.checksum()).is_none()) {
-                self.0.push((content.checksum(), Blob::new_with_options(content.bytes(), Some(media_type)).into()));
-            }
-        }
-    }
-
-    pub(super) fn get(&self, checksum: u32) -> Option<AttrValue> {
-        self.0.iter().find(|(known, _)| *known == checksum).map(|(_, url)| url.to_string().into())
-    }
 }

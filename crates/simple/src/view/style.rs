@@ -1,16 +1,16 @@
 //! The style sheet, which all figures of a page share.
 
-use replicarium_stage::{history, logs};
+use replicarium_stage::{history, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
 const STYLES: [&str; 6] = [
     include_str!("player.css"),
-    include_str!("stage.css"),
-    include_str!("quorums.css"),
+    view::STYLES[0],
+    view::STYLES[1],
+    view::STYLES[2],
     include_str!("front.css"),
     history::STYLES,
-    logs::STYLES,
 ];
 
 thread_local! {

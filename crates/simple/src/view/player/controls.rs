@@ -1,15 +1,16 @@
 //! The buttons, the tally of copies and the timeline below the stage.
 
 use replicarium_stage::hue::hue_index;
+use replicarium_stage::scene::Topology;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::{Message, Props};
 use crate::action::{Action, Button, MOST_SERVERS, is_service};
 use crate::run::Run;
-use crate::scene::{Tally, Topology};
 use crate::settings::Selector;
 use crate::suggestion::Step;
+use crate::tally::Tally;
 use crate::view::lab_link::LabLink;
 
 /// The speeds, as factors of the usual one.
@@ -63,7 +64,7 @@ impl Controls<'_> {
                     if has(Button::Picture) && !is_service(view) { { self.picture(is_next(Button::Picture)) } }
                     if has(Button::Variations) { { self.variations(is_next(Button::Variations)) } }
                 </div>
-                if self.props.is_front && self.run.scene().protocol.quorums().is_none() { { tallies(&self.run.scene().tallies) } }
+                if self.props.is_front && self.run.scene().protocol.quorums().is_none() { { tallies(&self.run.shown().tallies) } }
                 <div class="transport">
                     if has(Button::Play) {
                         { self.button("play", if is_playing { "Pause" } else { "Play" }, false, move || Message::Play(!is_playing)) }

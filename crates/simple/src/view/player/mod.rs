@@ -13,7 +13,10 @@ use replicarium_scenario::{Override, Scenario, ScenarioError};
 use replicarium_session::Opening;
 use replicarium_session::analysis::Explanation;
 use replicarium_stage::geometry::Point;
+use replicarium_stage::layout::Adjustments;
+use replicarium_stage::scene::Topology;
 use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
+use replicarium_stage::view::{self as stage, Stage, placed};
 use wasm_bindgen::JsCast as _;
 use web_sys::{File, FileList, HtmlInputElement};
 use yew::prelude::*;
@@ -21,14 +24,12 @@ use yew::prelude::*;
 use self::controls::{Controls, SPEEDS, TIMELINE_STEPS};
 use super::pictures::{self, Upload};
 use super::shared_run::SharedRun;
-use super::stage::{RingHandlers, Stage, usual_button};
 use super::time_slice::time_slice;
 use super::why::Question;
-use super::{caption, history, placed};
+use super::{caption, history};
 use crate::action::{Action, Button};
 use crate::options::{Captions, Options, Source, varied};
-use crate::run::Run;
-use crate::scene::{Scene, Topology};
+use crate::run::{Run, Shown};
 use crate::settings::{self, Selector};
 use crate::story::{Caption, Tone};
 use crate::suggestion::{Step, Suggestion, suggest};
@@ -95,7 +96,7 @@ impl Message {
 /// What was drawn last, apart from messages and the playhead.
 #[derive(PartialEq)]
 struct Drawn {
-    scene: Scene,
+    shown: Shown,
     caption: Caption,
     suggestion: Option<Suggestion>,
     is_over: bool,
@@ -164,7 +165,7 @@ impl Component for Player {
         let has_changed = self.refresh(ctx);
         if is_frame && !has_changed {
             ctx.props().run.read(|run| {
-                self.stage.paint(run);
+                self.stage.paint(run.scene(), run.view(), run.traffic());
                 self.move_playhead(run);
             });
         }
@@ -194,7 +195,8 @@ impl Component for Player {
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
         let resized = ctx.link().callback(|()| Message::Resized);
         ctx.props().run.read(|run| {
-            self.stage.rendered(run, &resized);
+            self.stage.rendered(run.scene(), &resized);
+            self.stage.paint(run.scene(), run.view(), run.traffic());
             self.move_playhead(run);
         });
     }
@@ -257,10 +259,11 @@ impl Player {
             Message::Act(action) => self.act(ctx, action),
             Message::Drop(click) => {
                 let action = run.read(|run| match click {
-                    Some(click) => {
-                        self.stage.message_at(run, click).map(|one| Action::Drop(one.from, one.to, Some(one.id)))
-                    }
-                    None => Action::drop_any(run.messages(), run.view()),
+                    Some(click) => self
+                        .stage
+                        .message_at(run.traffic(), click)
+                        .map(|one| Action::Drop(one.from, one.to, Some(one.id))),
+                    None => Action::drop_any(run.traffic().messages, run.view()),
                 });
                 action.flatten().into_iter().for_each(|action| self.act(ctx, action));
             }
@@ -429,19 +432,19 @@ impl Player {
             let link = ctx.link().clone();
             self.frame = Some(request_animation_frame(move |at_ms| link.send_message(Message::Frame(at_ms))));
         }
-        self.stage.prepare(run);
+        self.stage.prepare(run.scene(), &Adjustments::default());
         let (suggestion, is_over) = (suggest(run, &options.buttons_for(run)), run.is_over());
         let before = self.drawn.as_ref();
         let is_same_caption = before.is_some_and(|before| before.caption == *run.caption());
         let is_same = |before: &Drawn| {
-            before.scene == *run.scene() && before.suggestion == suggestion && before.is_over == is_over
+            before.shown == *run.shown() && before.suggestion == suggestion && before.is_over == is_over
         };
         if is_same_caption && before.is_some_and(is_same) {
             return false;
         }
         let has_ended = is_over && before.is_some_and(|before| !before.is_over);
         let caption = run.caption().clone();
-        self.drawn = Some(Drawn { scene: run.scene().clone(), caption: caption.clone(), suggestion, is_over });
+        self.drawn = Some(Drawn { shown: run.shown().clone(), caption: caption.clone(), suggestion, is_over });
         drop(guard);
         if !is_same_caption {
             notify.emit(Notice::Caption(caption));
@@ -467,19 +470,23 @@ impl Player {
         let next = suggestion.map(|suggestion| &suggestion.step);
         let act = ctx.link().callback(Message::Act);
         let buttons = &props.options.buttons_for(run);
-        let handlers = RingHandlers {
-            time_out: buttons.contains(&Button::Timeout).then(|| act.reform(Action::TimeOut)),
-            click: buttons.contains(&Button::Drop).then(|| ctx.link().callback(|click| Message::Drop(Some(click)))),
-        };
         let button = |server: ServerId| {
             let stop = match buttons {
                 buttons if buttons.contains(&Button::Kill) => Action::Kill,
                 buttons if buttons.contains(&Button::Crash) => Action::Crash,
                 _ => return None,
             };
-            Some(usual_button(run.scene().cards.iter().find(|card| card.id == server)?, stop, &act))
+            let status = run.scene().cards.iter().find(|card| card.id == server)?.status;
+            let (label, action) = Action::of_button(server, status, stop(server));
+            Some((label, act.reform(move |_| action.clone())))
         };
-        let highlighted = if let Some(Step::Act(action)) = next { action.server() } else { None };
+        let controls = stage::Controls {
+            button: Some(&button),
+            next: if let Some(Step::Act(action)) = next { action.server() } else { None },
+            time_out: buttons.contains(&Button::Timeout).then(|| act.reform(Action::TimeOut)),
+            click: buttons.contains(&Button::Drop).then(|| ctx.link().callback(|click| Message::Drop(Some(click)))),
+            ..stage::Controls::default()
+        };
         let (send, is_playing) = (ctx.link().callback(|message| message), self.is_playing && !run.is_over());
         let text = match &props.options.captions {
             Captions::Fixed(text) => Html::from(text.clone()),
@@ -501,7 +508,7 @@ impl Player {
                     <span data-testid="caption">{ text }</span>{ " " }{ why }
                     <strong data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()) }</strong>
                 </p>
-                { self.stage.draw_with(run, &button, highlighted, &handlers) }
+                { self.stage.draw(run.scene(), &controls) }
                 { history::draw(run, Some(&ctx.link().callback(Message::SeekTime))) }
                 <div class="notices" role="status">
                     if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }

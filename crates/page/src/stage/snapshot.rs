@@ -1,0 +1,152 @@
+//! The views of a session that the page shows, each refreshed at its own rate while time runs.
+
+use replicarium_engine::check::Operations;
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{MessageView, Traffic, View};
+use replicarium_session::Session;
+use replicarium_stage::scene::{Detail, Scene};
+
+use super::handle::Frame;
+use crate::browser::dom;
+use crate::labels::Shared;
+use crate::time::turns::{Due, Topic};
+
+/// While time runs the view is refreshed this often: nobody can read versions that change with every frame.
+const REFRESH_MS: f64 = 64.0;
+/// The same under heavy traffic, unless there is an incident. The messages keep moving in between.
+const CROWDED_REFRESH_MS: f64 = 700.0;
+/// With more messages than this, nobody can follow a single one.
+const CROWD: usize = 64;
+/// How much longer a refresh waits for a frame that has nothing else to draw.
+const YIELD_MS: f64 = 16.0;
+
+pub(crate) struct Snapshot {
+    /// The newest view. While time runs, its messages may be out of date.
+    pub(crate) live: Shared<View>,
+    /// The newest view that differed from the one before in more than its time and its messages.
+    pub(crate) still: Shared<View>,
+    /// The same for the panes, which follow only a few times a second.
+    pub(crate) calm: Shared<View>,
+    /// What the stage shows of the newest view.
+    pub(crate) scene: Shared<Scene>,
+    /// The outcomes of the calls, if there are services.
+    pub(crate) calls: Option<Operations>,
+    /// The present messages, if they are newer than the view's.
+    messages: Option<(Time, Vec<MessageView>)>,
+    /// How far the messages are drawn ahead of the session, which catches up in later frames.
+    ahead: Span,
+    /// When the view was taken, in milliseconds since the page opened.
+    taken_at_ms: f64,
+    /// The number of incidents at that moment.
+    incidents: usize,
+}
+
+impl Snapshot {
+    pub(crate) fn new(session: &Session, detail: Detail) -> Self {
+        let live = Shared::new(session.view());
+        Self {
+            scene: Shared::new(Scene::of(session, &live, detail, None)),
+            calls: calls(session, &live),
+            still: live.clone(),
+            calm: live.clone(),
+            live,
+            messages: None,
+            ahead: Span::ZERO,
+            taken_at_ms: f64::MIN,
+            incidents: 0,
+        }
+    }
+
+    pub(crate) fn frame(&self) -> Frame {
+        Frame { view: self.still.clone(), scene: self.scene.clone() }
+    }
+
+    /// Follows a running session: the messages always, and the rest when it is due. Returns whether there is more to
+    /// draw than messages.
+    pub(crate) fn follow(&mut self, session: &Session, due: Due) -> bool {
+        let is_due = self.is_due(session, due);
+        if is_due {
+            self.taken_at_ms = dom::now_ms();
+            self.take(session);
+        } else {
+            self.follow_messages(session);
+        }
+        if due.has(Topic::Panes) {
+            self.calm = self.still.clone();
+        }
+        is_due || !due.is_none()
+    }
+
+    /// Whether it is time for a new view.
+    pub(crate) fn is_due(&self, session: &Session, due: Due) -> bool {
+        let is_calm = self.incidents == session.events().incidents().len();
+        let every_ms = if is_calm && self.is_crowded() { CROWDED_REFRESH_MS } else { REFRESH_MS };
+        dom::now_ms() - self.taken_at_ms >= if due.is_none() { every_ms } else { every_ms + YIELD_MS }
+    }
+
+    /// Whether there are more messages than anyone can follow.
+    pub(crate) fn is_crowded(&self) -> bool {
+        self.traffic().messages.len() > CROWD
+    }
+
+    /// Refreshes only the messages.
+    pub(crate) fn follow_messages(&mut self, session: &Session) {
+        self.ahead = Span::ZERO;
+        self.messages = Some((session.now(), session.messages()));
+    }
+
+    /// Moves the messages on while the session waits.
+    pub(crate) fn look_ahead(&mut self, ahead: Span) {
+        self.ahead = ahead;
+    }
+
+    /// Makes the next frame take a new view, because the user has acted.
+    pub(crate) fn hurry(&mut self) {
+        self.taken_at_ms = f64::MIN;
+    }
+
+    /// Refreshes everything.
+    pub(crate) fn refresh(&mut self, session: &Session) {
+        self.take(session);
+        self.calm = self.still.clone();
+    }
+
+    /// The messages in flight.
+    pub(crate) fn traffic(&self) -> Traffic<'_> {
+        let Traffic { now, messages } = match &self.messages {
+            Some((now, messages)) => Traffic { now: *now, messages },
+            None => self.live.traffic(),
+        };
+        Traffic { now: now + self.ahead, messages }
+    }
+
+    fn take(&mut self, session: &Session) {
+        self.live = Shared::new(session.view());
+        self.incidents = session.events().incidents().len();
+        (self.messages, self.ahead) = (None, Span::ZERO);
+        if !same(&self.live, &self.still) {
+            self.still = self.live.clone();
+            self.calls = calls(session, &self.live);
+        }
+        let scene = Scene::of(session, &self.live, self.scene.detail, Some(&self.scene));
+        if scene != *self.scene {
+            self.scene = Shared::new(scene);
+        }
+    }
+}
+
+fn calls(session: &Session, view: &View) -> Option<Operations> {
+    (!view.services.is_empty()).then(|| session.metrics().calls)
+}
+
+/// Whether two views differ only in their time and their messages.
+fn same(one: &View, other: &View) -> bool {
+    one.servers == other.servers
+        && one.coordinator == other.coordinator
+        && one.links == other.links
+        && one.operations == other.operations
+        && one.client_cuts == other.client_cuts
+        && one.services == other.services
+        && one.ledger == other.ledger
+        && one.policy == other.policy
+}

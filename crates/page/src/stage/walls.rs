@@ -1,0 +1,83 @@
+//! Draws each partition as a wall, with a button that heals it.
+
+use std::rc::Rc;
+
+use replicarium_engine::sim::Time;
+use replicarium_engine::world::View;
+use replicarium_stage::layout::{Layout, number};
+use replicarium_stage::view::placed::data_box;
+use replicarium_stage::view::text_width;
+use yew::prelude::*;
+
+use super::wall::{self, Wall};
+use crate::act::Act;
+use crate::geometry::{Point, Rect};
+use crate::labels::{self, Shared};
+
+const LABEL_HEIGHT: f64 = 40.0;
+/// The distance between the places that are tried for a label.
+const STEP: f64 = 10.0;
+
+#[derive(Properties)]
+pub(super) struct Props {
+    pub(super) view: Shared<View>,
+    pub(super) layout: Rc<Layout>,
+    pub(super) start: Time,
+    /// None if nothing can be healed on this stage.
+    pub(super) act: Option<Callback<Act>>,
+}
+
+impl PartialEq for Props {
+    fn eq(&self, other: &Self) -> bool {
+        let (view, old) = (&self.view, &other.view);
+        Rc::ptr_eq(&self.layout, &other.layout) && view.links == old.links && view.client_cuts == old.client_cuts
+    }
+}
+
+#[component]
+pub(super) fn Walls(Props { view, layout, start, act }: &Props) -> Html {
+    let mut labels = Vec::new();
+    let walls = wall::walls(view, layout).into_iter().map(|wall| {
+        let points = |line: &Vec<Point>| line.iter().map(|at| format!("{:.1} {:.1}", at.x, at.y)).collect::<Vec<_>>();
+        let d = wall.lines.iter().map(|line| format!("M{}", points(line).join(" L"))).collect::<Vec<_>>().join(" ");
+        let title = format!("{} {}", wall.who(), wall.effect);
+        let since = wall.since.map_or_else(String::new, |since| format!("since {} · ", labels::clock(since, *start)));
+        let width = (text_width(&title).max(text_width(&since) * 0.8 + 28.0) + 16.0).min(layout.bounds.width / 2.0);
+        let commands = wall.heal(view);
+        let button = act.clone().map(|act| {
+            let onclick = Callback::from(move |_| commands.iter().for_each(|one| act.emit(Act::Apply(one.clone()))));
+            let place = label_place(&wall, layout, width, &labels);
+            labels.push(place);
+            html! {
+                <button class="wall-label" data-testid="heal-wall" data-box={data_box(place)} title={format!("{title}. Heal this partition.")} {onclick}>
+                    <b>{ title }</b><small>{ since }<span>{ "heal" }</span></small>
+                </button>
+            }
+        });
+        html! {
+            <>
+                <svg class="overlay" data-testid="wall" aria-hidden="true">
+                    <path class="wall-rim" d={d.clone()} /><path class="wall-core" d={d.clone()} /><path class="wall-hatch" {d} />
+                </svg>
+                { button }
+            </>
+        }
+    });
+    walls.collect()
+}
+
+/// The free place that is nearest to the middle of the wall.
+pub(super) fn label_place(wall: &Wall, layout: &Layout, width: f64, labels: &[Rect]) -> Rect {
+    let line = wall.lines.iter().max_by_key(|line| line.len()).map_or(&[][..], Vec::as_slice);
+    let ends = line.get(line.len().saturating_sub(1) / 2).zip(line.get(line.len() / 2));
+    let middle = ends.map_or(layout.bounds.centre(), |(one, other)| one.towards(*other, 0.5));
+    let wanted = Rect { x: middle.x - width / 2.0, y: middle.y - LABEL_HEIGHT / 2.0, width, height: LABEL_HEIGHT };
+    let steps = |length: f64| (0..).map(|step| number(step) * STEP).take_while(move |at| *at < length);
+    let all =
+        steps(layout.bounds.height).flat_map(|y| steps(layout.bounds.width).map(move |x| Rect { x, y, ..wanted }));
+    let is_free = |rect: &Rect| layout.is_free(&rect.grown(2.0)) && !labels.iter().any(|other| other.overlaps(rect));
+    let distance = |rect: &Rect| rect.centre().distance(middle);
+    all.filter(is_free)
+        .min_by(|one, other| distance(one).total_cmp(&distance(other)))
+        .unwrap_or(wanted.kept_in(&layout.bounds))
+}

@@ -1,0 +1,34 @@
+//! The count of each file's copies, beside the front page's buttons.
+
+use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::sim::FileId;
+use replicarium_engine::world::View;
+
+use crate::story::{live_copies, short_name};
+
+/// A file's line in the tally beside the buttons.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Tally {
+    pub(crate) file: FileId,
+    pub(crate) name: String,
+    pub(crate) copies: usize,
+    pub(crate) text: String,
+    /// `safe`, `risk`, `lost` or `quiet`.
+    pub(crate) tone: &'static str,
+}
+
+pub(crate) fn tally(row: &LedgerRow, view: &View) -> Tally {
+    let copies = live_copies(row, view).len();
+    let (copies, text, tone) = match row.verdict {
+        Verdict::LostAcknowledged | Verdict::LostUnacknowledged => {
+            let is_left = row.copies.iter().any(|(_, health)| *health != CopyHealth::Missing);
+            (0, if is_left { "write lost" } else { "lost" }.to_owned(), "lost")
+        }
+        Verdict::Pending => (0, "being written".to_owned(), "quiet"),
+        Verdict::Deleted => (0, "deleted".to_owned(), "quiet"),
+        _ if copies == 0 => (0, "unavailable".to_owned(), "risk"),
+        _ if copies == 1 => (1, "only 1 copy".to_owned(), "risk"),
+        _ => (copies, format!("{copies} copies"), "safe"),
+    };
+    Tally { file: row.file, name: short_name(&row.name), copies, text, tone }
+}

@@ -1,0 +1,83 @@
+//! Chooses among the arrangements of a fan, a chain or a service.
+
+use replicarium_engine::sim::NodeId;
+
+use super::arrangements::{self, Arrangement, Metrics};
+use super::node::{Input, MOST_ROWS, Node, Server, Style};
+use super::route;
+use crate::geometry::Rect;
+
+/// The most detailed style that leaves the links long, or else the arrangement with the longest links.
+pub(super) fn best(input: &Input, bounds: Rect) -> Option<Vec<Node>> {
+    let long_enough = (bounds.width * 0.2).max(bounds.height * 0.15).clamp(62.0, 135.0);
+    // All cards are judged as tall as the tallest, so that the arrangement stays while a copy spreads.
+    let copies = input.servers.iter().map(|server| server.copies).max().unwrap_or(0).max(1);
+    let full =
+        Input { servers: input.servers.iter().map(|server| Server { copies, ..*server }).collect(), ..input.clone() };
+    let rows = copies.min(MOST_ROWS);
+    let styles = [Style::Roomy(rows)].into_iter().chain((1..=rows).rev().map(Style::Tight)).chain([Style::Line]);
+    let mut best: Option<(f64, Style, usize)> = None;
+    for style in styles {
+        for (index, arrangement) in arrangements::all(&full, bounds, Metrics::of(style)).iter().enumerate() {
+            let Some(length) = shortest_link(arrangement, input.headroom(), bounds) else { continue };
+            // Among those that are long enough, the weight counts for more than the length.
+            let score = if length * arrangement.weight.min(1.0) < long_enough {
+                length * arrangement.weight.min(1.0)
+            } else {
+                (long_enough + length / 10.0) * arrangement.weight.max(1.0)
+            };
+            if best.is_none_or(|(best, ..)| score > best) {
+                best = Some((score, style, index));
+            }
+        }
+        if best.is_some_and(|(score, ..)| score >= long_enough) {
+            break;
+        }
+    }
+    best.map(|(_, style, index)| arrangements::all(input, bounds, Metrics::of(style)).swap_remove(index).nodes)
+}
+
+/// The length of the shortest link that matters; none if something doesn't fit, or such a link has no clear way.
+fn shortest_link(arrangement: &Arrangement, headroom: f64, bounds: Rect) -> Option<f64> {
+    let Arrangement { nodes, links, spare_link, .. } = arrangement;
+    if !fits(nodes, headroom, bounds) {
+        return None;
+    }
+    let mut shortest = f64::MAX;
+    for ((from, to), is_spare) in
+        links.iter().map(|link| (link, false)).chain(spare_link.iter().map(|link| (link, true)))
+    {
+        let (from, to) = (&nodes[*from], &nodes[*to]);
+        let way = route::clear(from, to, nodes, bounds)?;
+        let length = way.length();
+        // A client's link carries less, so it may be shorter; so may one that is only needed after a failover.
+        let has_client = [from.id, to.id].iter().any(|id| matches!(id, NodeId::Client(_)));
+        // A detour between two servers only hides that they are too close.
+        if way.is_round() && !has_client && !is_spare {
+            return None;
+        }
+        shortest = shortest.min(
+            length
+                * if is_spare {
+                    2.0
+                } else if has_client {
+                    1.3
+                } else {
+                    1.0
+                },
+        );
+    }
+    Some(shortest)
+}
+
+/// Whether all nodes are on the stage and apart, with so much room above each server.
+pub(super) fn fits(nodes: &[Node], headroom: f64, bounds: Rect) -> bool {
+    let body = |Node { id, rect, .. }: &Node| {
+        let above = if matches!(id, NodeId::Server(_)) { headroom } else { 0.0 };
+        Rect { y: rect.y - above, height: rect.height + above, ..*rect }
+    };
+    nodes.iter().enumerate().all(|(index, node)| {
+        let is_covered = nodes[..index].iter().any(|other| body(other).grown(1.0).overlaps(&body(node)));
+        !is_covered && node.rect.kept_in(&bounds) == node.rect
+    })
+}

@@ -1,0 +1,247 @@
+//! Where everything is on the stage. The whole cluster always fits: cards get smaller before links get short, and the
+//! stage is scaled down last.
+
+mod arrangements;
+mod choice;
+mod column;
+mod coordinator;
+mod grid;
+mod node;
+mod ring;
+mod route;
+mod row;
+#[cfg(test)]
+mod tests;
+mod zones;
+
+use std::cell::OnceCell;
+
+use replicarium_engine::sim::{NodeId, ServerId};
+
+use self::arrangements::Metrics;
+pub(crate) use self::column::BRACKETS_WIDTH;
+pub use self::node::{Adjustments, Input, MOST_BOXES, Node, Style, number};
+pub(crate) use self::ring::LOG_TEXT_HEIGHT;
+pub use self::zones::Area;
+use crate::geometry::{Point, Rect, Way};
+use crate::scene::Topology;
+
+/// How far the coordinator keeps from the servers, so that heartbeats can be seen.
+const COORDINATOR_CLEARANCE: f64 = 30.0;
+/// The smallest scale that is tried; any cluster fits a stage of a usable size long before.
+const SMALLEST_SCALE: f64 = 0.05;
+
+/// How links find their ways.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Routing {
+    #[default]
+    AroundNodes,
+    Ring,
+    Column,
+    Row,
+}
+
+/// The places of everything on the stage, in units.
+#[derive(Debug, Default)]
+pub struct Layout {
+    /// The whole stage.
+    pub bounds: Rect,
+    /// CSS pixels per unit; above 1 on a big screen.
+    pub scale: f64,
+    /// The servers come first.
+    pub nodes: Vec<Node>,
+    /// The zones, if they are drawn.
+    pub areas: Vec<Area>,
+    /// The place of the logs of a ring.
+    pub logs: Option<Rect>,
+    /// The place of the text beside a rebuilt file.
+    pub file_text: Option<Rect>,
+    routing: Routing,
+    /// By the places of their two ends in `nodes`. Each is routed when it is first needed.
+    ways: Vec<OnceCell<Box<Way>>>,
+}
+
+impl Layout {
+    /// The layout at the largest scale at which everything fits.
+    #[must_use]
+    pub fn new(input: &Input) -> Self {
+        let mut scale = (input.width / 1_300.0).min(input.height / 470.0).clamp(1.0, 1.8);
+        // Both are constant in a program without such protocols, which then leaves these layouts out.
+        let (has_quorums, has_shards) = (input.protocol.quorums().is_some(), input.protocol.shards_needed().is_some());
+        let routing = match input.topology {
+            Topology::Ring => Routing::Ring,
+            Topology::Column if has_quorums => Routing::Column,
+            Topology::Row if has_shards => Routing::Row,
+            _ => Routing::AroundNodes,
+        };
+        scale = match routing {
+            Routing::Column => scale.min(column::largest_scale(input)),
+            Routing::Row => scale.min(row::largest_scale(input)),
+            Routing::Ring | Routing::AroundNodes => scale,
+        };
+        while scale > SMALLEST_SCALE {
+            let attempt = |strip| Self::attempt(input, routing, scale, strip);
+            if let Some(layout) =
+                attempt(0.0).or_else(|| input.coordinators.first().and_then(|_| attempt(coordinator::STRIP)))
+            {
+                return layout;
+            }
+            scale *= 0.92;
+        }
+        Self { scale: 1.0, ..Self::default() }
+    }
+
+    /// The layout at one scale, with a strip of this height kept free for the coordinator.
+    fn attempt(input: &Input, routing: Routing, scale: f64, strip: f64) -> Option<Self> {
+        let bounds = Rect { x: 0.0, y: 0.0, width: input.width / scale, height: input.height / scale };
+        let mut layout = Self { bounds, scale, routing, ..Self::default() };
+        let is_grid = layout.arrange(input, strip)?;
+        layout.forget_ways();
+        let clearance = if is_grid || strip > 0.0 { 4.0 } else { COORDINATOR_CLEARANCE };
+        let is_taken = |block: &Rect| {
+            let is_crossed = |way: Way| !way.is_round() && way.samples().any(|(_, at)| block.grown(6.0).contains(at));
+            let mut ways = layout.pairs().filter_map(|(from, to)| layout.way(from, to));
+            layout.taken().any(|rect| rect.grown(clearance).overlaps(block))
+                || (!is_grid && strip < 1.0 && ways.any(is_crossed))
+        };
+        let coordinators = coordinator::place(input, bounds, &is_taken)?;
+        layout.nodes.extend(coordinators);
+        if input.topology != Topology::Crowd {
+            input.offsets.iter().for_each(|(server, offset)| layout.shift(*server, *offset, input.headroom()));
+            if !is_grid || !input.offsets.is_empty() {
+                let panels: Vec<Rect> = layout.logs.into_iter().chain(layout.file_text).collect();
+                layout.areas = zones::around(input, &layout.nodes, &panels, bounds);
+            }
+        }
+        layout.forget_ways();
+        Some(layout)
+    }
+
+    /// Places the servers and clients below a strip. Returns whether they are in a grid, or none if they don't fit.
+    fn arrange(&mut self, input: &Input, strip: f64) -> Option<bool> {
+        let below = |top: f64| Rect { height: self.bounds.height - top, ..self.bounds };
+        let mut top = strip + input.headroom();
+        let room = below(top);
+        let nodes = match (self.routing, input.topology) {
+            (Routing::Ring, _) => {
+                let (nodes, logs) = ring::arrange(input, room)?;
+                self.logs = Some(logs);
+                Some(nodes)
+            }
+            (Routing::Row, _) => {
+                let (nodes, file_text) = row::arrange(input, room);
+                self.file_text = Some(file_text);
+                Some(nodes)
+            }
+            (Routing::Column, _) => Some(column::arrange(input, room)),
+            (_, Topology::Crowd | Topology::Mesh) if !input.zones.is_empty() => None,
+            _ => choice::best(input, room).or_else(|| {
+                let nodes = arrangements::two_columns(input, room, Metrics::of(Style::Line)).nodes;
+                (input.zones.is_empty() && choice::fits(&nodes, 0.0, room)).then_some(nodes)
+            }),
+        };
+        let is_grid = nodes.is_none();
+        if let Some(nodes) = nodes {
+            self.nodes = nodes;
+        } else {
+            top = strip;
+            (self.nodes, self.areas) = grid::arrange(input, below(top))?;
+        }
+        let areas = self.areas.iter_mut().flat_map(|area| [&mut area.rect, &mut area.name]);
+        let rects = self.nodes.iter_mut().map(|node| &mut node.rect).chain(areas);
+        rects.chain(&mut self.logs).chain(&mut self.file_text).for_each(|rect| rect.y += top);
+        Some(is_grid)
+    }
+
+    /// Moves a server by as much of an offset as leaves it on the stage and clear of everything else.
+    fn shift(&mut self, server: ServerId, offset: Point, headroom: f64) {
+        let Some(index) = self.nodes.iter().position(|node| node.id == server.into()) else { return };
+        let rect = self.nodes[index].rect;
+        let room = Rect { y: headroom + 2.0, height: self.bounds.height - headroom - 8.0, ..self.bounds.grown(-4.0) };
+        let is_free = |moved: &Rect| {
+            let body = Rect { y: moved.y - headroom, height: moved.height + 2.0 * headroom, ..moved.grown(4.0) };
+            let others = self.nodes.iter().filter(|node| node.id != server.into()).map(|node| node.rect);
+            !others.chain(self.logs).chain(self.file_text).any(|other| other.overlaps(&body))
+        };
+        let shares = (1..=10).rev().map(|tenths| Point::default().towards(offset, f64::from(tenths) / 10.0));
+        if let Some(moved) = shares.map(|by| rect.moved(by).kept_in(&room)).find(is_free) {
+            self.nodes[index].rect = moved;
+            if self.routing != Routing::Ring {
+                self.routing = Routing::AroundNodes;
+            }
+        }
+    }
+
+    fn forget_ways(&mut self) {
+        let has_links = self.nodes.first().is_some_and(|node| !matches!(node.style, Style::Box | Style::Cell));
+        self.ways = vec![OnceCell::new(); if has_links { self.nodes.len().pow(2) } else { 0 }];
+    }
+
+    fn pairs(&self) -> impl Iterator<Item = (NodeId, NodeId)> {
+        let ids = || self.nodes.iter().map(|node| node.id);
+        ids().flat_map(move |from| ids().filter(move |to| from < *to).map(move |to| (from, to)))
+    }
+
+    pub(crate) fn is_roomy(&self) -> bool {
+        self.nodes.first().is_some_and(|node| node.style.is_roomy())
+    }
+
+    /// Everything that a label must not cover.
+    pub fn taken(&self) -> impl Iterator<Item = Rect> {
+        let names = self.areas.iter().map(|area| area.name);
+        self.nodes.iter().map(|node| node.rect).chain(names).chain(self.logs).chain(self.file_text)
+    }
+
+    fn index(&self, id: NodeId) -> Option<usize> {
+        let is_client = |id: NodeId| matches!(id, NodeId::Client(_));
+        let last_client = || self.nodes.iter().rposition(|node| is_client(id) && is_client(node.id));
+        self.nodes.iter().position(|node| node.id == id).or_else(last_client)
+    }
+
+    /// The node's place; the last client stands for those that aren't drawn.
+    #[must_use]
+    pub fn node(&self, id: NodeId) -> Option<&Node> {
+        self.nodes.get(self.index(id)?)
+    }
+
+    /// The way of a link; none if an end isn't drawn, or in a crowd.
+    #[must_use]
+    pub fn way(&self, from: NodeId, to: NodeId) -> Option<Way> {
+        let (from, to) = (self.index(from)?, self.index(to)?);
+        let (first, second) = (from.min(to), from.max(to));
+        let cell = self.ways.get(first * self.nodes.len() + second).filter(|_| from != to)?;
+        let way = **cell.get_or_init(|| Box::new(self.route(&self.nodes[first], &self.nodes[second])));
+        Some(if from < to { way } else { way.reversed() })
+    }
+
+    fn route(&self, from: &Node, to: &Node) -> Way {
+        let has_coordinator = matches!(to.id, NodeId::Coordinator(_));
+        match self.routing {
+            Routing::Ring => ring::way(from, to),
+            Routing::Row if !has_coordinator => row::way(from, to, &self.nodes),
+            Routing::Column if !has_coordinator => column::way(from, to, &self.nodes),
+            _ => route::clear(from, to, &self.nodes, self.bounds).unwrap_or_else(|| route::direct(from, to)),
+        }
+    }
+
+    /// Whether an area is on the stage and covers nothing.
+    #[must_use]
+    pub fn is_free(&self, area: &Rect) -> bool {
+        area.kept_in(&self.bounds) == *area && !self.taken().any(|rect| rect.overlaps(area))
+    }
+
+    /// A place for a line of text below or above a server, clear of its links; or else for three lines in a corner.
+    pub(crate) fn beside(&self, server: ServerId, width: f64) -> Option<Rect> {
+        let card = self.node(server.into())?.rect;
+        let at = |y: f64| Rect { x: card.centre().x - width / 2.0, y, width, height: 20.0 };
+        let ways = self.nodes.iter().filter_map(|node| self.way(server.into(), node.id));
+        let points: Vec<Point> = ways.flat_map(|way| way.samples().map(|(_, at)| at).collect::<Vec<_>>()).collect();
+        let is_clear = |area: &Rect| self.is_free(area) && !points.iter().any(|point| area.contains(*point));
+        let (width, height) = (width / 2.4, 52.0);
+        let (right, bottom) = (self.bounds.width - width - 4.0, self.bounds.height - height - 4.0);
+        let left = self.nodes.iter().map(|node| node.rect.x).fold(right, f64::min).min(self.bounds.width / 8.0);
+        let corners = [(left, 4.0), (left, bottom), (right, 4.0), (right, bottom)];
+        let lines = [at(card.bottom() + 12.0), at(card.y - 30.0)];
+        lines.into_iter().chain(corners.map(|(x, y)| Rect { x, y, width, height })).find(is_clear)
+    }
+}

@@ -1,0 +1,144 @@
+//! What a layout takes, and the nodes that it places.
+
+use replicarium_engine::replication::Description;
+use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
+
+use crate::geometry::{Point, Rect};
+use crate::scene::{Scene, Topology};
+
+/// A card lists at most this many copies by name.
+pub(super) const MOST_ROWS: usize = 4;
+/// The height of a zone's name, above its first server.
+pub(super) const ZONE_NAME_HEIGHT: f64 = 24.0;
+/// A crowd of more servers is a heat map, unless the user chose boxes.
+const MOST_BOXES_BY_DEFAULT: usize = 50;
+/// A crowd of more servers is always a heat map.
+pub const MOST_BOXES: usize = 200;
+
+/// How a server is drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Style {
+    /// A heading and at most so many rows of copies.
+    Roomy(usize),
+    /// The same, smaller.
+    Tight(usize),
+    /// One line.
+    Line,
+    /// One line, with the name of its copy.
+    Flat,
+    /// Name, shard and button, one above the other.
+    Upright {
+        /// Whether it has the bigger type.
+        is_roomy: bool,
+    },
+    /// In a crowd: its name, its lag, and a bar.
+    Box,
+    /// In a crowd: a shaded cell of a heat map.
+    Cell,
+}
+
+impl Style {
+    pub(crate) fn is_roomy(self) -> bool {
+        matches!(self, Self::Roomy(_) | Self::Upright { is_roomy: true })
+    }
+}
+
+/// A server, a client or a node of the coordinator in its place.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Node {
+    pub id: NodeId,
+    pub rect: Rect,
+    pub style: Style,
+}
+
+/// What a user changed by hand. The layout follows it as far as there is room.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Adjustments {
+    /// The order of the zones; any others follow.
+    pub zones: Vec<ZoneId>,
+    /// How far servers were moved.
+    pub offsets: Vec<(ServerId, Point)>,
+    /// Whether a crowd is a heat map, if the user chose.
+    pub heat_map: Option<bool>,
+}
+
+impl Adjustments {
+    /// Whether a crowd of so many servers is a heat map.
+    #[must_use]
+    pub fn is_heat_map(&self, servers: usize) -> bool {
+        servers > MOST_BOXES || self.heat_map.unwrap_or(servers > MOST_BOXES_BY_DEFAULT)
+    }
+
+    /// The zones of a scene in their order.
+    #[must_use]
+    pub fn order(&self, scene: &Scene) -> Vec<ZoneId> {
+        let present = || scene.zones.iter().map(|zone| zone.id);
+        let chosen = self.zones.iter().copied().filter(|zone| present().any(|other| other == *zone));
+        chosen.chain(present().filter(|zone| !self.zones.contains(zone))).collect()
+    }
+}
+
+/// What a layout needs to know of a server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Server {
+    pub(super) id: ServerId,
+    pub(super) zone: ZoneId,
+    pub(super) copies: usize,
+}
+
+/// What a layout depends on.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Input {
+    pub(super) width: f64,
+    pub(super) height: f64,
+    pub(super) topology: Topology,
+    pub(super) protocol: Description,
+    /// In the order of their places.
+    pub(super) servers: Vec<Server>,
+    pub(super) hub: Option<ServerId>,
+    pub(super) clients: Vec<NodeId>,
+    pub(super) coordinators: Vec<NodeId>,
+    /// Empty unless they are drawn.
+    pub(super) zones: Vec<ZoneId>,
+    pub(super) offsets: Vec<(ServerId, Point)>,
+    pub(super) is_heat_map: bool,
+}
+
+impl Input {
+    /// The input for a scene on a stage of this size, in CSS pixels.
+    #[must_use]
+    pub fn of(scene: &Scene, (width, height): (f64, f64), adjustments: &Adjustments) -> Self {
+        let zones = adjustments.order(scene);
+        let all = scene.cards.iter().map(|card| Server { id: card.id, zone: card.zone, copies: card.chips.len() });
+        let servers = if zones.is_empty() || !scene.topology.groups_zones() {
+            all.collect()
+        } else {
+            zones.iter().flat_map(|zone| all.clone().filter(|server| server.zone == *zone)).collect()
+        };
+        Self {
+            width,
+            height,
+            topology: scene.topology,
+            protocol: scene.protocol,
+            servers,
+            hub: scene.hub.filter(|_| scene.topology == Topology::Fan),
+            clients: scene.clients.iter().map(|client| NodeId::Client(client.id)).collect(),
+            coordinators: scene.coordinators.iter().map(|node| NodeId::Coordinator(node.id)).collect(),
+            zones,
+            offsets: adjustments.offsets.clone(),
+            is_heat_map: adjustments.is_heat_map(scene.cards.len()),
+        }
+    }
+
+    /// The room that a server needs above it for the name of its zone.
+    pub(super) fn headroom(&self) -> f64 {
+        if self.zones.is_empty() { 0.0 } else { ZONE_NAME_HEIGHT }
+    }
+}
+
+/// A small count as a length.
+#[must_use]
+pub fn number(count: usize) -> f64 {
+    f64::from(u32::try_from(count).unwrap_or(u32::MAX))
+}

@@ -1,0 +1,76 @@
+//! The servers of an erasure code stand in a row, with the rebuilt file below them in the client's place.
+//! Where one row doesn't fit, a second one is below the file.
+
+use replicarium_engine::sim::NodeId;
+
+use super::node::{Input, Node, Style, number};
+use crate::geometry::{Point, Rect, Way};
+
+/// A stage that has less width for each server, or less height, is scaled down.
+const NARROWEST_PITCH: f64 = 61.0;
+const NARROWEST: f64 = 340.0;
+const LOWEST: [f64; 2] = [270.0, 360.0];
+/// The width of the text beside the file.
+const TEXT_WIDTH: f64 = 260.0;
+
+fn columns(input: &Input) -> usize {
+    let count = input.servers.len().max(1);
+    let fits = input.width / number(count) >= NARROWEST_PITCH * (input.height / LOWEST[1]).min(0.95);
+    if fits { count } else { count.div_ceil(2) }
+}
+
+pub(super) fn largest_scale(input: &Input) -> f64 {
+    let (columns, lowest) = (columns(input), LOWEST[usize::from(columns(input) < input.servers.len())]);
+    (input.width / (NARROWEST_PITCH * number(columns)).max(NARROWEST))
+        .min(input.height / (lowest + 2.0 * input.headroom()))
+}
+
+/// The nodes, and the place of the text beside the file.
+pub(super) fn arrange(input: &Input, bounds: Rect) -> (Vec<Node>, Rect) {
+    let (count, columns) = (input.servers.len(), columns(input));
+    let pitch = ((bounds.width - 2.0) / number(columns)).min(150.0);
+    let is_roomy = pitch >= 116.0 && bounds.height >= 380.0;
+    let (width, height) = (pitch - (pitch * 0.07).floor(), if is_roomy { 124.0 } else { 90.0 });
+    let rows = if columns < count { 2.0 } else { 1.0 };
+    let whole = bounds.height.min(520.0) - 14.0;
+    let (top, free) = ((bounds.height - whole) / 2.0 - 5.0, whole - rows * height);
+    // Above the row is room for the arcs between its servers.
+    let (arcs, file_height) = (free * 0.2 / rows, (free * 0.47).min(bounds.width * 0.46 / 1.5).clamp(80.0, 170.0));
+    let gap = (free - rows * arcs - file_height) / rows;
+    let file_y = top + arcs + height + gap;
+    let style = Style::Upright { is_roomy };
+    let servers = input.servers.iter().enumerate().map(|(index, server)| {
+        let (place, of, y) = match index.checked_sub(columns) {
+            None => (index, columns, top + arcs),
+            Some(place) => (place, count - columns, file_y + file_height + gap),
+        };
+        let x = bounds.centre().x + (number(place) - (number(of) - 1.0) / 2.0) * pitch - width / 2.0;
+        Node { id: server.id.into(), rect: Rect { x, y, width, height }, style }
+    });
+    let file_width = (file_height * 1.5).min(bounds.width * 0.46);
+    let text_width = TEXT_WIDTH.min(bounds.width * 0.46);
+    let x = (bounds.centre().x - file_width / 2.0).min(bounds.width - text_width - file_width - 14.0);
+    let file = Rect { x, y: file_y, width: file_width, height: file_height };
+    let client = input.clients.first().map(|id| Node { id: *id, rect: file, style });
+    (servers.chain(client).collect(), Rect { x: file.right() + 12.0, width: text_width, ..file })
+}
+
+/// A straight line to the file or to the other row, or an arc on the outer side of a row.
+pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
+    let (a, b) = (from.rect, to.rect);
+    if (a.y - b.y).abs() < 1.0 {
+        let is_upper = (a.y - nodes[0].rect.y).abs() < 1.0;
+        let (y, outwards) = if is_upper { (a.y, -1.0) } else { (a.bottom(), 1.0) };
+        let (start, end) = (Point { x: a.centre().x, y }, Point { x: b.centre().x, y });
+        let depth = (12.0 + start.distance(end) * 0.09).min(nodes[0].rect.y - 6.0);
+        return Way::bow(start, end, Point { x: f64::midpoint(start.x, end.x), y: y + outwards * 2.0 * depth });
+    }
+    let port = |node: &Node, other: Rect| {
+        let Point { x, y } = node.rect.centre();
+        // The lines arrive at the file side by side.
+        let most = if matches!(node.id, NodeId::Client(_)) { node.rect.width / 2.0 - 10.0 } else { 0.0 };
+        let x = x + ((other.centre().x - x) * 0.2).clamp(-most, most);
+        Point { x, y: if other.y < y { node.rect.y } else { node.rect.bottom() } }
+    };
+    Way::straight(port(from, b), port(to, a))
+}

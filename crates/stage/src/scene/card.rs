@@ -1,0 +1,256 @@
+//! A server's card, with a chip for each copy.
+
+use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::replication::Roles;
+use replicarium_engine::sim::{FileId, NodeId, ServerId, ZoneId};
+use replicarium_engine::world::{CopyView, Duty, EventKind, FileDescription, Role, ServerStatus, ServerView, View};
+use replicarium_session::{Session, Subject};
+
+use super::chip::Chip;
+use super::detail::Detail;
+use super::holders;
+use super::topology::Topology;
+use super::zones::status_word;
+use crate::media::media_type;
+use crate::words::short_name;
+
+/// No card has room for more chips than this.
+const MOST_CHIPS: usize = 12;
+
+/// A server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Card {
+    pub id: ServerId,
+    pub zone: ZoneId,
+    pub status: ServerStatus,
+    pub is_leader: bool,
+    /// Its role or status in a word, if the story has any use for it.
+    pub role: &'static str,
+    /// "epoch 2", in full detail.
+    pub epoch: Option<String>,
+    /// What is wrong with it that no link shows.
+    pub notes: Vec<String>,
+    /// The newest last.
+    pub chips: Vec<Chip>,
+    /// How many more copies it has.
+    pub more: usize,
+    /// In a crowd, how many updates it is behind the newest running server.
+    pub lag: u64,
+}
+
+impl Card {
+    /// `up`, `paused`, `crashed` or `killed`.
+    #[must_use]
+    pub fn status_word(&self) -> &'static str {
+        status_word(self.status)
+    }
+}
+
+/// What all cards of a scene are made from.
+pub(super) struct Cards<'a> {
+    session: &'a Session,
+    view: &'a View,
+    topology: Topology,
+    detail: Detail,
+    featured: Option<&'a FileDescription>,
+    /// By file, the newest version on a primary.
+    newest_versions: Vec<u64>,
+    newest_index: u64,
+}
+
+impl<'a> Cards<'a> {
+    pub(super) fn new(
+        session: &'a Session,
+        view: &'a View,
+        topology: Topology,
+        detail: Detail,
+        featured: Option<&'a FileDescription>,
+    ) -> Self {
+        let mut newest_versions = Vec::new();
+        for copy in view.servers.iter().flat_map(|server| &server.copies).filter(|copy| copy.is_primary) {
+            let file = copy.file.0 as usize;
+            newest_versions.resize(newest_versions.len().max(file + 1), 0);
+            newest_versions[file] = copy.version.0.max(newest_versions[file]);
+        }
+        let running = view.servers.iter().filter(|server| server.status == ServerStatus::Up);
+        let newest_index = running.map(|server| server.last_index).max().unwrap_or(0);
+        Self { session, view, topology, detail, featured, newest_versions, newest_index }
+    }
+
+    pub(super) fn of(&self, server: &ServerView) -> Card {
+        let (role, is_leader) = self.role(server);
+        let is_crowd = self.topology == Topology::Crowd;
+        let (mut chips, more) = match self.featured {
+            _ if is_crowd => (Vec::new(), 0),
+            Some(file) => {
+                let others = server.copies.iter().filter(|copy| copy.file != file.file).count();
+                (holders::chip(file, server, self.session.file_name(file.file)).into_iter().collect(), others)
+            }
+            None if server.status == ServerStatus::Killed => self.lost_copies(server.id),
+            None => self.copies(server),
+        };
+        if self.topology != Topology::Pair && !is_crowd {
+            chips.extend(self.instances(server.id));
+        }
+        let has_epoch = self.detail.is_full && server.status == ServerStatus::Up && !role.is_empty() && !is_crowd;
+        let epoch = self.view.policy.description().roles().filter(|_| has_epoch && self.topology != Topology::Pair);
+        Card {
+            id: server.id,
+            zone: server.zone,
+            status: server.status,
+            is_leader,
+            role,
+            epoch: epoch.map(|roles| format!("{} {}", roles.epoch, server.epoch)),
+            notes: self.notes(server, &chips),
+            chips,
+            more,
+            lag: if is_crowd && !role.is_empty() { self.newest_index.saturating_sub(server.last_index) } else { 0 },
+        }
+    }
+
+    /// A server's role in a word, and whether it leads.
+    fn role(&self, server: &ServerView) -> (&'static str, bool) {
+        let view = self.view;
+        let mut instances = view.services.iter().flat_map(|service| &service.instances);
+        let roles = view.policy.description().roles();
+        let replicates = || view.ledger.rows.is_empty() || view.ledger.rows.iter().any(|row| row.copies.len() > 1);
+        let Roles { leader, follower, .. } = roles.unwrap_or(Roles::PRIMARY);
+        match self.topology {
+            _ if server.status != ServerStatus::Up => (status_word(server.status), false),
+            Topology::Pair => match instances.find(|instance| instance.server == server.id) {
+                Some(instance) => (duty_word(instance.duty), instance.duty == Duty::Serves),
+                None => ("", false),
+            },
+            Topology::Mesh => ("", false),
+            _ if roles.is_none() => ("", false),
+            Topology::Fan | Topology::Line if !self.detail.is_full && (view.servers.len() == 1 || !replicates()) => {
+                ("", false)
+            }
+            _ => match (server.station, server.role) {
+                (Some(station), role) => (station.title, role == Role::Primary),
+                (None, Role::Primary) => (leader, true),
+                (None, Role::Joining | Role::Down) if self.detail.is_full || server.copies.is_empty() => {
+                    ("joining", false)
+                }
+                (None, _) => (follower, false),
+            },
+        }
+    }
+
+    fn notes(&self, server: &ServerView, chips: &[Chip]) -> Vec<String> {
+        let node = NodeId::Server(server.id);
+        let is_up = server.status == ServerStatus::Up;
+        let is_blocked = || {
+            let links = self.view.links.iter();
+            let mut links = links.filter(|link| link.first == node && matches!(link.second, NodeId::Coordinator(_)));
+            links.next().is_some_and(|first| first.cut && links.all(|link| link.cut))
+        };
+        // A shard has no room for its state, and a circle or a box none for its copies.
+        let shard = chips.iter().find(|chip| ["data", "parity"].contains(&chip.kind)).map(|chip| chip.state);
+        let hides_copies = matches!(self.topology, Topology::Ring | Topology::Crowd);
+        let is_corrupt = hides_copies && server.copies.iter().any(|copy| copy.health == CopyHealth::Corrupt);
+        let all = [
+            (is_corrupt || shard == Some("corrupt"), "corrupt"),
+            (shard == Some("stale"), "stale"),
+            (is_up && server.disk.full, "disk full"),
+            (is_up && server.disk.slow_factor > 1, "slow disk"),
+            (is_up && !self.detail.coordinator && is_blocked(), "heartbeats blocked"),
+            (is_up && self.detail.coordinator && server.suspected, "suspected"),
+            (is_up && server.clock_drift_ppm < 0, "slow clock"),
+            (is_up && server.clock_drift_ppm > 0, "fast clock"),
+        ];
+        let replaced = successor(server, self.view).filter(|_| self.detail.is_full && self.topology != Topology::Mesh);
+        let notes = all.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
+        replaced.map(|by| format!("replaced by {by}")).into_iter().chain(notes).collect()
+    }
+
+    /// Corrupt copies come last, where they keep their names.
+    fn copies(&self, server: &ServerView) -> (Vec<Chip>, usize) {
+        let is_corrupt = |copy: &&CopyView| copy.health == CopyHealth::Corrupt;
+        let intact = server.copies.iter().filter(|copy| !is_corrupt(copy));
+        let more = server.copies.len().saturating_sub(MOST_CHIPS);
+        let shown = intact.chain(server.copies.iter().filter(is_corrupt)).skip(more);
+        (shown.map(|copy| self.chip(copy)).collect(), more)
+    }
+
+    fn chip(&self, copy: &CopyView) -> Chip {
+        // A replica looks behind as soon as its primary has a newer version, before that is acknowledged.
+        let is_behind = self.newest_versions.get(copy.file.0 as usize).is_some_and(|newest| *newest > copy.version.0);
+        let state = match copy.health {
+            CopyHealth::Corrupt => "corrupt",
+            CopyHealth::Stale | CopyHealth::Missing => "stale",
+            CopyHealth::Fresh if is_behind => "behind",
+            CopyHealth::Fresh => "fresh",
+        };
+        let leader = self.view.policy.description().roles().map(|roles| roles.leader);
+        let (kind, remark) = match copy.health {
+            CopyHealth::Fresh if self.detail.is_full && !copy.on_disk => ("pending", Some("arriving")),
+            CopyHealth::Fresh if self.detail.is_full && copy.is_dirty => ("pending", Some("dirty")),
+            CopyHealth::Fresh if self.detail.is_full && self.topology == Topology::Mesh && copy.is_primary => {
+                ("leading", leader)
+            }
+            _ => ("", None),
+        };
+        let is_picture = state != "corrupt" && media_type(copy.content.bytes()).is_some();
+        Chip {
+            versions: vec![copy.version.0],
+            kind,
+            remark: remark.map(str::to_owned),
+            picture: is_picture.then(|| copy.content.clone()),
+            ..Chip::new(copy.file, short_name(&copy.name), state)
+        }
+    }
+
+    /// The files that existed when the server was killed, and that it should have.
+    fn lost_copies(&self, server: ServerId) -> (Vec<Chip>, usize) {
+        let events = self.session.events();
+        let is_kill =
+            |kind: &EventKind| matches!(kind, EventKind::ServerKilled { server: killed } if *killed == server);
+        let Some(kill) = events.incidents().iter().rfind(|event| is_kill(&event.kind)) else { return (Vec::new(), 0) };
+        // Files are numbered in the order of their first use.
+        let files: Vec<u32> = (0..=self.view.ledger.rows.iter().map(|row| row.file.0).max().unwrap_or(0)).collect();
+        let is_older = |file: &u32| events.before(kill.id).about(Subject::File(FileId(*file))).next().is_some();
+        let existing = files.partition_point(is_older);
+        let was_here = |row: &&LedgerRow| {
+            let is_member = row.copies.iter().any(|(id, _)| *id == server);
+            is_member && row.verdict != Verdict::Deleted && (row.file.0 as usize) < existing
+        };
+        let chip = |row: &LedgerRow| {
+            let is_left = row.copies.iter().any(|(_, health)| *health != CopyHealth::Missing);
+            Chip::new(row.file, short_name(&row.name), if is_left { "gone" } else { "lost" })
+        };
+        let rows = self.view.ledger.rows.iter().filter(was_here);
+        let more = rows.clone().count().saturating_sub(MOST_CHIPS);
+        (rows.skip(more).map(chip).collect(), more)
+    }
+
+    fn instances(&self, server: ServerId) -> impl Iterator<Item = Chip> {
+        self.view.services.iter().filter_map(move |service| {
+            let duty = service.instances.iter().find(|instance| instance.server == server)?.duty;
+            let chip =
+                Chip::new(FileId(0), short_name(&service.name), if duty == Duty::Serves { "fresh" } else { "behind" });
+            Some(Chip { kind: "instance", remark: Some(duty_word(duty).to_owned()), ..chip })
+        })
+    }
+}
+
+/// What an instance of a service does, in a word.
+#[must_use]
+pub fn duty_word(duty: Duty) -> &'static str {
+    match duty {
+        Duty::Serves => "active",
+        Duty::StandsBy => "standby",
+        Duty::Joins => "joining",
+        Duty::Down => "stopped",
+    }
+}
+
+/// The newer leader, if this server still believes that it leads.
+#[must_use]
+pub fn successor(server: &ServerView, view: &View) -> Option<ServerId> {
+    let leads = |server: &&ServerView| server.status == ServerStatus::Up && server.role == Role::Primary;
+    let server = Some(server).filter(leads)?;
+    let newer = view.servers.iter().filter(leads).filter(|other| other.epoch > server.epoch);
+    newer.max_by_key(|other| other.epoch).map(|other| other.id)
+}

@@ -1,0 +1,27 @@
+//! A chip on a server's card.
+
+use replicarium_engine::sim::{Content, FileId};
+
+/// A copy on a server, the place of one that went with the server's disk, or an instance of a service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Chip {
+    pub file: FileId,
+    pub name: String,
+    /// `fresh`, `behind` an unacknowledged version, `stale`, `corrupt`, `gone`, or `lost` if no other copy is left either.
+    pub state: &'static str,
+    /// Several if they are siblings.
+    pub versions: Vec<u64>,
+    /// A word beside the name, as "tombstone" or "standby".
+    pub remark: Option<String>,
+    /// `data` or `parity` for a shard, `instance` for a service, `pending` for a copy that a read doesn't get yet.
+    pub kind: &'static str,
+    /// The content, if it is an intact picture.
+    pub picture: Option<Content>,
+}
+
+impl Chip {
+    pub(super) fn new(file: FileId, name: String, state: &'static str) -> Self {
+        Self { file, name, state, versions: Vec::new(), remark: None, kind: "", picture: None }
+    }
+}

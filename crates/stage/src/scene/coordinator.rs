@@ -1,0 +1,51 @@
+//! The nodes of the coordinator, and what each is doing.
+
+use replicarium_engine::sim::CoordinatorId;
+use replicarium_engine::world::{CoordinatorNodeView, View};
+
+use super::detail::Detail;
+
+/// One node of the coordinator.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Coordinator {
+    pub id: CoordinatorId,
+    pub name: String,
+    /// What it is doing, in a few words.
+    pub state: String,
+    /// `down`, `alert`, or nothing.
+    pub tone: &'static str,
+}
+
+impl Coordinator {
+    /// None where nothing needs a coordinator.
+    pub(super) fn all(view: &View, detail: Detail) -> Vec<Self> {
+        let is_needed = view.policy.description().roles().is_some() || !view.services.is_empty();
+        let nodes = &view.coordinator.nodes;
+        let node = |node: &CoordinatorNodeView| {
+            let name = if nodes.len() == 1 { "Coordinator".to_owned() } else { format!("Coord. {}", node.id.0) };
+            let (tone, state) = state(*node, view, detail);
+            Self { id: node.id, name, state, tone }
+        };
+        nodes.iter().filter(|_| is_needed).map(node).collect()
+    }
+}
+
+fn state(node: CoordinatorNodeView, view: &View, detail: Detail) -> (&'static str, String) {
+    let all = &view.coordinator;
+    let (tone, state) = match all.suspects.as_slice() {
+        _ if !node.is_up => ("down", "crashed"),
+        _ if !all.nodes.iter().any(|node| node.is_up && node.leads) => ("alert", "no leader"),
+        _ if !node.leads => ("", "follower"),
+        _ if all.electing => ("alert", "failing over"),
+        _ if all.waits_for_operator => ("alert", "needs operator"),
+        [only] => return ("alert", format!("suspects {only}")),
+        [first, more @ ..] => return ("alert", format!("suspects {first} +{}", more.len())),
+        [] if all.nodes.len() > 1 => ("", "leader"),
+        [] if !detail.is_full => ("", ""),
+        [] if view.has_diverged_copies() => ("alert", "copies differ"),
+        [] if all.in_sync.len() < view.servers.len() => return ("", format!("{} in sync", all.in_sync.len())),
+        [] => ("", "all in sync"),
+    };
+    (tone, state.to_owned())
+}

@@ -1,0 +1,46 @@
+//! How much of a cluster the stage shows.
+
+use replicarium_engine::sim::NodeId;
+use replicarium_engine::world::Command;
+use replicarium_session::Session;
+
+/// The optional parts of a scene.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Detail {
+    /// The zones, as areas.
+    pub zones: bool,
+    /// The coordinator, and the heartbeats that it gets.
+    pub coordinator: bool,
+    /// Epochs, idle links and every kind of message.
+    pub is_full: bool,
+}
+
+impl Detail {
+    /// Everything, as in the lab.
+    pub const FULL: Self = Self { zones: true, coordinator: true, is_full: true };
+
+    /// Only what the run's story is about: the parts that a fault strikes, or that the scenario's text names.
+    #[must_use]
+    pub fn for_story(session: &Session) -> Self {
+        let scenario = session.scenario();
+        let mut commands = scenario.plan.iter().chain(session.commands()).map(|timed| &timed.command);
+        let is_named = |word: &str| scenario.story.contains(word) || scenario.teaches.contains(word);
+        Self {
+            zones: commands.clone().any(|command| matches!(command, Command::ZoneOutage { .. })),
+            coordinator: is_named("coordinator") || is_named("heartbeat") || commands.any(strikes_coordinator),
+            is_full: false,
+        }
+    }
+}
+
+fn strikes_coordinator(command: &Command) -> bool {
+    let is_coordinator = |node: &NodeId| matches!(node, NodeId::Coordinator(_));
+    match command {
+        Command::CrashCoordinator { .. } => true,
+        Command::CutLink { first: from, second: to } | Command::CutOneWay { from, to } => {
+            is_coordinator(from) || is_coordinator(to)
+        }
+        Command::Partition { side, .. } => side.iter().any(is_coordinator),
+        _ => false,
+    }
+}

@@ -1,0 +1,70 @@
+//! The one file that the stage follows where operations wait for quorums, and whom its last write and read reached.
+
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::sim::{FileId, ServerId, Span};
+use replicarium_engine::world::{FileDescription, ServerStatus, View};
+use replicarium_session::Session;
+
+/// So many operations in a second are a workload.
+const BUSY_OPERATIONS: usize = 10;
+
+/// The file with quorums that was used last.
+#[must_use]
+pub fn featured(session: &Session, view: &View) -> Option<FileDescription> {
+    session.description().quorums()?;
+    let used = view.operations.iter().rev().map(|operation| operation.file);
+    let used = used.chain(view.ledger.rows.iter().map(|row| row.file));
+    used.filter_map(|file| session.describe(file)).find(|file| file.protocol.quorums().is_some())
+}
+
+/// The featured file; but the one `before` while operations follow each other too quickly to be told apart.
+pub(super) fn followed(session: &Session, view: &View, before: Option<FileId>) -> Option<FileDescription> {
+    session.description().quorums()?;
+    let recent = view.operations.iter().filter(|one| view.now.since(one.started) < Span::from_millis(1_000));
+    let kept = before.filter(|_| recent.count() >= BUSY_OPERATIONS).and_then(|file| session.describe(file));
+    kept.or_else(|| featured(session, view))
+}
+
+/// The servers of the last write, and of the last read if that came after it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Sets {
+    pub written: Vec<ServerId>,
+    pub read: Vec<ServerId>,
+}
+
+impl Sets {
+    /// The sets of a file.
+    #[must_use]
+    pub fn of(file: &FileDescription) -> Self {
+        let write = file.last_write.as_ref();
+        let read = file.last_read.as_ref().filter(|read| write.is_none_or(|write| write.at <= read.at));
+        let [written, read] = [write, read].map(|set| sorted(set.map_or(&[], |set| &set.servers)));
+        Self { written, read }
+    }
+
+    /// The servers that are in both.
+    #[must_use]
+    pub fn overlap(&self) -> Vec<ServerId> {
+        self.written.iter().copied().filter(|server| self.read.contains(server)).collect()
+    }
+}
+
+/// The servers in the order of their numbers.
+#[must_use]
+pub fn sorted(servers: &[ServerId]) -> Vec<ServerId> {
+    let mut servers = servers.to_vec();
+    servers.sort_unstable();
+    servers
+}
+
+/// How many different up-to-date shards of a file are on running servers.
+#[must_use]
+pub fn shards_online(file: &FileDescription, view: &View) -> usize {
+    let is_up = |id: ServerId| view.servers.iter().any(|server| server.id == id && server.status == ServerStatus::Up);
+    let usable = file.holders.iter().filter(|holder| holder.health == CopyHealth::Fresh && is_up(holder.server));
+    let mut shards: Vec<u8> = usable.filter_map(|holder| holder.shard).collect();
+    shards.sort_unstable();
+    shards.dedup();
+    shards.len()
+}

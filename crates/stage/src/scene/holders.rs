@@ -1,0 +1,35 @@
+//! The chips of the servers that hold the featured file.
+
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::world::{FileDescription, HolderView, ServerStatus, ServerView};
+
+use super::chip::Chip;
+use crate::shard::shard_name;
+use crate::words::{list, short_name};
+
+/// What a server has of the file, or had until it was killed.
+pub(super) fn chip(file: &FileDescription, server: &ServerView, file_name: &str) -> Option<Chip> {
+    let holder = file.holders.iter().find(|holder| holder.server == server.id)?;
+    let state = match holder.health {
+        _ if server.status == ServerStatus::Killed => "gone",
+        _ if holder.copies.is_empty() => return None,
+        CopyHealth::Corrupt => "corrupt",
+        CopyHealth::Stale | CopyHealth::Missing => "stale",
+        CopyHealth::Fresh => "fresh",
+    };
+    let chip = Chip::new(file.file, short_name(file_name), state);
+    if let Some((data, shard)) = file.protocol.shards_needed().zip(holder.shard) {
+        let kind = if usize::from(shard) < data { "data" } else { "parity" };
+        return Some(Chip { name: shard_name(shard, data), kind, ..chip });
+    }
+    Some(Chip { versions: holder.copies.iter().map(|copy| copy.version.0).collect(), remark: remark(holder), ..chip })
+}
+
+fn remark(holder: &HolderView) -> Option<String> {
+    match holder.copies.as_slice() {
+        [] => None,
+        _ if !holder.hints.is_empty() => Some(format!("for {}", list(&holder.hints, 2, "servers"))),
+        [only] => only.content.is_none().then(|| "tombstone".to_owned()),
+        _ => Some("siblings".to_owned()),
+    }
+}

@@ -1,0 +1,181 @@
+//! The links that are drawn, and their states.
+
+use replicarium_engine::sim::{ClientId, GroupId, LinkQuality, NodeId, ServerId};
+use replicarium_engine::world::{
+    Duty, EventKind, FileDescription, LinkView, MAIN_GROUP, MessageKind, Role, ServerStatus, View,
+};
+use replicarium_session::Session;
+
+use super::rebuilt::{Reading, Rebuilt};
+use super::topology::{Topology, is_service};
+use super::{Scene, carries_data};
+
+/// With more links than this, those that carry nothing would hide the others.
+const MOST_SPARE_LINKS: usize = 12;
+/// A client's last request is looked for among so many events.
+const MOST_EVENTS: usize = 1_000;
+
+/// A line between two nodes; `from` is the smaller.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Link {
+    pub from: NodeId,
+    pub to: NodeId,
+    /// `live`, `idle`, `bad`, `cut`, or `spare` if it carries no data.
+    pub state: &'static str,
+    /// The sender whose messages are lost, if it is cut in one direction only.
+    pub cut_from: Option<NodeId>,
+}
+
+/// The running servers that consider themselves the primary of a group.
+#[must_use]
+pub fn primaries(group: GroupId, view: &View) -> Vec<ServerId> {
+    let running = view.servers.iter().filter(|server| server.status == ServerStatus::Up);
+    let leading =
+        running.filter(|server| server.groups.iter().any(|one| one.group == group && one.role == Role::Primary));
+    leading.map(|server| server.id).collect()
+}
+
+pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&FileDescription>) -> Vec<Link> {
+    let mut links = Links { view, all: Vec::new() };
+    if scene.topology == Topology::Crowd {
+        return links.all;
+    }
+    links.add_topology(scene);
+    if scene.topology == Topology::Column {
+        links.add_requests(scene, session, file);
+    }
+    for message in view.messages.iter().filter(|message| carries_data(message) && scene.draws(message)) {
+        links.add(message.from, message.to, "live");
+    }
+    if let Some((rebuilt, file)) = scene.rebuilt.as_ref().zip(file) {
+        links.add_shards(rebuilt, file);
+    }
+    for link in view.links.iter().chain(&view.client_cuts) {
+        let of_coordinator = [link.first, link.second].iter().any(|end| matches!(end, NodeId::Coordinator(_)));
+        let is_drawn = if of_coordinator { !scene.coordinators.is_empty() } else { scene.detail.is_full };
+        let is_faulty = link.cut || link.quality != LinkQuality::default();
+        if is_drawn && (is_faulty || view.links.len() <= MOST_SPARE_LINKS) {
+            links.add(link.first, link.second, "spare");
+        }
+    }
+    links.all
+}
+
+struct Links<'a> {
+    view: &'a View,
+    all: Vec<Link>,
+}
+
+impl Links<'_> {
+    fn find(&self, from: NodeId, to: NodeId) -> Option<&LinkView> {
+        self.view.links.iter().chain(&self.view.client_cuts).find(|link| (link.first, link.second) == (from, to))
+    }
+
+    /// Adds a link unless it is there. It has the `healthy` state if nothing is wrong with it or its ends.
+    fn add(&mut self, one: NodeId, other: NodeId, healthy: &'static str) {
+        let (from, to, view) = (one.min(other), one.max(other), self.view);
+        if from == to || self.all.iter().any(|link| (link.from, link.to) == (from, to)) {
+            return;
+        }
+        let is_end = |id: ServerId| [from, to].contains(&id.into());
+        let mut instances = view.services.iter().flat_map(|service| &service.instances);
+        let is_idle = view.servers.iter().any(|server| is_end(server.id) && server.status != ServerStatus::Up)
+            || (is_service(view) && instances.any(|one| is_end(one.server) && one.duty != Duty::Serves));
+        let link = self.find(from, to);
+        let state = match link {
+            Some(link) if link.cut => "cut",
+            _ if is_idle && healthy == "live" => "idle",
+            Some(link) if link.quality != LinkQuality::default() => "bad",
+            _ => healthy,
+        };
+        let cut_from = link.and_then(|link| link.cut_from);
+        self.all.push(Link { from, to, state, cut_from });
+    }
+
+    fn add_all(&mut self, ones: &[NodeId], others: &[NodeId]) {
+        for one in ones {
+            others.iter().for_each(|other| self.add(*one, *other, "live"));
+        }
+    }
+
+    fn add_topology(&mut self, scene: &Scene) {
+        let view = self.view;
+        let servers: Vec<NodeId> = view.servers.iter().map(|server| server.id.into()).collect();
+        let clients: Vec<NodeId> = scene.clients.iter().map(|client| NodeId::Client(client.id)).collect();
+        let mut leaders: Vec<NodeId> = primaries(MAIN_GROUP, view).into_iter().map(NodeId::Server).collect();
+        match scene.topology {
+            Topology::Fan => {
+                leaders.extend(scene.hub.filter(|_| leaders.is_empty()).map(NodeId::Server));
+                self.add_all(&clients, &leaders);
+                if view.ledger.rows.is_empty() || view.ledger.rows.iter().any(|row| row.copies.len() > 1) {
+                    self.add_all(&leaders, &servers);
+                }
+            }
+            Topology::Line => {
+                for (server, station) in view.servers.iter().filter_map(|server| Some((server, server.station?))) {
+                    self.add_all(&[server.id.into()], station.next.map(NodeId::Server).as_slice());
+                    if server.role == Role::Primary || station.next.is_none() {
+                        self.add_all(&clients, &[server.id.into()]);
+                    }
+                }
+            }
+            Topology::Pair => self.add_all(&clients, &servers),
+            Topology::Ring => {
+                self.add_all(&servers, &servers);
+                self.add_all(&clients, &leaders);
+            }
+            // The links between neighbours show any partition.
+            Topology::Column | Topology::Row => {
+                for two in servers.windows(2) {
+                    if scene.topology == Topology::Column || self.find(two[0], two[1]).is_some_and(|link| link.cut) {
+                        self.add(two[0], two[1], "live");
+                    }
+                }
+            }
+            Topology::Mesh | Topology::Crowd => {}
+        }
+    }
+
+    /// Links each client to the server that it asked last, and the most recent of those to the file's members.
+    fn add_requests(&mut self, scene: &Scene, session: &Session, file: Option<&FileDescription>) {
+        let (view, mut newest) = (self.view, None);
+        for client in scene.clients.iter().map(|client| client.id) {
+            let contact = last_contact(client, session, view);
+            newest = newest.max(contact);
+            if let Some(server) = contact.map(|(_, server)| server).or(view.servers.first().map(|server| server.id)) {
+                self.add(NodeId::Client(client), server.into(), "live");
+            }
+        }
+        if let Some((file, (_, coordinator))) = file.zip(newest) {
+            for holder in file.holders.iter().filter(|holder| holder.is_member) {
+                self.add(coordinator.into(), holder.server.into(), "live");
+            }
+        }
+    }
+
+    /// Adds a line from each shard to the file; it is solid if the shard was decoded.
+    fn add_shards(&mut self, rebuilt: &Rebuilt, file: &FileDescription) {
+        let Some(client) = self.view.clients.first().filter(|_| rebuilt.reading != Reading::BeingWritten) else {
+            return;
+        };
+        for holder in &file.holders {
+            let state = if rebuilt.sources().contains(&holder.server) { "live" } else { "idle" };
+            self.add(holder.server.into(), NodeId::Client(client.id), state);
+        }
+    }
+}
+
+/// The place of a client's last operation among those of the view, and the server that it asked last.
+fn last_contact(client: ClientId, session: &Session, view: &View) -> Option<(usize, ServerId)> {
+    let (place, operation) = view.operations.iter().enumerate().rfind(|(_, one)| one.client == client)?;
+    let events = session.events().within(operation.started, operation.ended.unwrap_or(view.now));
+    events.iter().rev().take(MOST_EVENTS).find_map(|event| match event.kind {
+        EventKind::MessageSent { from, to: NodeId::Server(server), cargo, .. }
+            if from == NodeId::Client(client) && cargo.kind == MessageKind::Request =>
+        {
+            Some((place, server))
+        }
+        _ => None,
+    })
+}

@@ -1,0 +1,175 @@
+//! What the stage shows of one moment of a run, in the words of its protocol.
+
+mod card;
+mod chip;
+mod coordinator;
+mod detail;
+pub mod featured;
+mod holders;
+mod links;
+pub mod rebuilt;
+#[cfg(test)]
+mod tests;
+mod topology;
+mod zones;
+
+use replicarium_engine::replication::{Description, ElectionTimer};
+use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId};
+use replicarium_engine::world::{MessageKind, MessageView, Role, ServerStatus, ServerView, View};
+use replicarium_session::Session;
+
+use self::card::Cards;
+pub use self::card::{Card, duty_word, successor};
+pub use self::chip::Chip;
+pub use self::coordinator::Coordinator;
+pub use self::detail::Detail;
+use self::featured::{Sets, followed};
+pub use self::links::{Link, primaries};
+use self::rebuilt::Rebuilt;
+pub use self::topology::{Topology, is_service};
+pub use self::zones::Zone;
+use crate::logs::Logs;
+use crate::words::{client_name, list};
+
+/// The last box of so many stands for all further clients too.
+const MOST_CLIENTS: usize = 3;
+
+/// A client's box.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Client {
+    pub id: ClientId,
+    pub name: String,
+    /// Whether it reaches no server.
+    pub is_cut_off: bool,
+}
+
+/// Everything on the stage except the messages.
+#[derive(Clone, Debug, PartialEq)]
+#[allow(missing_docs, reason = "the types are documented")]
+pub struct Scene {
+    pub protocol: Description,
+    pub topology: Topology,
+    pub detail: Detail,
+    /// The newest primary.
+    pub hub: Option<ServerId>,
+    pub cards: Vec<Card>,
+    pub clients: Vec<Client>,
+    /// Empty unless the detail includes them.
+    pub coordinators: Vec<Coordinator>,
+    /// Empty unless the detail includes them.
+    pub zones: Vec<Zone>,
+    pub links: Vec<Link>,
+    /// Which server waits for what.
+    pub waiting: Option<(ServerId, String)>,
+    /// The terms and logs, where the servers elect their leader.
+    pub logs: Option<Logs>,
+    /// The brackets of a column.
+    pub sets: Option<Sets>,
+    /// The file below a row.
+    pub rebuilt: Option<Rebuilt>,
+    /// The election timers that are running.
+    pub timers: Vec<(ServerId, ElectionTimer)>,
+    /// The file whose holders are shown, where operations wait for quorums.
+    featured: Option<FileId>,
+}
+
+impl Scene {
+    /// The scene of a session's present view. What the view leaves open stays as in the scene `before`, such as the
+    /// arrangement while every server is down.
+    #[must_use]
+    pub fn of(session: &Session, view: &View, detail: Detail, before: Option<&Self>) -> Self {
+        let topology = Topology::of(view, before.map(|before| before.topology));
+        let is_crowd = topology == Topology::Crowd;
+        let file = followed(session, view, before.and_then(|before| before.featured)).filter(|_| !is_crowd);
+        let rebuilt = before.and_then(|before| before.rebuilt.clone());
+        let rebuilt = file.as_ref().and_then(|file| Rebuilt::of(session, view, file, rebuilt));
+        let leading = view.servers.iter().filter(|server| server.role == Role::Primary);
+        let hub = leading.max_by_key(|server| server.epoch).map(|server| server.id);
+        let hub = hub.or(view.coordinator.primary).or(before.and_then(|before| before.hub));
+        let group = session.consensus_view();
+        let timers = group.iter().flat_map(|group| &group.servers);
+        let coordinators = if detail.coordinator { Coordinator::all(view, detail) } else { Vec::new() };
+        let cards = Cards::new(session, view, topology, detail, file.as_ref());
+        let mut scene = Self {
+            protocol: session.description(),
+            topology,
+            detail,
+            hub,
+            cards: view.servers.iter().map(|server| cards.of(server)).collect(),
+            clients: clients(view, topology, detail),
+            coordinators,
+            zones: if detail.zones || is_crowd { Zone::all(view, is_crowd) } else { Vec::new() },
+            links: Vec::new(),
+            waiting: view.servers.iter().find_map(waiting).filter(|_| group.is_none() && !is_crowd),
+            logs: group.as_ref().map(Logs::of),
+            sets: file.as_ref().filter(|_| topology == Topology::Column).map(Sets::of),
+            rebuilt,
+            timers: timers.filter(|_| !is_crowd).filter_map(|server| Some((server.id, server.timer?))).collect(),
+            featured: file.as_ref().map(|file| file.file),
+        };
+        scene.links = links::all(&scene, session, view, file.as_ref());
+        scene
+    }
+
+    /// Whether the stage draws a message. Heartbeats are drawn in a ring, where they reset the election timers, and
+    /// with the coordinator.
+    #[must_use]
+    pub fn draws(&self, message: &MessageView) -> bool {
+        let is_shown = if [message.from, message.to].iter().any(|end| matches!(end, NodeId::Coordinator(_))) {
+            !self.coordinators.is_empty() && (self.detail.is_full || message.kind == MessageKind::Heartbeat)
+        } else {
+            self.detail.is_full || self.topology == Topology::Ring || carries_data(message)
+        };
+        is_shown && message.from != message.to && self.topology != Topology::Crowd
+    }
+
+    /// Leaves out which server leads.
+    pub fn hide_roles(&mut self) {
+        for card in self.cards.iter_mut().filter(|card| card.status == ServerStatus::Up) {
+            (card.role, card.is_leader) = ("", false);
+        }
+    }
+}
+
+fn carries_data(message: &MessageView) -> bool {
+    match message.kind {
+        MessageKind::Request | MessageKind::Answer | MessageKind::Update | MessageKind::FullCopy => true,
+        MessageKind::Ack | MessageKind::Control => message.file.is_some(),
+        _ => false,
+    }
+}
+
+fn clients(view: &View, topology: Topology, detail: Detail) -> Vec<Client> {
+    let most = if topology == Topology::Ring { MOST_CLIENTS - 1 } else { MOST_CLIENTS };
+    let client = |(index, id): (usize, ClientId)| {
+        let others = if index + 1 == most { view.clients.len() - most } else { 0 };
+        let name = match (detail.is_full, others) {
+            (true, 0) => id.to_string(),
+            (true, _) => format!("{id} +{others}"),
+            (false, 0) => client_name(id, view),
+            (false, _) => "Others".to_owned(),
+        };
+        let cuts = view.client_cuts.iter().map(|link| [link.first, link.second]);
+        let cuts = cuts.filter(|ends| {
+            ends.contains(&NodeId::Client(id)) && ends.iter().any(|end| matches!(end, NodeId::Server(_)))
+        });
+        Client { id, name, is_cut_off: cuts.count() == view.servers.len().max(1) }
+    };
+    view.clients.iter().map(|client| client.id).take(most).enumerate().map(client).collect()
+}
+
+fn waiting(server: &ServerView) -> Option<(ServerId, String)> {
+    let waiting = server.waiting.as_ref().filter(|_| server.status == ServerStatus::Up && server.station.is_none())?;
+    let needed = waiting.acks_needed.checked_sub(waiting.acks).filter(|needed| *needed > 0)?;
+    let more = if needed == 1 { "one more ack".to_owned() } else { format!("{needed} more acks") };
+    let acks = match waiting.missing.as_slice() {
+        [] => format!("{more}, but none can come"),
+        few if few.len() < needed => format!("{more}, but only {} can come", few.len()),
+        [only] => format!("{only}'s ack"),
+        all if all.len() == needed => format!("acks from {}", list(all, 2, "replicas")),
+        _ => more,
+    };
+    let what = if waiting.queued > 0 { "The next update" } else { "The write" };
+    Some((server.id, format!("{what} waits for {acks}.")))
+}

@@ -1,0 +1,125 @@
+//! An erasure-coded file as a client would get it now. The read runs in a copy of the world, so it changes nothing.
+
+use replicarium_engine::check::{CopyHealth, Verdict};
+use replicarium_engine::client::Outcome;
+use replicarium_engine::replication::Version;
+use replicarium_engine::sim::{Content, ServerId, Span};
+use replicarium_engine::world::{
+    Command, EventKind, FileDescription, FileRequest, OperationKind, ReadFrom, ServerStatus, View,
+};
+use replicarium_session::Session;
+
+/// A read that takes longer than this counts as failed.
+const READ_LIMIT: Span = Span::from_millis(3_000);
+
+/// What a read of the file returns.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub enum Reading {
+    BeingWritten,
+    Decoded {
+        content: Content,
+        servers: Vec<ServerId>,
+        is_corrupt: bool,
+    },
+    Unavailable,
+    Lost,
+    /// It was deleted, or its write failed.
+    Absent,
+}
+
+/// What the result of the read depends on. Decoding is too slow to repeat for each frame.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Basis {
+    verdict: Option<(Verdict, Option<Version>)>,
+    holders: Vec<(ServerId, CopyHealth)>,
+    running: Vec<ServerId>,
+    cuts: Vec<bool>,
+    is_changing: bool,
+}
+
+/// The file below a row of shards.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Rebuilt {
+    pub name: String,
+    pub reading: Reading,
+    /// Its numbers of data and parity shards.
+    pub code: (usize, usize),
+    basis: Basis,
+}
+
+impl Rebuilt {
+    /// None unless the file is erasure-coded.
+    pub(super) fn of(session: &Session, view: &View, file: &FileDescription, before: Option<Self>) -> Option<Self> {
+        let (data, all) = file.protocol.shards_needed().zip(file.protocol.servers())?;
+        let name = session.file_name(file.file);
+        let row = view.ledger.rows.iter().find(|row| row.file == file.file);
+        let mut open = view.operations.iter().filter(|one| one.file == file.file && one.ended.is_none());
+        let basis = Basis {
+            verdict: row.map(|row| (row.verdict, row.acknowledged)),
+            holders: file.holders.iter().map(|holder| (holder.server, holder.health)).collect(),
+            running: view.servers.iter().filter(|one| one.status == ServerStatus::Up).map(|one| one.id).collect(),
+            cuts: view.links.iter().chain(&view.client_cuts).map(|link| link.cut).collect(),
+            is_changing: open.any(|operation| operation.kind != OperationKind::Read),
+        };
+        if let Some(before) = before.filter(|before| before.name == name && before.basis == basis) {
+            return Some(before);
+        }
+        let reading = if basis.is_changing {
+            Reading::BeingWritten
+        } else {
+            let decoded = basis.running.iter().find_map(|server| read(session, view, name, *server));
+            decoded.unwrap_or(match row.map(|row| row.verdict) {
+                Some(Verdict::LostAcknowledged) => Reading::Lost,
+                Some(Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable) => Reading::Unavailable,
+                _ => Reading::Absent,
+            })
+        };
+        Some(Self { name: name.to_owned(), reading, code: (data, all.saturating_sub(data)), basis })
+    }
+
+    /// The servers whose shards were decoded.
+    #[must_use]
+    pub fn sources(&self) -> &[ServerId] {
+        if let Reading::Decoded { servers, .. } = &self.reading { servers } else { &[] }
+    }
+
+    /// What the code stores, beside the full copies that survive as many failures.
+    #[must_use]
+    pub fn cost(&self) -> String {
+        let (data, parity) = self.code;
+        let hundredths = ((data + parity) * 100 + data / 2) / data.max(1);
+        let factor = format!("{}.{:02}", hundredths / 100, hundredths % 100);
+        let copies = match parity + 1 {
+            1 => "One copy".to_owned(),
+            2 => "Two copies".to_owned(),
+            3 => "Three copies".to_owned(),
+            4 => "Four copies".to_owned(),
+            more => format!("{more} copies"),
+        };
+        format!("Stored: {}×. {copies}: {}×.", factor.trim_end_matches('0').trim_end_matches('.'), parity + 1)
+    }
+}
+
+fn read(session: &Session, view: &View, name: &str, via: ServerId) -> Option<Reading> {
+    let mut world = session.copy_of_world();
+    world.silence_clients();
+    world.drop_events();
+    let request = FileRequest::Read { file: name.to_owned(), from: ReadFrom::Primary };
+    let read = world.apply(Command::ByClient { client: view.clients.first()?.id, via: Some(via), request }).ok()??;
+    let limit = world.now() + READ_LIMIT;
+    while world.outcome_of(read).is_none() && world.next_at().is_some_and(|at| at <= limit) {
+        world.step();
+    }
+    let Outcome::Found(Some(copy)) = world.outcome_of(read)? else { return None };
+    let (mut sources, mut is_corrupt) = (Vec::new(), false);
+    for event in world.fresh_events() {
+        match &event.kind {
+            EventKind::QuorumReached { operation, servers, .. } if *operation == read => sources.clone_from(servers),
+            EventKind::OperationFound { operation, corrupt, .. } if *operation == read => is_corrupt = *corrupt,
+            _ => {}
+        }
+    }
+    Some(Reading::Decoded { content: copy.content.clone()?, servers: sources, is_corrupt })
+}

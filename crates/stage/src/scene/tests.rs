@@ -1,0 +1,117 @@
+use replicarium_engine::sim::{Span, ZoneId};
+use replicarium_engine::world::{Command, Placement};
+use replicarium_scenario::Scenario;
+
+use super::*;
+
+fn at(slug: &str, milliseconds: u64) -> Session {
+    let scenario = Scenario::by_slug(slug).expect("a built-in scenario");
+    let mut session = Session::new(scenario, scenario.seed);
+    session.advance(session.start() + Span::from_millis(milliseconds));
+    session
+}
+
+fn full(session: &Session) -> Scene {
+    Scene::of(session, &session.view(), Detail::FULL, None)
+}
+
+fn roles(scene: &Scene) -> String {
+    scene.cards.iter().map(|card| card.role).collect::<Vec<_>>().join(" ")
+}
+
+fn live_links(scene: &Scene) -> String {
+    let between_servers = |link: &&Link| matches!((link.from, link.to), (NodeId::Server(_), NodeId::Server(_)));
+    let live = scene.links.iter().filter(between_servers).filter(|link| link.state == "live");
+    live.map(|link| format!("{}{}", link.from, link.to)).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn raft_has_a_ring_with_terms_timers_and_logs() {
+    let scene = full(&at("raft-election", 0));
+    assert_eq!(
+        (scene.topology, roles(&scene).as_str()),
+        (Topology::Ring, "leader follower follower follower follower")
+    );
+    assert_eq!(scene.cards[0].epoch.as_deref(), Some("term 1"));
+    assert_eq!((scene.timers.len(), scene.logs.map(|logs| logs.rows.len())), (4, Some(5)));
+    assert!(scene.coordinators.is_empty());
+}
+
+#[test]
+fn quorums_and_shards_have_no_roles_epochs_or_coordinator() {
+    let (quorums, shards) = (full(&at("quorum-overlap", 5_000)), full(&at("erasure-any-two", 0)));
+    for scene in [&quorums, &shards] {
+        assert!(scene.cards.iter().all(|card| card.role.is_empty() && card.epoch.is_none()));
+        assert!(scene.coordinators.is_empty());
+    }
+    assert!(!quorums.sets.expect("brackets").overlap().is_empty());
+    let names: Vec<&str> = shards.cards.iter().map(|card| card.chips[0].name.as_str()).collect();
+    assert_eq!(names, ["data 1", "data 2", "data 3", "data 4", "parity 1", "parity 2"]);
+    assert_eq!(shards.rebuilt.expect("the file").sources().len(), 4);
+}
+
+#[test]
+fn a_chain_is_linked_from_each_server_to_the_next() {
+    let scene = full(&at("chain-tail", 0));
+    assert_eq!([roles(&scene), live_links(&scene)], ["head middle middle tail", "S1S2 S2S3 S3S4"]);
+    let scene = full(&at("chain-tail", 2_000));
+    assert_eq!([roles(&scene), live_links(&scene)], ["head middle tail killed", "S1S2 S2S3"]);
+}
+
+#[test]
+fn a_replaced_primary_names_its_successor() {
+    assert_eq!(full(&at("split-brain", 900)).cards[0].notes[0], "replaced by S2");
+}
+
+#[test]
+fn a_killed_server_shows_only_the_files_that_it_could_have_had() {
+    let mut session = at("three-copies", 0);
+    let before = full(&session).cards[0].chips.len();
+    session.apply(Command::Kill { server: ServerId(1) }).expect("S1 runs");
+    session.advance(session.now() + Span::from_millis(1_000));
+    let write =
+        Command::Write { file: "later.txt".to_owned(), content: vec![1].into(), placement: Placement::EveryServer };
+    session.apply(write).expect("a write");
+    session.advance(session.now() + Span::from_millis(1_000));
+    let scene = full(&session);
+    assert!(scene.cards[1].chips.iter().any(|chip| chip.name == "later.txt"));
+    let states: Vec<&str> = scene.cards[0].chips.iter().map(|chip| chip.state).collect();
+    assert!(states.len() == before && states.iter().all(|state| ["gone", "lost"].contains(state)), "{states:?}");
+}
+
+#[test]
+fn a_story_shows_zones_and_the_coordinator_only_if_it_is_about_them() {
+    let parts = |slug: &str| {
+        let session = at(slug, 0);
+        let scene = Scene::of(&session, &session.view(), Detail::for_story(&session), None);
+        (scene.zones.len(), scene.coordinators.len())
+    };
+    assert_eq!(parts("first-look"), (0, 0));
+    assert_eq!(parts("zone-outage-repair"), (3, 0));
+    assert_eq!(parts("three-coordinators"), (0, 3));
+}
+
+#[test]
+fn heartbeats_are_drawn_only_with_the_coordinator() {
+    let mut session = at("lone-coordinator", 0);
+    let heartbeat = loop {
+        assert!(session.step());
+        if let Some(found) = session.messages().into_iter().find(|message| message.kind == MessageKind::Heartbeat) {
+            break found;
+        }
+    };
+    let draws = |detail| Scene::of(&session, &session.view(), detail, None).draws(&heartbeat);
+    assert!(draws(Detail::for_story(&session)) && !draws(Detail::default()));
+}
+
+#[test]
+fn a_crowd_counts_the_servers_of_each_zone() {
+    let text = "version = 2\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\n\
+                [cluster]\nservers = 50\nzones = [\"A\", \"B\", \"C\"]\n";
+    let scenario = Scenario::parse("crowd.toml", text).expect("it is valid");
+    let mut session = Session::new(&scenario.into(), 1);
+    session.apply(Command::Crash { server: ServerId(4) }).expect("S4 runs");
+    let scene = full(&session);
+    assert_eq!((scene.topology, scene.links.len()), (Topology::Crowd, 0));
+    assert_eq!((scene.zones[0].id, scene.zones[0].servers.as_str()), (ZoneId(0), "16 up, 1 crashed"));
+}

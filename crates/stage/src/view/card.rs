@@ -1,0 +1,236 @@
+//! A server with its copies and its button.
+
+use gloo::file::{Blob, ObjectUrl};
+use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::world::ServerStatus;
+use yew::prelude::*;
+
+use super::controls::ServerButton;
+use super::placed::data_box;
+use crate::hue::hue_index;
+use crate::layout::{Node, Style};
+use crate::media::media_type;
+use crate::scene::{Card, Chip};
+
+/// The width of a copy without its name, with the gap after it.
+const MINI_WIDTH: f64 = 30.0;
+/// The bar of a box stands for so many of the newest updates.
+const BAR_UPDATES: u64 = 64;
+
+/// What a server of a ring shows instead of its copies.
+#[derive(Clone, PartialEq)]
+pub(super) struct Member {
+    /// Its role or its vote.
+    pub(super) state: String,
+    /// The votes that it has and needs, while it asks for them.
+    pub(super) votes: Option<(usize, usize)>,
+    pub(super) time_out: Option<Callback<ServerId>>,
+}
+
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub(super) card: Card,
+    pub(super) node: Node,
+    pub(super) member: Option<Member>,
+    pub(super) button: ServerButton,
+    pub(super) is_next: bool,
+    /// Whether its menu is open, if it has one.
+    pub(super) menu: Option<bool>,
+}
+
+#[function_component]
+pub(super) fn ServerCard(props: &Props) -> Html {
+    let Props { card, node, member, is_next, menu, .. } = props;
+    let id = card.id;
+    let (size, narrowest) = match node.style {
+        Style::Roomy(_) => ("roomy", 215.0),
+        Style::Tight(_) => ("tight", 150.0),
+        Style::Line => ("line", 215.0),
+        Style::Flat => ("flat", 215.0),
+        Style::Upright { is_roomy } => (if is_roomy { "upright large" } else { "upright" }, 76.0),
+        Style::Box => ("box", 70.0),
+        Style::Cell => ("cell", 0.0),
+    };
+    let is_narrow = node.rect.width < if member.is_some() { 48.0 } else { narrowest };
+    let class = classes!(
+        "server",
+        size,
+        member.as_ref().map(|_| "round"),
+        is_narrow.then_some("narrow"),
+        (node.style == Style::Box && node.rect.height < 40.0).then_some("low"),
+        (card.status != ServerStatus::Up).then_some("down"),
+        card.is_leader.then_some("leader"),
+        (card.lag > 0 || !card.notes.is_empty()).then_some("lagging"),
+        is_next.then_some("next"),
+    );
+    let notes = card.notes.join(", ");
+    let content = match member {
+        Some(member) => circle(props, member),
+        None if node.style == Style::Cell => Html::default(),
+        None if node.style == Style::Box => summary(card),
+        None => copies(props, is_narrow),
+    };
+    let (slug, is_cell) = (format!("server-{id}"), node.style == Style::Cell);
+    let title = is_cell.then(|| format!("{id}, {}", state(card)));
+    html! {
+        <div {class} role={if menu.is_some() { "button" } else { "group" }} {title}
+            aria-label={menu.is_none().then(|| format!("Server {id}"))}
+            aria-description={menu.map(|_| format!("{}. Opens a menu.", card.zone))}
+            aria-haspopup={menu.map(|_| "dialog")} aria-expanded={menu.map(|is_open| is_open.to_string())}
+            tabindex={menu.map(|_| if is_cell { "-1" } else { "0" })} data-target={menu.map(|_| slug.clone())}
+            data-testid={slug} data-server={id.0.to_string()} data-status={card.status_word()} data-role={card.role}
+            data-box={data_box(node.rect)}>
+            { content }
+            if !notes.is_empty() && !matches!(node.style, Style::Box | Style::Cell) {
+                <span class="note" title={notes.clone()}>{ notes }</span>
+            }
+        </div>
+    }
+}
+
+fn button(Props { card: Card { id, .. }, button, .. }: &Props) -> Option<Html> {
+    let (label, onclick) = button.as_ref()?;
+    Some(html! {
+        <button type="button" class="server-button" aria-label={format!("{label} {id}")} data-testid={format!("button-{id}")} {onclick}>
+            { *label }
+        </button>
+    })
+}
+
+fn circle(props: &Props, Member { state, votes, time_out }: &Member) -> Html {
+    let id = props.card.id;
+    html! {
+        <>
+            <svg class="timer" viewBox="0 0 100 100" aria-hidden="true">
+                <circle cx="50" cy="50" r="47" pathLength="1" transform="rotate(-90 50 50)" />
+            </svg>
+            <b>{ id.to_string() }</b>
+            <span class={classes!("role", votes.map(|_| "asking"))}>{ state.clone() }</span>
+            if let Some((votes, needed)) = votes { <span class="role">{ format!("{votes} of {needed}") }</span> }
+            if let Some(time_out) = time_out {
+                <button type="button" class="timeout" title={format!("Force a timeout on {id}")} aria-label={format!("Force a timeout on {id}")}
+                    data-testid={format!("timeout-{id}")} onclick={time_out.reform(move |_| id)} />
+            }
+            { button(props) }
+        </>
+    }
+}
+
+/// The most important thing about a server in a crowd.
+fn state(card: &Card) -> String {
+    match card.notes.first() {
+        _ if card.status != ServerStatus::Up || card.is_leader => card.role.to_owned(),
+        Some(note) => note.clone(),
+        None if card.lag > 0 => format!("−{}", card.lag),
+        None if card.role.is_empty() => card.status_word().to_owned(),
+        None if card.role == "joining" => card.role.to_owned(),
+        None => "up to date".to_owned(),
+    }
+}
+
+fn summary(card: &Card) -> Html {
+    let filled = if card.status == ServerStatus::Killed { 0 } else { BAR_UPDATES.saturating_sub(card.lag) };
+    html! {
+        <>
+            <b>{ card.id.to_string() }</b><span class="role">{ state(card) }</span>
+            if !card.role.is_empty() {
+                <svg class="lag" viewBox="0 0 64 1" preserveAspectRatio="none" aria-hidden="true">
+                    <rect width={filled.to_string()} height="1" />
+                </svg>
+            }
+        </>
+    }
+}
+
+fn copies(props: &Props, is_narrow: bool) -> Html {
+    let Props { card, node, .. } = props;
+    let rows = match node.style {
+        Style::Roomy(rows) | Style::Tight(rows) => rows,
+        Style::Line => 0,
+        _ => 1,
+    };
+    // The newest files keep their names; the others share a row.
+    let named = if card.chips.len() <= rows { card.chips.len() } else { rows.saturating_sub(1) };
+    let (small, named) = card.chips.split_at(card.chips.len() - named);
+    let heading_width = match (rows, is_narrow) {
+        (1.., _) => 16.0,
+        (0, true) if card.status == ServerStatus::Up => 68.0,
+        (0, true) => 92.0,
+        (0, false) => 150.0,
+    };
+    let room = node.rect.width - heading_width + if rows == 0 && props.button.is_none() { 34.0 } else { 0.0 };
+    html! {
+        <>
+            <div class="heading">
+                <b>{ card.id.to_string() }</b><span class="role">{ card.role }</span>
+                if rows == 0 { { minis(card, small, room) } }
+                if rows > 0 && small.is_empty() && card.more > 0 {
+                    <span class="more" title="Copies of other files">{ format!("+{}", card.more) }</span>
+                }
+                if let Some(epoch) = &card.epoch { <span class="epoch">{ epoch.clone() }</span> }
+                { button(props) }
+            </div>
+            if rows > 0 && !small.is_empty() { { minis(card, small, room) } }
+            { for named.iter().map(|one| chip(card.id, one, true)) }
+        </>
+    }
+}
+
+/// As many copies as fit without their names, the newest last.
+fn minis(card: &Card, chips: &[Chip], room: f64) -> Html {
+    #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a small count")]
+    let fitting = (room / MINI_WIDTH).max(1.0) as usize;
+    let is_overfull = chips.len() + card.more.min(1) > fitting;
+    let hidden = if is_overfull { chips.len().saturating_sub((fitting - 1).max(1)) } else { 0 };
+    html! {
+        <div class="minis">
+            if hidden + card.more > 0 && fitting > 1 { <span class="more">{ format!("+{}", hidden + card.more) }</span> }
+            { for chips[hidden..].iter().map(|one| chip(card.id, one, false)) }
+        </div>
+    }
+}
+
+fn chip(server: ServerId, chip: &Chip, is_named: bool) -> Html {
+    let version = chip.versions.iter().map(|version| format!("v{version}")).collect::<Vec<_>>().join(", ");
+    let state = if ["fresh", "behind"].contains(&chip.state) { "" } else { chip.state };
+    let remark = chip.remark.as_deref().unwrap_or_default();
+    let label = [chip.name.as_str(), &version, state, remark].into_iter().filter(|part| !part.is_empty());
+    let label = label.collect::<Vec<_>>().join(" ");
+    let class = classes!(
+        "copy",
+        chip.state,
+        chip.kind,
+        (chip.versions.len() > 1).then_some("siblings"),
+        format!("hue-{}", hue_index(chip.file))
+    );
+    let mark = match chip.state {
+        "gone" | "lost" => "×".to_owned(),
+        "corrupt" => "!".to_owned(),
+        _ if chip.kind == "instance" => "svc".to_owned(),
+        _ => version.clone(),
+    };
+    html! {
+        <div {class} role="img" aria-label={label.clone()} title={label} data-testid={format!("copy-{server}-{}", chip.name)}
+            data-file={(chip.kind != "instance").then(|| chip.file.0.to_string())} data-health={if state.is_empty() { "fresh" } else { state }}>
+            if let Some(content) = chip.picture.clone() { <Thumbnail {content} /> }
+            if is_named {
+                <span class="name" dir="auto">{ chip.name.clone() }</span><i>{ chip.remark.clone().unwrap_or_else(|| state.to_owned()) }</i><b>{ version }</b>
+            } else if chip.picture.is_none() {
+                <b>{ mark }</b>
+            }
+        </div>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct ThumbnailProps {
+    content: Content,
+}
+
+#[function_component]
+fn Thumbnail(ThumbnailProps { content }: &ThumbnailProps) -> Html {
+    let url = use_memo(content.clone(), |content| {
+        ObjectUrl::from(Blob::new_with_options(content.bytes(), media_type(content.bytes())))
+    });
+    html! { <img src={url.to_string()} alt="" draggable="false" /> }
+}

@@ -1,0 +1,90 @@
+//! The labels of messages.
+
+use std::borrow::Cow;
+
+use replicarium_engine::sim::NodeId;
+use replicarium_engine::world::{MessageKind, MessageView, OperationKind, View};
+
+use crate::geometry::{Rect, Way};
+use crate::layout::{Layout, number};
+use crate::painter::{Extent, Surface};
+use crate::scene::{Scene, Topology};
+use crate::words::short_name;
+
+/// The width of a letter in the small texts on the stage, about.
+const LETTER: f64 = 7.4;
+
+/// The width of a small text on the stage, about.
+#[must_use]
+pub fn text_width(text: &str) -> f64 {
+    number(text.chars().count()) * LETTER
+}
+
+/// A layout, with what the labels of messages need to know.
+pub struct Labelled<'a> {
+    pub(super) layout: &'a Layout,
+    pub(super) scene: &'a Scene,
+    pub(super) view: &'a View,
+}
+
+impl Surface for Labelled<'_> {
+    fn extent(&self) -> Extent {
+        Extent { width: self.layout.bounds.width, height: self.layout.bounds.height, scale: self.layout.scale }
+    }
+
+    fn way(&self, from: NodeId, to: NodeId) -> Option<Way> {
+        self.layout.way(from, to)
+    }
+
+    /// A label that overlaps a card by a little is still readable; the card covers the rest.
+    fn has_room(&self, label: &Rect) -> bool {
+        !self.layout.taken().any(|rect| rect.overlaps(&label.grown(-2.0)))
+    }
+
+    fn label<'a>(&self, message: &'a MessageView) -> Cow<'a, str> {
+        if message.file.is_none() && message.label.is_empty() && message.kind != MessageKind::FullCopy {
+            return if message.kind == MessageKind::Ack { "ack" } else { "" }.into();
+        }
+        let row = self.view.ledger.rows.iter().find(|row| Some(row.file) == message.file);
+        let name = row.map(|row| short_name(&row.name)).unwrap_or_default();
+        let version = message.label.as_str();
+        let protocol = self.scene.protocol;
+        let is_short = matches!(self.scene.topology, Topology::Column | Topology::Row)
+            || self.way(message.from, message.to).is_some_and(|way| way.length() < text_width(&name) + 45.0);
+        let mut operations = self.view.operations.iter().rev();
+        let client = if message.kind == MessageKind::Request { message.from } else { message.to };
+        let operation = operations.find(|one| NodeId::Client(one.client) == client && Some(one.file) == message.file);
+        let verb = match operation.map(|operation| operation.kind) {
+            Some(OperationKind::Write) => "write",
+            Some(OperationKind::Read) => "read",
+            Some(OperationKind::Delete) => "delete",
+            Some(OperationKind::Call) => "call",
+            None => "",
+        };
+        let is_between_servers = matches!((message.from, message.to), (NodeId::Server(_), NodeId::Server(_)));
+        let (topology, has_data) = (self.scene.topology, !version.is_empty());
+        match message.kind {
+            MessageKind::Request if is_between_servers && protocol.quorums().is_some() => "read".into(),
+            MessageKind::Update | MessageKind::Answer
+                if is_between_servers && has_data && topology == Topology::Row =>
+            {
+                "shard".into()
+            }
+            MessageKind::Request if is_short || verb == "call" => verb.into(),
+            MessageKind::Request => format!("{verb} {name}").into(),
+            MessageKind::Update if version.contains(' ') => {
+                format!("{} updates", version.split(' ').next().unwrap_or_default()).into()
+            }
+            MessageKind::Update if is_short || name.is_empty() => version.into(),
+            MessageKind::Update => format!("{name} {version}").into(),
+            MessageKind::Ack => format!("ack {version}").trim_end().to_owned().into(),
+            MessageKind::Answer if verb == "write" && !version.is_empty() => format!("ok {version}").into(),
+            MessageKind::FullCopy if version.is_empty() => "all files".into(),
+            _ => version.into(),
+        }
+    }
+
+    fn symbol_size(&self) -> f64 {
+        if self.layout.is_roomy() { 1.2 } else { 1.0 }
+    }
+}

@@ -1,0 +1,181 @@
+//! Draws a scene: cards in HTML, links in SVG, and messages on a canvas between the two. It sets no `style`
+//! attributes, so it works under a strict content security policy.
+
+mod brackets;
+mod card;
+mod controls;
+mod labels;
+mod parts;
+pub mod placed;
+mod rebuilt;
+mod ring;
+
+use std::rc::Rc;
+
+use replicarium_engine::world::{MessageView, Traffic, View};
+use web_sys::Element;
+use yew::prelude::*;
+
+use self::card::{Member, ServerCard};
+pub use self::controls::{Controls, Part, ServerButton};
+pub use self::labels::{Labelled, text_width};
+use self::placed::{data_box, place_all, set};
+use crate::flight::Flight;
+use crate::geometry::Point;
+use crate::layout::{Adjustments, Input, Layout};
+use crate::painter::Painter;
+use crate::scene::{Card, Scene};
+use crate::size::Watched;
+
+/// The style sheets of the stage.
+pub const STYLES: [&str; 3] = [include_str!("stage.css"), include_str!("quorums.css"), crate::logs::STYLES];
+
+/// A click this close to a message hits it.
+const REACH: f64 = 26.0;
+
+/// The stage of a component. Its owner calls `prepare` before it draws, and `rendered` after.
+#[derive(Default)]
+pub struct Stage {
+    room: NodeRef,
+    canvas: NodeRef,
+    size: (f64, f64),
+    watched: Option<Watched>,
+    layout: Option<(Input, Rc<Layout>)>,
+    painter: Painter,
+}
+
+impl Stage {
+    /// Reads its size and the page's colours again; returns whether the size changed.
+    pub fn measure(&mut self) -> bool {
+        self.painter.forget();
+        let Some(room) = self.room.cast::<Element>() else { return false };
+        let size = (f64::from(room.client_width()), f64::from(room.client_height()));
+        std::mem::replace(&mut self.size, size) != size
+    }
+
+    /// Lays the scene out, if it needs another layout than before.
+    pub fn prepare(&mut self, scene: &Scene, adjustments: &Adjustments) {
+        let input = Input::of(scene, self.size, adjustments);
+        if self.size.0.min(self.size.1) < 1.0 {
+            self.layout = None;
+        } else if self.layout.as_ref().is_none_or(|(known, _)| *known != input) {
+            let layout = Rc::new(Layout::new(&input));
+            self.layout = Some((input, layout));
+        }
+    }
+
+    /// The layout, once the stage has been measured.
+    #[must_use]
+    pub fn layout(&self) -> Option<&Rc<Layout>> {
+        self.layout.as_ref().map(|(_, layout)| layout)
+    }
+
+    /// The stage's element.
+    #[must_use]
+    pub fn element(&self) -> Option<Element> {
+        self.room.cast()
+    }
+
+    /// The stage with its controls. The elements are in the order of the tab key; the style sheet stacks them.
+    pub fn draw(&self, scene: &Scene, controls: &Controls<'_>) -> Html {
+        let onclick = controls.click.clone().map(|click| {
+            Callback::from(move |event: MouseEvent| {
+                if event.target_dyn_into::<Element>().is_some_and(|target| target.has_attribute("data-ground")) {
+                    click.emit(Point { x: event.offset_x().into(), y: event.offset_y().into() });
+                }
+            })
+        });
+        let drawing = self.layout().map(|layout| {
+            let waiting = scene.waiting.as_ref().and_then(|(server, text)| {
+                let place = layout.beside(*server, text_width(text) * 1.05)?;
+                Some(html! { <div class="wait" data-testid="waiting" data-box={data_box(place)}><span>{ text.clone() }</span></div> })
+            });
+            let class = classes!("drawing", layout.is_roomy().then_some("spacious"), layout.logs.map(|_| "circles"));
+            html! {
+                <div {class} {onclick} data-ground="" data-box={data_box(layout.bounds)}>
+                    <div>{ for scene.cards.iter().filter_map(|one| card(one, scene, layout, controls)) }</div>
+                    <div>{ parts::clients(scene, layout, controls) }</div>
+                    <div>{ parts::coordinators(scene, layout, controls) }</div>
+                    { parts::links(scene, layout, controls) }
+                    <div>{ parts::zones(scene, layout, controls) }</div>
+                    <canvas ref={self.canvas.clone()} aria-hidden="true" />
+                    { scene.protocol.quorums().and(scene.sets.as_ref()).map(|sets| brackets::draw(sets, layout)) }
+                    { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)) }
+                    { waiting }
+                    { controls.overlay.clone() }
+                </div>
+            }
+        });
+        html! { <div class="stage" data-testid="stage" ref={self.room.clone()}>{ drawing }</div> }
+    }
+
+    /// Puts the cards in their places. `resized` is called whenever the stage gets another size.
+    pub fn rendered(&mut self, scene: &Scene, resized: &Callback<()>) {
+        let Some(room) = self.element() else { return };
+        if self.watched.as_ref().is_none_or(|watched| !watched.is(&room)) {
+            let resized = resized.clone();
+            // Not at once: a change of the layout inside the observer's callback would be reported as a loop.
+            let later = move || {
+                let resized = resized.clone();
+                gloo::timers::callback::Timeout::new(0, move || resized.emit(())).forget();
+            };
+            self.watched = Watched::new(room.clone(), later);
+        }
+        let Some(layout) = self.layout() else {
+            if room.client_width().min(room.client_height()) > 0 {
+                resized.emit(());
+            }
+            return;
+        };
+        place_all(&room);
+        set(&room, "--scale", &format!("{:.4}", layout.scale));
+        if let Some((logs, area)) = scene.logs.as_ref().zip(layout.logs) {
+            ring::size_logs(&room, logs, area);
+        }
+    }
+
+    /// The message in flight that is closest to a click, if one is within reach.
+    #[must_use]
+    pub fn message_at<'a>(&self, traffic: Traffic<'a>, click: Point) -> Option<&'a MessageView> {
+        let layout = self.layout()?;
+        let distance = |message: &'a MessageView| {
+            let way = layout.way(message.from, message.to).filter(|_| message.lost.is_none())?;
+            // With reduced motion it rests in the middle of its link.
+            let from = |rests| Flight::of(message, &way, traffic.now, rests).at.distance(click);
+            Some((from(false).min(from(true) + REACH / 2.0), message))
+        };
+        let near = traffic.messages.iter().filter_map(distance).filter(|(distance, _)| *distance < REACH);
+        near.min_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, message)| message)
+    }
+
+    /// The ways and labels of messages.
+    #[must_use]
+    pub fn surface<'a>(&'a self, scene: &'a Scene, view: &'a View) -> Option<Labelled<'a>> {
+        Some(Labelled { layout: self.layout()?, scene, view })
+    }
+
+    /// Draws the messages and the election timers as they are now.
+    pub fn paint(&mut self, scene: &Scene, view: &View, traffic: Traffic<'_>) {
+        let (Some(canvas), Some((_, layout))) = (self.canvas.cast(), &self.layout) else { return };
+        self.painter.paint(&canvas, &Labelled { layout, scene, view }, traffic);
+        if let Some(room) = self.room.cast::<Element>().filter(|_| layout.logs.is_some()) {
+            ring::turn_timers(&room, scene, traffic.now);
+        }
+    }
+}
+
+fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Option<Html> {
+    let (id, node) = (card.id, *layout.node(card.id.into())?);
+    let member = layout.logs.map(|_| {
+        let row = scene.logs.iter().flat_map(|logs| &logs.rows).find(|row| row.server == id);
+        Member {
+            state: row.map_or_else(|| card.role.to_owned(), |row| row.state.clone()),
+            votes: row.and_then(|row| row.votes),
+            time_out: controls.time_out.clone().filter(|_| row.is_some_and(|row| row.can_time_out)),
+        }
+    });
+    let (button, menu) = (controls.button.and_then(|button| button(id)), controls.menu(Part::Node(id.into())));
+    Some(
+        html! { <ServerCard key={id.0} card={card.clone()} {node} {member} {button} is_next={controls.next == Some(id)} {menu} /> },
+    )
+}

@@ -1,0 +1,118 @@
+//! The clients, the coordinator, the zones and the links.
+
+use replicarium_engine::sim::NodeId;
+use yew::prelude::*;
+
+use super::controls::{Controls, Part};
+use super::placed::data_box;
+use super::rebuilt;
+use crate::geometry::{Rect, px};
+use crate::layout::{Area, Layout};
+use crate::scene::{Link, Scene, Topology};
+
+/// With more links than this they leave the tab order; a server's menu lists its own.
+const MOST_TAB_STOPS: usize = 12;
+
+/// The element of a part, which is a button if the part has a menu.
+fn element(part: Part, class: Classes, rect: Rect, controls: &Controls<'_>, content: Html) -> Html {
+    let menu = controls.menu(part);
+    html! {
+        <div {class} role={menu.map(|_| "button")} tabindex={menu.map(|_| "0")} aria-haspopup={menu.map(|_| "dialog")}
+            aria-expanded={menu.map(|is_open| is_open.to_string())} data-target={menu.map(|_| part.slug())}
+            data-testid={part.slug()} data-box={data_box(rect)}>
+            { content }
+        </div>
+    }
+}
+
+/// Below a row of shards, the rebuilt file takes the first client's place.
+pub(super) fn clients(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Html {
+    let placed = scene
+        .clients
+        .iter()
+        .filter_map(|one| Some((one, layout.nodes.iter().find(|node| node.id == NodeId::Client(one.id))?)));
+    let all = placed.map(|(client, node)| {
+        let name =
+            html! { <><span>{ client.name.clone() }</span>if client.is_cut_off { <small>{ "cut off" }</small> }</> };
+        match scene.protocol.shards_needed().and(scene.rebuilt.as_ref()).zip(layout.file_text) {
+            Some((file, text)) => {
+                let tag = Rect { x: node.rect.x - 8.0, y: node.rect.bottom() - 20.0, width: 46.0, height: 28.0 };
+                let tag =
+                    controls.has_menus.then(|| element(Part::Node(node.id), classes!("client"), tag, controls, name));
+                html! { <>{ rebuilt::draw(file, node.rect, text) }{ tag }</> }
+            }
+            None => element(Part::Node(node.id), classes!("client"), node.rect, controls, name),
+        }
+    });
+    all.collect()
+}
+
+pub(super) fn coordinators(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Html {
+    let all = scene.coordinators.iter().filter_map(|one| {
+        let node = layout.node(NodeId::Coordinator(one.id))?;
+        let content = html! { <><b>{ one.name.clone() }</b><small>{ one.state.clone() }</small></> };
+        Some(element(Part::Node(node.id), classes!("coordinator", one.tone), node.rect, controls, content))
+    });
+    all.collect()
+}
+
+pub(super) fn zones(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Html {
+    let area = |Area { zone, rect, name }: &Area| {
+        let summary = scene.zones.iter().find(|one| one.id == *zone && scene.topology == Topology::Crowd);
+        html! {
+            <>
+                <div class="zone" data-box={data_box(*rect)}>
+                    if let Some(summary) = summary {
+                        <span class="zone-servers">{ summary.servers.clone() }</span>
+                        <span class="zone-inbound">{ (!summary.inbound.is_empty()).then(|| format!("inbound: {}", summary.inbound)) }</span>
+                    }
+                </div>
+                { element(Part::Zone(*zone), classes!("zone-name"), *name, controls, html! { <span>{ zone.to_string() }</span> }) }
+            </>
+        }
+    };
+    layout.areas.iter().map(area).collect()
+}
+
+pub(super) fn links(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Html {
+    let link = |link: &Link| {
+        let (way, part) = (layout.way(link.from, link.to)?, Part::Link(link.from, link.to));
+        // A cut in one direction is marked near the sender whose messages are lost.
+        let (share, mark) = match link.cut_from {
+            Some(from) if from == link.from => (0.3, "one way"),
+            Some(_) => (0.7, "one way"),
+            None => (0.5, ""),
+        };
+        let at = way.at(share);
+        let has_client = [link.from, link.to].iter().any(|end| matches!(end, NodeId::Client(_)));
+        let handle = controls.menu(part).filter(|_| !has_client).map(|is_open| {
+            html! {
+                <path class="handle" d={way.path()} role="button" tabindex={if scene.links.len() > MOST_TAB_STOPS { "-1" } else { "0" }}
+                    aria-label={description(link)} aria-haspopup="dialog" aria-expanded={is_open.to_string()}
+                    data-target={part.slug()} data-testid={part.slug()} data-cut={(link.state == "cut").to_string()} />
+            }
+        });
+        // The state is a class of the path itself: WebKit doesn't restyle a path when its group's class changes.
+        Some(html! {
+            <g key={part.slug()}>
+                <path class={classes!("link", link.state)} d={way.path()} data-ends={format!("{}-{}", link.from, link.to)} />
+                if link.state == "cut" {
+                    <path class="cross" d={format!("M{} {}m-7 -7l14 14m0 -14l-14 14", px(at.x), px(at.y))} />
+                    <text x={px(at.x)} y={px(at.y - 11.0)} aria-hidden="true">{ mark }</text>
+                }
+                { handle }
+            </g>
+        })
+    };
+    html! { <svg class="links" aria-hidden={(!controls.has_menus).then_some("true")}>{ for scene.links.iter().filter_map(link) }</svg> }
+}
+
+fn description(link: &Link) -> String {
+    let state = match (link.state, link.cut_from) {
+        ("cut", Some(from)) => format!("cut for messages from {from}"),
+        ("cut", None) => "cut".to_owned(),
+        ("bad", _) => "lossy or slow".to_owned(),
+        _ => "healthy".to_owned(),
+    };
+    format!("Link between {} and {}, {state}", link.from, link.to)
+}

@@ -1,0 +1,90 @@
+//! The file below a row of shards, as a read returns it.
+
+use gloo::file::{Blob, ObjectUrl};
+use replicarium_engine::sim::Content;
+use yew::prelude::*;
+
+use super::placed::data_box;
+use crate::geometry::Rect;
+use crate::media::media_type;
+use crate::scene::rebuilt::{Reading, Rebuilt};
+use crate::words::short_name;
+
+/// So much of a text is shown.
+const PREVIEW_CHARACTERS: usize = 400;
+const TEXT_ENDINGS: [&str; 7] = ["txt", "md", "csv", "json", "log", "toml", "html"];
+
+pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect) -> Html {
+    let Rebuilt { name, reading, .. } = rebuilt;
+    let (state, class) = match reading {
+        Reading::BeingWritten => ("being written", "empty"),
+        Reading::Decoded { is_corrupt: false, .. } => ("rebuilt", ""),
+        Reading::Decoded { is_corrupt: true, .. } => ("corrupt", "failed"),
+        Reading::Unavailable => ("unavailable", "empty failed"),
+        Reading::Lost => ("lost", "empty failed"),
+        Reading::Absent => ("not stored", "empty"),
+    };
+    let content = if let Reading::Decoded { content, .. } = reading { Some(content) } else { None };
+    html! {
+        <>
+            <div class={classes!("rebuilt", class)} data-testid="rebuilt" data-box={data_box(file)}>
+                if let Some(content) = content {
+                    <Preview name={name.clone()} content={content.clone()} />
+                } else {
+                    <span aria-hidden="true">{ state }</span>
+                }
+            </div>
+            <div class="rebuilt-text" data-box={data_box(text)}>
+                <b data-testid="rebuilt-state"><bdi>{ short_name(name) }</bdi>{ format!(", {state}") }</b>
+                <span data-testid="cost">{ rebuilt.cost() }</span>
+                if let Some(content) = content { <Download name={name.clone()} content={content.clone()} /> }
+            </div>
+        </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct Props {
+    name: String,
+    content: Content,
+}
+
+fn address(content: &Content, media_type: &str) -> ObjectUrl {
+    Blob::new_with_options(content.bytes(), Some(media_type)).into()
+}
+
+#[function_component]
+fn Preview(Props { name, content }: &Props) -> Html {
+    let ending = name.rsplit_once('.').map(|(_, ending)| ending.to_ascii_lowercase());
+    let is_svg = ending.as_deref() == Some("svg");
+    // A scenario fills a file of a given size with words, whatever its name says.
+    let is_text = ending.is_none_or(|ending| TEXT_ENDINGS.contains(&ending.as_str()));
+    let media_type = media_type(content.bytes()).or(is_svg.then_some("image/svg+xml"));
+    let url = use_memo((content.clone(), media_type), |(content, media)| media.map(|media| address(content, media)));
+    let broken = use_state(|| None::<Content>);
+    if let Some(src) =
+        url.as_ref().as_ref().filter(|_| broken.as_ref() != Some(content)).map(|url| String::from(&**url))
+    {
+        // An SVG that is opened in a tab of its own would run its scripts, so its address ends once it is drawn.
+        let onload = {
+            let src = src.clone();
+            move |_| drop(web_sys::Url::revoke_object_url(&src))
+        };
+        let (broken, content) = (broken.clone(), content.clone());
+        let onerror = move |_| broken.set(Some(content.clone()));
+        return html! { <img {src} alt={format!("{}, as read", short_name(name))} draggable="false" {onload} {onerror} /> };
+    }
+    match std::str::from_utf8(content.bytes()) {
+        Ok(text) if is_text && media_type.is_none() => {
+            html! { <pre>{ text.chars().take(PREVIEW_CHARACTERS).collect::<String>() }</pre> }
+        }
+        _ if media_type.is_some() => html! { <span>{ "The picture can't be shown." }</span> },
+        _ => html! { <span>{ format!("{} bytes", content.size_bytes()) }</span> },
+    }
+}
+
+#[function_component]
+fn Download(Props { name, content }: &Props) -> Html {
+    let url = use_memo(content.clone(), |content| address(content, "application/octet-stream"));
+    html! { <a class="button" href={url.to_string()} download={name.clone()} data-testid="download">{ "Download" }</a> }
+}

@@ -1,0 +1,49 @@
+//! The election timers and the logs of a ring.
+
+use replicarium_engine::sim::Time;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::placed::{data_box, set};
+use crate::flight::ratio;
+use crate::geometry::Rect;
+use crate::layout::LOG_TEXT_HEIGHT;
+use crate::logs::Logs;
+use crate::scene::Scene;
+
+/// The columns of names and terms.
+const LOG_LABELS_WIDTH: f64 = 56.0;
+
+/// The height of a row of the logs, and the width of an entry.
+fn cell(logs: &Logs, area: Rect) -> (f64, f64) {
+    let rows = f64::from(u16::try_from(logs.rows.len().max(1)).unwrap_or(u16::MAX));
+    let height = ((area.height - LOG_TEXT_HEIGHT) / rows).floor().max(12.0);
+    let width = ((area.width - LOG_LABELS_WIDTH) / 8.0).clamp(22.0, 44.0).floor();
+    (height.min(width + 2.0), width)
+}
+
+pub(super) fn logs(logs: &Logs, area: Rect) -> Html {
+    #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a small count")]
+    let columns = ((area.width - LOG_LABELS_WIDTH) / cell(logs, area).1).max(1.0) as usize;
+    html! { <div class="ring-logs" data-box={data_box(area)}>{ logs.table(columns) }</div> }
+}
+
+pub(super) fn size_logs(room: &Element, logs: &Logs, area: Rect) {
+    let (height, width) = cell(logs, area);
+    set(room, "--log-row", &format!("{height}px"));
+    set(room, "--log-column", &format!("{width}px"));
+    set(room, "--log-font", &format!("{}px", (height * 0.55).clamp(10.0, 15.0).round()));
+}
+
+/// Shows what is left of each election timer.
+pub(super) fn turn_timers(room: &Element, scene: &Scene, now: Time) {
+    for card in &scene.cards {
+        let timer = scene.timers.iter().find(|(id, _)| *id == card.id).map(|(_, timer)| timer);
+        let left = timer.map_or(0.0, |timer| {
+            ratio(timer.expires.since(now).as_micros(), timer.expires.since(timer.set).as_micros().max(1)).min(1.0)
+        });
+        if let Some(circle) = room.query_selector(&format!("[data-server='{}'] .timer", card.id.0)).ok().flatten() {
+            set(&circle, "--timer", &format!("{left:.3}"));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! Names and lists as the stage and its captions write them.
+
+use std::fmt::Display;
+
+use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId};
+use replicarium_engine::text::visible;
+use replicarium_engine::world::View;
+
+const NAME_LIMIT_CHARACTERS: usize = 22;
+
+/// A file's name, shortened in the middle so that its ending stays.
+#[must_use]
+pub fn short_name(name: &str) -> String {
+    let letters: Vec<char> = visible(name).chars().collect();
+    if letters.len() <= NAME_LIMIT_CHARACTERS {
+        return letters.into_iter().collect();
+    }
+    letters[..NAME_LIMIT_CHARACTERS - 8].iter().chain(&['…']).chain(&letters[letters.len() - 7..]).collect()
+}
+
+/// "S1", "S1 and S2", "S1, S2 and S3"; more than `most` are counted as `plural`.
+pub fn list<T: Display>(items: &[T], most: usize, plural: &str) -> String {
+    match items {
+        [] => String::new(),
+        [only] => only.to_string(),
+        _ if items.len() > most => format!("{} {plural}", items.len()),
+        [first @ .., last] => {
+            format!("{} and {last}", first.iter().map(T::to_string).collect::<Vec<_>>().join(", "))
+        }
+    }
+}
+
+/// What the simple view calls a client.
+#[must_use]
+pub fn client_name(client: ClientId, view: &View) -> String {
+    if view.clients.len() == 1 { "Client".to_owned() } else { format!("Client {}", client.0) }
+}
+
+/// A node in one word: `S1`, `C1`, `coordinator`, `coordinator-2`.
+#[must_use]
+pub fn node_slug(node: NodeId) -> String {
+    match node {
+        NodeId::Coordinator(CoordinatorId(1)) => "coordinator".to_owned(),
+        NodeId::Coordinator(node) => format!("coordinator-{}", node.0),
+        other => other.to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_name_keeps_its_ending() {
+        assert_eq!(short_name("notes.txt"), "notes.txt");
+        assert_eq!(short_name("Screenshot 2026-12-25 at 22.10.png"), "Screenshot 202….10.png");
+    }
+
+    #[test]
+    fn a_long_list_is_counted() {
+        assert_eq!(list(&["S1", "S2", "S3"], 3, "servers"), "S1, S2 and S3");
+        assert_eq!(list(&["S1", "S2", "S3"], 2, "servers"), "3 servers");
+    }
+}
