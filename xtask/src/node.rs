@@ -1,26 +1,21 @@
 //! Node, npm, and the npm packages kept in the project's cache.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, bail};
 
 use crate::process::{command, find, output, stream};
 use crate::{apt, project};
 
-/// Where the cached npm packages put their programs.
-pub fn bin(cache: &Path) -> PathBuf {
-    modules(cache).join(".bin")
-}
-
 /// The folder below which the cached npm packages are.
 pub fn folder() -> PathBuf {
-    project::cache().join("npm")
+    project::npm_prefix()
 }
 
 /// The folder of a cached npm package, once it is wholly installed.
 pub fn package(name: &str) -> Option<PathBuf> {
-    let modules = modules(&project::cache());
+    let modules = folder().join("node_modules");
     // npm writes this list last, so that half an install is never taken for a whole one.
     let list = fs::read_to_string(modules.join(".package-lock.json")).ok()?;
     let folder = modules.join(name);
@@ -54,8 +49,4 @@ pub fn install(name: &str, version: &str) -> Result<()> {
         command("npm").current_dir(&folder).args(["install", "--no-audit", "--no-fund", "--prefix", "."]).arg(package),
         None,
     )
-}
-
-fn modules(cache: &Path) -> PathBuf {
-    cache.join("npm").join("node_modules")
 }

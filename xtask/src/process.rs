@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, bail};
 
 use crate::headings::{flush, human};
-use crate::{node, project};
+use crate::project;
 
 /// How many of a failed child's last lines its error shows.
 const LAST_LINES: usize = 12;
@@ -214,7 +214,7 @@ fn search_path() -> Vec<PathBuf> {
     let own = [
         project::cargo_home().map(|home| home.join("bin")),
         Some(project::conda_environment().join("bin")),
-        Some(node::bin(&project::cache())),
+        Some(project::npm_prefix().join("node_modules").join(".bin")),
     ];
     let own = own.into_iter().flatten().filter(|folder| folder.is_dir());
     let path = env::var_os("PATH").unwrap_or_default();

@@ -60,6 +60,11 @@ pub fn conda_environment() -> PathBuf {
     cache().join("conda")
 }
 
+/// The npm prefix in the cache. Packages are in its `node_modules`.
+pub fn npm_prefix() -> PathBuf {
+    cache().join("npm")
+}
+
 /// The folder where cargo keeps what it gets, and in `bin` the programs that it installs.
 pub fn cargo_home() -> Option<PathBuf> {
     env::var_os("CARGO_HOME").map(PathBuf::from).or_else(|| env::home_dir().map(|home| home.join(".cargo")))

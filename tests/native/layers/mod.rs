@@ -102,6 +102,15 @@ fn no_two_modules_import_each_other_and_no_layer_one_above_it() {
 }
 
 #[test]
+fn xtask_has_no_import_cycle() {
+    let mut sources = Sources::new();
+    read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("xtask/src"), &[], &mut sources);
+    assert!(sources.len() > 30, "only {} modules were found", sources.len());
+    let cycles = arrows(&sources).circles();
+    assert!(cycles.is_empty(), "\n{}", cycles.join("\n"));
+}
+
+#[test]
 fn a_circle_is_found_whoever_hands_the_names_on() {
     let root = ("", "mod one;\nmod other;\n\npub use one::One;\npub use other::{Other, another};\n");
     let one = ("one", "use super::Other;\n\npub struct One(Other);\n");
