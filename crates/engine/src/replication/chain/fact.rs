@@ -1,49 +1,49 @@
-//! What only a chain has to tell, and how people are told of it.
+//! Events specific to chain replication, and their descriptions.
 
 use serde::{Deserialize, Serialize};
 
 use crate::replication::{Describe, FileNames, Importance, Topic, counted, in_group, of_group};
 use crate::sim::{FileId, GroupId, ServerId};
 
-/// Something that happened in a chain, beside what happens in any group.
+/// An event that only a chain reports. Events common to all protocols are notes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fact {
-    /// The head has put the chain into this order.
+    /// The head has set the order of the chain.
     Ordered {
         /// The servers, from the head to the tail.
         servers: Vec<ServerId>,
     },
-    /// The head makes a request wait: enough updates are on their way.
+    /// The head queues a request because too many updates are in flight.
     UpdateWaits {
         /// The file of the request.
         file: FileId,
-        /// How many updates may be on their way.
+        /// The limit on updates in flight.
         in_flight: usize,
     },
-    /// A client asks a member for a file of which an update is on its way, so the member asks which version all have.
+    /// A client reads a file that has an update in flight, so the member asks for the committed version.
     AsksVersion {
         /// The file.
         file: FileId,
-        /// Whom it asks.
+        /// The server that is asked.
         reader: ServerId,
     },
-    /// A member sends the next one what it lacks.
+    /// A member sends its successor the updates that the successor is missing.
     CatchesUp {
         /// The server that lags.
         server: ServerId,
-        /// The first index that it lacks.
+        /// The first missing index.
         from_index: u64,
-        /// How many updates it lacks.
+        /// The number of missing updates.
         count: u64,
     },
-    /// The head asks to go on without a server.
+    /// The head asks the coordinator to remove a server from the chain.
     Lags {
         /// The server that is silent.
         server: ServerId,
-        /// The one before it, which heard nothing.
+        /// Its predecessor, which has not heard from it.
         before: ServerId,
     },
-    /// A server has everything and stands in the chain.
+    /// A server has caught up and joined the chain.
     CaughtUp {
         /// The server.
         server: ServerId,
@@ -63,11 +63,8 @@ impl Describe for Fact {
                 }
             }
             Self::UpdateWaits { file, in_flight } => {
-                let on_their_way = counted(*in_flight as u64, "update");
-                format!(
-                    "The next update of {} is queued because at most {on_their_way} may be in flight.",
-                    names(*file)
-                )
+                let limit = counted(*in_flight as u64, "update");
+                format!("The next update of {} is queued because at most {limit} may be in flight.", names(*file))
             }
             Self::AsksVersion { file, reader } => {
                 let file = names(*file);
@@ -151,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_update_that_waits_is_about_a_file() {
+    fn a_queued_update_names_its_file() {
         let mut waits = Fact::UpdateWaits { file: FileId(1), in_flight: 2 };
         if let Some(file) = waits.file_mut() {
             *file = FileId(2);

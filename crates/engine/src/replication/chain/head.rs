@@ -1,8 +1,8 @@
-//! What the first server of a chain does: logs what clients ask for, and says who stands where.
+//! The head of a chain: it logs client writes and decides the order of the servers.
 
 use std::sync::Arc;
 
-use super::{Chain, ChainOut, DROP_UNITS, Fact, Link, Message, Passed, Query, RESEND_UNITS, Route, Then};
+use super::{Chain, ChainOut, DROP_UNITS, Deferred, Fact, Link, Message, Passed, Query, RESEND_UNITS, Route};
 use crate::replication::hand_over::HandOver;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair as _;
@@ -12,7 +12,7 @@ use crate::replication::{
 };
 use crate::sim::{NodeId, OperationId, ServerId, Time};
 
-/// A request that came again for an update that is on its way.
+/// A retried request whose update is still in flight.
 #[derive(Clone, Copy, Debug)]
 struct Repeated {
     client: NodeId,
@@ -21,17 +21,17 @@ struct Repeated {
     index: u64,
 }
 
-/// A server that stands at the end of the chain already, though the coordinator does not count on it yet.
+/// A server that is already at the end of the chain, but that the coordinator has not yet admitted as in sync.
 #[derive(Clone, Copy, Debug)]
 struct Entering {
     server: ServerId,
     incarnation: Incarnation,
-    /// The end of the log when it came: what is up to here may have been acknowledged without it.
+    /// The end of the log when it joined. Updates up to here may have been acknowledged without it.
     from_index: u64,
     has_all: bool,
 }
 
-/// What a server knows while it is the head.
+/// The state that only the head keeps.
 #[derive(Clone, Debug)]
 pub(super) struct Head {
     /// The other members, in the order of the chain.
@@ -39,25 +39,25 @@ pub(super) struct Head {
     entering: Option<Entering>,
     learner: Option<ServerId>,
     learner_heard: Time,
-    /// What waits until fewer updates are on their way.
+    /// Requests that wait until fewer updates are in flight.
     queue: ChangeQueue,
     repeated: Vec<Repeated>,
-    /// When it last asked along the chain.
+    /// When the head last probed the chain.
     asked: Time,
-    /// The last update of which it has heard that all have it.
+    /// The highest index that the tail has acknowledged.
     heard_index: u64,
     hand_over: HandOver,
 }
 
 impl Head {
-    /// Panics with a sentence if it contradicts the chain that it has made, or its log.
-    pub(super) fn assert_agrees_with(&self, route: &Route, last_index: u64) {
-        assert!(self.heard_index <= last_index, "nobody acknowledges more than the head has");
+    /// Panics if the head's state contradicts its route or its log.
+    pub(super) fn assert_consistent_with(&self, route: &Route, last_index: u64) {
+        assert!(self.heard_index <= last_index, "no ack is beyond the head's log");
         let behind = route.links.iter().skip(1).map(|link| link.server);
-        assert!(behind.eq(self.others.iter().copied()), "the chain is as the head has ordered it");
+        assert!(behind.eq(self.others.iter().copied()), "the route matches the head's order");
         if let Some(entering) = &self.entering {
-            assert!(self.others.last() == Some(&entering.server), "who comes in stands last");
-            assert!(self.learner.is_none(), "one server comes in at a time");
+            assert!(self.others.last() == Some(&entering.server), "the entering server is last");
+            assert!(self.learner.is_none(), "one server enters at a time");
         }
     }
 }
@@ -97,32 +97,32 @@ impl Chain {
         }
         let route_number = self.route.number;
         self.renew_route(now, out);
-        self.doubt_entering(now, route_number, out);
+        self.recheck_entering(now, route_number, out);
         self.advance(now, out);
     }
 
-    /// Who is about to come in may have been out of the group before this decision, and have dropped its copies: that it has
-    /// everything has to be said anew, on another route than before.
-    fn doubt_entering(&mut self, now: Time, number_before: u64, out: &mut ChainOut) {
+    /// The entering server may have been removed from the group before this membership and dropped its copies. It must
+    /// therefore confirm again, on a new route, that it has caught up.
+    fn recheck_entering(&mut self, now: Time, number_before: u64, out: &mut ChainOut) {
         let last_index = self.store.last().index;
         let Some(entering) = self.head.as_mut().and_then(|head| head.entering.as_mut()) else { return };
         (entering.has_all, entering.from_index) = (false, last_index);
         if self.route.number == number_before {
             self.route = Arc::new(Route { number: number_before + 1, ..(*self.route).clone() });
-            self.ask_the_chain(now, out);
+            self.probe_as_head(now, out);
         }
     }
 
     pub(super) fn step_down(&mut self, newer: Epoch, out: &mut ChainOut) {
         let Some(mut head) = self.head.take() else { return };
         out.note(Note::SteppedDown { epoch: self.epoch, newer });
-        // What waited was never logged. What is in the log may survive, and then the tail answers.
+        // Queued requests were never logged. Logged ones may survive, in which case the tail answers them.
         while let Some(AskedChange { client, write, .. }) = head.queue.pop() {
             out.answer(client, write.operation, Answer::SteppedDown);
         }
     }
 
-    /// Makes the chain of those who are in sync: who was there keeps its place, who is new comes after the others.
+    /// Rebuilds the route from the in-sync set. Existing members keep their order, and new ones are appended.
     fn renew_route(&mut self, now: Time, out: &mut ChainOut) {
         let (me, membership) = (self.identity.server, Arc::clone(&self.membership));
         let Some(head) = &mut self.head else { return };
@@ -132,7 +132,7 @@ impl Chain {
         head.others.retain(|server| membership.in_sync.contains(server) || is_entering(server));
         let new = membership.in_sync.iter().filter(|server| **server != me && !head.others.contains(server));
         let new: Vec<ServerId> = new.copied().collect();
-        // Who is about to come in doesn't have everything yet, and so stays behind those who do.
+        // The entering server has not caught up yet, so it stays behind the in-sync members.
         let place = head.others.iter().position(is_entering).unwrap_or(head.others.len());
         head.others.splice(place..place, new);
         let learner = head.learner.filter(|learner| membership.joining.contains(learner));
@@ -157,17 +157,17 @@ impl Chain {
             out.fact(Fact::Ordered { servers: order });
         }
         self.take_route(now, Arc::new(Route { number: self.route.number + 1, links, learner, reader }));
-        self.ask_the_chain(now, out);
+        self.probe_as_head(now, out);
     }
 
-    fn ask_the_chain(&mut self, now: Time, out: &mut ChainOut) {
+    fn probe_as_head(&mut self, now: Time, out: &mut ChainOut) {
         if let Some(head) = &mut self.head {
             head.asked = now;
-            self.ask_along(now, out);
+            self.send_probe(now, out);
         }
     }
 
-    /// A client asks for a change: it is logged as soon as there is room on the way, and once only.
+    /// Handles a client write. It is logged at most once, as soon as the in-flight limit allows.
     pub(super) fn on_change(&mut self, now: Time, asked: AskedChange, out: &mut ChainOut) {
         let (file, client, write) = (asked.file, asked.client, asked.write);
         let operation = write.operation;
@@ -193,7 +193,7 @@ impl Chain {
         }
     }
 
-    /// Does all that the last input has made possible.
+    /// Answers committed retries, logs queued requests and continues a hand-over.
     pub(super) fn advance(&mut self, now: Time, out: &mut ChainOut) {
         let settled_index = self.settled_index;
         let Some(head) = &mut self.head else { return };
@@ -220,12 +220,12 @@ impl Chain {
         }
     }
 
-    /// Logs the next request that waits, if there is room on the way; says whether it did.
+    /// Logs the next queued request if the in-flight limit allows. Returns whether it did.
     fn log_next(&mut self, now: Time, out: &mut ChainOut) -> bool {
         let previous = self.store.last();
-        let on_their_way = previous.index.saturating_sub(self.settled_index);
+        let in_flight = previous.index.saturating_sub(self.settled_index);
         let Some(head) = &mut self.head else { return false };
-        if on_their_way >= self.identity.settings.in_flight.max(1) as u64 {
+        if in_flight >= self.identity.settings.in_flight.max(1) as u64 {
             return false;
         }
         let Some(AskedChange { client, write, file, change }) = head.queue.pop() else { return false };
@@ -236,7 +236,7 @@ impl Chain {
         self.clients.insert(end_index, client);
         self.log(now, &update, out);
         let (epoch, updates) = (self.epoch, vec![Passed { update, client: Some(client) }]);
-        self.after_sync(now, Then::PassOn { epoch, previous, updates, end_index }, out);
+        self.after_sync(now, Deferred::PassOn { epoch, previous, updates, end_index }, out);
         true
     }
 
@@ -244,13 +244,14 @@ impl Chain {
     pub(super) fn on_settled(&mut self, now: Time, route: u64, index: u64, out: &mut ChainOut) {
         let tail = self.route.last();
         let Some(head) = &mut self.head else { return };
-        let is_news = index > head.heard_index;
+        let is_new = index > head.heard_index;
         head.heard_index = head.heard_index.max(index);
-        if let Some(by) = tail.filter(|tail| is_news && *tail != self.identity.server) {
+        if let Some(by) = tail.filter(|tail| is_new && *tail != self.identity.server) {
             out.note(Note::Acknowledged { by, index, acks: 1, acks_needed: 1 });
         }
-        let is_far = |from_index: u64| index >= from_index && route == self.route.number;
-        let has_all = |one: &&mut Entering| !one.has_all && (is_far(one.from_index) || broken(Mutation::LetInEarly));
+        let has_reached = |from_index: u64| index >= from_index && route == self.route.number;
+        let has_all =
+            |one: &&mut Entering| !one.has_all && (has_reached(one.from_index) || broken(Mutation::LetInEarly));
         if let Some(entering) = head.entering.as_mut().filter(has_all) {
             entering.has_all = true;
             out.fact(Fact::CaughtUp { server: entering.server });
@@ -267,7 +268,7 @@ impl Chain {
         }
     }
 
-    /// The learner tells how far it is. Once it lacks no more than what is on its way anyway, it comes into the chain.
+    /// The learner reports its progress. It enters the chain once it lags by no more than the in-flight limit.
     pub(super) fn on_learned(
         &mut self,
         now: Time,
@@ -287,18 +288,18 @@ impl Chain {
         }
     }
 
-    /// A server has another disk than the route says.
+    /// A server reports a different disk from the one in the route.
     pub(super) fn on_other_disk(&mut self, now: Time, from: ServerId, incarnation: Incarnation, out: &mut ChainOut) {
         let Some(head) = &mut self.head else { return };
-        let is_it = |one: &Entering| one.server == from && one.incarnation.disk < incarnation.disk;
-        if head.entering.as_ref().is_some_and(is_it) {
-            self.send_back(now, from, out);
+        let is_match = |one: &Entering| one.server == from && one.incarnation.disk < incarnation.disk;
+        if head.entering.as_ref().is_some_and(is_match) {
+            self.demote_to_learner(now, from, out);
         }
-        // The coordinator takes others out as soon as it hears of the disk.
+        // The coordinator removes any other member as soon as it learns of the new disk.
     }
 
-    /// The server that was about to come in begins anew as a learner.
-    fn send_back(&mut self, now: Time, server: ServerId, out: &mut ChainOut) {
+    /// Demotes the entering server to a learner.
+    fn demote_to_learner(&mut self, now: Time, server: ServerId, out: &mut ChainOut) {
         if let Some(head) = &mut self.head {
             head.entering = None;
             head.others.retain(|other| *other != server);
@@ -306,38 +307,40 @@ impl Chain {
         }
     }
 
-    /// The server after this one is silent.
+    /// The successor of `before` has stopped responding.
     pub(super) fn on_silent(&mut self, now: Time, before: ServerId, out: &mut ChainOut) {
         let Some(silent) = self.route.after(before) else { return };
         let epoch = self.epoch;
         let Some(head) = &mut self.head else { return };
         if head.learner == Some(silent) {
-            // Another one may be reached.
+            // Try the next joining server, which may be reachable.
             let joining = &self.membership.joining;
             let next = joining.iter().find(|server| **server > silent).or_else(|| joining.first());
             (head.learner, head.learner_heard) = (next.copied(), now);
             self.renew_route(now, out);
         } else if head.entering.is_some_and(|entering| entering.server == silent && !entering.has_all) {
-            // Nobody was told yet that it has all.
-            self.send_back(now, silent, out);
+            // It has not been reported as caught up yet, so the coordinator need not be involved.
+            self.demote_to_learner(now, silent, out);
         } else {
             out.fact(Fact::Lags { server: silent, before });
             out.report(MemberReport::Lags { epoch, replica: silent });
         }
     }
 
-    /// Asks again for what was not acknowledged, and tells the coordinator who came in and who may go.
+    /// Probes again for unacknowledged updates, and reports to the coordinator which servers have caught up or may
+    /// leave.
     pub(super) fn watch_chain(&mut self, now: Time, out: &mut ChainOut) {
         let Some(head) = &mut self.head else { return };
         head.hand_over.on_tick();
-        let is_open = self.settled_index < self.synced_index || head.learner.is_some() || head.entering.is_some();
+        let has_pending = self.settled_index < self.synced_index || head.learner.is_some() || head.entering.is_some();
         let is_due = now.since(head.asked) >= self.timing.units(RESEND_UNITS);
         let learner = head.learner.filter(|_| now.since(head.learner_heard) >= self.timing.units(2 * DROP_UNITS));
-        let parts = !self.membership.leaving.is_empty() || !self.membership.departed.is_empty();
+        let has_leavers = !self.membership.leaving.is_empty() || !self.membership.departed.is_empty();
         self.report_entering(out);
         self.offer_hand_over(now, out);
-        // What is acknowledged all members have; but who goes may have the last good copy of what is corrupt here.
-        if parts && self.mend_all(out).is_empty() {
+        // Every member has all acknowledged updates, but a leaving one may hold the last good copy of a file that is
+        // corrupt here.
+        if has_leavers && self.mend_all(out).is_empty() {
             let (epoch, membership) = (self.epoch, self.membership.number);
             for replica in self.membership.leaving.iter().chain(&self.membership.departed).copied() {
                 out.report(MemberReport::MayLeave { epoch, membership, replica });
@@ -347,13 +350,13 @@ impl Chain {
             && let Some(last) = self.route.last()
         {
             self.on_silent(now, last, out);
-        } else if is_open && is_due {
-            self.ask_the_chain(now, out);
+        } else if has_pending && is_due {
+            self.probe_as_head(now, out);
         }
     }
 
-    /// Hands a read on to the last server of the chain that has everything. A client sends it here if this was the only one.
-    pub(super) fn hand_on(&mut self, now: Time, query: Query, out: &mut ChainOut) {
+    /// Forwards a read to the reader. Clients send reads to the head if it used to be the only server.
+    pub(super) fn forward_read(&mut self, now: Time, query: Query, out: &mut ChainOut) {
         match self.route.reader.filter(|reader| *reader != self.identity.server) {
             Some(reader) => {
                 let (epoch, route) = (self.epoch, Arc::clone(&self.route));
@@ -363,13 +366,13 @@ impl Chain {
         }
     }
 
-    /// The bytes of the requests that wait to be logged here.
+    /// The total size of the queued requests.
     pub(super) fn queued_bytes(&self) -> u64 {
         self.head.as_ref().map_or(0, |head| head.queue.size_bytes())
     }
 
-    /// What is on its way along the chain and not acknowledged.
-    pub(super) fn on_its_way(&self) -> Option<Waiting> {
+    /// Describes the oldest unacknowledged update in flight.
+    pub(super) fn oldest_in_flight(&self) -> Option<Waiting> {
         let head = self.head.as_ref()?;
         let oldest = self.store.update(self.settled_index + 1)?;
         let tail = self.route.last().filter(|tail| *tail != self.identity.server);

@@ -1,8 +1,10 @@
-//! What each member of a chain does: takes updates, passes them on, and hears from the tail that all have them.
+//! A member of a chain: it logs updates, forwards them, and relays the tail's acks.
 
 use std::sync::Arc;
 
-use super::{CaughtUp, Chain, ChainOut, DROP_UNITS, Message, Passed, Query, RESEND_UNITS, Route, Then, WaitingQuery};
+use super::{
+    CaughtUp, Chain, ChainOut, DROP_UNITS, Deferred, Message, Passed, Query, RESEND_UNITS, Route, WaitingQuery,
+};
 use crate::replication::log_disk::LogRecord;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair as _;
@@ -10,7 +12,7 @@ use crate::replication::{Answer, Epoch, Note, Position, Snapshot, Update};
 use crate::sim::{FileId, ServerId, Time};
 
 impl Chain {
-    /// Follows the head of this epoch, and takes its place on this route; says whether it may.
+    /// Like `follows`, and also adopts the route if it is newer.
     pub(super) fn follows_on(
         &mut self,
         now: Time,
@@ -26,28 +28,28 @@ impl Chain {
         may_follow
     }
 
-    /// Follows the head of this epoch; says whether it may.
+    /// Adopts the head's epoch. Returns whether this server may accept the message.
     pub(super) fn follows(&mut self, from: ServerId, epoch: Epoch, route: &Arc<Route>, out: &mut ChainOut) -> bool {
         if self.fences(from, epoch, out) {
             return false;
         }
         self.adopt_epoch(epoch, out);
         if self.head.is_some() {
-            // Nobody stands before the head.
+            // The head has no predecessor.
             return false;
         }
         let incarnation = self.identity.incarnation;
         let link = route.link(self.identity.server);
         let is_other_disk = link.is_some_and(|link| link.disk != incarnation.disk) && !broken(Mutation::CountNewDisk);
         if is_other_disk {
-            // This disk has forgotten what the other one promised, perhaps to another head.
-            self.tell_head(route, Message::OtherDisk { epoch, incarnation }, out);
+            // A new disk has no record of what the old one promised, possibly to another head.
+            self.send_to_head(route, Message::OtherDisk { epoch, incarnation }, out);
         }
         !is_other_disk
     }
 
-    /// Sends a message to the head, by way of the members in between.
-    fn tell_head(&self, route: &Arc<Route>, message: Message, out: &mut ChainOut) {
+    /// Sends a message to the head through the members in between.
+    fn send_to_head(&self, route: &Arc<Route>, message: Message, out: &mut ChainOut) {
         let origin = self.identity.server;
         let Some(before) = route.before(origin) else { return };
         if route.head() == Some(before) {
@@ -65,12 +67,12 @@ impl Chain {
         self.route = route;
     }
 
-    /// Appends an update to log and disk.
+    /// Appends an update to the log and writes it to disk.
     pub(super) fn log(&mut self, now: Time, update: &Arc<Update>, out: &mut ChainOut) {
         let log_limit = self.log_limit();
         self.store.append(Arc::clone(update), log_limit);
         self.write(LogRecord::Append(Arc::clone(update), log_limit), out);
-        self.after_sync(now, Then::Logged(Arc::clone(update)), out);
+        self.after_sync(now, Deferred::Logged(Arc::clone(update)), out);
     }
 
     pub(super) fn on_pass(
@@ -96,16 +98,16 @@ impl Chain {
                 self.truncate(index, out);
                 self.log(now, update, out);
             }
-            // What the tail has from before a learner came it answers itself.
+            // The tail, not the learner, answers the clients of updates from before the learner joined.
             if let Some(client) = client.filter(|_| index > self.settled_index && !is_learner) {
                 self.clients.insert(index, client);
             }
         }
-        let has_old_rest = self.store.position(end_index + 1).is_some_and(|rest| rest.epoch < epoch);
-        if has_old_rest && !broken(Mutation::ForgetTruncation) {
+        let has_stale_suffix = self.store.position(end_index + 1).is_some_and(|rest| rest.epoch < epoch);
+        if has_stale_suffix && !broken(Mutation::ForgetTruncation) {
             self.truncate(end_index + 1, out);
         }
-        self.after_sync(now, Then::PassOn { epoch, previous, updates, end_index }, out);
+        self.after_sync(now, Deferred::PassOn { epoch, previous, updates, end_index }, out);
     }
 
     fn truncate(&mut self, from_index: u64, out: &mut ChainOut) {
@@ -115,31 +117,31 @@ impl Chain {
             self.clients.retain(|index, _| *index < from_index);
             self.refuse_queries(from_index, out);
             self.synced_index = self.synced_index.min(from_index - 1);
-            // An operator may have given up what all had.
+            // A forced promotion may have discarded committed updates.
             let was_settled = from_index <= self.settled_index;
             self.settled_index = self.settled_index.min(from_index - 1);
             if was_settled || !self.shows_settled {
                 self.visible = self.store.file_map().clone();
             } else {
-                self.show_what_came_back();
+                self.show_restored_copies();
             }
             self.write(LogRecord::Truncate(from_index), out);
         }
     }
 
-    /// Reads that wait for what has been cut off would wait in vain: their clients have to ask anew.
+    /// Refuses reads that wait for truncated updates, so that their clients retry.
     fn refuse_queries(&mut self, from_index: u64, out: &mut ChainOut) {
         self.queries.retain(|waiting| {
-            let is_left = waiting.index < from_index;
-            if !is_left {
+            let is_kept = waiting.index < from_index;
+            if !is_kept {
                 out.answer(waiting.query.client, waiting.query.operation, Answer::NotPrimary);
             }
-            is_left
+            is_kept
         });
     }
 
-    /// Copies that the log has brought back are sound, whatever had happened to them on the disk.
-    fn show_what_came_back(&mut self) {
+    /// A copy that truncation restored from the log is intact, so it replaces a corrupt visible copy.
+    fn show_restored_copies(&mut self) {
         for (file, copy) in self.store.file_map().iter() {
             if self.visible.get(file).is_some_and(|shown| shown.write == copy.write && shown != copy) {
                 self.visible.insert(*file, copy.clone());
@@ -147,7 +149,7 @@ impl Chain {
         }
     }
 
-    /// What came before and with these updates is on this disk: the next one may have it, or all do.
+    /// Called once these updates are on disk. Forwards them to the successor, and acknowledges them at the tail.
     pub(super) fn pass_on(
         &mut self,
         now: Time,
@@ -157,7 +159,7 @@ impl Chain {
         out: &mut ChainOut,
     ) {
         let (me, epoch) = (self.identity.server, self.epoch);
-        let (route, membership) = (Arc::clone(&self.route), self.told_membership.max(self.membership.number));
+        let (route, membership) = (Arc::clone(&self.route), self.route_membership.max(self.membership.number));
         let index = updates.last().map_or(previous.index, |passed| passed.update.position.index);
         if let Some(next) = route.after(me) {
             out.send(
@@ -177,11 +179,11 @@ impl Chain {
                 None => self.on_settled(now, route.number, index, out),
             }
         } else if route.learner == Some(me) {
-            self.tell_head(&route, Message::Learned { epoch, index, incarnation: self.identity.incarnation }, out);
+            self.send_to_head(&route, Message::Learned { epoch, index, incarnation: self.identity.incarnation }, out);
         }
     }
 
-    /// The tail has updates up to here, and so all have them: their clients are told ok.
+    /// Acknowledges writes up to `index` to their clients. What the tail has, every member has.
     fn answer_clients(&mut self, index: u64, out: &mut ChainOut) {
         let others = self.route.links.len() - 1;
         let later = self.clients.split_off(&(index + 1));
@@ -193,7 +195,7 @@ impl Chain {
         }
     }
 
-    /// All members have everything up to here: readers may see it.
+    /// Marks updates up to `index` as held by every member, which makes them visible to reads.
     fn settle(&mut self, index: u64, out: &mut ChainOut) {
         let (index, before) = (index.min(self.synced_index), self.settled_index);
         if index <= before && self.shows_settled {
@@ -217,11 +219,11 @@ impl Chain {
         let (ready, waiting): (Vec<_>, Vec<_>) = self.queries.drain(..).partition(is_ready);
         self.queries = waiting;
         for WaitingQuery { query, asked_by, .. } in ready {
-            self.tell_settled(query, asked_by, out);
+            self.answer_settled(query, asked_by, out);
         }
     }
 
-    /// The tail has acknowledged: the news goes on to the head.
+    /// Relays the tail's ack towards the head.
     pub(super) fn on_ack(&mut self, now: Time, from: ServerId, route: u64, index: u64, out: &mut ChainOut) {
         let me = self.identity.server;
         if self.route.after(me) == Some(from) {
@@ -234,7 +236,7 @@ impl Chain {
         self.on_settled(now, route, index, out);
     }
 
-    /// The next server lacks something: it gets what is on this disk.
+    /// The successor's log does not match. Sends it the missing updates that are on this disk.
     pub(super) fn on_mismatch(&mut self, now: Time, from: ServerId, agreeing: Option<Position>, out: &mut ChainOut) {
         if self.route.after(self.identity.server) != Some(from) {
             return;
@@ -242,8 +244,8 @@ impl Chain {
         self.next_heard = now;
         let index = agreeing.and_then(|place| self.store.last_index_agreeing(place.epoch, place.index));
         let previous = index.filter(|index| *index <= self.synced_index).and_then(|index| self.store.position(index));
-        // One answer to each late or duplicated message would be a storm. Who needs more than it got is sent that: its log may have
-        // parted from this one more than once.
+        // Answering every late or duplicated mismatch would cause a message storm. But a successor that needs more than
+        // it was sent gets an answer, since its log may have diverged from this one more than once.
         let is_under_way = |sent: CaughtUp| {
             let has_all = match previous {
                 Some(previous) => {
@@ -270,19 +272,19 @@ impl Chain {
         let updates: Vec<Passed> = (previous.index + 1..=self.synced_index).filter_map(passed).collect();
         out.fact(super::Fact::CatchesUp { server: from, from_index: previous.index + 1, count: updates.len() as u64 });
         let (epoch, route, end_index) = (self.epoch, Arc::clone(&self.route), self.store.last().index);
-        let membership = self.told_membership.max(self.membership.number);
+        let membership = self.route_membership.max(self.membership.number);
         out.send(from, Message::Pass { epoch, route, previous, updates, end_index, membership });
     }
 
     fn send_full_copy(&mut self, now: Time, to: ServerId, out: &mut ChainOut) {
-        if !self.is_fit_to_copy(out) {
+        if !self.may_send_full_copy(out) {
             return;
         }
         let Some(snapshot) = self.store.snapshot_at(self.synced_index) else { return };
         self.caught_up = Some(CaughtUp { server: to, after_index: None, end_index: self.synced_index, at: now });
         out.note(Note::FullCopySent { replica: to });
         let (epoch, route) = (self.epoch, Arc::clone(&self.route));
-        let membership = self.told_membership.max(self.membership.number);
+        let membership = self.route_membership.max(self.membership.number);
         out.send(to, Message::FullCopy { epoch, route, snapshot, membership });
     }
 
@@ -303,13 +305,13 @@ impl Chain {
             self.shows_settled = false;
             self.visible = self.store.file_map().clone();
             self.write(LogRecord::Install(snapshot), out);
-            self.after_sync(now, Then::Copied(position.index), out);
+            self.after_sync(now, Deferred::Copied(position.index), out);
         }
         let (previous, updates, end_index) = (position, Vec::new(), position.index);
-        self.after_sync(now, Then::PassOn { epoch, previous, updates, end_index }, out);
+        self.after_sync(now, Deferred::PassOn { epoch, previous, updates, end_index }, out);
     }
 
-    /// The last update of a file that this server knows of, or any that it has no more.
+    /// The index of the file's last unsettled update, or the log's base index if there is none.
     pub(super) fn last_index_of(&self, file: FileId) -> u64 {
         let base_index = self.store.base_index();
         let known = self.settled_index.max(base_index);
@@ -317,43 +319,44 @@ impl Chain {
         (known + 1..=self.store.last().index).rev().find(is_of_file).unwrap_or(base_index)
     }
 
-    /// Whether it has everything, as a read that came by this route takes it to. Who was taken out of the chain and has dropped
-    /// its copies may be asked late: then it has nothing and has heard of no route since, or of a newer one on which it gets
-    /// them anew.
+    /// Whether this server still has all the data, as a read sent on `route` assumes. A late read can reach a server
+    /// that has since left the chain and dropped its copies. That server is either empty and without a route, or
+    /// catching up on a newer route.
     pub(super) fn still_has_all(&self, route: &Route) -> bool {
         let has_nothing = self.route.number == 0 && self.store.last().index == 0;
         let newest = if self.route.number > route.number { &self.route } else { route };
         !has_nothing && newest.has_all(self.identity.server)
     }
 
-    /// Whether clients may read here: it is the tail, or the head, which hands reads on, and its lease has not expired.
+    /// Whether clients may read here: this is the tail, or the head (which forwards reads), and its lease has not
+    /// expired.
     pub(super) fn may_answer_reads(&self, now: Time) -> bool {
         let has_lease = self.identity.control.read_lease.is_none() || now < self.lease_until;
         has_lease && (self.head.is_some() || self.is_tail())
     }
 
-    /// Whether it is the last member that has everything, by the coordinator's word or by the head's, whichever is newer.
+    /// Whether this is the last in-sync member, according to the coordinator or the head, whichever is more recent.
     fn is_tail(&self) -> bool {
         let me = self.identity.server;
-        if self.membership.epoch == self.epoch && self.membership.number >= self.told_membership {
+        if self.membership.epoch == self.epoch && self.membership.number >= self.route_membership {
             self.membership.tail() == Some(me) && self.route.link(me).is_some()
         } else {
             self.route.reader == Some(me)
         }
     }
 
-    /// Answers a read as soon as all members have what the file was when it came.
+    /// Answers a read once every member has the version that was the latest when the read arrived.
     pub(super) fn read(&mut self, now: Time, query: Query, asked_by: Option<ServerId>, out: &mut ChainOut) {
         let index = self.last_index_of(query.file);
         if index <= self.settled_index {
-            self.tell_settled(query, asked_by, out);
+            self.answer_settled(query, asked_by, out);
         } else {
             self.queries.push(WaitingQuery { query, asked_by, index, since: now });
         }
     }
 
-    /// Tells the client what all have, or the member that asked for it up to where that is.
-    fn tell_settled(&mut self, query: Query, asked_by: Option<ServerId>, out: &mut ChainOut) {
+    /// Answers the client, or sends the settled index to the member that asked for it.
+    fn answer_settled(&mut self, query: Query, asked_by: Option<ServerId>, out: &mut ChainOut) {
         match asked_by {
             Some(member) => {
                 let (epoch, index) = (self.epoch, self.settled_index);
@@ -363,7 +366,7 @@ impl Chain {
         }
     }
 
-    /// Answers a client that takes what any server has: with apportioned reads it is what all have.
+    /// Serves a read that any server may answer. With apportioned reads it returns the committed version.
     pub(super) fn read_here(&mut self, now: Time, query: Query, out: &mut ChainOut) {
         let me = self.identity.server;
         if !self.identity.settings.apportioned_reads {
@@ -384,21 +387,21 @@ impl Chain {
             out.fact(super::Fact::AsksVersion { file: query.file, reader });
             let (epoch, route) = (self.epoch, Arc::clone(&self.route));
             out.send(reader, Message::AskVersion { epoch, route, query });
-            // If the reader is out of reach, the ack that comes back along the chain says the same.
+            // If the reader is unreachable, the ack that comes back along the chain gives the same information.
             self.read(now, query, None, out);
         }
     }
 
-    /// The reader has said up to where all have everything: the client is answered, unless it has been.
+    /// The reader has reported the settled index. Answers the client if the read is still waiting.
     pub(super) fn on_version(&mut self, query: Query, index: u64, out: &mut ChainOut) {
-        let is_it = |waiting: &WaitingQuery| waiting.query == query && waiting.asked_by.is_none();
-        if let Some(place) = self.queries.iter().position(is_it) {
+        let is_match = |waiting: &WaitingQuery| waiting.query == query && waiting.asked_by.is_none();
+        if let Some(place) = self.queries.iter().position(is_match) {
             self.queries.remove(place);
             self.answer_as_of(query, index, out);
         }
     }
 
-    /// Asks the next server whether it is there, and tells the head if it is silent.
+    /// Pings the successor, and reports it to the head if it stays silent.
     pub(super) fn watch_next(&mut self, now: Time, out: &mut ChainOut) {
         let me = self.identity.server;
         if self.route.after(me).is_none() {
@@ -409,10 +412,10 @@ impl Chain {
             if self.route.head() == Some(me) {
                 self.on_silent(now, me, out);
             } else {
-                self.tell_head(&self.route, Message::Silent { epoch, route: self.route.number }, out);
+                self.send_to_head(&self.route, Message::Silent { epoch, route: self.route.number }, out);
             }
         }
-        // There is time for several, since one may be lost.
+        // Start early enough for several pings, since one may be lost.
         if let Some(next) = self.route.after(me).filter(|_| silence >= self.timing.units(DROP_UNITS / 2)) {
             out.send(next, Message::Ping { epoch });
         }
@@ -424,15 +427,15 @@ impl Chain {
         }
         self.next_heard = now;
         if route < self.route.number {
-            // It has started anew, or has not heard of the route.
-            self.ask_along(now, out);
+            // The successor has restarted or has not received the route.
+            self.send_probe(now, out);
         }
     }
 
-    /// Asks along the chain whether all logs agree at the end of this one.
-    pub(super) fn ask_along(&mut self, now: Time, out: &mut ChainOut) {
+    /// Sends an empty `Pass` down the chain, to check that all logs match at the end of this one.
+    pub(super) fn send_probe(&mut self, now: Time, out: &mut ChainOut) {
         let (epoch, previous) = (self.epoch, self.store.last());
         let (updates, end_index) = (Vec::new(), previous.index);
-        self.after_sync(now, Then::PassOn { epoch, previous, updates, end_index }, out);
+        self.after_sync(now, Deferred::PassOn { epoch, previous, updates, end_index }, out);
     }
 }

@@ -1,4 +1,4 @@
-//! What the members of a chain tell one another.
+//! The messages between the members of a chain.
 
 use std::sync::Arc;
 
@@ -6,12 +6,12 @@ use super::route::Route;
 use crate::replication::{Cargo, Copy, Epoch, Incarnation, MessageKind, Payload, Position, Snapshot, Update};
 use crate::sim::{FileId, NodeId, OperationId, ServerId};
 
-/// An update with the client that waits for it, as far as that is known.
+/// An update and, if known, the client that waits for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Passed {
     /// The update.
     pub update: Arc<Update>,
-    /// Whom the tail answers.
+    /// The client that the tail answers.
     pub client: Option<NodeId>,
 }
 
@@ -29,80 +29,80 @@ pub struct Query {
 /// A message between two members of a chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Message {
-    /// Member → next one: updates that follow `previous`. Without updates it asks whether the logs agree there.
+    /// Member → successor: updates that follow `previous`. An empty one probes whether the logs match there.
     Pass {
         /// The epoch of the head.
         epoch: Epoch,
-        /// The way that they take.
+        /// The current route.
         route: Arc<Route>,
-        /// The place before the first update.
+        /// The position before the first update.
         previous: Position,
         /// The updates, in order.
         updates: Vec<Passed>,
-        /// The index at which the sender's log ends: an older rest beyond it has to go.
+        /// The end of the sender's log. The receiver truncates entries of older epochs beyond it.
         end_index: u64,
-        /// The number of the membership in which the receiver has its part.
+        /// The number of the membership that includes the receiver.
         membership: u64,
     },
-    /// Member → the one before it: all members have everything up to here on disk.
+    /// Member → predecessor: every member has the updates up to `index` on disk.
     Ack {
         /// The epoch of the head.
         epoch: Epoch,
-        /// The number of the route at whose end it was acknowledged.
+        /// The number of the route whose tail sent the ack.
         route: u64,
-        /// The last index that all have.
+        /// The last index that every member has.
         index: u64,
     },
-    /// Learner → head: this is how far I am.
+    /// Learner → head: a progress report.
     Learned {
         /// The epoch of the head.
         epoch: Epoch,
         /// The last index that is on disk.
         index: u64,
-        /// Disk and start of the sender.
+        /// The sender's incarnation.
         incarnation: Incarnation,
     },
-    /// Member → head: the route names a disk that I have no more.
+    /// Member → head: the route names a disk that the sender no longer has.
     OtherDisk {
         /// The epoch of the head.
         epoch: Epoch,
-        /// Disk and start of the sender.
+        /// The sender's incarnation.
         incarnation: Incarnation,
     },
-    /// Member → the one before it: my log is another one at that place.
+    /// Member → predecessor: the sender's log does not match at `previous`.
     Mismatch {
         /// The epoch of the head.
         epoch: Epoch,
-        /// The last place at which the two logs may agree; `None` if only a full copy can help.
+        /// The last position at which the logs may match, or `None` if a full copy is needed.
         agreeing: Option<Position>,
     },
-    /// Member → next one: a full copy of all files.
+    /// Member → successor: a full copy of all files.
     FullCopy {
         /// The epoch of the head.
         epoch: Epoch,
-        /// The way that updates take.
+        /// The current route.
         route: Arc<Route>,
         /// The files.
         snapshot: Snapshot,
-        /// The number of the membership in which the receiver has its part.
+        /// The number of the membership that includes the receiver.
         membership: u64,
     },
-    /// Head → reader: answer this client, which still takes the head for the tail.
+    /// Head → reader: a read from a client that still believes the head is the tail.
     Query {
         /// The epoch of the head.
         epoch: Epoch,
-        /// The way that updates take.
+        /// The current route.
         route: Arc<Route>,
-        /// What it asks.
+        /// The read.
         query: Query,
     },
-    /// Member → reader: which version of this file do all have?
+    /// Member → reader: a request for the committed version of a file.
     AskVersion {
         /// The epoch of the head.
         epoch: Epoch,
-        /// The way that updates take.
+        /// The current route.
         route: Arc<Route>,
-        /// What is to be answered.
+        /// The read to answer.
         query: Query,
     },
     /// The answer to [`Message::AskVersion`].
@@ -111,10 +111,10 @@ pub enum Message {
         epoch: Epoch,
         /// All members have everything up to here.
         index: u64,
-        /// What is to be answered.
+        /// The read to answer.
         query: Query,
     },
-    /// Member → next one: I have heard nothing from you for a while; are you there?
+    /// Member → successor: a liveness check after a period of silence.
     Ping {
         /// The epoch of the head.
         epoch: Epoch,
@@ -123,17 +123,17 @@ pub enum Message {
     Pong {
         /// The epoch of the ping.
         epoch: Epoch,
-        /// The number of the route that the sender knows of.
+        /// The number of the sender's route.
         route: u64,
     },
-    /// Member → head: the next one doesn't answer.
+    /// Member → head: the sender's successor is not responding.
     Silent {
         /// The epoch of the head.
         epoch: Epoch,
-        /// The number of the route in which it is the next one.
+        /// The number of the sender's route.
         route: u64,
     },
-    /// Server → other member: my copy of this file is corrupt; send me yours.
+    /// Server → other member: a request for a good copy of a file that is corrupt at the sender.
     FetchCopy {
         /// The file.
         file: FileId,
@@ -142,21 +142,21 @@ pub enum Message {
     GoodCopy {
         /// The file.
         file: FileId,
-        /// A copy whose checksum is right.
+        /// A copy with a valid checksum.
         copy: Copy,
     },
-    /// Server → sender: your epoch is over.
+    /// Server → sender: the sender's epoch is stale.
     Refused {
         /// The refusing server's epoch.
         current: Epoch,
     },
-    /// Member → the one before it: pass this on to the head. A chain relies on no links but those between neighbours.
+    /// Member → predecessor: a message to relay to the head. A chain needs links only between neighbours.
     ForHead {
-        /// The route that it takes backwards.
+        /// The route to follow backwards.
         route: Arc<Route>,
-        /// The server that it comes from.
+        /// The original sender.
         origin: ServerId,
-        /// What that server has to tell the head.
+        /// The message for the head.
         message: Box<Message>,
     },
 }

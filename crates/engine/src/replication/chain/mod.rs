@@ -1,39 +1,42 @@
-//! Chain replication: the servers of a group stand in a row. The head gets all updates, each server passes them on to the
-//! next, and the tail answers: what it has, all have.
+//! Chain replication: the servers of a group form a line. The head receives all updates, each server forwards them to
+//! its successor, and the tail answers. Whatever the tail has, every member has.
 //!
-//! Source: van Renesse and Schneider, *Chain Replication for Supporting High Throughput and Availability*, OSDI 2004; log
-//! agreement and truncation as in Raft (Ongaro 2014, §3.5).
+//! Source: van Renesse and Schneider, *Chain Replication for Supporting High Throughput and Availability*, OSDI 2004;
+//! log agreement and truncation as in Raft (Ongaro 2014, §3.5).
 //!
-//! **States** of a server: member of the chain, among them the head (a `Head`) and the tail; entering, if it stands at the end
-//! but still lacks something from before it came; or learner, for which nobody waits. The head makes the [`Route`] and sends
-//! it with each update, so that nobody has to agree on it. The last member that has everything is the *reader*: the tail, unless
-//! a server is entering behind it. The coordinator is the paper's master: it names the head, says who is in the chain,
-//! and tells clients to send their updates to the head and their reads to the tail.
+//! **States** of a server: a member of the chain, such as the head (a `Head`) or the tail; entering, if it is at the
+//! end of the chain but may still lack updates from before it joined; or a learner, whose acks are not awaited. The
+//! head builds the [`Route`] and sends it with each update, so the members need no separate agreement on it. The last
+//! in-sync member is the *reader*: the tail, unless a server is entering behind it. The coordinator is the paper's
+//! master: it appoints the head, decides the membership, and directs clients to the head for updates and to the tail
+//! for reads.
 //!
-//! **Messages**: `Pass` along the chain, each time once the update is on disk → `Ack` back from the tail, or `Mismatch` to the
-//! server before, which then sends what is lacking, or a `FullCopy`. `Ping` → `Pong`, and `Silent` to the head if nothing
-//! comes. What a member tells the head travels back along the chain (`ForHead`), so that only neighbours need a link. `Query` from
-//! the head to the reader, for a client that still takes the head for the tail.
+//! **Messages**: `Pass` goes down the chain, forwarded once the update is on disk. The reply is an `Ack` from the tail,
+//! or a `Mismatch` to the predecessor, which then sends the missing updates or a `FullCopy`. `Ping` → `Pong`, and
+//! `Silent` to the head if there is no reply. Messages for the head travel back along the chain (`ForHead`), so only
+//! neighbours need a link. `Query` goes from the head to the reader, for a client that still believes the head is the
+//! tail.
 //!
-//! **Changes of the chain.** Who goes is left out of the next route. A `Pass` without updates then asks along the chain whether
-//! the logs agree, and each server sends the next one what it lacks. Who comes is a learner first: it stands behind the tail,
-//! which sends it what it lacks. Then it enters at the end of the chain. Once it has everything from before, too, the head tells
-//! the coordinator, and when that has decided, it is the reader. A head that is being removed sends new writes back to their
-//! clients, which retry, and tells the coordinator when the tail has acknowledged its whole log.
+//! **Reconfiguration.** A removed server is left out of the next route. An empty `Pass` then probes whether the logs
+//! match, and each server sends its successor any missing updates. A new server starts as a learner behind the tail,
+//! which sends it the data. It then enters at the end of the chain. Once it also has all earlier updates, the head
+//! reports it to the coordinator, whose decision makes it the reader. A head that is being removed refuses new writes,
+//! which the clients retry, and reports to the coordinator when the tail has acknowledged its whole log.
 //!
-//! **Apportioned reads** (Terrace and Freedman, *Object Storage on CRAQ*, USENIX ATC 2009): with them a member answers any client. If
-//! no update of the file is on its way, what it has is what all have; else it asks the reader for the version (`AskVersion` →
-//! `VersionIs`), and answers with that or with the next ack, whichever comes first.
+//! **Apportioned reads** (Terrace and Freedman, *Object Storage on CRAQ*, USENIX ATC 2009) let every member serve
+//! reads. If no update of the file is in flight, the member's copy is the committed one. Otherwise it asks the reader
+//! for the version (`AskVersion` → `VersionIs`), and answers on that reply or on the next ack, whichever comes first.
 //!
-//! **Promises**: an acknowledged update is on the disks of all members, and survives as long as one of them keeps its disk. Reads
-//! show what all members have. Those from the tail never go back, until another head is looked for; with apportioned
-//! reads the same is true of those that any member answers, until one is taken out. A copy whose checksum is wrong is not served.
+//! **Promises**: an acknowledged update is on the disks of all members, and survives as long as one of them keeps its
+//! disk. Reads return only what all members have. Reads from the tail are monotonic until a new head is elected. With
+//! apportioned reads, so are reads from any member, until a member is removed. A copy with a bad checksum is not
+//! served.
 //!
-//! **Does not promise**: that a deposed head, or a member that was taken out, answers no reads until it knows. A read
-//! lease limits how long it does.
+//! **Does not promise** that a deposed head or a removed member stops serving reads before it learns of the change. A
+//! read lease limits how long it continues.
 //!
-//! **Differs from the paper**: reads wait while a new head is looked for. Who then has another log than the new head, or is
-//! silent, leaves the chain and comes back as a learner.
+//! **Differs from the paper**: reads wait while a new head is elected. A server that is then silent, or whose log
+//! differs from the new head's, leaves the chain and rejoins as a learner.
 
 mod fact;
 mod head;
@@ -67,82 +70,81 @@ use super::{
 use crate::replication::rot_repair::RotRepair as _;
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Span, Time};
 
-/// The head asks again for what was not acknowledged for so many units.
+/// The head probes the chain again when an update is unacknowledged for this many units.
 const RESEND_UNITS: u64 = 3;
-/// A member gives up on the next one if it says nothing for so many units.
+/// A member reports its successor after this many units of silence.
 const DROP_UNITS: u64 = 8;
-/// A read is forgotten after so many units, unless a client may still wait for it.
+/// A waiting read is dropped after this many units, or after the client's timeout if that is longer.
 const QUERY_UNITS: u64 = 100;
-/// How many updates a log keeps at least; a server that lags further gets a full copy.
+/// The minimum number of updates that a log keeps. A server that lags further gets a full copy.
 const LOG_LIMIT: usize = 64;
 
-/// It is time to check one copy for rot.
+/// The timer that triggers checking one copy for rot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Scrub;
 
-/// What is to be done once what was written so far is on disk.
+/// An action deferred until all earlier writes are on disk.
 #[derive(Clone, Debug)]
-enum Then {
+enum Deferred {
     Logged(Arc<Update>),
     Copied(u64),
     PassOn { epoch: Epoch, previous: Position, updates: Vec<Passed>, end_index: u64 },
     Promise { to: NodeId, epoch: Epoch },
 }
 
-/// A read that waits until all members have what it may show.
+/// A read that waits until every member has the version it must return.
 #[derive(Clone, Copy, Debug)]
 struct WaitingQuery {
     query: Query,
-    /// The member that asks for the version, to answer the client itself.
+    /// The member that asked for the version and will answer the client itself.
     asked_by: Option<ServerId>,
-    /// The last update of the file when it came.
+    /// The index of the file's last update when the read arrived.
     index: u64,
     since: Time,
 }
 
-/// What the next server was sent, since it lacked it.
+/// The last catch-up sent to the successor.
 #[derive(Clone, Copy, Debug)]
 struct CaughtUp {
     server: ServerId,
-    /// The updates after this one; none if it was a full copy.
+    /// The index that the updates follow, or `None` for a full copy.
     after_index: Option<u64>,
-    /// The last update.
+    /// The last index sent.
     end_index: u64,
     at: Time,
 }
 
-/// One server's part in a chain.
+/// One server's state in a chain.
 #[derive(Clone, Debug)]
 pub struct Chain {
     identity: Identity<Settings>,
     timing: Timing,
     epoch: Epoch,
     membership: Arc<Membership>,
-    /// The newest membership by which it was sent something.
-    told_membership: u64,
+    /// The highest membership number seen in a message from a predecessor.
+    route_membership: u64,
     store: Store,
     synced_index: u64,
-    /// The end of the last full copy that it took.
+    /// The last index of the most recently installed full copy.
     copied_index: u64,
     route: Arc<Route>,
-    /// All members have everything up to here, as far as this one has heard.
+    /// The highest index that this server knows every member to have.
     settled_index: u64,
-    /// What readers see here: what is settled, or, until it has heard of that, what was on its disk.
+    /// What reads return: the settled state or, until that is known, the contents of the disk.
     visible: FileMap,
     shows_settled: bool,
     /// The clients of the updates that are not settled yet, by index: the paper's *Sent*.
     clients: BTreeMap<u64, NodeId>,
     queries: Vec<WaitingQuery>,
-    /// When the next server of the chain was last heard.
+    /// When the successor was last heard from.
     next_heard: Time,
-    /// The last time that it sent the next server what that one lacked.
     caught_up: Option<CaughtUp>,
-    /// How often a full copy was put off, since a copy here is corrupt.
-    put_off: u8,
+    /// How many times a full copy has been postponed because a local copy is corrupt.
+    postponed_copies: u8,
     head: Option<Head>,
     lease_until: Time,
     scrubber: Scrubber,
-    after_sync: AfterSync<Then>,
+    after_sync: AfterSync<Deferred>,
 }
 
 type ChainOut = Out<Chain>;
@@ -153,44 +155,44 @@ impl Chain {
         out.write(record);
     }
 
-    fn after_sync(&mut self, now: Time, then: Then, out: &mut ChainOut) {
-        let is_early = || matches!(then, Then::PassOn { .. }) && broken(Mutation::AckBeforeDisk);
+    fn after_sync(&mut self, now: Time, action: Deferred, out: &mut ChainOut) {
+        let is_early = || matches!(action, Deferred::PassOn { .. }) && broken(Mutation::AckBeforeDisk);
         if self.after_sync.is_synced() || is_early() {
-            self.perform(now, then, out);
+            self.perform(now, action, out);
         } else {
-            self.after_sync.put_off(then);
+            self.after_sync.put_off(action);
         }
     }
 
-    fn perform(&mut self, now: Time, then: Then, out: &mut ChainOut) {
-        match then {
-            Then::Logged(update) => {
+    fn perform(&mut self, now: Time, action: Deferred, out: &mut ChainOut) {
+        match action {
+            Deferred::Logged(update) => {
                 out.note(Note::OnDisk((*update).clone()));
                 let position = update.position;
                 if self.store.position(position.index) == Some(position) && position.index > self.copied_index {
                     self.synced_index = position.index;
                 }
             }
-            Then::Copied(index) if index == self.copied_index => self.synced_index = self.synced_index.max(index),
-            Then::Copied(_) => {}
-            Then::PassOn { epoch, previous, updates, end_index } => {
+            Deferred::Copied(index) if index == self.copied_index => self.synced_index = self.synced_index.max(index),
+            Deferred::Copied(_) => {}
+            Deferred::PassOn { epoch, previous, updates, end_index } => {
                 if epoch == self.epoch {
                     self.pass_on(now, previous, updates, end_index, out);
                 }
             }
-            Then::Promise { to, epoch } => {
+            Deferred::Promise { to, epoch } => {
                 let (incarnation, last) = (self.identity.incarnation, self.store.last());
                 out.report_to(to, MemberReport::Promise { epoch, incarnation, last });
             }
         }
     }
 
-    /// How many updates the log keeps: at least those that may be on their way.
+    /// How many updates the log keeps. It always covers those that may be in flight.
     fn log_limit(&self) -> usize {
         LOG_LIMIT.max(self.identity.settings.in_flight.saturating_mul(2))
     }
 
-    /// Follows `epoch` from now on, if it is newer; the head of an earlier one steps down.
+    /// Adopts `epoch` if it is newer. The head of an earlier epoch steps down.
     fn adopt_epoch(&mut self, epoch: Epoch, out: &mut ChainOut) {
         if epoch > self.epoch {
             self.step_down(epoch, out);
@@ -200,7 +202,7 @@ impl Chain {
         }
     }
 
-    /// Refuses a message of an epoch that is over; says whether it did.
+    /// Refuses a message from a stale epoch. Returns whether it did.
     fn fences(&self, from: ServerId, epoch: Epoch, out: &mut ChainOut) -> bool {
         let is_over = epoch < self.epoch && !broken(Mutation::SkipFencing);
         if is_over {
@@ -267,7 +269,7 @@ impl Protocol for Chain {
             identity,
             epoch: disk.epoch,
             membership: Arc::default(),
-            told_membership: 0,
+            route_membership: 0,
             store: disk.store.clone(),
             synced_index: disk.store.last().index,
             copied_index: 0,
@@ -279,7 +281,7 @@ impl Protocol for Chain {
             queries: Vec::new(),
             next_heard: Time::ZERO,
             caught_up: None,
-            put_off: 0,
+            postponed_copies: 0,
             head: None,
             lease_until: Time::ZERO,
             scrubber,
@@ -295,17 +297,17 @@ impl Protocol for Chain {
         match message {
             Message::Pass { epoch, route, previous, updates, end_index, membership } => {
                 if self.follows_on(now, from, epoch, &route, out) {
-                    self.told_membership = self.told_membership.max(membership);
+                    self.route_membership = self.route_membership.max(membership);
                     self.on_pass(now, from, previous, updates, end_index, out);
                 }
             }
             Message::FullCopy { epoch, route, snapshot, membership } => {
                 if self.follows_on(now, from, epoch, &route, out) {
-                    self.told_membership = self.told_membership.max(membership);
+                    self.route_membership = self.route_membership.max(membership);
                     self.on_full_copy(now, snapshot, out);
                 }
             }
-            // From a read nobody takes a route: the server before it takes it for one that has been asked what it has.
+            // Don't adopt a route from a read: the predecessor would assume that this server's log has been probed.
             Message::Query { epoch, route, query } => {
                 if self.follows(from, epoch, &route, out) && self.still_has_all(&route) {
                     self.read(now, query, None, out);
@@ -316,13 +318,13 @@ impl Protocol for Chain {
                     self.read(now, query, Some(from), out);
                 }
             }
-            // Who has dropped its copies since it asked has less than that.
+            // A server that has dropped its copies since it asked no longer has this index.
             Message::VersionIs { epoch, index, query } if epoch == self.epoch && index <= self.store.last().index => {
                 self.on_version(query, index, out);
             }
             Message::Ping { epoch } => {
                 if !self.fences(from, epoch, out) {
-                    // Of a newer epoch it knows no route.
+                    // This server has no route for a newer epoch.
                     let route = if epoch == self.epoch { self.route.number } else { 0 };
                     out.send(from, Message::Pong { epoch, route });
                 }
@@ -346,7 +348,7 @@ impl Protocol for Chain {
             Message::Silent { epoch, route } if epoch == self.epoch && route == self.route.number => {
                 self.on_silent(now, from, out);
             }
-            // They are about another epoch or another route.
+            // These belong to another epoch or route.
             Message::Ack { .. }
             | Message::VersionIs { .. }
             | Message::Mismatch { .. }
@@ -362,7 +364,7 @@ impl Protocol for Chain {
             Directive::NewMembership(membership) => self.on_membership(now, membership, out),
             Directive::Prepare { epoch } if epoch >= self.epoch => {
                 self.adopt_epoch(epoch, out);
-                self.after_sync(now, Then::Promise { to: from, epoch }, out);
+                self.after_sync(now, Deferred::Promise { to: from, epoch }, out);
             }
             Directive::Prepare { .. } => out.report(MemberReport::Refused { current: self.epoch }),
         }
@@ -374,7 +376,7 @@ impl Protocol for Chain {
             Request::Read { file, .. } if self.may_answer_reads(now) => {
                 let query = Query { client, operation, file };
                 if self.head.is_some() {
-                    self.hand_on(now, query, out);
+                    self.forward_read(now, query, out);
                 } else {
                     self.read(now, query, None, out);
                 }
@@ -394,7 +396,7 @@ impl Protocol for Chain {
 
     fn on_tick(&mut self, now: Time, out: &mut ChainOut) {
         if self.head.is_none() && self.membership.primary == Some(self.identity.server) {
-            // Deposed for an epoch that never began: whoever looked for its head has forgotten it.
+            // Deposed by an epoch that never began: the coordinator node that started the election has forgotten it.
             out.report(MemberReport::Refused { current: self.epoch });
         }
         let limit = self.timing.units(QUERY_UNITS).max(self.timing.client_timeout);
@@ -419,8 +421,8 @@ impl Protocol for Chain {
 
     fn on_synced(&mut self, now: Time, synced_count: u64, out: &mut ChainOut) {
         self.after_sync.on_synced(synced_count);
-        while let Some(then) = self.after_sync.next_due() {
-            self.perform(now, then, out);
+        while let Some(action) = self.after_sync.next_due() {
+            self.perform(now, action, out);
         }
         self.advance(now, out);
     }
@@ -435,7 +437,7 @@ impl Protocol for Chain {
     }
 
     fn assert_sound(&self) {
-        self.assert_agrees_with_itself();
+        self.assert_invariants();
     }
 
     fn membership_number(&self) -> u64 {
@@ -443,6 +445,6 @@ impl Protocol for Chain {
     }
 
     fn heard_membership(&self) -> u64 {
-        self.membership.number.max(self.told_membership)
+        self.membership.number.max(self.route_membership)
     }
 }

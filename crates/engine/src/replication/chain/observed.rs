@@ -1,4 +1,4 @@
-//! What those who watch may see of a member of a chain.
+//! The state of a chain member that observers can see.
 
 use super::{Chain, Message};
 use crate::replication::{Copy, FileMap, Inquiry, Observed, Position, Rank, Station, Version, Wait, Waiting};
@@ -37,12 +37,12 @@ impl Observed for Chain {
     }
 
     fn waiting(&self) -> Option<Waiting> {
-        self.on_its_way()
+        self.oldest_in_flight()
     }
 
     fn wait(&self, now: Time, inquiry: Inquiry) -> Option<Wait> {
         if inquiry.is_write {
-            return self.on_its_way().map(Wait::from);
+            return self.oldest_in_flight().map(Wait::from);
         }
         let is_reader = self.route.reader == Some(self.identity.server);
         if is_reader && self.identity.control.read_lease.is_some() && now >= self.lease_until {

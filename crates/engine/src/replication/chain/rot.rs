@@ -7,19 +7,19 @@ use crate::replication::store::mend;
 use crate::replication::{Copy, FileMap, Identity, Note};
 use crate::sim::{FileId, ServerId};
 
-/// How often a full copy is put off while others may still send a good copy of what is corrupt here.
-const PUT_OFF_LIMIT: u8 = 3;
+/// The number of attempts at a full copy during which other members may still repair a corrupt local copy.
+const POSTPONE_LIMIT: u8 = 3;
 
 impl Chain {
-    /// Answers a read with what is visible here, or says that the copy is corrupt and has it repaired.
+    /// Answers a read with the visible copy, or reports that it is corrupt and starts a repair.
     pub(super) fn answer_read(&mut self, query: Query, out: &mut ChainOut) {
         self.serve((query.client, query.operation), query.file, self.visible.get(&query.file).cloned(), out);
     }
 
-    /// The tail has said up to where all have everything: the client gets the file as it was then.
+    /// Answers a read with the file as of `index`, the settled index that the reader reported.
     pub(super) fn answer_as_of(&mut self, query: Query, index: u64, out: &mut ChainOut) {
         if index < self.store.base_index() {
-            // The log has forgotten it: what is settled here is newer.
+            // The log no longer reaches back that far, so the locally settled version is newer.
             self.answer_read(query, out);
         } else {
             self.serve((query.client, query.operation), query.file, self.store.copy_at(query.file, index), out);
@@ -33,11 +33,11 @@ impl Chain {
         }
     }
 
-    /// Whether a full copy may go out: nothing in it is corrupt, or nobody has sent anything better.
-    pub(super) fn is_fit_to_copy(&mut self, out: &mut ChainOut) -> bool {
+    /// Whether a full copy may be sent: nothing in it is corrupt, or the wait for a repair is over.
+    pub(super) fn may_send_full_copy(&mut self, out: &mut ChainOut) -> bool {
         let is_corrupt = !self.mend_all(out).is_empty();
-        self.put_off = if is_corrupt { (self.put_off + 1) % PUT_OFF_LIMIT } else { 0 };
-        self.put_off == 0
+        self.postponed_copies = if is_corrupt { (self.postponed_copies + 1) % POSTPONE_LIMIT } else { 0 };
+        self.postponed_copies == 0
     }
 
     pub(super) fn on_fetch_copy(&self, from: ServerId, file: FileId, out: &mut ChainOut) {

@@ -2,7 +2,7 @@
 
 use crate::sim::ServerId;
 
-/// A member of a chain, and the disk by which the coordinator knows it: another disk has forgotten what it promised.
+/// A member of a chain and the disk that the coordinator knows it by. A new disk has no record of earlier promises.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Link {
     /// The server.
@@ -11,16 +11,16 @@ pub struct Link {
     pub disk: u32,
 }
 
-/// The way that updates take. The head makes it and sends it with each of them, so that all members mean the same one.
+/// The path that updates take. The head builds it and sends it with each update, so all members use the same one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Route {
-    /// Grows with each route of an epoch; 0 for none at all.
+    /// Increases with each route of an epoch. 0 means no route.
     pub number: u64,
     /// The members from the head to the tail. An update is acknowledged when the last one has it on disk.
     pub links: Vec<Link>,
-    /// A server that gets what the last one has, and is not waited for yet.
+    /// A server that receives updates from the last member, but whose acks are not awaited yet.
     pub learner: Option<ServerId>,
-    /// The last member that has everything: it answers reads. One that has just come may stand behind it.
+    /// The last in-sync member, which serves reads. An entering server may be behind it.
     pub reader: Option<ServerId>,
 }
 
@@ -29,7 +29,7 @@ impl Route {
         self.links.iter().position(|link| link.server == server)
     }
 
-    /// The part that the server has in the chain.
+    /// The server's link, if it is a member of the chain.
     #[must_use]
     pub fn link(&self, server: ServerId) -> Option<Link> {
         self.place(server).map(|place| self.links[place])
@@ -47,21 +47,21 @@ impl Route {
         self.links.last().map(|link| link.server)
     }
 
-    /// Whether the server has everything that was acknowledged, so that it stands no further back than the reader.
+    /// Whether the server has every acknowledged update, that is, it is the reader or comes before it.
     #[must_use]
     pub fn has_all(&self, server: ServerId) -> bool {
         let reader = self.reader.and_then(|reader| self.place(reader));
         self.place(server).is_some_and(|place| Some(place) <= reader)
     }
 
-    /// Who gets what this member has: the next one, or after the last one the learner.
+    /// The member's successor: the next member or, after the last one, the learner.
     #[must_use]
     pub fn after(&self, server: ServerId) -> Option<ServerId> {
         let next = self.links.get(self.place(server)? + 1).map(|link| link.server);
         next.or(self.learner)
     }
 
-    /// The member before this one, or before the learner.
+    /// The predecessor of a member or of the learner.
     #[must_use]
     pub fn before(&self, server: ServerId) -> Option<ServerId> {
         match self.place(server) {

@@ -1,4 +1,4 @@
-//! What an operator sets for chains.
+//! The settings of chain replication.
 
 use serde::{Deserialize, Serialize};
 
@@ -31,7 +31,7 @@ table!(Settings {
     apportioned_reads: bool,
 });
 
-/// How an editor offers them.
+/// How the editor presents the settings.
 const OFFERED: &[Offered] = &[
     Offered {
         also: &["on their way at once"],
@@ -58,7 +58,7 @@ const OFFERED: &[Offered] = &[
 ];
 
 impl Settings {
-    /// The rules as rows of a label and a value, for people.
+    /// The settings as label and value pairs, for display.
     pub(super) fn rows(self, control: &ControlPolicy) -> Vec<(&'static str, String)> {
         let mut rows = vec![
             ("Protocol", "Chain replication".to_owned()),
@@ -148,10 +148,10 @@ impl Rule<Settings> for SettingChange {
     }
 }
 
-/// A setting that may save a reader from an old version.
+/// A setting that may prevent a stale read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Remedy {
-    /// Every server asks the tail for the version while an update is on its way.
+    /// Every server asks the tail for the version while an update is in flight.
     ApportionedReads,
 }
 

@@ -1,4 +1,4 @@
-//! The rules of a member that depend on its private state.
+//! Tests that need a member's private state.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::sim::{ClientId, Content, FileId, NodeId, OperationId, ServerId, Time}
 const HEAD_SERVER: ServerId = ServerId(1);
 const TAIL: ServerId = ServerId(2);
 
-/// The second of two servers, as it starts with this disk.
+/// The second of two servers, started with this disk.
 fn tail(disk: u32) -> Chain {
     let incarnation = Incarnation { disk, start: 2 };
     let identity =
@@ -21,14 +21,14 @@ fn tail(disk: u32) -> Chain {
     Chain::on_start(identity, &LogDisk::default(), &mut Out::new())
 }
 
-/// The way from the head to it, with the first disks of both.
+/// The route from the head to the tail, naming the first disk of each.
 fn route() -> Arc<Route> {
     let links = [HEAD_SERVER, TAIL].map(|server| Link { server, disk: 1 }).to_vec();
     Arc::new(Route { number: 1, links, learner: None, reader: Some(TAIL) })
 }
 
-/// Whether a member takes an update on a route that names the disk that it had before.
-fn takes_for_its_old_disk() -> bool {
+/// Whether a member accepts an update on a route that names its previous disk.
+fn accepts_route_with_old_disk() -> bool {
     let (mut chain, route, head) = (tail(2), route(), HEAD_SERVER);
     let (epoch, previous) = (Epoch(1), Position::default());
     let update = Arc::new(Update {
@@ -43,27 +43,34 @@ fn takes_for_its_old_disk() -> bool {
     let mut out = Out::new();
     let pass = Message::Pass { epoch, route, previous, updates, end_index: 1, membership: 1 };
     chain.on_message(Time::ZERO, head, pass, &mut out);
-    let tells = |effect: &Effect<Chain>| matches!(effect, Effect::Send { to, message: Message::OtherDisk { .. } } if *to == head);
-    assert_eq!(out.effects.iter().any(tells), chain.store.last().index == 0, "it takes it, or says why not");
+    let reports_new_disk = |effect: &Effect<Chain>| match effect {
+        Effect::Send { to, message: Message::OtherDisk { .. } } => *to == head,
+        _ => false,
+    };
+    assert_eq!(
+        out.effects.iter().any(reports_new_disk),
+        chain.store.last().index == 0,
+        "it accepts the update or reports its new disk"
+    );
     chain.store.last().index == 1
 }
 
 #[test]
-fn who_has_another_disk_than_the_route_says_takes_nothing() {
-    assert!(!takes_for_its_old_disk());
+fn a_member_with_a_new_disk_rejects_the_old_route() {
+    assert!(!accepts_route_with_old_disk());
 }
 
-/// Else the head takes it for one that was asked, and a read waits there until the next write.
+/// Otherwise the head would assume that the member has been probed, and a read would wait there until the next write.
 #[test]
-fn who_has_heard_of_the_chain_by_a_read_alone_is_still_to_be_asked_what_it_has() {
+fn a_member_does_not_adopt_a_route_from_a_read() {
     let (mut chain, route, epoch) = (tail(1), route(), Epoch(1));
     let query = Query { client: NodeId::Client(ClientId(1)), operation: OperationId(1), file: FileId(0) };
     chain.on_message(Time::ZERO, HEAD_SERVER, Message::Query { epoch, route, query }, &mut Out::new());
     let mut out = Out::new();
     chain.on_message(Time::ZERO, HEAD_SERVER, Message::Ping { epoch }, &mut out);
-    let is_unasked =
+    let has_no_route =
         |effect: &Effect<Chain>| matches!(effect, Effect::Send { message: Message::Pong { route: 0, .. }, .. });
-    assert!(out.effects.iter().any(is_unasked), "{:?}", out.effects);
+    assert!(out.effects.iter().any(has_no_route), "{:?}", out.effects);
 }
 
 #[cfg(feature = "mutations")]
@@ -72,6 +79,6 @@ fn the_rule_about_new_disks_is_needed() {
     use crate::replication::mutation::{Mutation, break_on_purpose};
 
     break_on_purpose(Some(Mutation::CountNewDisk));
-    assert!(takes_for_its_old_disk());
+    assert!(accepts_route_with_old_disk());
     break_on_purpose(None);
 }
