@@ -1,4 +1,4 @@
-//! What a manager may know of the cluster when it changes a group.
+//! The manager's read-only view of the cluster.
 
 use super::configuration::Configuration;
 use super::failure_detection::FailureDetection;
@@ -6,7 +6,7 @@ use super::placement::Placer;
 use crate::replication::{Acks, ControlPolicy, Failover, GroupPlacement, GroupSpec, Incarnation};
 use crate::sim::{GroupId, ServerId, Time};
 
-/// The cluster at one moment, as the leading node knows it: its rules, who is heard, and who should be in which group.
+/// The leader's current view of the cluster: its configuration, the reachable servers and the desired placement.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Cluster<'a> {
     pub now: Time,
@@ -25,17 +25,17 @@ impl<'a> Cluster<'a> {
         Self { now, configuration, detection, placer }
     }
 
-    /// The rules by which failures are handled.
+    /// The policy for handling failures.
     pub fn policy(self) -> &'a ControlPolicy {
         &self.configuration.policy.control
     }
 
-    /// Whether nobody but an operator names another primary.
+    /// Whether only an operator may promote another primary.
     pub fn is_manual(self) -> bool {
         self.policy().failover == Failover::Manual
     }
 
-    /// How many replicas acknowledge what is acknowledged in a group.
+    /// How many replica acks a write to the group needs.
     pub fn acks(self, group: GroupId) -> Acks {
         self.configuration.acks(group)
     }
@@ -55,38 +55,38 @@ impl<'a> Cluster<'a> {
         self.placer.wanted(self.configuration, group)
     }
 
-    /// The servers that the ring gives to a group, in the order in which the walk takes them.
+    /// The servers that the ring assigns to a group, in ring order.
     pub fn on_ring(self, group: GroupId) -> &'a [ServerId] {
         self.placer.on_ring(group)
     }
 
-    /// All servers, heard or not.
+    /// All servers, including suspected ones.
     pub fn servers(self) -> impl Iterator<Item = ServerId> + 'a {
         self.detection.servers()
     }
 
-    /// Whether the server is a part of the cluster.
+    /// Whether the server belongs to the cluster.
     pub fn has(self, server: ServerId) -> bool {
         self.detection.knows(server)
     }
 
-    /// Whether the server is to be taken out once no group needs it.
+    /// Whether the server will be removed once no group needs it.
     pub fn is_draining(self, server: ServerId) -> bool {
         self.configuration.servers.get(&server).is_some_and(|place| place.draining)
     }
 
-    /// Whether the server is a part of the cluster and not suspected.
+    /// Whether the server belongs to the cluster and is not suspected.
     pub fn is_heard(self, server: ServerId) -> bool {
         self.detection.is_heard(server)
     }
 
-    /// The disk and the start that the server was last heard with; none if it never was.
-    pub fn heard_with(self, server: ServerId) -> Option<Incarnation> {
+    /// The server's last reported incarnation, or `None` if it has never been heard from.
+    pub fn reported_incarnation(self, server: ServerId) -> Option<Incarnation> {
         self.detection.incarnation(server)
     }
 
-    /// The disk and the start that the server has, as far as is known.
+    /// The server's last reported incarnation, or the first one by default.
     pub fn incarnation(self, server: ServerId) -> Incarnation {
-        self.heard_with(server).unwrap_or(Incarnation::FIRST)
+        self.reported_incarnation(server).unwrap_or(Incarnation::FIRST)
     }
 }

@@ -1,30 +1,30 @@
-//! What those who run the cluster have told the coordinator: servers, groups and rules.
+//! The cluster's configuration as operators have set it: servers, groups and policy.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::replication::{AckWhen, Acks, GroupSpec, Policy, ReadsForward, RingSettings, Timing};
 use crate::sim::{GroupId, ServerId, ZoneId};
 
-/// What the coordinator is told about a server by those who run the cluster.
+/// The configuration of one server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct ServerPlace {
+pub(super) struct ServerConfig {
     pub(super) zone: ZoneId,
-    /// Whether it is to be taken out once no group needs it.
+    /// Whether it will be removed once no group needs it.
     pub(super) draining: bool,
 }
 
-/// What those who run the cluster have told the coordinator: every node knows it.
+/// The configuration that operators have set. Every node knows it.
 #[derive(Clone, Debug)]
 pub(super) struct Configuration {
     pub(super) policy: Policy,
     pub(super) timing: Timing,
     pub(super) ring: RingSettings,
-    pub(super) servers: BTreeMap<ServerId, ServerPlace>,
+    pub(super) servers: BTreeMap<ServerId, ServerConfig>,
     pub(super) groups: BTreeMap<GroupId, GroupSpec>,
 }
 
 impl Configuration {
-    /// How many replicas acknowledge what is acknowledged in a group, and so who may have it.
+    /// How many replica acks a write to the group needs, which determines the servers that may hold it.
     pub(super) fn acks(&self, group: GroupId) -> Acks {
         self.groups.get(&group).map_or(Acks::All, |spec| spec.protocol.promises(&self.policy).acks.by)
     }
@@ -44,11 +44,11 @@ impl Configuration {
     }
 }
 
-/// The servers that are there to stay.
+/// The servers that are neither draining nor given up.
 pub(super) fn staying<'a>(
     configuration: &'a Configuration,
     given_up: &'a BTreeSet<ServerId>,
 ) -> impl Iterator<Item = (ServerId, ZoneId)> + 'a {
-    let stays = |(server, place): &(&ServerId, &ServerPlace)| !place.draining && !given_up.contains(*server);
+    let stays = |(server, place): &(&ServerId, &ServerConfig)| !place.draining && !given_up.contains(*server);
     configuration.servers.iter().filter(stays).map(|(server, place)| (*server, place.zone))
 }

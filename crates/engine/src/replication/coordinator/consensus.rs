@@ -1,12 +1,12 @@
-//! How the nodes of a coordinator decide together.
+//! Consensus among the nodes of the coordinator.
 //!
-//! A register that is written by majority: each decision carries the memberships of all groups, so that the
-//! last one is all there is to know. Terms, votes and the rule that only a decision of the leader's own term
-//! counts are those of Raft (Ongaro 2014, §3.4–3.6), with a log of length one.
+//! A register written by majority. Each decision carries the memberships of all groups, so the latest one is the whole
+//! state. Terms, votes and the rule that a leader commits only decisions of its own term come from Raft (Ongaro 2014,
+//! §3.4–3.6), with a log of length one.
 //!
-//! **Promises**: at most one leader per term; a decision that is made for good is known to every later
-//! leader. **Does not promise** progress without a majority of the nodes. What a node has accepted is on its
-//! disk at once: it is small, and it is not what this simulation is about.
+//! **Promises**: at most one leader per term, and every later leader knows each committed decision. **Does not
+//! promise** progress without a majority of the nodes. An accepted decision is durable at once: it is small, and the
+//! coordinator's disk is not the subject of this simulation.
 
 use crate::replication::mutation::{Mutation, broken};
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,12 +17,12 @@ use crate::replication::timing::DEFAULT_UNIT;
 use crate::replication::{ConsensusMessage, ControlMessage, Decisions};
 use crate::sim::{CoordinatorId, NodeId, Span, Time, mixed};
 
-/// A node that hears no leader for so many units wants to lead, up to twice as long: how much longer is another draw for each
-/// node and term, so that they don't split the votes for ever (Raft, §3.4).
+/// The minimum election timeout, in units. Each node draws a timeout of up to twice this for each term, so that split
+/// votes don't repeat forever (Raft, §3.4).
 const LEADER_SILENT_UNITS: u64 = 4;
 
-/// A leader that a majority has confirmed within so many units is still the only one: the others hear it, and
-/// don't vote for anyone else before [`LEADER_SILENT_UNITS`].
+/// A leader that a majority has confirmed within this many units is still the only leader, since those nodes don't vote
+/// for another before [`LEADER_SILENT_UNITS`].
 const CONFIRMED_UNITS: u64 = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,20 +31,20 @@ enum NodeRole {
     Candidate {
         votes: BTreeSet<CoordinatorId>,
     },
-    /// For each other node the last decision that it accepted, and when this leader heard so.
+    /// For each other node, the last decision it accepted and when its reply arrived.
     Leader {
         accepted_by: BTreeMap<CoordinatorId, (u64, Time)>,
     },
 }
 
-/// One node's part in deciding.
+/// One node's consensus state.
 #[derive(Clone, Debug)]
 pub(super) struct Consensus {
     id: CoordinatorId,
     node_count: u8,
     /// The unit of its timers.
     pub(super) unit: Span,
-    /// Durable: the highest term, whom it voted for in it, the last accepted decision and the term of it.
+    /// Durable: the highest term, the vote in that term, and the last accepted decision with its term.
     term: u64,
     voted_for: Option<CoordinatorId>,
     accepted_term: u64,
@@ -53,7 +53,7 @@ pub(super) struct Consensus {
     /// Volatile.
     role: NodeRole,
     heard_leader: Time,
-    /// Whether it has heard a leader of its term: only then silence tells something.
+    /// Whether it has heard from a leader in its term. Only then does it ignore vote requests.
     knows_leader: bool,
 }
 
@@ -88,7 +88,7 @@ impl Consensus {
         &self.accepted
     }
 
-    /// The last decision that this node knows a majority to have.
+    /// The last decision that this node knows to be committed.
     pub(super) fn decided(&self) -> &Arc<Decisions> {
         &self.decided
     }
@@ -101,12 +101,12 @@ impl Consensus {
         1 + fresh > usize::from(self.node_count) / 2
     }
 
-    /// The node starts; returns whether it leads from now on. At the very first start the first node does.
+    /// Starts the node and returns whether it became leader. On the very first start, node 1 does.
     pub(super) fn on_start(&mut self, now: Time, out: &mut CoordinatorOut) -> bool {
         self.role = NodeRole::Follower;
         self.heard_leader = now;
         let first_ever = self.term == 0;
-        // Before it stopped it may have told a leader that it follows, and the leader may count on that.
+        // Before it stopped it may have confirmed a leader, which may still rely on that.
         self.knows_leader = !first_ever;
         if first_ever {
             self.term = 1;
@@ -120,7 +120,7 @@ impl Consensus {
         self.node_count == 1 && self.campaign(now, out)
     }
 
-    /// Time passed; returns whether it leads from now on.
+    /// Handles a tick. Returns whether this node became leader.
     pub(super) fn on_timer(&mut self, now: Time, out: &mut CoordinatorOut) -> bool {
         if self.leads() {
             if self.node_count > 1 {
@@ -128,10 +128,10 @@ impl Consensus {
             }
             return false;
         }
-        now.since(self.heard_leader) > self.election_time_out() && self.campaign(now, out)
+        now.since(self.heard_leader) > self.election_timeout() && self.campaign(now, out)
     }
 
-    /// A message of another node arrived; returns whether it leads from now on.
+    /// Handles a message from another node. Returns whether this node became leader.
     pub(super) fn on_message(
         &mut self,
         now: Time,
@@ -144,7 +144,7 @@ impl Consensus {
         | ConsensusMessage::Decide { term, .. }
         | ConsensusMessage::Accepted { term, .. }
         | ConsensusMessage::Outdated { term }) = message;
-        // A node that has cut itself off must not depose a leader that all others hear (Raft, §4.2.3).
+        // A node that was partitioned must not depose a leader that the others still hear (Raft, §4.2.3).
         let hears_leader = now.since(self.heard_leader) < self.unit.times(LEADER_SILENT_UNITS) || self.leads();
         if matches!(message, ConsensusMessage::RequestVote { .. }) && self.knows_leader && hears_leader {
             return false;
@@ -181,7 +181,7 @@ impl Consensus {
                 self.role = NodeRole::Follower;
                 self.heard_leader = now;
                 self.knows_leader = true;
-                // An older decision of the same leader comes late: it has no news.
+                // Ignore an older decision of the same leader that arrives late.
                 if self.accepted_term < term || self.accepted.number <= decisions.number {
                     self.accepted_term = term;
                     self.accepted = decisions;
@@ -197,7 +197,7 @@ impl Consensus {
                 if let NodeRole::Leader { accepted_by } = &mut self.role {
                     let last = accepted_by.entry(from).or_insert((0, now));
                     *last = (number.max(last.0), now);
-                    self.count();
+                    self.try_commit();
                 }
                 false
             }
@@ -206,24 +206,24 @@ impl Consensus {
     }
 
     /// How long the node waits for a leader in this term.
-    fn election_time_out(&self) -> Span {
+    fn election_timeout(&self) -> Span {
         let draw = mixed((self.term << 8) | u64::from(self.id.0));
         let least = self.unit.times(LEADER_SILENT_UNITS).as_micros().max(1);
         Span::from_micros(least + draw % least)
     }
 
-    /// Whether this node leads, has no decision under way, and can't have been replaced: it knows all that is decided.
-    pub(super) fn knows_all(&self, now: Time) -> bool {
+    /// Whether this node is the confirmed leader and has no uncommitted decision, so that its state is up to date.
+    pub(super) fn is_up_to_date_leader(&self, now: Time) -> bool {
         self.is_confirmed(now) && self.accepted.number == self.decided.number
     }
 
-    /// The leader decides something new.
+    /// Proposes a new decision as the leader.
     pub(super) fn propose(&mut self, decisions: Arc<Decisions>, out: &mut CoordinatorOut) {
         debug_assert!(self.leads(), "only a leader decides");
         debug_assert!(decisions.number > self.accepted.number, "each decision comes after the last one");
         self.accepted = decisions;
         self.accepted_term = self.term;
-        self.count();
+        self.try_commit();
         self.propose_again(out);
     }
 
@@ -233,7 +233,7 @@ impl Consensus {
             return;
         }
         self.accepted_term = self.term;
-        self.count();
+        self.try_commit();
         let (term, decided) = (self.term, self.decided.number);
         for node in (1..=self.node_count).map(CoordinatorId).filter(|node| *node != self.id) {
             let decisions = Arc::clone(&self.accepted);
@@ -241,7 +241,7 @@ impl Consensus {
         }
     }
 
-    /// Wants to lead; returns whether its own vote is enough.
+    /// Starts an election. Returns whether its own vote is enough to win.
     fn campaign(&mut self, now: Time, out: &mut CoordinatorOut) -> bool {
         self.term += 1;
         self.voted_for = Some(self.id);
@@ -261,11 +261,11 @@ impl Consensus {
     fn become_leader(&mut self) {
         self.role = NodeRole::Leader { accepted_by: BTreeMap::new() };
         self.knows_leader = true;
-        self.count();
+        self.try_commit();
     }
 
-    /// Counts who has accepted the leader's last decision. Only one of its own term counts (Raft, §3.6.2).
-    fn count(&mut self) {
+    /// Commits the last decision if a majority has accepted it and it is from the leader's own term (Raft, §3.6.2).
+    fn try_commit(&mut self) {
         let NodeRole::Leader { accepted_by } = &self.role else { return };
         if self.accepted_term != self.term && self.node_count > 1 {
             return;
@@ -273,7 +273,7 @@ impl Consensus {
         let number = self.accepted.number;
         let accepted = 1 + accepted_by.values().filter(|(last, _)| *last >= number).count();
         if accepted > usize::from(self.node_count) / 2 || broken(Mutation::DecideAlone) {
-            debug_assert!(number >= self.decided.number, "what is decided for good is not taken back");
+            debug_assert!(number >= self.decided.number, "a committed decision is never undone");
             self.decided = Arc::clone(&self.accepted);
         }
     }
@@ -288,7 +288,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_leader_with_a_decision_under_way_does_not_know_all() {
+    fn a_leader_with_an_uncommitted_decision_is_not_up_to_date() {
         let mut out = CoordinatorOut::default();
         let mut consensus = Consensus::new(CoordinatorId(1), 3);
         assert!(consensus.on_start(Time::ZERO, &mut out), "the first node leads at first");
@@ -298,12 +298,15 @@ mod tests {
         };
         let now = Time::from_millis(10);
         hears(&mut consensus, now, 0);
-        assert!(consensus.knows_all(now));
+        assert!(consensus.is_up_to_date_leader(now));
         consensus.propose(Arc::new(Decisions { number: 1, ..Decisions::default() }), &mut out);
-        assert!(consensus.is_confirmed(now) && !consensus.knows_all(now), "decision 1 is on no other disk yet");
+        assert!(
+            consensus.is_confirmed(now) && !consensus.is_up_to_date_leader(now),
+            "decision 1 is on no other disk yet"
+        );
         hears(&mut consensus, now, 1);
-        assert!(consensus.knows_all(now));
+        assert!(consensus.is_up_to_date_leader(now));
         let later = now + DEFAULT_UNIT.times(CONFIRMED_UNITS) + Span::from_millis(1);
-        assert!(!consensus.knows_all(later), "another node may lead by now");
+        assert!(!consensus.is_up_to_date_leader(later), "another node may lead by now");
     }
 }

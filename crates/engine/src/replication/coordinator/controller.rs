@@ -1,10 +1,10 @@
-//! What the leading node of the coordinator does: it hears the servers, finds out who should be in which group, and has
-//! the [manager](super::manager) of the groups bring that about.
+//! The work of the coordinator's leader: it monitors the servers, computes the placement of the groups, and has the
+//! [manager](super::manager) carry it out.
 //!
-//! It can be lost, and rebuilt from the decisions and the next heartbeats. Its three parts don't know each other:
-//! failure detection, placement, and the manager. It gives up a server that is silent for `repair_after` and has its
-//! copies recreated; if the server returns, surplus copies are trimmed. Groups move towards their placement a few at a
-//! time, first in and then out. Most decisions change one of thousands of groups, so two indices
+//! Its state is volatile, and is rebuilt from the decisions and the next heartbeats. Its three parts are independent:
+//! failure detection, placement, and the manager. It gives up on a server that is silent for `repair_after` and has its
+//! copies recreated. If the server returns, surplus copies are trimmed. Groups move towards their placement a few at a
+//! time, adding members before removing any. Most decisions change one of thousands of groups, so two indices
 //! (`membership_index.rs`, `placement/assignments.rs`) are updated instead of rebuilt.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,7 +21,7 @@ use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{GroupPlacement, GroupSpec, Incarnation, Membership};
 use crate::sim::{GroupId, ServerId, Time};
 
-/// The leading node's working state: all of it can be lost and learned anew.
+/// The leader's working state, all of which can be lost and rebuilt.
 #[derive(Clone, Debug)]
 pub(crate) struct Controller {
     detection: FailureDetection,
@@ -41,12 +41,11 @@ impl Controller {
         Self { detection, placer, manager }
     }
 
-    /// The manager of the groups.
     pub(super) fn manager(&self) -> &Manager {
         &self.manager
     }
 
-    /// Lets the manager work, which sees the cluster as it is now.
+    /// Runs `work` on the manager with the current view of the cluster.
     pub(super) fn manage<R>(
         &mut self,
         configuration: &Configuration,
@@ -88,7 +87,7 @@ impl Controller {
         self.plan_all(configuration, now, out);
     }
 
-    /// Every group may have to change.
+    /// Replans every group.
     fn plan_all(&mut self, configuration: &Configuration, now: Time, out: &mut CoordinatorOut) {
         self.manage(configuration, now, |manager, cluster| {
             manager.plan_all();
@@ -104,7 +103,7 @@ impl Controller {
         out: &mut CoordinatorOut,
     ) {
         self.detection.remove(server);
-        self.placer.take_back(server);
+        self.placer.reinstate(server);
         self.manage(configuration, now, |manager, cluster| manager.on_removed(cluster, server, out));
         self.on_configured(configuration, now, out);
     }
@@ -116,33 +115,32 @@ impl Controller {
         self.manage(configuration, now, |manager, cluster| manager.add_group(cluster, group));
     }
 
-    /// Goes on where an earlier leader was, and parts with the servers that were taken out of the cluster before any leader
-    /// could decide what that means.
+    /// Resumes the work of an earlier leader, including server removals that no leader has processed yet.
     pub(super) fn resume(&mut self, configuration: &Configuration, now: Time, out: &mut CoordinatorOut) {
         if !self.manage(configuration, now, |manager, cluster| manager.resume(cluster, out)) {
             return;
         }
-        for server in self.manager.members_but(|server| configuration.servers.contains_key(&server)) {
+        for server in self.manager.members_except(|server| configuration.servers.contains_key(&server)) {
             self.remove_server(configuration, now, server, out);
         }
     }
 
     pub(super) fn on_timer(&mut self, configuration: &Configuration, now: Time, out: &mut CoordinatorOut) {
-        let suspects = self.detection.suspect_the_silent(now, configuration.policy.control.detector);
+        let suspects = self.detection.suspect_silent_servers(now, configuration.policy.control.detector);
         for server in &suspects {
-            out.tell(None, CoordinatorNote::Suspected(*server));
+            out.note(None, CoordinatorNote::Suspected(*server));
         }
         for server in suspects {
             self.manage(configuration, now, |manager, cluster| manager.on_suspected(cluster, server, out));
         }
         self.give_up(configuration, now, out);
         self.manage(configuration, now, |manager, cluster| {
-            manager.go_on_searching(cluster, out);
+            manager.continue_elections(cluster, out);
             manager.plan(cluster, out);
         });
     }
 
-    /// Has the copies of servers that are silent for too long made anew elsewhere.
+    /// Gives up on servers that have been silent for too long, so that their copies are recreated elsewhere.
     fn give_up(&mut self, configuration: &Configuration, now: Time, out: &mut CoordinatorOut) {
         let on_ring = |spec: &GroupSpec| matches!(spec.placement, GroupPlacement::Ring { .. });
         if !configuration.groups.values().any(on_ring) {
@@ -152,7 +150,7 @@ impl Controller {
         for server in self.detection.suspected_for(now, configuration.policy.control.repair_after) {
             if self.placer.give_up(server) {
                 is_any_late = true;
-                out.tell(None, CoordinatorNote::GivenUp(server));
+                out.note(None, CoordinatorNote::GivenUp(server));
             }
         }
         if is_any_late {
@@ -161,7 +159,7 @@ impl Controller {
         }
     }
 
-    /// A heartbeat came from a server that runs with this disk since this start. It asks for a read lease, too.
+    /// Handles a heartbeat, which also requests a read lease.
     pub(super) fn on_heartbeat(
         &mut self,
         configuration: &Configuration,
@@ -171,19 +169,20 @@ impl Controller {
         out: &mut CoordinatorOut,
     ) {
         let server = request.server;
-        let Some(Heard { returns, is_first, before }) = self.detection.on_heartbeat(now, server, incarnation) else {
+        let Some(Heard { was_suspected, is_first, before }) = self.detection.on_heartbeat(now, server, incarnation)
+        else {
             return;
         };
-        if returns {
-            out.tell(None, CoordinatorNote::HeardAgain(server));
+        if was_suspected {
+            out.note(None, CoordinatorNote::HeardAgain(server));
             self.manager.on_heard_again(server);
         }
         if before != incarnation {
             let new_disk = before.disk != incarnation.disk && !broken(Mutation::ForgetLostDisk);
-            self.manage(configuration, now, |manager, cluster| manager.on_new_start(cluster, server, new_disk, out));
+            self.manage(configuration, now, |manager, cluster| manager.on_restart(cluster, server, new_disk, out));
         }
-        if returns || is_first || before != incarnation {
-            if self.placer.take_back(server) {
+        if was_suspected || is_first || before != incarnation {
+            if self.placer.reinstate(server) {
                 self.placer.renew(configuration);
             }
             self.plan_all(configuration, now, out);
@@ -191,7 +190,7 @@ impl Controller {
         self.manage(configuration, now, |manager, cluster| manager.grant_lease(cluster, request, out));
     }
 
-    /// A decision about a group is made for good, and will be heard of.
+    /// A decision about a group is committed and about to be published.
     pub(super) fn on_decided(&mut self, group: GroupId, decided: &Membership) {
         let detection = &self.detection;
         self.manager.on_decided(group, decided, |server| detection.knows(server));

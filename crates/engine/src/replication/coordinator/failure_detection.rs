@@ -1,43 +1,42 @@
-//! Failure detection: which servers the leading node hears, whom it suspects, and with which disk each was last heard.
+//! Failure detection: which servers the leader suspects, and the last known incarnation of each.
 
 use std::collections::BTreeMap;
 
 use crate::replication::{Detector, HeartbeatHistory, Incarnation};
 use crate::sim::{ServerId, Span, Time};
 
-/// What is known of a server.
 #[derive(Clone, Debug)]
-struct Seen {
+struct ServerStatus {
     history: HeartbeatHistory,
     incarnation: Option<Incarnation>,
     suspected_since: Option<Time>,
 }
 
-/// What a heartbeat tells of its server.
+/// What a heartbeat reveals about its server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Heard {
     /// Whether it was suspected until now.
-    pub returns: bool,
-    /// Whether it is heard for the first time.
+    pub was_suspected: bool,
+    /// Whether this is the first known heartbeat of the server.
     pub is_first: bool,
-    /// The disk and the start that it was heard with before.
+    /// Its previous incarnation.
     pub before: Incarnation,
 }
 
-/// The servers of the cluster, as one leading node hears them.
+/// The leader's view of the servers' liveness.
 #[derive(Clone, Debug)]
 pub(super) struct FailureDetection {
-    servers: BTreeMap<ServerId, Seen>,
+    servers: BTreeMap<ServerId, ServerStatus>,
 }
 
 impl FailureDetection {
-    /// Begins to listen to these servers, of which some were heard by an earlier leader.
+    /// Starts monitoring these servers. An earlier leader may have recorded their incarnations.
     pub fn new(
         now: Time,
         heartbeat_every: Span,
         servers: impl Iterator<Item = (ServerId, Option<Incarnation>)>,
     ) -> Self {
-        let seen = |incarnation| Seen {
+        let seen = |incarnation| ServerStatus {
             history: HeartbeatHistory::new(now, heartbeat_every),
             incarnation,
             suspected_since: None,
@@ -46,29 +45,27 @@ impl FailureDetection {
         Self { servers }
     }
 
-    /// A server was added to the cluster.
     pub fn add(&mut self, now: Time, heartbeat_every: Span, server: ServerId) {
         let history = HeartbeatHistory::new(now, heartbeat_every);
-        let seen = Seen { history, incarnation: None, suspected_since: None };
+        let seen = ServerStatus { history, incarnation: None, suspected_since: None };
         self.servers.insert(server, seen);
     }
 
-    /// A server was taken out of the cluster.
     pub fn remove(&mut self, server: ServerId) {
         self.servers.remove(&server);
     }
 
-    /// All servers, heard or not.
+    /// All servers, including suspected ones.
     pub fn servers(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.servers.keys().copied()
     }
 
-    /// Whether the server is a part of the cluster.
+    /// Whether the server belongs to the cluster.
     pub fn knows(&self, server: ServerId) -> bool {
         self.servers.contains_key(&server)
     }
 
-    /// Whether the server is a part of the cluster and not suspected.
+    /// Whether the server belongs to the cluster and is not suspected.
     pub fn is_heard(&self, server: ServerId) -> bool {
         self.servers.get(&server).is_some_and(|seen| seen.suspected_since.is_none())
     }
@@ -78,12 +75,12 @@ impl FailureDetection {
         self.servers.iter().filter(|(_, seen)| seen.suspected_since.is_some()).map(|(server, _)| *server)
     }
 
-    /// The disk and the start that the server was last heard with; none if it never was.
+    /// The server's last reported incarnation, or `None` if it has never been heard from.
     pub fn incarnation(&self, server: ServerId) -> Option<Incarnation> {
         self.servers.get(&server).and_then(|seen| seen.incarnation)
     }
 
-    /// A heartbeat came. It has no news if it was sent before the server started anew.
+    /// Records a heartbeat. Returns `None` if it is from an unknown server or an earlier incarnation.
     pub fn on_heartbeat(&mut self, now: Time, server: ServerId, incarnation: Incarnation) -> Option<Heard> {
         let seen = self.servers.get_mut(&server)?;
         if seen.incarnation.is_some_and(|known| incarnation < known) {
@@ -92,11 +89,11 @@ impl FailureDetection {
         let is_first = seen.incarnation.is_none();
         let before = seen.incarnation.replace(incarnation).unwrap_or(Incarnation::FIRST);
         seen.history.heard(now);
-        Some(Heard { returns: seen.suspected_since.take().is_some(), is_first, before })
+        Some(Heard { was_suspected: seen.suspected_since.take().is_some(), is_first, before })
     }
 
-    /// Suspects the servers that are silent by the rules of the detector; returns those that were not suspected before.
-    pub fn suspect_the_silent(&mut self, now: Time, detector: Detector) -> Vec<ServerId> {
+    /// Suspects the servers that the detector considers silent. Returns the new suspects.
+    pub fn suspect_silent_servers(&mut self, now: Time, detector: Detector) -> Vec<ServerId> {
         let mut suspects = Vec::new();
         for (server, seen) in &mut self.servers {
             if seen.suspected_since.is_none() && seen.history.is_silent(detector, now) {
@@ -107,9 +104,9 @@ impl FailureDetection {
         suspects
     }
 
-    /// The servers that have been suspected for so long.
+    /// The servers that have been suspected for at least `span`.
     pub fn suspected_for(&self, now: Time, span: Span) -> impl Iterator<Item = ServerId> + '_ {
-        let is_late = move |seen: &Seen| seen.suspected_since.is_some_and(|since| now.since(since) >= span);
+        let is_late = move |seen: &ServerStatus| seen.suspected_since.is_some_and(|since| now.since(since) >= span);
         self.servers.iter().filter(move |(_, seen)| is_late(seen)).map(|(server, _)| *server)
     }
 }
@@ -125,35 +122,35 @@ mod tests {
         Incarnation { disk, start }
     }
 
-    /// S1 was heard by an earlier leader, S2 by nobody.
+    /// An earlier leader has heard from S1, but none from S2.
     fn detection() -> FailureDetection {
         let servers = [(S1, Some(incarnation(1, 2))), (S2, None)];
         FailureDetection::new(Time::ZERO, Span::from_millis(50), servers.into_iter())
     }
 
     #[test]
-    fn a_heartbeat_from_before_a_new_start_has_no_news() {
+    fn a_heartbeat_from_before_a_restart_is_ignored() {
         let mut detection = detection();
         let now = Time::from_millis(50);
         assert_eq!(detection.on_heartbeat(now, S1, incarnation(1, 1)), None);
-        let first = Heard { returns: false, is_first: true, before: Incarnation::FIRST };
+        let first = Heard { was_suspected: false, is_first: true, before: Incarnation::FIRST };
         assert_eq!(detection.on_heartbeat(now, S2, incarnation(2, 4)), Some(first));
-        let known = Heard { returns: false, is_first: false, before: incarnation(1, 2) };
+        let known = Heard { was_suspected: false, is_first: false, before: incarnation(1, 2) };
         assert_eq!(detection.on_heartbeat(now, S1, incarnation(1, 3)), Some(known));
-        assert_eq!(detection.on_heartbeat(now, ServerId(3), Incarnation::FIRST), None, "nobody knows it");
+        assert_eq!(detection.on_heartbeat(now, ServerId(3), Incarnation::FIRST), None, "the server is unknown");
     }
 
     #[test]
-    fn who_is_silent_is_suspected_once_until_it_is_heard_again() {
+    fn a_silent_server_is_suspected_once_until_its_next_heartbeat() {
         let (mut detection, at) = (detection(), Time::from_millis);
         let detector = Detector::TimeOut { after: Span::from_millis(160) };
         detection.on_heartbeat(at(100), S2, Incarnation::FIRST);
-        assert_eq!(detection.suspect_the_silent(at(200), detector), [S1]);
-        assert_eq!(detection.suspect_the_silent(at(210), detector), []);
+        assert_eq!(detection.suspect_silent_servers(at(200), detector), [S1]);
+        assert_eq!(detection.suspect_silent_servers(at(210), detector), []);
         assert!(!detection.is_heard(S1) && detection.is_heard(S2) && detection.knows(S1));
         assert_eq!(detection.suspected_for(at(299), Span::from_millis(100)).count(), 0);
         assert_eq!(detection.suspected_for(at(300), Span::from_millis(100)).collect::<Vec<_>>(), [S1]);
-        assert!(detection.on_heartbeat(at(310), S1, incarnation(1, 2)).is_some_and(|news| news.returns));
+        assert!(detection.on_heartbeat(at(310), S1, incarnation(1, 2)).is_some_and(|heard| heard.was_suspected));
         assert_eq!(detection.suspects().count(), 0);
     }
 }

@@ -1,4 +1,4 @@
-//! Who has a part in which groups, by decisions that are made for good.
+//! The groups of each server, according to the committed decisions.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -6,20 +6,20 @@ use std::sync::Arc;
 use crate::replication::{Decisions, Membership, share_of_sum};
 use crate::sim::{GroupId, ServerId};
 
-/// Decisions, and an index of them by server. Most decisions change one group of many, and the index follows that change.
+/// Decisions, indexed by server. Most decisions change one group of many, so the index is updated incrementally.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct MembershipIndex {
     decisions: Arc<Decisions>,
-    /// The highest number of a membership.
+    /// The highest membership number.
     newest: u64,
-    parts: BTreeMap<ServerId, Part>,
+    by_server: BTreeMap<ServerId, ServerGroups>,
 }
 
-/// What one server has a part in.
+/// The groups of one server.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Part {
+struct ServerGroups {
     groups: BTreeSet<GroupId>,
-    /// The sum of the numbers of its memberships.
+    /// The sum of [`share_of_sum`] over its memberships.
     sum: u64,
 }
 
@@ -31,7 +31,7 @@ impl MembershipIndex {
         index
     }
 
-    /// Follows to later decisions, which are other ones than before about groups among `changed` only.
+    /// Updates the index to later decisions, which may differ from the current ones only in the `changed` groups.
     pub fn follow(&mut self, later: &Arc<Decisions>, changed: impl IntoIterator<Item = GroupId>) {
         let earlier = core::mem::replace(&mut self.decisions, Arc::clone(later));
         for group in changed {
@@ -52,47 +52,47 @@ impl MembershipIndex {
                 self.enter(group, after);
             }
         }
-        debug_assert!(earlier.number == 0 || *self == Self::new(later), "what changed and was not named is missed");
+        debug_assert!(earlier.number == 0 || *self == Self::new(later), "a changed group was not listed");
     }
 
     fn enter(&mut self, group: GroupId, membership: &Membership) {
         for server in membership.in_sync.union(&membership.joining) {
-            let part = self.parts.entry(*server).or_default();
-            part.groups.insert(group);
-            part.sum = part.sum.wrapping_add(share_of_sum(membership.number));
+            let entry = self.by_server.entry(*server).or_default();
+            entry.groups.insert(group);
+            entry.sum = entry.sum.wrapping_add(share_of_sum(membership.number));
         }
         self.newest = self.newest.max(membership.number);
     }
 
     fn leave(&mut self, group: GroupId, membership: &Membership) {
         for server in membership.in_sync.union(&membership.joining) {
-            let Some(part) = self.parts.get_mut(server) else { continue };
-            part.groups.remove(&group);
-            part.sum = part.sum.wrapping_sub(share_of_sum(membership.number));
-            if part.groups.is_empty() {
-                self.parts.remove(server);
+            let Some(entry) = self.by_server.get_mut(server) else { continue };
+            entry.groups.remove(&group);
+            entry.sum = entry.sum.wrapping_sub(share_of_sum(membership.number));
+            if entry.groups.is_empty() {
+                self.by_server.remove(server);
             }
         }
     }
 
-    /// The highest number of a membership.
+    /// The highest membership number.
     pub fn newest(&self) -> u64 {
         self.newest
     }
 
-    /// The decisions that it is about.
+    /// The indexed decisions.
     pub fn decisions(&self) -> &Arc<Decisions> {
         &self.decisions
     }
 
     /// The sum of [`share_of_sum`] of the memberships of a server.
     pub fn sum(&self, server: ServerId) -> u64 {
-        self.parts.get(&server).map_or(0, |part| part.sum)
+        self.by_server.get(&server).map_or(0, |entry| entry.sum)
     }
 
-    /// The groups in which a server has a part, in the order of their ids.
+    /// The server's groups, ordered by id.
     pub fn groups_of(&self, server: ServerId) -> impl Iterator<Item = GroupId> + '_ {
-        self.parts.get(&server).into_iter().flat_map(|part| &part.groups).copied()
+        self.by_server.get(&server).into_iter().flat_map(|entry| &entry.groups).copied()
     }
 }
 
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_roll_that_follows_is_the_same_as_one_that_is_made_anew() {
+    fn an_updated_index_equals_a_rebuilt_one() {
         let first = decide(&Arc::default(), 0, membership(1, &[1, 2, 3], &[]));
         let second = decide(&first, 7, membership(2, &[1, 3], &[4]));
         let mut index = MembershipIndex::new(&second);
@@ -121,17 +121,17 @@ mod tests {
         assert_eq!(index.sum(ServerId(1)), share_of_sum(1).wrapping_add(share_of_sum(2)));
         assert_eq!((index.sum(ServerId(4)), index.sum(ServerId(5))), (share_of_sum(2), 0));
 
-        // Two decisions on, server 1 has left group 7, and server 4 is in sync there.
+        // Two decisions later, server 1 has left group 7, and server 4 is in sync there.
         let third = decide(&second, 7, membership(3, &[1, 3, 4], &[]));
         let fourth = decide(&third, 7, membership(4, &[3, 4], &[]));
-        // A group that is named and has not changed stays as it was.
+        // Listing an unchanged group has no effect.
         index.follow(&fourth, [GroupId(0), GroupId(7)]);
         assert_eq!(index.groups_of(ServerId(1)).collect::<Vec<_>>(), [GroupId(0)]);
         assert_eq!(index.sum(ServerId(4)), share_of_sum(4));
         assert_eq!(index.newest(), 4);
         assert_eq!(index, MembershipIndex::new(&fourth));
 
-        // Who has no part in anything is in no index.
+        // A server without groups is dropped from the index.
         let fifth = decide(&fourth, 7, membership(5, &[3], &[]));
         index.follow(&fifth, [GroupId(7)]);
         assert_eq!(index.groups_of(ServerId(4)).count(), 0);
@@ -139,9 +139,9 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "what changed and was not named is missed")]
+    #[should_panic(expected = "a changed group was not listed")]
     #[cfg(debug_assertions)]
-    fn a_change_that_is_not_named_is_noticed() {
+    fn an_unlisted_change_is_detected() {
         let first = decide(&Arc::default(), 0, membership(1, &[1, 2, 3], &[]));
         let second = decide(&first, 0, membership(2, &[1, 2], &[]));
         MembershipIndex::new(&first).follow(&second, []);

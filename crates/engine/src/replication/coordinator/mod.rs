@@ -1,21 +1,20 @@
-//! The coordinator: it detects failures, names primaries, keeps the in-sync sets, and has copies made anew.
+//! The coordinator: it detects failures, appoints primaries, maintains the in-sync sets, and has lost copies recreated.
 //!
-//! It is the external configuration master of the primary–backup family (chain replication, van Renesse and
-//! Schneider 2004, §3; Kafka's controller with its in-sync sets). It is one node, and then a single point of
-//! failure itself: without it every primary works on, but nobody replaces a failed one. Or it is three
-//! nodes, of which a majority decides (see `consensus`).
+//! It is the external configuration master of the primary–backup family (chain replication, van Renesse and Schneider
+//! 2004, §3; Kafka's controller with its in-sync sets). With one node it is itself a single point of failure: while it
+//! is down the primaries keep working, but a failed one is not replaced. With three nodes, a majority decides (see
+//! `consensus`).
 //!
-//! **States** of a node: it leads (and has a `Controller`, which does the work), or it follows. **Messages**:
-//! heartbeats in; prepare out and promise in, which ends the leadership of every earlier epoch at the promising
-//! server; memberships out; leases out.
+//! **States** of a node: leader (with a `Controller`, which does the work) or follower. **Messages**: it receives
+//! heartbeats and sends memberships and leases. It also sends prepare and receives promise, after which the promising
+//! server rejects every earlier epoch.
 //!
-//! **Promises**: at most one primary per group and epoch; a primary is chosen from the in-sync set only,
-//! unless the disks of all in-sync servers are known to be lost or an operator insists; with manual failover nobody but
-//! an operator names another primary than the one there was, except that one that is to go hands over; a server learns of a
-//! decision only once a majority of the nodes has it on disk, and so does who watches. When no in-sync disk is left,
-//! it waits for every server that may still have the group's data and names the most up-to-date; with `unclean_election` it
-//! names the most up-to-date of those that answer. **Does not promise** progress while too few of those servers, or no
-//! majority of its own nodes, answer.
+//! **Promises**: at most one primary per group and epoch. A primary is chosen only from the in-sync set, unless all
+//! in-sync disks are known to be lost or an operator forces it. With manual failover only an operator appoints a
+//! different primary, except that a leaving primary hands over. Servers and observers learn of a decision only once a
+//! majority of the nodes has it on disk. When no in-sync disk is left, it waits for every server that may still have
+//! the group's data and appoints the most up-to-date; with `unclean_election` it appoints the most up-to-date of those
+//! that answer. **Does not promise** progress while too few of those servers, or no majority of its own nodes, answer.
 
 mod cluster;
 mod configuration;
@@ -35,7 +34,7 @@ use std::sync::Arc;
 pub use note::{CoordinatorNote, FailoverReason};
 
 use self::cluster::Cluster;
-use self::configuration::{Configuration, ServerPlace};
+use self::configuration::{Configuration, ServerConfig};
 use self::consensus::Consensus;
 use self::controller::Controller;
 use self::manager::{LeaseRequest, Manager};
@@ -46,40 +45,40 @@ use super::{
 };
 use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time, ZoneId};
 
-/// What a node of the coordinator asks the world to do.
+/// An effect that a coordinator node asks the simulation to perform.
 #[derive(Clone, Debug)]
 pub enum CoordinatorEffect {
     /// Send a message, about a group or about the whole server.
     Send {
-        /// To whom.
+        /// The recipient.
         to: NodeId,
-        /// The group that it is about, if it is about one.
+        /// The group concerned, if any.
         group: Option<GroupId>,
-        /// What.
+        /// The message.
         message: ControlMessage,
     },
     /// Answer a client.
     Answer {
         /// The client.
         client: NodeId,
-        /// What.
+        /// The answer.
         message: ClientMessage,
     },
     /// Call `Coordinator::on_timer` after a while.
     SetTimer {
-        /// How long from now.
+        /// The delay.
         after: Span,
     },
-    /// Something happened that people want to know.
+    /// Report an event to observers.
     Tell {
-        /// The group that it is about, if it is about one.
+        /// The group concerned, if any.
         group: Option<GroupId>,
-        /// What.
+        /// The event.
         note: CoordinatorNote,
     },
 }
 
-/// What a node of the coordinator has asked for while it handled one input.
+/// The effects that a coordinator node produced while handling one input.
 #[derive(Clone, Debug, Default)]
 pub struct CoordinatorOut {
     /// The effects, in order.
@@ -91,7 +90,7 @@ impl CoordinatorOut {
         self.effects.push(CoordinatorEffect::Send { to: to.into(), group, message });
     }
 
-    fn tell(&mut self, group: Option<GroupId>, note: CoordinatorNote) {
+    fn note(&mut self, group: Option<GroupId>, note: CoordinatorNote) {
         self.effects.push(CoordinatorEffect::Tell { group, note });
     }
 }
@@ -102,17 +101,17 @@ pub struct Coordinator {
     configuration: Configuration,
     consensus: Consensus,
     controller: Option<Controller>,
-    /// Which decision about a group servers may hear of once it is made for good.
+    /// For each changed group, the decision to publish once it is committed.
     unpublished: BTreeMap<GroupId, u64>,
-    /// The decisions of which it was told, or was told by an earlier leader, who is in sync.
-    told: Arc<MembershipIndex>,
-    /// The decisions that servers were last told of.
+    /// The decisions whose in-sync sets this or an earlier leader has reported to observers.
+    reported: Arc<MembershipIndex>,
+    /// The decisions last sent to the servers.
     published: Arc<MembershipIndex>,
-    askers: BTreeMap<GroupId, BTreeSet<NodeId>>,
+    subscribers: BTreeMap<GroupId, BTreeSet<NodeId>>,
 }
 
 impl Coordinator {
-    /// Node `id` of a coordinator of `node_count` nodes. The first node leads at first.
+    /// Node `id` of a coordinator of `node_count` nodes. The first node is the initial leader.
     #[must_use]
     pub fn new(
         id: CoordinatorId,
@@ -122,7 +121,7 @@ impl Coordinator {
         servers: impl IntoIterator<Item = (ServerId, ZoneId)>,
     ) -> Self {
         let servers =
-            servers.into_iter().map(|(server, zone)| (server, ServerPlace { zone, draining: false })).collect();
+            servers.into_iter().map(|(server, zone)| (server, ServerConfig { zone, draining: false })).collect();
         let timing = Timing::of_heartbeats(policy.control.heartbeat_every);
         let configuration = Configuration { policy, timing, ring, servers, groups: BTreeMap::new() };
         let node = Self {
@@ -130,9 +129,9 @@ impl Coordinator {
             consensus: Consensus::new(id, node_count),
             controller: None,
             unpublished: BTreeMap::new(),
-            told: Arc::default(),
+            reported: Arc::default(),
             published: Arc::default(),
-            askers: BTreeMap::new(),
+            subscribers: BTreeMap::new(),
         };
         node.with_timing(timing)
     }
@@ -144,37 +143,37 @@ impl Coordinator {
         self
     }
 
-    /// Whether it could name a primary, but waits for a replica that may have more of what was acknowledged.
+    /// Whether it could elect a primary, but waits for a replica that may have more acknowledged updates.
     pub(crate) fn defers_failover(&self) -> bool {
         self.controller.as_ref().is_some_and(|controller| controller.manager().defers_failover())
     }
 
-    /// The last decision about a group that this node knows to be made for good.
+    /// The group's latest membership that this node knows to be committed.
     #[must_use]
     pub fn membership(&self, group: GroupId) -> Option<&Arc<Membership>> {
         self.consensus.decided().memberships.get(&group)
     }
 
-    /// The server to which it sends the clients that read a group: the primary, or the tail of a chain.
+    /// The server that clients should read from: the primary, or the tail of a chain.
     #[must_use]
     pub fn reader(&self, group: GroupId) -> Option<ServerId> {
         let membership = self.membership(group).filter(|_| !self.is_electing(group))?;
         if self.configuration.reads_at_tail(group) { membership.tail() } else { membership.primary }
     }
 
-    /// All groups that it has decided about.
+    /// All groups with a committed membership.
     pub fn groups(&self) -> impl Iterator<Item = (GroupId, &Arc<Membership>)> + '_ {
         self.consensus.decided().memberships.iter().map(|(group, membership)| (*group, membership))
     }
 
-    /// How many decisions were made up to the last one that this node knows to be made for good: of two nodes the one
-    /// with the higher number knows all that the other knows.
+    /// The number of the last decision that this node knows to be committed. Of two nodes, the one with the higher
+    /// number knows everything that the other does.
     #[must_use]
     pub fn decision_number(&self) -> u64 {
         self.consensus.decided().number
     }
 
-    /// Whether the server is to be taken out once no group needs it.
+    /// Whether the server will be removed once no group needs it.
     #[must_use]
     pub fn is_draining(&self, server: ServerId) -> bool {
         self.configuration.servers.get(&server).is_some_and(|place| place.draining)
@@ -186,24 +185,24 @@ impl Coordinator {
         self.controller.is_some()
     }
 
-    /// The servers that it suspects; a node that doesn't lead suspects nobody.
+    /// The suspected servers. Only the leader has any.
     pub fn suspects(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.controller.iter().flat_map(Controller::suspects)
     }
 
-    /// Whether it looks for a new primary of the group.
+    /// Whether it is electing a new primary for the group.
     #[must_use]
     pub fn is_electing(&self, group: GroupId) -> bool {
         self.controller.as_ref().is_some_and(|controller| controller.manager().is_electing(group))
     }
 
-    /// Whether nobody takes the place of the group's primary until an operator names a server.
+    /// Whether the group waits for an operator to name a primary.
     #[must_use]
     pub fn waits_for_operator(&self, group: GroupId) -> bool {
         self.controller.as_ref().is_some_and(|controller| controller.manager().waits_for_operator(group))
     }
 
-    /// The node starts, for the first time or again, with what is on its disk.
+    /// Starts or restarts the node from its durable state.
     pub(crate) fn on_start(&mut self, now: Time, out: &mut CoordinatorOut) {
         self.on_crash();
         if self.consensus.on_start(now, out) {
@@ -212,22 +211,22 @@ impl Coordinator {
         out.effects.push(CoordinatorEffect::SetTimer { after: self.tick() });
     }
 
-    /// The node crashes: what is not on its disk is gone, and it decides nothing while it is down.
+    /// The node crashes and loses its volatile state. It decides nothing while it is down.
     pub(crate) fn on_crash(&mut self) {
         self.controller = None;
         self.unpublished.clear();
-        self.askers.clear();
+        self.subscribers.clear();
     }
 
-    /// A server was added; it is let in when its first heartbeat comes.
+    /// Adds a server, which joins its groups when its first heartbeat arrives.
     pub(crate) fn add_server(&mut self, now: Time, server: ServerId, zone: ZoneId, out: &mut CoordinatorOut) {
-        self.configuration.servers.insert(server, ServerPlace { zone, draining: false });
+        self.configuration.servers.insert(server, ServerConfig { zone, draining: false });
         self.with_controller(out, |controller, configuration, out| {
             controller.add_server(configuration, now, server, out);
         });
     }
 
-    /// A server is to be taken out once no group needs it.
+    /// Marks a server for removal once no group needs it.
     pub(crate) fn drain_server(&mut self, now: Time, server: ServerId, out: &mut CoordinatorOut) {
         if let Some(place) = self.configuration.servers.get_mut(&server) {
             place.draining = true;
@@ -235,7 +234,7 @@ impl Coordinator {
         self.with_controller(out, |controller, configuration, out| controller.on_configured(configuration, now, out));
     }
 
-    /// A server is gone for good.
+    /// Removes a server permanently.
     pub(crate) fn remove_server(&mut self, now: Time, server: ServerId, out: &mut CoordinatorOut) {
         self.configuration.servers.remove(&server);
         self.with_controller(out, |controller, configuration, out| {
@@ -243,13 +242,13 @@ impl Coordinator {
         });
     }
 
-    /// A group was made; its first members are what its placement says.
+    /// Adds a group. Its placement determines its first members.
     pub(crate) fn add_group(&mut self, now: Time, group: GroupId, spec: GroupSpec, out: &mut CoordinatorOut) {
         self.configuration.groups.insert(group, spec);
         self.with_controller(out, |controller, configuration, _| controller.add_group(configuration, now, group));
     }
 
-    /// An operator has changed the policy. With automatic failover nobody waits for the operator any more.
+    /// An operator has changed the policy. With automatic failover, groups stop waiting for an operator.
     pub(crate) fn set_policy(&mut self, now: Time, policy: &Policy, out: &mut CoordinatorOut) {
         self.configuration.policy = *policy;
         if policy.control.failover == Failover::Automatic {
@@ -257,12 +256,11 @@ impl Coordinator {
         }
     }
 
-    /// An operator wants this server to be primary of the group, whatever it lacks.
+    /// An operator promotes this server to primary of the group, even if it lacks updates.
     pub(crate) fn promote(&mut self, now: Time, main: GroupId, server: ServerId, out: &mut CoordinatorOut) {
         self.manage(now, out, |manager, cluster, out| manager.promote(cluster, main, server, out));
     }
 
-    /// Time passed.
     pub(crate) fn on_timer(&mut self, now: Time, out: &mut CoordinatorOut) {
         if self.consensus.on_timer(now, out) {
             self.lead(now, out);
@@ -271,13 +269,12 @@ impl Coordinator {
         out.effects.push(CoordinatorEffect::SetTimer { after: self.tick() });
     }
 
-    /// A client asks who the primary of a group is; it is told again whenever that changes.
+    /// A client asks for a group's primary. It is notified again whenever the membership changes.
     pub(crate) fn on_question(&mut self, client: NodeId, group: GroupId, out: &mut CoordinatorOut) {
-        self.askers.entry(group).or_default().insert(client);
-        self.tell_client(client, group, out);
+        self.subscribers.entry(group).or_default().insert(client);
+        self.notify_client(client, group, out);
     }
 
-    /// A message arrived.
     pub(crate) fn on_message(
         &mut self,
         now: Time,
@@ -310,13 +307,13 @@ impl Coordinator {
                     controller.on_heartbeat(configuration, now, incarnation, request, out);
                 });
                 if missed && self.consensus.leads() {
-                    self.tell_again(now, server, incarnation, out);
+                    self.resend_memberships(now, server, incarnation, out);
                 }
             }
             (NodeId::Server(server), Some(group), ControlMessage::Report(report)) => {
                 self.manage(now, out, |manager, cluster, out| manager.on_report(cluster, server, group, report, out));
             }
-            // Nobody sends these to a coordinator, or in that way.
+            // A coordinator never receives these combinations.
             (
                 _,
                 _,
@@ -330,8 +327,8 @@ impl Coordinator {
         }
     }
 
-    /// Whether another server was named in the place of this primary, and that is not yet made for good: it is told to
-    /// both at once, and by then the old one must have no lease.
+    /// Whether an uncommitted decision replaces this primary. Both servers learn of it at the same time, and by then
+    /// the old primary must hold no lease.
     fn is_replaced(&self, server: ServerId) -> bool {
         let leads = |decisions: &Decisions, group: &GroupId| {
             decisions.memberships.get(group).is_some_and(|membership| membership.primary == Some(server))
@@ -346,10 +343,10 @@ impl Coordinator {
 
     fn lead(&mut self, now: Time, out: &mut CoordinatorOut) {
         let decided = self.consensus.accepted().clone();
-        self.told = Arc::new(MembershipIndex::new(self.consensus.decided()));
-        out.tell(None, CoordinatorNote::CoordinatorElected { term: self.consensus.term() });
+        self.reported = Arc::new(MembershipIndex::new(self.consensus.decided()));
+        out.note(None, CoordinatorNote::CoordinatorElected { term: self.consensus.term() });
         self.controller = Some(Controller::new(&self.configuration, now, &decided.memberships));
-        // What an earlier leader decided for good may never have reached its servers.
+        // Decisions that an earlier leader committed may never have reached the servers.
         self.unpublished = decided.memberships.keys().map(|group| (*group, decided.number)).collect();
         self.with_controller(out, |controller, configuration, out| {
             controller.resume(configuration, now, out);
@@ -358,7 +355,7 @@ impl Coordinator {
         self.publish_decided(out);
     }
 
-    /// Lets the manager of the groups work, if this node leads, and proposes what it has decided.
+    /// Runs `work` on the manager if this node leads, and proposes the resulting changes.
     fn manage(
         &mut self,
         now: Time,
@@ -370,7 +367,7 @@ impl Coordinator {
         });
     }
 
-    /// Lets the controller work, if this node leads, and proposes what it has decided.
+    /// Runs `work` on the controller if this node leads, and proposes the resulting changes.
     fn with_controller(
         &mut self,
         out: &mut CoordinatorOut,
@@ -394,13 +391,13 @@ impl Coordinator {
         self.publish_decided(out);
     }
 
-    /// Tells the servers what is decided for good by now.
+    /// Sends newly committed memberships to the servers and clients.
     fn publish_decided(&mut self, out: &mut CoordinatorOut) {
         let decided = Arc::clone(self.consensus.decided());
         if !self.consensus.leads() {
             return;
         }
-        self.tell_who_is_in_sync(&decided, out);
+        self.report_in_sync_sets(&decided, out);
         let ready: Vec<GroupId> =
             self.unpublished.iter().filter(|(_, number)| **number <= decided.number).map(|(group, _)| *group).collect();
         if ready.is_empty() {
@@ -418,61 +415,64 @@ impl Coordinator {
             for server in members {
                 out.send(*server, Some(group), new_membership(membership));
             }
-            for client in self.askers.get(&group).cloned().unwrap_or_default() {
-                self.tell_client(client, group, out);
+            for client in self.subscribers.get(&group).cloned().unwrap_or_default() {
+                self.notify_client(client, group, out);
             }
         }
     }
 
-    /// A leader that was cut off may take servers for in sync that never are: only what is decided for good is told.
-    fn tell_who_is_in_sync(&mut self, decided: &Arc<Decisions>, out: &mut CoordinatorOut) {
-        let told = Arc::clone(self.told.decisions());
-        if told.number == decided.number {
+    /// Reports changed in-sync sets. Only committed ones are reported, since those of a partitioned leader may never
+    /// take effect.
+    fn report_in_sync_sets(&mut self, decided: &Arc<Decisions>, out: &mut CoordinatorOut) {
+        let reported = Arc::clone(self.reported.decisions());
+        if reported.number == decided.number {
             return;
         }
-        // Whatever was decided since then is unpublished still.
+        // Every decision since then is still unpublished.
         for group in self.unpublished.keys() {
             let Some(membership) = decided.memberships.get(group) else { continue };
-            let before = told.memberships.get(group);
-            let is_told = before.is_some_and(|before| {
+            let before = reported.memberships.get(group);
+            let is_reported = before.is_some_and(|before| {
                 Arc::ptr_eq(before, membership)
                     || (before.epoch == membership.epoch && before.in_sync == membership.in_sync)
             });
-            // At the very beginning of a group everybody is.
-            if !is_told && (before.is_some() || membership.epoch > Epoch(1)) {
-                out.tell(Some(*group), CoordinatorNote::InSync(membership.in_sync.iter().copied().collect()));
+            // A new group starts with all members in sync, which needs no report.
+            if !is_reported && (before.is_some() || membership.epoch > Epoch(1)) {
+                out.note(Some(*group), CoordinatorNote::InSync(membership.in_sync.iter().copied().collect()));
             }
         }
-        Arc::make_mut(&mut self.told).follow(decided, self.unpublished.keys().copied());
+        Arc::make_mut(&mut self.reported).follow(decided, self.unpublished.keys().copied());
     }
 
-    /// A server follows other memberships than it should: it gets all of its own again.
-    fn tell_again(&self, now: Time, server: ServerId, incarnation: Incarnation, out: &mut CoordinatorOut) {
+    /// Resends all of a server's memberships, because its heartbeat shows that it has different ones.
+    fn resend_memberships(&self, now: Time, server: ServerId, incarnation: Incarnation, out: &mut CoordinatorOut) {
         let decided = self.consensus.decided();
-        debug_assert!(Arc::ptr_eq(decided, self.told.decisions()), "a leader has told what is decided");
+        debug_assert!(Arc::ptr_eq(decided, self.reported.decisions()), "a leader has reported all committed decisions");
         let electing = self
             .controller
             .iter()
             .flat_map(|controller| controller.manager().electing())
             .filter(|group| decided.memberships.contains_key(group));
-        let keeps: BTreeSet<GroupId> = self.told.groups_of(server).chain(electing).collect();
+        let keeps: BTreeSet<GroupId> = self.reported.groups_of(server).chain(electing).collect();
         for group in &keeps {
             if let Some(membership) = decided.memberships.get(group).filter(|_| !self.is_electing(*group)) {
                 out.send(server, Some(*group), new_membership(membership));
             }
         }
-        // What is dropped is gone, so that only who knows all may say what is not needed; and a server that is
-        // to have a part again keeps what it has.
-        let Some(controller) = self.controller.as_ref().filter(|_| self.consensus.knows_all(now)) else { return };
+        // Dropping data is irreversible, so only an up-to-date leader may say which groups are not needed. A server
+        // also keeps the data of groups that it is about to rejoin.
+        let Some(controller) = self.controller.as_ref().filter(|_| self.consensus.is_up_to_date_leader(now)) else {
+            return;
+        };
         let wanted = controller.wanted_of(&self.configuration, server);
         let others =
             wanted.into_iter().filter(|group| decided.memberships.contains_key(group) && !keeps.contains(group));
         let groups = keeps.iter().copied().chain(others).collect();
-        let membership = self.told.newest();
+        let membership = self.reported.newest();
         out.send(server, None, ControlMessage::PartIn { groups, membership, incarnation });
     }
 
-    fn tell_client(&self, client: NodeId, group: GroupId, out: &mut CoordinatorOut) {
+    fn notify_client(&self, client: NodeId, group: GroupId, out: &mut CoordinatorOut) {
         let membership = self.membership(group);
         let primary = membership.and_then(|membership| membership.primary).filter(|_| !self.is_electing(group));
         let members = membership.map(|membership| membership.in_sync.iter().copied().collect()).unwrap_or_default();
@@ -481,7 +481,7 @@ impl Coordinator {
     }
 }
 
-/// The message that tells a member what is decided.
+/// The message that sends a membership to a member.
 fn new_membership(membership: &Arc<Membership>) -> ControlMessage {
     ControlMessage::Directive(Directive::NewMembership(Arc::clone(membership)))
 }

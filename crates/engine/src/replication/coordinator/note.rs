@@ -1,4 +1,4 @@
-//! What the coordinator has to tell those who watch.
+//! The events that the coordinator reports to observers.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,26 +8,26 @@ use crate::sim::ServerId;
 /// Why a group needs another primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FailoverReason {
-    /// The coordinator no longer hears the primary, which may go on unheard.
+    /// The coordinator no longer hears from the primary, which may still be running.
     Silent,
     /// The primary came back without its disk.
     DiskLost,
-    /// The primary was taken out of the cluster.
+    /// The primary was removed from the cluster.
     Removed,
 }
 
-/// Something that a node of the coordinator found out or decided.
+/// An observation or decision of a coordinator node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CoordinatorNote {
     /// The coordinator missed a server's heartbeats.
     Suspected(ServerId),
-    /// The coordinator hears a server again.
+    /// A suspected server's heartbeats have resumed.
     HeardAgain(ServerId),
-    /// The coordinator looks for a new primary.
+    /// The coordinator has started to elect a new primary.
     ElectionStarted {
         /// The epoch of the new primary.
         epoch: Epoch,
-        /// The only server that may become it, if there is but one.
+        /// The sole candidate, if there is only one.
         only: Option<ServerId>,
     },
     /// The coordinator named a new primary.
@@ -41,37 +41,37 @@ pub enum CoordinatorNote {
         /// Whether an operator asked for it.
         by_hand: bool,
     },
-    /// The coordinator can't name a primary: no server that has all acknowledged updates is there.
+    /// The coordinator can't appoint a primary, because no server known to have all acknowledged updates is available.
     NoCandidate {
         /// The epoch that waits for a primary.
         epoch: Epoch,
     },
     /// The set of in-sync servers changed.
     InSync(Vec<ServerId>),
-    /// The coordinator makes the copies of a server anew elsewhere.
+    /// The coordinator has given up on a server and recreates its copies elsewhere.
     GivenUp(ServerId),
     /// The coordinator wants another server to have a copy of the group.
     RepairStarted {
         /// The server that gets a copy.
         server: ServerId,
     },
-    /// A server has no part in the group any more: there are copies enough without it.
+    /// A server has left the group, which has enough copies without it.
     Trimmed {
         /// The server.
         server: ServerId,
     },
-    /// No group needs the server any more: it can be taken out.
+    /// No group needs the server any more, so it can be removed.
     Drained(ServerId),
-    /// A node of the coordinator leads now.
+    /// A coordinator node has become the leader.
     CoordinatorElected {
         /// Its term.
         term: u64,
     },
-    /// The primary can't go on, but nobody takes its place until an operator names a server.
+    /// The primary can't continue, and is not replaced until an operator names a server.
     WaitsForOperator {
-        /// The primary that there was.
+        /// The previous primary.
         primary: ServerId,
-        /// Why it can't go on.
+        /// Why it can't continue.
         reason: FailoverReason,
     },
 }

@@ -1,4 +1,4 @@
-//! A search for a new primary of a group: who may become it, and who has promised to follow.
+//! The election of a group's primary: the candidates, and the promises received so far.
 
 use crate::replication::mutation::{Mutation, broken};
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,27 +8,27 @@ use crate::sim::{ServerId, Time};
 
 /// How many units an election waits for in-sync servers that are not suspected and don't answer.
 const WAIT_UNITS: u64 = 2;
-/// The same where such a server may be the only one with an acknowledged update. The wait has an end because the server's
-/// heartbeats may arrive while nothing reaches it.
+/// The longer wait for a server that may hold the only copy of an acknowledged update. It is bounded because the
+/// server's heartbeats may arrive even though no message reaches it.
 const LONG_WAIT_UNITS: u64 = 200;
 
-/// Who may become the primary that is looked for.
+/// The servers that may win an election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Candidates {
     /// The in-sync servers, of which the most up-to-date is chosen.
     InSync,
-    /// The server that an operator named, whatever it lacks.
+    /// The server that an operator named, even if it lacks updates.
     Named(ServerId),
-    /// The primary that there was, which has its disk and begins a new epoch with what is on it. With manual failover
-    /// nobody else may take its place unless an operator says so.
+    /// The previous primary, which still has its disk and starts a new epoch from it. With manual failover no other
+    /// server may replace it unless an operator says so.
     OldPrimary(ServerId),
-    /// The in-sync servers, once this one has promised to follow: with manual failover a primary that is to go hands over
-    /// by itself, and nobody takes its place if it fails before.
+    /// The in-sync servers, once this one has promised. With manual failover a leaving primary hands over voluntarily,
+    /// and is not replaced if it fails first.
     AfterHandOver(ServerId),
 }
 
 impl Candidates {
-    /// The only server that may become primary, if there is but one.
+    /// The sole candidate, if there is only one.
     pub(super) fn only(self) -> Option<ServerId> {
         match self {
             Self::InSync | Self::AfterHandOver(_) => None,
@@ -37,7 +37,7 @@ impl Candidates {
     }
 }
 
-/// A search for a new primary.
+/// An election in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Election {
     epoch: Epoch,
@@ -47,7 +47,7 @@ pub(super) struct Election {
     /// The primary that is to be replaced, if there was one.
     old_primary: Option<ServerId>,
     without_candidate: bool,
-    /// Whether only the long wait keeps it from ending.
+    /// Whether only the long wait keeps it from finishing.
     pub(super) is_deferred: bool,
 }
 
@@ -57,7 +57,7 @@ impl Election {
         Self { epoch, candidates, started: now, promises, old_primary, without_candidate: false, is_deferred: false }
     }
 
-    /// The epoch of the primary that is looked for.
+    /// The epoch of the new primary.
     pub(super) fn epoch(&self) -> Epoch {
         self.epoch
     }
@@ -71,7 +71,7 @@ impl Election {
         self.old_primary
     }
 
-    /// Who has promised to follow, and how far the log of each goes.
+    /// The servers that have promised, each with the end of its log.
     pub(super) fn promised(&self) -> impl Iterator<Item = (ServerId, Position)> + '_ {
         self.promises.iter().map(|(server, (_, last))| (*server, *last))
     }
@@ -80,12 +80,12 @@ impl Election {
         self.promises.contains_key(&server)
     }
 
-    /// Whether the log of a server that has promised goes just as far.
-    pub(super) fn is_as_far(&self, server: ServerId, last: Position) -> bool {
+    /// Whether the server has promised and its log ends at `last`.
+    pub(super) fn log_ends_at(&self, server: ServerId, last: Position) -> bool {
         self.promises.get(&server).is_some_and(|(_, position)| *position == last)
     }
 
-    /// Whether it has waited long enough for those that don't answer.
+    /// Whether the wait for unresponsive servers is over.
     pub(super) fn has_waited(&self, now: Time, timing: Timing) -> bool {
         now.since(self.started) >= timing.units(WAIT_UNITS)
     }
@@ -95,8 +95,8 @@ impl Election {
         now.since(self.started) >= timing.units(LONG_WAIT_UNITS)
     }
 
-    /// Too few servers promise; says whether that is news.
-    pub(super) fn finds_nobody(&mut self) -> bool {
+    /// Records that too few servers have promised. Returns whether this is the first time.
+    pub(super) fn mark_no_candidate(&mut self) -> bool {
         !core::mem::replace(&mut self.without_candidate, true)
     }
 
@@ -104,37 +104,37 @@ impl Election {
         self.promises.insert(from, (incarnation, last));
     }
 
-    /// The server is taken out of the cluster: an operator who named it has to do with another.
-    pub(super) fn part_with(&mut self, server: ServerId) {
+    /// The server has left the cluster. If an operator had named it, any in-sync server may now win.
+    pub(super) fn remove_server(&mut self, server: ServerId) {
         self.forget(server);
         if self.candidates == Candidates::Named(server) {
             self.candidates = Candidates::InSync;
         }
     }
 
-    /// What the server promised counts no more: it has started anew.
+    /// Discards the server's promise, for example because it has restarted.
     pub(super) fn forget(&mut self, server: ServerId) {
         self.promises.remove(&server);
     }
 
-    /// Nobody is in sync any more, so that everybody may be chosen from now on: all get time to answer, since the best of
-    /// them is wanted and not the first.
+    /// The in-sync set is now empty, so any server may win. Restarts the wait, so that the most up-to-date server wins
+    /// rather than the fastest.
     pub(super) fn widen(&mut self, now: Time) {
         self.started = now;
     }
 
-    /// Whether an operator may end it by naming another: too few servers promise, and it was said so, or one server is
-    /// waited for.
-    pub(super) fn may_be_in_vain(&self) -> bool {
+    /// Whether an operator may end it by naming a server: too few promises were reported, or it waits for one
+    /// particular server.
+    pub(super) fn may_be_stalled(&self) -> bool {
         self.without_candidate || matches!(self.candidates, Candidates::OldPrimary(_) | Candidates::AfterHandOver(_))
     }
 
-    /// Whether it is this server's hand-over, and the server has not promised yet to follow another.
+    /// Whether this is the server's hand-over and the server has not promised yet.
     pub(super) fn awaits_hand_over_of(&self, server: ServerId) -> bool {
         self.candidates == Candidates::AfterHandOver(server) && !self.has_promised(server)
     }
 
-    /// Whether it can't end as it was meant to without this server.
+    /// Whether it cannot finish as intended without this server.
     pub(super) fn depends_on(&self, server: ServerId) -> bool {
         self.candidates.only() == Some(server) || self.candidates == Candidates::AfterHandOver(server)
     }
@@ -145,8 +145,8 @@ impl Election {
     }
 }
 
-/// The most up-to-date of those that promised; of equals one that is to stay, then the one with the lowest id.
-/// Where every in-sync server has all that was acknowledged, staying comes first.
+/// The most up-to-date of the servers that promised. Ties go to a server that the placement wants, then to the lowest
+/// id. If every in-sync server has all acknowledged updates, the placement takes priority.
 pub(super) fn best(
     promised: &[(ServerId, Position)],
     wanted: &BTreeSet<ServerId>,

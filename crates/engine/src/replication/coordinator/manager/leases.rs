@@ -1,9 +1,9 @@
-//! Read leases: until when each server may answer reads as a primary without asking anybody.
+//! Read leases: how long each server may serve reads as a primary without consulting anyone.
 //!
-//! The coordinator confirms heartbeats, and a primary answers reads only for `read_lease` after a confirmed one, by its
-//! own clock. A new primary is named only once the old one has promised, or its lease has ended by the coordinator's
-//! clock. From then on the old one gets no further lease. A slow clock breaks this, which is what the clock fault is
-//! for.
+//! The coordinator confirms heartbeats, and a primary serves reads only for `read_lease` after a confirmed one, by its
+//! own clock. A new primary is appointed only once the old one has promised, or its lease has expired by the
+//! coordinator's clock. The old one then gets no further lease. A slow clock breaks this, as the clock fault
+//! demonstrates.
 
 use std::collections::BTreeMap;
 
@@ -13,46 +13,44 @@ use crate::sim::{ServerId, Time};
 #[derive(Clone, Copy, Debug)]
 pub(in crate::replication::coordinator) struct LeaseRequest {
     pub server: ServerId,
-    /// What the server's own clock showed.
+    /// The time on the server's own clock.
     pub clock: Time,
     /// Whether no other node of the coordinator can lead at this moment.
     pub is_confirmed: bool,
-    /// Whether the server follows what was last decided: one that doesn't may take itself for a primary still.
+    /// Whether the server has the latest memberships. If not, it may wrongly believe that it is still a primary.
     pub is_up_to_date: bool,
-    /// Whether another server was named in its place, though nobody has been told yet.
+    /// Whether an unpublished decision replaces it as primary.
     pub is_replaced: bool,
 }
 
-/// The leases that run, as one leading node knows them.
+/// The leases that the leader knows of.
 #[derive(Clone, Debug)]
 pub(super) struct Leases {
     until: BTreeMap<ServerId, Time>,
-    /// Until when a lease may run that an earlier leader granted.
+    /// The latest possible expiry of a lease granted by an earlier leader.
     inherited_until: Time,
 }
 
 impl Leases {
-    /// Each of these servers may have a lease of an earlier leader until then.
+    /// Assumes that each server holds a lease from an earlier leader until `inherited_until`.
     pub fn new(servers: impl Iterator<Item = ServerId>, inherited_until: Time) -> Self {
         Self { until: servers.map(|server| (server, inherited_until)).collect(), inherited_until }
     }
 
-    /// Lets the server answer reads until then.
     pub fn grant(&mut self, server: ServerId, until: Time) {
         self.until.insert(server, until);
     }
 
-    /// A server was taken out of the cluster.
     pub fn remove(&mut self, server: ServerId) {
         self.until.remove(&server);
     }
 
-    /// Whether the server may not answer reads any more, by this node's clock.
+    /// Whether the server's lease has expired by this node's clock.
     pub fn is_over(&self, now: Time, server: ServerId) -> bool {
         self.until.get(&server).is_none_or(|until| now >= *until)
     }
 
-    /// Whether no lease runs any more that an earlier leader granted.
+    /// Whether all leases granted by earlier leaders have expired.
     pub fn are_inherited_over(&self, now: Time) -> bool {
         now >= self.inherited_until
     }
@@ -63,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lease_of_an_earlier_leader_runs_on() {
+    fn a_lease_from_an_earlier_leader_stays_valid() {
         let (one, other, at) = (ServerId(1), ServerId(3), Time::from_millis);
         let mut leases = Leases::new([one].into_iter(), at(300));
         assert!(!leases.is_over(at(299), one) && !leases.are_inherited_over(at(299)));

@@ -1,4 +1,4 @@
-//! What becomes of the members of a group: they catch up, lag, fall silent, forget, and go.
+//! Membership changes: members catch up, lag, fall silent, lose their disks and leave.
 //!
 //! When a write waits for all replicas or for none, the in-sync set shrinks around a silent server, as Kafka's does.
 //! When it waits for `k`, the set does not shrink, as in Raft: an update may be on any `k` replicas, so a failover must
@@ -20,7 +20,7 @@ use crate::replication::{Epoch, Failover, Incarnation};
 use crate::sim::{GroupId, ServerId};
 
 impl Manager {
-    /// A server was taken out of the cluster.
+    /// A server was removed from the cluster.
     pub fn on_removed(&mut self, cluster: Cluster<'_>, server: ServerId, out: &mut CoordinatorOut) {
         self.leases.remove(server);
         self.forget_in_effect(server);
@@ -30,7 +30,7 @@ impl Manager {
         let without_candidate: Vec<GroupId> =
             self.groups.iter().filter(|(_, state)| is_manual && only_candidate(state)).map(|(id, _)| *id).collect();
         for election in self.groups.values_mut().filter_map(|state| state.election.as_mut()) {
-            election.part_with(server);
+            election.remove_server(server);
         }
         for group in self.groups_of(server) {
             let Some(state) = self.groups.get_mut(&group) else { continue };
@@ -57,14 +57,14 @@ impl Manager {
         }
     }
 
-    /// A server is heard again that was suspected: if it is a primary, nobody has to take its place.
+    /// A suspected server is reachable again. If it is a primary, it no longer needs replacing.
     pub fn on_heard_again(&mut self, server: ServerId) {
         for state in self.groups.values_mut().filter(|state| state.membership.primary == Some(server)) {
             state.waits_for_operator = false;
         }
     }
 
-    /// A server is silent, and suspected from now on.
+    /// A server has just become suspected.
     pub fn on_suspected(&mut self, cluster: Cluster<'_>, server: ServerId, out: &mut CoordinatorOut) {
         for group in self.groups_of(server) {
             self.on_suspected_member(cluster, group, server, out);
@@ -92,9 +92,9 @@ impl Manager {
                 Failover::Manual if !state.waits_for_operator => {
                     state.waits_for_operator = true;
                     if hands_over {
-                        self.call_off_hand_over(cluster, group, server, out);
+                        self.cancel_hand_over(cluster, group, server, out);
                     }
-                    out.tell(
+                    out.note(
                         Some(group),
                         CoordinatorNote::WaitsForOperator { primary: server, reason: FailoverReason::Silent },
                     );
@@ -102,8 +102,8 @@ impl Manager {
                 Failover::Manual => {}
             }
         } else if state.membership.primary.is_some() {
-            // While a primary leads the others may leave the in-sync set. While there is none they must
-            // not: the one that has all acknowledged updates could be among them.
+            // Servers may leave the in-sync set only while there is a primary. Without one, the server that leaves
+            // could be the only one with all acknowledged updates.
             let leaves = cluster.acks(group).let_silent_servers_leave() && state.membership.in_sync.remove(&server);
             if leaves {
                 state.mark_absent(cluster, server);
@@ -117,22 +117,22 @@ impl Manager {
         }
     }
 
-    /// The server has forgotten what was in its memory, and with a new disk also what was on the old one.
-    pub fn on_new_start(&mut self, cluster: Cluster<'_>, server: ServerId, new_disk: bool, out: &mut CoordinatorOut) {
+    /// The server has restarted and lost its memory. With `new_disk` it has lost its data too.
+    pub fn on_restart(&mut self, cluster: Cluster<'_>, server: ServerId, new_disk: bool, out: &mut CoordinatorOut) {
         if new_disk {
             self.forget_in_effect(server);
         }
-        // Servers outside a group promise too, once none is in sync.
+        // Servers outside a group also promise, once its in-sync set is empty.
         for election in self.groups.values_mut().filter_map(|state| state.election.as_mut()) {
             election.forget(server);
         }
         for group in self.groups_of(server) {
-            self.forget_in_group(cluster, group, server, new_disk, out);
+            self.on_member_restart(cluster, group, server, new_disk, out);
         }
     }
 
-    /// A member of this group has forgotten something.
-    pub(super) fn forget_in_group(
+    /// Handles the restart of a member of this group.
+    pub(super) fn on_member_restart(
         &mut self,
         cluster: Cluster<'_>,
         group: GroupId,
@@ -156,12 +156,12 @@ impl Manager {
             membership.leaving.remove(&server);
             membership.forgetful.insert(server);
             if goes_to_operator {
-                // What is decided then says who is in sync.
+                // `leave_to_operator` below publishes the in-sync set.
             } else if state.election.is_none() && membership.primary != Some(server) {
                 self.publish(cluster, group);
             } else {
                 // Nothing is decided about the group until it has a primary.
-                out.tell(Some(group), CoordinatorNote::InSync(membership.in_sync.iter().copied().collect()));
+                out.note(Some(group), CoordinatorNote::InSync(membership.in_sync.iter().copied().collect()));
             }
         }
         let Some(state) = self.groups.get_mut(&group) else { return };
@@ -170,7 +170,7 @@ impl Manager {
             if leaves && goes_to_operator {
                 self.leave_to_operator(cluster, group, Epoch(0), server, FailoverReason::DiskLost, out);
             } else if election.awaits_hand_over_of(server) {
-                self.call_off_hand_over(cluster, group, server, out);
+                self.cancel_hand_over(cluster, group, server, out);
             } else if leaves && state.membership.in_sync.is_empty() {
                 election.widen(cluster.now);
             }
@@ -196,7 +196,7 @@ impl Manager {
         }
     }
 
-    /// The primary gets no acks from `replica`: it has to catch up before it counts again.
+    /// The primary gets no acks from `replica`, which must catch up before it is in sync again.
     pub(super) fn on_lags(&mut self, cluster: Cluster<'_>, group: GroupId, replica: ServerId) {
         let Some(state) = self.groups.get_mut(&group) else { return };
         if cluster.acks(group).let_silent_servers_leave() && state.membership.in_sync.remove(&replica) {
@@ -219,7 +219,7 @@ impl Manager {
         membership.is_some_and(|membership| membership.primary == Some(server) && membership.epoch == epoch)
     }
 
-    /// A server has lost what made it in sync, also where the last decision was to do without it.
+    /// The server has lost its data, so no election may restore it to an in-sync set.
     fn forget_in_effect(&mut self, server: ServerId) {
         for state in self.groups.values_mut() {
             state.in_effect.remove(&server);

@@ -1,12 +1,12 @@
-//! The manager of groups that have a primary: it knows the rules by which such a group changes.
+//! The manager of the groups that have a primary. It implements the rules by which their memberships change.
 //!
-//! They are those of primary–replica; chains and services follow them too. Who is to become primary is found by *prepare* and
-//! *promise* ([`search`]): the members promise the new epoch, and the most up-to-date of those in sync is named. Who is in sync,
-//! catches up, or may leave is kept in the memberships ([`members`]), which [`plan`] moves towards where the groups should be.
-//! A primary answers reads by itself only as long as it has a lease ([`leases`]).
+//! The rules are those of primary–replica, and chains and services follow them too. A primary is elected by *prepare*
+//! and *promise* ([`search`]): the members promise the new epoch, and the most up-to-date in-sync server is appointed.
+//! The memberships ([`members`]) record which servers are in sync, catching up or leaving, and [`plan`] moves them
+//! towards the desired placement. A primary serves reads on its own only while it holds a lease ([`leases`]).
 //!
-//! The controller tells the manager what happens to servers, and takes the memberships that have changed. It knows none of the
-//! rules. A group that runs something else can be managed by another manager, or by nobody.
+//! The controller passes server events to the manager and collects the changed memberships, without knowing the rules.
+//! A group that runs another protocol can have a different manager, or none.
 
 mod election;
 mod leases;
@@ -31,12 +31,12 @@ use crate::sim::{GroupId, ServerId, Span, Time};
 #[derive(Clone, Debug)]
 struct ManagedGroup {
     membership: Membership,
-    /// Who was in sync by the last decision that took effect and has its disk still. Nobody has heard of a later one, so
-    /// that all of them have everything that was acknowledged.
+    /// The in-sync servers of the last published decision that still have their disks. No server knows of a later
+    /// decision, so they all have every acknowledged update.
     in_effect: BTreeSet<ServerId>,
     election: Option<Election>,
     waits_for_operator: bool,
-    /// The next step of a hand-over is not taken before this.
+    /// The earliest time for the next step of a hand-over.
     hand_over_after: Time,
 }
 
@@ -77,21 +77,21 @@ impl ManagedGroup {
     }
 }
 
-/// All groups that have a primary, and what their members are allowed.
+/// The managed groups and their members' leases.
 #[derive(Clone, Debug)]
 pub(super) struct Manager {
     groups: BTreeMap<GroupId, ManagedGroup>,
     leases: Leases,
-    /// The groups whose members may not be those that they should be.
+    /// The groups whose members may differ from their placement.
     plan_due: BTreeSet<GroupId>,
-    /// The servers that are to be taken out and that no group needs any more.
+    /// The draining servers that no group needs any more.
     drained: BTreeSet<ServerId>,
     changed: BTreeSet<GroupId>,
     last_number: u64,
 }
 
 impl Manager {
-    /// Takes over the groups with what was decided about them.
+    /// Takes over the groups from their decided memberships.
     pub fn new(cluster: Cluster<'_>, decided: &BTreeMap<GroupId, Arc<Membership>>) -> Self {
         // A leader before this one may have granted leases until just now.
         let lease = cluster.policy().read_lease.filter(|_| !broken(Mutation::ForgetLeases));
@@ -111,8 +111,7 @@ impl Manager {
         manager
     }
 
-    /// Makes a new group with the members that its placement wants and that are heard; as long as there are none
-    /// it waits.
+    /// Creates a group from the reachable servers of its placement. If there are none, `plan` tries again later.
     pub fn add_group(&mut self, cluster: Cluster<'_>, group: GroupId) {
         let wanted = cluster.wanted(group);
         let members: Vec<ServerId> = wanted.into_iter().filter(|server| cluster.is_heard(*server)).collect();
@@ -130,27 +129,27 @@ impl Manager {
         self.plan_due.insert(group);
     }
 
-    /// What is decided about a group, whether it is made for good or not.
+    /// The group's latest membership, which may not be committed yet.
     pub fn membership(&self, group: GroupId) -> Option<&Membership> {
         self.groups.get(&group).map(|state| &state.membership)
     }
 
-    /// Whether a primary is looked for.
+    /// Whether an election is in progress.
     pub fn is_electing(&self, group: GroupId) -> bool {
         self.groups.get(&group).is_some_and(|state| state.election.is_some())
     }
 
-    /// Whether nobody takes the place of the group's primary until an operator names a server.
+    /// Whether the group waits for an operator to name a primary.
     pub fn waits_for_operator(&self, group: GroupId) -> bool {
         self.groups.get(&group).is_some_and(|state| state.waits_for_operator)
     }
 
-    /// Whether some group could get a primary, but waits for a replica that may have more of what was acknowledged.
+    /// Whether some group could elect a primary, but waits for a replica that may have more acknowledged updates.
     pub fn defers_failover(&self) -> bool {
         self.groups.values().filter_map(|state| state.election.as_ref()).any(|election| election.is_deferred)
     }
 
-    /// The groups for which a primary is looked for, in the order of their ids.
+    /// The groups with an election in progress, ordered by id.
     pub fn electing(&self) -> impl Iterator<Item = GroupId> + '_ {
         self.groups.iter().filter(|(_, state)| state.election.is_some()).map(|(group, _)| *group)
     }
@@ -160,12 +159,12 @@ impl Manager {
         core::mem::take(&mut self.changed)
     }
 
-    /// Every group may have to change.
+    /// Marks every group for replanning.
     pub fn plan_all(&mut self) {
         self.plan_due = self.groups.keys().copied().collect();
     }
 
-    /// Takes in what a member of a group tells.
+    /// Handles a report from a member of a group.
     pub fn on_report(
         &mut self,
         cluster: Cluster<'_>,
@@ -175,7 +174,7 @@ impl Manager {
         out: &mut CoordinatorOut,
     ) {
         match report {
-            // Who has started anew since may have forgotten what it promised, and what it had.
+            // A server that has restarted since may have lost its promise and its data.
             MemberReport::Promise { epoch, incarnation, last } if cluster.incarnation(from) == incarnation => {
                 let state = self.groups.get_mut(&group);
                 let election = state.and_then(|state| state.election.as_mut());
@@ -188,7 +187,7 @@ impl Manager {
                 let Some(state) = self.groups.get(&group) else { return };
                 let newest = state.election.as_ref().map_or(state.membership.epoch, Election::epoch);
                 if current > newest {
-                    // A search for a primary in that epoch was forgotten with the node that led it.
+                    // The election for that epoch was lost with the coordinator node that ran it.
                     self.start_election_after(cluster, group, current, out);
                 }
             }
@@ -217,12 +216,12 @@ impl Manager {
                     self.publish(cluster, group);
                 } else if current.leaving.remove(&replica) {
                     current.in_sync.remove(&replica);
-                    out.tell(Some(group), CoordinatorNote::Trimmed { server: replica });
+                    out.note(Some(group), CoordinatorNote::Trimmed { server: replica });
                     self.publish(cluster, group);
                     self.plan_due.insert(group);
                 }
             }
-            // They come from before a new start, or from who leads no more.
+            // These come from an earlier incarnation or a deposed primary.
             MemberReport::Promise { .. }
             | MemberReport::CaughtUp { .. }
             | MemberReport::Lags { .. }
@@ -230,7 +229,7 @@ impl Manager {
         }
     }
 
-    /// Confirms a heartbeat, so that a primary may answer reads for the time of its lease.
+    /// Confirms a heartbeat, which lets a primary serve reads for the duration of the lease.
     pub fn grant_lease(&mut self, cluster: Cluster<'_>, request: LeaseRequest, out: &mut CoordinatorOut) {
         let LeaseRequest { server, clock, is_confirmed, is_up_to_date, is_replaced } = request;
         let Some(lease) = cluster.policy().read_lease else { return };
@@ -238,15 +237,15 @@ impl Manager {
             && (is_up_to_date || broken(Mutation::LeaseOutdated))
             && (!is_replaced || broken(Mutation::LeaseReplaced));
         let replaces = |state: &ManagedGroup| state.election.as_ref().is_some_and(|election| election.replaces(server));
-        // Whoever is being replaced gets no more of it.
+        // A primary that is being replaced gets no renewal.
         if is_due && !self.groups.values().any(replaces) && cluster.has(server) {
             self.leases.grant(server, cluster.now + lease);
             out.send(server, None, ControlMessage::Lease { clock });
         }
     }
 
-    /// An operator wants this server to be the primary, whatever it lacks: of the main group in any case, and of those in
-    /// which it has a part, of the ones that wait for an operator, or in vain for the promises of others.
+    /// An operator promotes this server, even if it lacks updates. This always applies to the main group. It also
+    /// applies to the server's other groups that wait for an operator or whose election may be stalled.
     pub fn promote(&mut self, cluster: Cluster<'_>, main: GroupId, server: ServerId, out: &mut CoordinatorOut) {
         let waits = |(group, state): &(&GroupId, &ManagedGroup)| {
             let membership = &state.membership;
@@ -254,8 +253,8 @@ impl Manager {
                 || membership.forgetful.contains(&server)
                 || state.last_holders(cluster).any(|holder| holder == server)
                 || cluster.wanted(**group).contains(&server);
-            let in_vain = state.election.as_ref().is_some_and(Election::may_be_in_vain);
-            **group == main || (has_part && (state.waits_for_operator || in_vain))
+            let is_stalled = state.election.as_ref().is_some_and(Election::may_be_stalled);
+            **group == main || (has_part && (state.waits_for_operator || is_stalled))
         };
         let groups: Vec<GroupId> = self.groups.iter().filter(waits).map(|(group, _)| *group).collect();
         for group in groups {
@@ -263,19 +262,19 @@ impl Manager {
         }
     }
 
-    /// A decision about a group is made for good, and will be heard of.
+    /// A decision about a group is committed and about to be published.
     pub fn on_decided(&mut self, group: GroupId, decided: &Membership, is_known: impl Fn(ServerId) -> bool) {
         let Some(state) = self.groups.get_mut(&group) else { return };
         let forgetful = &state.membership.forgetful;
         let has_disk = |server: &&ServerId| is_known(**server) && !forgetful.contains(*server);
         state.in_effect = decided.in_sync.iter().filter(has_disk).copied().collect();
         if state.election.is_some() {
-            // It takes effect while a primary is looked for: from now on who is not in it may lack something.
+            // It takes effect during an election, so servers outside its in-sync set may now lack updates.
             state.membership.in_sync.retain(|server| decided.in_sync.contains(server));
         }
     }
 
-    /// Marks the membership as changed. During an election it is published when that has ended.
+    /// Marks the membership as changed. During an election, publishing waits until the election ends.
     fn publish(&mut self, cluster: Cluster<'_>, group: GroupId) {
         let Some(state) = self.groups.get_mut(&group).filter(|state| state.election.is_none()) else { return };
         self.last_number += 1;
@@ -287,16 +286,17 @@ impl Manager {
             .absent
             .retain(|server, _| cluster.has(*server) && !in_sync.contains(server) && !joining.contains(server));
         membership.admitted.retain(|server| in_sync.contains(server));
-        debug_assert!(in_sync.is_disjoint(joining), "who is in sync does not catch up");
-        debug_assert!(in_sync.is_disjoint(&membership.forgetful), "who has lost its disk is not in sync");
-        debug_assert!(membership.leaving.is_subset(in_sync), "only who is in sync has to ask whether it may leave");
+        debug_assert!(in_sync.is_disjoint(joining), "an in-sync server is not joining");
+        debug_assert!(in_sync.is_disjoint(&membership.forgetful), "a server that lost its disk is not in sync");
+        debug_assert!(membership.leaving.is_subset(in_sync), "only in-sync servers are leaving");
         debug_assert!(membership.primary.is_none_or(|primary| membership.has(primary)), "a primary is a member");
         debug_assert!(
             membership.primary.is_none_or(|primary| !membership.leaving.contains(&primary)),
             "a primary hands over before it leaves"
         );
         let members = in_sync.iter().chain(joining);
-        membership.incarnations = members.filter_map(|server| Some((*server, cluster.heard_with(*server)?))).collect();
+        membership.incarnations =
+            members.filter_map(|server| Some((*server, cluster.reported_incarnation(*server)?))).collect();
         self.changed.insert(group);
     }
 }

@@ -1,4 +1,4 @@
-//! Moves the groups towards where they should be: first in, then out.
+//! Moves the groups towards their placement, adding members before removing any.
 
 use crate::replication::mutation::{Mutation, broken};
 use std::collections::BTreeSet;
@@ -12,12 +12,11 @@ use crate::replication::coordinator::note::CoordinatorNote;
 use crate::replication::hand_over::HAND_OVER_UNITS;
 use crate::sim::{GroupId, ServerId};
 
-/// For how many units a primary that is to go is left alone after it was asked to hand over.
+/// The pause, in units, between two attempts to make a leaving primary hand over.
 const HAND_OVER_PAUSE_UNITS: u64 = 20;
 
 impl Manager {
-    /// Whether the members of the group are known to be those that they should be, all of them in sync, so that there is
-    /// nothing to plan.
+    /// Whether the group is known to match its placement with all members in sync, so that there is nothing to plan.
     fn is_settled(&self, cluster: Cluster<'_>, group: GroupId) -> bool {
         let placement = cluster.configuration.groups.get(&group).map(|spec| &spec.placement);
         let (Some(placement), Some(membership)) = (placement, self.membership(group)) else { return false };
@@ -34,16 +33,16 @@ impl Manager {
                 let wanted = cluster.on_ring(group);
                 wanted.len() == in_sync.len() && wanted.iter().all(|server| in_sync.contains(server))
             }
-            // There are few of them, and those who keep no data are members as soon as they are heard.
+            // Such groups are few, and servers without data become members as soon as they are reachable.
             GroupPlacement::Fixed(_) => false,
         }
     }
 
-    /// Moves the groups towards where they should be, a few servers at a time: first in, then out.
+    /// Moves the groups towards their placement a few servers at a time, adding members before removing any.
     pub fn plan(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) {
         if self.groups.len() < cluster.configuration.groups.len() {
-            let not_made = cluster.configuration.groups.keys().filter(|group| !self.groups.contains_key(group));
-            for group in not_made.copied().collect::<Vec<_>>() {
+            let missing = cluster.configuration.groups.keys().filter(|group| !self.groups.contains_key(group));
+            for group in missing.copied().collect::<Vec<_>>() {
                 self.add_group(cluster, group);
             }
         }
@@ -56,10 +55,11 @@ impl Manager {
         if !unsettled.is_empty() {
             let mut repairs = self.repairs_under_way(cluster);
             for group in unsettled {
-                self.let_wanted_join(cluster, group, &mut repairs, out);
-                // A group that waits for an operator parts with nobody: who has everything could be among them.
+                self.add_wanted_members(cluster, group, &mut repairs, out);
+                // A group that waits for an operator removes no server, since it might be the only one with all the
+                // data.
                 if self.has_primary(group) {
-                    self.let_unwanted_leave(cluster, group, out);
+                    self.remove_unwanted_members(cluster, group, out);
                 }
             }
         }
@@ -70,14 +70,20 @@ impl Manager {
         self.membership(group).is_some_and(|membership| membership.primary.is_some())
     }
 
-    /// How many servers are being brought up to date in groups of the ring. Where nobody leads nobody is.
+    /// How many servers are catching up in ring groups. Groups without a primary don't count.
     fn repairs_under_way(&self, cluster: Cluster<'_>) -> usize {
         let is_ring = |group: &GroupId| cluster.is_on_ring(*group);
         let memberships = self.groups.iter().filter(|(group, _)| is_ring(group)).map(|(_, state)| &state.membership);
         memberships.filter(|membership| membership.primary.is_some()).map(|membership| membership.joining.len()).sum()
     }
 
-    fn let_wanted_join(&mut self, cluster: Cluster<'_>, group: GroupId, repairs: &mut usize, out: &mut CoordinatorOut) {
+    fn add_wanted_members(
+        &mut self,
+        cluster: Cluster<'_>,
+        group: GroupId,
+        repairs: &mut usize,
+        out: &mut CoordinatorOut,
+    ) {
         let Some(spec) = cluster.configuration.groups.get(&group) else { return };
         let is_ring = cluster.is_on_ring(group);
         let is_repair = is_ring && self.has_primary(group);
@@ -95,15 +101,15 @@ impl Manager {
             if !spec.keeps_files() {
                 membership.in_sync.insert(server);
             } else if is_repair && *repairs >= cluster.configuration.policy.control.repairs_at_once {
-                // The others follow when these have caught up.
+                // The others start once the current repairs finish.
                 self.plan_due.insert(group);
                 continue;
             } else {
-                // Also where nobody leads yet: who has a part hears what is decided.
+                // Join even if there is no primary yet, since only members receive the group's decisions.
                 membership.joining.insert(server);
                 *repairs += usize::from(is_repair);
                 if is_repair && state.needs_repair(cluster, group, server) {
-                    out.tell(Some(group), CoordinatorNote::RepairStarted { server });
+                    out.note(Some(group), CoordinatorNote::RepairStarted { server });
                 }
             }
             changed = true;
@@ -113,7 +119,7 @@ impl Manager {
         }
     }
 
-    fn let_unwanted_leave(&mut self, cluster: Cluster<'_>, group: GroupId, out: &mut CoordinatorOut) {
+    fn remove_unwanted_members(&mut self, cluster: Cluster<'_>, group: GroupId, out: &mut CoordinatorOut) {
         let wanted: BTreeSet<ServerId> = cluster.wanted(group).into_iter().collect();
         let Some(state) = self.groups.get_mut(&group) else { return };
         let membership = &mut state.membership;
@@ -121,17 +127,17 @@ impl Manager {
         membership.joining.retain(|server| wanted.contains(server));
         let mut changed = membership.joining.len() < before;
         let forgetful = core::mem::take(&mut membership.forgetful);
-        // Who is not to come back never catches up: it would count as a holder for ever.
+        // An unwanted server never catches up, so it would count as a holder forever.
         let (stay, gone): (BTreeSet<ServerId>, BTreeSet<ServerId>) =
             forgetful.into_iter().partition(|server| wanted.contains(server));
         changed |= !gone.is_empty();
         membership.forgetful = stay;
         membership.departed.extend(gone);
-        // Nobody goes before all that are to stay have everything.
+        // No server leaves until all wanted servers are in sync.
         let settled = !wanted.is_empty() && wanted.iter().all(|server| membership.in_sync.contains(server));
         let unwanted: Vec<ServerId> = membership.in_sync.iter().copied().filter(|one| !wanted.contains(one)).collect();
         if !settled && (!membership.leaving.is_empty() || membership.hands_over) {
-            // One of those that stay has lost what it had, or is gone: who was to leave is needed again.
+            // A wanted server has lost its data or dropped out, so the leaving servers are needed again.
             membership.leaving.clear();
             membership.hands_over = false;
             changed = true;
@@ -156,11 +162,11 @@ impl Manager {
         }
     }
 
-    /// Takes the next step towards replacing a primary that is to go.
+    /// Takes the next step towards replacing a leaving primary.
     fn hand_over(&mut self, cluster: Cluster<'_>, group: GroupId, primary: ServerId, out: &mut CoordinatorOut) {
         let is_manual = cluster.is_manual();
         if is_manual && !cluster.is_heard(primary) {
-            // The operator was told, and chooses.
+            // The operator has been notified and must choose.
             return;
         }
         let Some(state) = self.groups.get_mut(&group) else { return };
@@ -172,14 +178,14 @@ impl Manager {
             self.plan_due.insert(group);
             self.publish(cluster, group);
         } else {
-            // If the others are behind, the old primary is named again, so there is a pause between two attempts.
+            // If the others lag, the old primary is re-elected, so pause between attempts.
             state.hand_over_after = cluster.now + cluster.configuration.timing.units(HAND_OVER_PAUSE_UNITS);
             let candidates = if is_manual { Candidates::AfterHandOver(primary) } else { Candidates::InSync };
             self.start_election(cluster, group, candidates, out);
         }
     }
 
-    /// Tells of servers that are to be taken out and that no group needs any more.
+    /// Reports draining servers that no group needs any more.
     fn report_drained(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) {
         for (server, _) in cluster.configuration.servers.iter().filter(|(_, place)| place.draining) {
             let needs = |state: &ManagedGroup| {
@@ -187,7 +193,7 @@ impl Manager {
             };
             let is_needed = self.groups.values().any(needs);
             if !is_needed && self.drained.insert(*server) {
-                out.tell(None, CoordinatorNote::Drained(*server));
+                out.note(None, CoordinatorNote::Drained(*server));
             }
         }
     }

@@ -1,9 +1,9 @@
-//! The search for a new primary of a group: prepare and promise, then the most up-to-date is named.
+//! Electing a group's primary: prepare and promise, then the most up-to-date server is appointed.
 //!
-//! With manual failover only an operator names another primary. A primary that returns with its disk begins a new
-//! epoch, however long its disk takes, and nobody else may win that search. One that returns without its disk, or was
-//! removed, leaves the group waiting for an operator, and the in-sync set does not shrink meanwhile. A primary that is
-//! to leave hands over by itself.
+//! With manual failover only an operator appoints a different primary. A primary that returns with its disk starts a
+//! new epoch, however slow its disk is, and no other server may win that election. If it returns without its disk or
+//! was removed, the group waits for an operator, and the in-sync set does not shrink meanwhile. A leaving primary hands
+//! over voluntarily.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +27,8 @@ impl Manager {
         self.start_election_in(cluster, group, Epoch(0), candidates, out);
     }
 
-    /// Looks for a primary in an epoch after `epoch`, of which a server has heard: a search under way goes on there.
+    /// Elects a primary in an epoch after `epoch`, which some server has seen. An election in progress keeps its
+    /// candidates.
     pub(super) fn start_election_after(
         &mut self,
         cluster: Cluster<'_>,
@@ -42,11 +43,10 @@ impl Manager {
         }
     }
 
-    /// The primary can't go on in its epoch. Another one, or with manual failover the same, begins a new epoch, which comes
-    /// after `epoch`.
+    /// The primary cannot continue in its epoch. A newly elected primary starts an epoch after `epoch`.
     ///
-    /// With manual failover a primary that has its disk goes on with what is on it, as a database does that was started
-    /// again. If it has lost its disk, an operator has to choose.
+    /// With manual failover a primary that still has its disk resumes from it, like a restarted database. If it has
+    /// lost its disk, an operator must choose.
     pub(super) fn replace_primary(
         &mut self,
         cluster: Cluster<'_>,
@@ -60,7 +60,7 @@ impl Manager {
             _ if !is_manual => {
                 self.start_election_in(cluster, group, epoch.next(), Candidates::InSync, out);
             }
-            Some(primary) if self.has_what_it_had(cluster, group, primary) => {
+            Some(primary) if self.has_kept_data(cluster, group, primary) => {
                 let candidates = Candidates::OldPrimary(primary);
                 self.start_election_in(cluster, group, epoch.next(), candidates, out);
                 let is_silent = !cluster.is_heard(primary);
@@ -73,8 +73,8 @@ impl Manager {
         }
     }
 
-    /// A server that alone could become primary was taken out of the cluster. With manual failover the primary that there
-    /// was goes on, if it can; else nobody leads until an operator names another.
+    /// The only candidate was removed from the cluster. With manual failover the previous primary resumes if it can.
+    /// Otherwise the group has no primary until an operator names one.
     pub(super) fn replace_candidate(
         &mut self,
         cluster: Cluster<'_>,
@@ -85,14 +85,14 @@ impl Manager {
         let Some(election) = self.groups.get_mut(&group).and_then(|state| state.election.take()) else { return };
         let epoch = election.epoch();
         match election.old_primary().filter(|old| *old != removed) {
-            Some(old_primary) => self.go_on_with(cluster, group, (old_primary, epoch), out),
+            Some(old_primary) => self.resume_primary(cluster, group, (old_primary, epoch), out),
             None => self.leave_to_operator(cluster, group, epoch, removed, FailoverReason::Removed, out),
         }
     }
 
-    /// The primary failed before it had handed over: with manual failover it goes on when it can, or an operator names
-    /// another.
-    pub(super) fn call_off_hand_over(
+    /// The primary failed before completing its hand-over. With manual failover it resumes when it can, or an operator
+    /// names another.
+    pub(super) fn cancel_hand_over(
         &mut self,
         cluster: Cluster<'_>,
         group: GroupId,
@@ -100,12 +100,12 @@ impl Manager {
         out: &mut CoordinatorOut,
     ) {
         let Some(election) = self.groups.get_mut(&group).and_then(|state| state.election.take()) else { return };
-        self.go_on_with(cluster, group, (primary, election.epoch()), out);
+        self.resume_primary(cluster, group, (primary, election.epoch()), out);
     }
 
-    /// The search is over without another primary: the one that there was gets the epoch of the search, and is replaced if it
-    /// can't go on.
-    fn go_on_with(
+    /// The election ended without a winner. The previous primary takes the election's epoch, and is replaced if it
+    /// cannot continue.
+    fn resume_primary(
         &mut self,
         cluster: Cluster<'_>,
         group: GroupId,
@@ -118,15 +118,15 @@ impl Manager {
         self.replace_primary(cluster, group, epoch, out);
     }
 
-    /// Whether a member of the group has all that it ever had on its disk.
-    fn has_what_it_had(&self, cluster: Cluster<'_>, group: GroupId, server: ServerId) -> bool {
+    /// Whether the server is still in the cluster and has not lost the group's data.
+    fn has_kept_data(&self, cluster: Cluster<'_>, group: GroupId, server: ServerId) -> bool {
         let keeps_data = cluster.keeps_files(group);
         let is_in_sync = self.membership(group).is_some_and(|membership| membership.in_sync.contains(&server));
         cluster.has(server) && (is_in_sync || !keeps_data)
     }
 
-    /// The group has no primary until an operator names one. Nobody leaves the in-sync set meanwhile: who has everything
-    /// could be among them.
+    /// Leaves the group without a primary until an operator names one. No server leaves the in-sync set meanwhile,
+    /// since it might be the only one with all the data.
     pub(super) fn leave_to_operator(
         &mut self,
         cluster: Cluster<'_>,
@@ -140,11 +140,11 @@ impl Manager {
         let promised = state.election.take().map_or(epoch, |election| election.epoch().max(epoch));
         state.membership.primary = None;
         state.waits_for_operator = true;
-        out.tell(Some(group), CoordinatorNote::WaitsForOperator { primary, reason });
+        out.note(Some(group), CoordinatorNote::WaitsForOperator { primary, reason });
         self.raise_epoch(cluster, group, promised);
     }
 
-    /// The group waits for an operator in an epoch that members may have promised already: it is told to all.
+    /// Publishes an epoch that members may already have promised, while the group waits for an operator.
     fn raise_epoch(&mut self, cluster: Cluster<'_>, group: GroupId, epoch: Epoch) {
         let Some(state) = self.groups.get_mut(&group) else { return };
         state.membership.epoch = state.membership.epoch.max(epoch);
@@ -165,15 +165,15 @@ impl Manager {
         let epoch = under_way.next().max(at_least);
         let before = state.election.as_ref().and_then(Election::old_primary);
         let old_primary = state.membership.primary.take().or(before);
-        // What was decided and never took effect has left nobody behind.
+        // A removal that never took effect has not made any server miss an update.
         state.membership.in_sync.extend(&state.in_effect);
         state.election = Some(Election::new(epoch, candidates, old_primary, cluster.now));
-        out.tell(Some(group), CoordinatorNote::ElectionStarted { epoch, only: candidates.only() });
+        out.note(Some(group), CoordinatorNote::ElectionStarted { epoch, only: candidates.only() });
         self.ask_for_promises(cluster, group, out);
         self.try_to_finish_election(cluster, group, out);
     }
 
-    /// Goes on looking for primaries where an earlier leader did; says whether it goes on.
+    /// Resumes the elections of an earlier leader. Returns `false` only under the `ForgetElection` mutation.
     pub fn resume(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) -> bool {
         let without = self.groups.iter().filter(|(_, state)| state.membership.primary.is_none());
         let without: Vec<GroupId> = without.map(|(group, _)| *group).collect();
@@ -190,12 +190,12 @@ impl Manager {
                 }
             }
         }
-        // What an earlier leader had heard while it looked for a group's primary is in the decisions about others only.
+        // A restart that an earlier leader saw during a group's election is recorded only in other groups' decisions.
         let mut forgotten: Vec<(GroupId, ServerId, bool)> = Vec::new();
         for (group, state) in &self.groups {
             let membership = &state.membership;
             for server in membership.in_sync.iter().chain(&membership.joining) {
-                // Who was never heard before a decision was on its first disk.
+                // A server that had not been heard from before a decision is assumed to have been on its first disk.
                 let named = membership.incarnation_of(*server);
                 let known = cluster.incarnation(*server);
                 if named < known {
@@ -204,13 +204,13 @@ impl Manager {
             }
         }
         for (group, server, new_disk) in forgotten {
-            self.forget_in_group(cluster, group, server, new_disk, out);
+            self.on_member_restart(cluster, group, server, new_disk, out);
         }
         true
     }
 
-    /// The members of all groups, but for these: also who has lost its disk counts as one.
-    pub fn members_but(&self, is_excepted: impl Fn(ServerId) -> bool) -> BTreeSet<ServerId> {
+    /// The members of all groups, including those that lost their disks, except the excepted servers.
+    pub fn members_except(&self, is_excepted: impl Fn(ServerId) -> bool) -> BTreeSet<ServerId> {
         let members = self.groups.values().flat_map(|state| {
             let membership = &state.membership;
             membership.in_sync.iter().chain(&membership.joining).chain(&membership.forgetful)
@@ -218,15 +218,15 @@ impl Manager {
         members.copied().filter(|server| !is_excepted(*server)).collect()
     }
 
-    /// Goes on with all searches that are under way.
-    pub fn go_on_searching(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) {
+    /// Continues all elections in progress.
+    pub fn continue_elections(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) {
         for group in self.electing().collect::<Vec<_>>() {
             self.ask_for_promises(cluster, group, out);
             self.try_to_finish_election(cluster, group, out);
         }
     }
 
-    /// Looks for a primary wherever an operator was waited for until now.
+    /// Starts an election in every group that was waiting for an operator.
     pub fn end_waiting(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) {
         let waiting: Vec<GroupId> =
             self.groups.iter().filter(|(_, state)| state.waits_for_operator).map(|(group, _)| *group).collect();
@@ -251,7 +251,7 @@ impl Manager {
             .chain(election.old_primary())
             .chain(election.candidates().only())
             .collect();
-        // Once every in-sync disk is lost, any server may have the best that is left.
+        // Once every in-sync disk is lost, any server may have the best remaining copy.
         let everyone = membership.in_sync.is_empty().then(|| cluster.servers());
         for server in members.into_iter().chain(everyone.into_iter().flatten()) {
             if cluster.is_heard(server) && !election.has_promised(server) {
@@ -267,20 +267,21 @@ impl Manager {
         let timing = cluster.configuration.timing;
         let waited = election.has_waited(cluster.now, timing);
         let membership = &state.membership;
-        // Once every in-sync disk is known to be lost, the most up-to-date of the others is the best there is.
+        // Once every in-sync disk is known to be lost, the most up-to-date of the other servers is the best choice.
         let is_in_sync = |server: &ServerId| {
             membership.in_sync.is_empty() || membership.in_sync.contains(server) || broken(Mutation::PromoteOutsider)
         };
         let only = election.candidates().only();
         let eligible = |server: &ServerId| only.map_or_else(|| is_in_sync(server), |only| *server == only);
-        // Also where there is but one candidate: who says how far it is may stay in sync.
+        // Wait even if there is only one candidate, since a server that reports its log position may stay in sync.
         let is_awaited = |server: &ServerId| (eligible(server) || is_in_sync(server)) && cluster.is_heard(*server);
         let all_promised = cluster.servers().filter(is_awaited).all(|server| election.has_promised(server));
         let counts = |(server, _): &(ServerId, Position)| eligible(server) && cluster.is_heard(*server);
         let promised: Vec<(ServerId, Position)> = election.promised().filter(counts).collect();
         let acks = cluster.acks(group);
         let needed = acks.promises_needed(membership.holders()).min(membership.in_sync.len().max(1));
-        // Whoever is promoted makes the others discard what it lacks, so all that may have the data must be heard (KIP-966).
+        // The new primary makes the others discard what it lacks, so every server that may have the data must answer
+        // (KIP-966).
         let may_skip_holders = cluster.policy().unclean_election || !cluster.keeps_files(group);
         let has_answered = |server: ServerId| election.has_promised(server) && cluster.is_heard(server);
         let has_heard_holders = may_skip_holders || state.last_holders(cluster).all(has_answered);
@@ -300,17 +301,18 @@ impl Manager {
         }
         let Some(election) = self.groups.get_mut(&group).and_then(|state| state.election.as_mut()) else { return };
         election.is_deferred = waited && best.is_some();
-        if waited && !enough && election.finds_nobody() {
-            out.tell(Some(group), CoordinatorNote::NoCandidate { epoch: election.epoch() });
+        if waited && !enough && election.mark_no_candidate() {
+            out.note(Some(group), CoordinatorNote::NoCandidate { epoch: election.epoch() });
         }
     }
 
-    /// Whether the old primary can't answer reads any more: it has promised to follow, or its lease has run out.
+    /// Whether the old primary can no longer serve reads, because it has promised or its lease has expired.
     fn lease_is_over(&self, cluster: Cluster<'_>, membership: &Membership, election: &Election) -> bool {
         let has_promised = |server: &ServerId| election.has_promised(*server);
         let is_over = match election.old_primary() {
             Some(old) => has_promised(&old) || self.leases.is_over(cluster.now, old),
-            // An earlier leader was looking already. Whom it wanted to replace is not in its decisions, but was in sync.
+            // An earlier leader began this election. Its decisions don't name the old primary, but that server was in
+            // sync.
             None => self.leases.are_inherited_over(cluster.now) || membership.in_sync.iter().all(has_promised),
         };
         is_over || broken(Mutation::IgnoreLease)
@@ -332,12 +334,12 @@ impl Manager {
         state.waits_for_operator = false;
         let membership = &mut state.membership;
         debug_assert!(election.epoch() > membership.epoch, "each primary begins an epoch of its own");
-        debug_assert!(election.has_promised(server), "nobody is named who has not promised to follow");
-        let as_far = |other: &ServerId| election.is_as_far(*other, last);
+        debug_assert!(election.has_promised(server), "the new primary has promised");
+        let has_same_log = |other: &ServerId| election.log_ends_at(*other, last);
         let all_count = matches!(cluster.acks(group), Acks::Count(_)) || !keeps_data;
-        // With a fixed number of acks every holder stays a member, since it may be needed again; else only
-        // those stay in sync that have exactly what the new primary has.
-        let stays = |other: &ServerId| all_count || (alive.contains(other) && as_far(other));
+        // With a fixed number of acks every holder stays a member, since it may be needed again. Otherwise a server
+        // stays in sync only if its log matches the new primary's exactly.
+        let stays = |other: &ServerId| all_count || (alive.contains(other) && has_same_log(other));
         let dropped: Vec<ServerId> = membership.in_sync.iter().copied().filter(|other| !stays(other)).collect();
         membership.in_sync.retain(stays);
         membership.in_sync.insert(server);
@@ -357,12 +359,12 @@ impl Manager {
         let joining = state.membership.joining.difference(&before);
         let rebuilt: Vec<ServerId> = joining.copied().filter(|one| state.needs_repair(cluster, group, *one)).collect();
         let by_hand = matches!(election.candidates(), Candidates::Named(_));
-        out.tell(
+        out.note(
             Some(group),
             CoordinatorNote::Promoted { server, epoch: election.epoch(), index: last.index, by_hand },
         );
         for server in rebuilt {
-            out.tell(Some(group), CoordinatorNote::RepairStarted { server });
+            out.note(Some(group), CoordinatorNote::RepairStarted { server });
         }
         self.plan_due.insert(group);
         self.publish(cluster, group);

@@ -1,6 +1,6 @@
 //! Where the ring puts the copies of each group.
 //!
-//! Worked out once for each ring: a walk round a long one takes time, and every plan asks about many groups.
+//! Computed once per ring, because walking a large ring is slow and every plan looks up many groups.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,14 +8,14 @@ use crate::replication::coordinator::configuration::Configuration;
 use crate::replication::{GroupPlacement, GroupSpec, Ring};
 use crate::sim::{GroupId, ServerId};
 
-/// The servers that one ring gives to the groups that are placed by it.
+/// The servers that one ring assigns to its groups.
 #[derive(Clone, Debug)]
 pub(super) struct Assignments {
     ring: Ring,
     of_groups: BTreeMap<GroupId, Vec<ServerId>>,
-    /// The same, seen from the servers.
+    /// The reverse index of `of_groups`.
     of_servers: BTreeMap<ServerId, BTreeSet<GroupId>>,
-    /// The groups that are not placed by the ring: there are few of them.
+    /// The few groups that the ring does not place.
     elsewhere: BTreeSet<GroupId>,
 }
 
@@ -30,7 +30,7 @@ impl Assignments {
         assignments
     }
 
-    /// Finds the home of a new group, if the ring is to place it.
+    /// Assigns servers to a new group, if the ring places it.
     pub fn add(&mut self, group: GroupId, spec: &GroupSpec) {
         let GroupPlacement::Ring { shard, factor } = spec.placement else {
             self.elsewhere.insert(group);
@@ -43,7 +43,6 @@ impl Assignments {
         self.of_groups.insert(group, servers);
     }
 
-    /// The ring.
     pub fn ring(&self) -> &Ring {
         &self.ring
     }
@@ -53,17 +52,17 @@ impl Assignments {
         self.elsewhere.iter().copied()
     }
 
-    /// Whether it knows of the group.
+    /// Whether the group has been added.
     pub fn knows(&self, group: GroupId) -> bool {
         self.of_groups.contains_key(&group) || self.elsewhere.contains(&group)
     }
 
-    /// The servers that the ring gives to the group, in the order in which the walk takes them.
+    /// The servers that the ring assigns to the group, in ring order.
     pub fn of_group(&self, group: GroupId) -> &[ServerId] {
         self.of_groups.get(&group).map_or(&[], Vec::as_slice)
     }
 
-    /// The groups that the ring gives to the server, in the order of their ids.
+    /// The groups that the ring assigns to the server, ordered by id.
     pub fn of_server(&self, server: ServerId) -> impl Iterator<Item = GroupId> + '_ {
         self.of_servers.get(&server).into_iter().flatten().copied()
     }
@@ -72,18 +71,18 @@ impl Assignments {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::replication::coordinator::configuration::ServerPlace;
+    use crate::replication::coordinator::configuration::ServerConfig;
     use crate::replication::{Policy, ProtocolKind, RingSettings};
     use crate::sim::ZoneId;
 
     #[test]
-    fn a_group_and_its_servers_know_each_other_whether_it_is_there_first_or_comes_later() {
+    fn both_indices_cover_initial_and_added_groups() {
         let settings = RingSettings::default();
         let places = (1..=9).map(|number| (ServerId(number), ZoneId(u8::try_from(number % 3).unwrap_or(0))));
         let ring = Ring::new(settings, places.clone());
         let protocol = ProtocolKind::default();
         let spec = |shard| GroupSpec { placement: GroupPlacement::Ring { shard, factor: 3 }, protocol };
-        let servers = places.map(|(server, zone)| (server, ServerPlace { zone, draining: false })).collect();
+        let servers = places.map(|(server, zone)| (server, ServerConfig { zone, draining: false })).collect();
         let groups = (1..=20).map(|number| (GroupId(number), spec(number))).collect();
         let policy = Policy::default();
         let timing = crate::replication::Timing::of_heartbeats(policy.control.heartbeat_every);
@@ -100,8 +99,8 @@ mod tests {
             let group = GroupId(number);
             assert_eq!(assignments.of_group(group), ring.members(number, 3), "{group}");
             for server in configuration.servers.keys() {
-                let is_home = assignments.of_server(*server).any(|found| found == group);
-                assert_eq!(is_home, ring.members(number, 3).contains(server), "{group} and {server}");
+                let is_assigned = assignments.of_server(*server).any(|found| found == group);
+                assert_eq!(is_assigned, ring.members(number, 3).contains(server), "{group} and {server}");
             }
         }
     }

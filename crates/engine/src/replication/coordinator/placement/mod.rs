@@ -1,4 +1,4 @@
-//! Who should be in which group: where its placement puts it, on servers that are there to stay.
+//! The desired members of each group: the servers of its placement that are not being removed.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -10,11 +10,11 @@ use super::configuration::{Configuration, staying};
 use crate::replication::{GroupPlacement, GroupSpec, Ring};
 use crate::sim::{GroupId, ServerId};
 
-/// Finds the servers for each group. What it has given up or found out is lost with the node that leads.
+/// Finds the servers for each group. Its state is lost with the leader.
 #[derive(Clone, Debug)]
 pub(super) struct Placer {
     assignments: Arc<Assignments>,
-    /// The servers that are silent for so long that their copies are made anew elsewhere.
+    /// The servers that have been silent for so long that their copies are recreated elsewhere.
     given_up: BTreeSet<ServerId>,
 }
 
@@ -24,30 +24,30 @@ impl Placer {
         Self { assignments: Arc::new(Assignments::new(ring, configuration)), given_up: BTreeSet::new() }
     }
 
-    /// Puts the servers on the ring that are there to stay, and finds new assignments for the groups.
+    /// Rebuilds the ring from the remaining servers and recomputes the assignments.
     pub fn renew(&mut self, configuration: &Configuration) {
         let ring = self.assignments.ring().with_servers(staying(configuration, &self.given_up));
         self.assignments = Arc::new(Assignments::new(ring, configuration));
     }
 
-    /// There is a new group; one that is known keeps its home.
+    /// Adds a group. A known group keeps its assignment.
     pub fn add(&mut self, group: GroupId, spec: &GroupSpec) {
         if !self.assignments.knows(group) {
             Arc::make_mut(&mut self.assignments).add(group, spec);
         }
     }
 
-    /// Does without a server from the next renewal on; says whether that is news.
+    /// Excludes a server from the next `renew` on. Returns whether it was included until now.
     pub fn give_up(&mut self, server: ServerId) -> bool {
         self.given_up.insert(server)
     }
 
-    /// Counts on a server again from the next renewal on; says whether it was given up.
-    pub fn take_back(&mut self, server: ServerId) -> bool {
+    /// Includes a server again from the next `renew` on. Returns whether it had been given up.
+    pub fn reinstate(&mut self, server: ServerId) -> bool {
         self.given_up.remove(&server)
     }
 
-    /// The servers that the ring gives to the group, in the order in which the walk takes them.
+    /// The servers that the ring assigns to the group, in ring order.
     pub fn on_ring(&self, group: GroupId) -> &[ServerId] {
         self.assignments.of_group(group)
     }

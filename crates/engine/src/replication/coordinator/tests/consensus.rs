@@ -1,4 +1,4 @@
-//! Three nodes that decide together, while messages are lost, duplicated and reordered, and nodes stop and start.
+//! Consensus among three nodes, while messages are lost, duplicated and reordered, and nodes stop and start.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,24 +11,24 @@ use crate::sim::{CoordinatorId, GroupId, NodeId, Purpose, Span, Stream, Streams,
 const NODES: [CoordinatorId; 3] = [CoordinatorId(1), CoordinatorId(2), CoordinatorId(3)];
 const SEEDS: u64 = 40;
 const TICK: Span = Span::from_millis(5);
-/// A message takes up to so many ticks.
-const TICKS_AT_MOST: u64 = 6;
+/// The maximum delay of a message, in ticks.
+const MAX_DELAY_TICKS: u64 = 6;
 
-struct OnTheWay {
+struct InFlight {
     arrives: Time,
     from: CoordinatorId,
     to: CoordinatorId,
     message: ConsensusMessage,
 }
 
-/// The nodes, what is on the way between them, and what they have decided for good.
+/// The nodes, the messages in flight, and the committed decisions.
 struct Nodes {
     now: Time,
-    councils: BTreeMap<CoordinatorId, Consensus>,
+    by_id: BTreeMap<CoordinatorId, Consensus>,
     is_up: BTreeMap<CoordinatorId, bool>,
     cut_off: Option<CoordinatorId>,
     loss_percent: u64,
-    on_the_way: Vec<OnTheWay>,
+    in_flight: Vec<InFlight>,
     stream: Stream,
     leaders: BTreeMap<u64, CoordinatorId>,
     /// Each decision has all groups of the earlier ones, and one more.
@@ -38,14 +38,14 @@ struct Nodes {
 
 impl Nodes {
     fn new(seed: u64) -> Self {
-        let councils = NODES.map(|id| (id, Consensus::new(id, 3))).into_iter().collect();
+        let by_id = NODES.map(|id| (id, Consensus::new(id, 3))).into_iter().collect();
         let mut all = Self {
             now: Time::ZERO,
-            councils,
+            by_id,
             is_up: NODES.map(|id| (id, true)).into_iter().collect(),
             cut_off: None,
             loss_percent: 0,
-            on_the_way: Vec::new(),
+            in_flight: Vec::new(),
             stream: Streams::new(seed).stream(Purpose::Chaos, (1, 0)),
             leaders: BTreeMap::new(),
             decided: BTreeMap::new(),
@@ -60,17 +60,17 @@ impl Nodes {
 
     fn input<T>(&mut self, id: CoordinatorId, input: impl FnOnce(&mut Consensus, Time, &mut CoordinatorOut) -> T) -> T {
         let mut out = CoordinatorOut::default();
-        let node = self.councils.get_mut(&id).expect("one of three");
+        let node = self.by_id.get_mut(&id).expect("one of three");
         let result = input(node, self.now, &mut out);
         for effect in out.effects {
             let CoordinatorEffect::Send { to: NodeId::Coordinator(to), message, .. } = effect else { continue };
             let ControlMessage::Consensus(message) = message else { continue };
             let is_cut = [id, to].into_iter().any(|end| self.cut_off == Some(end));
             for _ in 0..=u64::from(self.stream.below(20) == 0) {
-                let delay = Span::from_micros(TICK.as_micros() * (1 + self.stream.below(TICKS_AT_MOST)));
+                let delay = Span::from_micros(TICK.as_micros() * (1 + self.stream.below(MAX_DELAY_TICKS)));
                 if !is_cut && self.stream.below(100) >= self.loss_percent {
                     let message = message.clone();
-                    self.on_the_way.push(OnTheWay { arrives: self.now + delay, from: id, to, message });
+                    self.in_flight.push(InFlight { arrives: self.now + delay, from: id, to, message });
                 }
             }
         }
@@ -78,38 +78,39 @@ impl Nodes {
         result
     }
 
-    /// One leader a term; what is decided for good stays so; and a leader that is sure of itself is the only one.
+    /// Checks that each term has one leader, committed decisions are never lost, and a confirmed leader is the only
+    /// one.
     fn check(&mut self, id: CoordinatorId) {
-        let node = &self.councils[&id];
+        let node = &self.by_id[&id];
         if node.leads() {
             let leader = *self.leaders.entry(node.term()).or_insert(id);
             assert_eq!(leader, id, "term {} has two leaders", node.term());
         }
         let decisions = node.decided();
         let known = self.decided.entry(decisions.number).or_insert_with(|| Arc::clone(decisions));
-        assert_eq!(known, decisions, "decision {} is made for good twice", decisions.number);
+        assert_eq!(known, decisions, "decision {} is committed twice", decisions.number);
         let before = self.decided.range(..decisions.number).next_back();
         let keeps = before
             .is_none_or(|(_, before)| before.memberships.keys().all(|group| decisions.memberships.contains_key(group)));
-        assert!(keeps, "a decision that was made for good is forgotten");
-        if node.knows_all(self.now) {
+        assert!(keeps, "a committed decision was lost");
+        if node.is_up_to_date_leader(self.now) {
             let last = self.decided.keys().next_back();
-            assert_eq!(last, Some(&decisions.number), "{id} knows all, and does not know the last decision");
+            assert_eq!(last, Some(&decisions.number), "{id} claims to be up to date, but lacks the last decision");
         }
-        let sure = |other: &&CoordinatorId| self.is_up[*other] && self.councils[*other].is_confirmed(self.now);
-        for sure in NODES.iter().filter(sure) {
-            let term = self.councils[sure].term();
+        let confirmed = |other: &&CoordinatorId| self.is_up[*other] && self.by_id[*other].is_confirmed(self.now);
+        for confirmed in NODES.iter().filter(confirmed) {
+            let term = self.by_id[confirmed].term();
             let later = self.leaders.keys().next_back().copied().unwrap_or(0);
-            assert!(later <= term, "{sure} is sure to lead alone in term {term}, and term {later} has a leader");
+            assert!(later <= term, "{confirmed} is the confirmed leader of term {term}, but term {later} has a leader");
         }
     }
 
     fn tick(&mut self) {
         self.now = self.now + TICK;
         let now = self.now;
-        let (due, later) = core::mem::take(&mut self.on_the_way).into_iter().partition(|one| one.arrives <= now);
-        self.on_the_way = later;
-        for OnTheWay { from, to, message, .. } in due {
+        let (due, later) = core::mem::take(&mut self.in_flight).into_iter().partition(|one| one.arrives <= now);
+        self.in_flight = later;
+        for InFlight { from, to, message, .. } in due {
             if self.is_up[&to] {
                 self.input(to, |node, now, out| node.on_message(now, from, message, out));
             }
@@ -128,8 +129,8 @@ impl Nodes {
     }
 
     fn leader(&self) -> Option<CoordinatorId> {
-        let leads = |id: &&CoordinatorId| self.is_up[*id] && self.councils[*id].leads();
-        NODES.iter().filter(leads).max_by_key(|id| self.councils[*id].term()).copied()
+        let leads = |id: &&CoordinatorId| self.is_up[*id] && self.by_id[*id].leads();
+        NODES.iter().filter(leads).max_by_key(|id| self.by_id[*id].term()).copied()
     }
 
     fn propose(&mut self, id: CoordinatorId) {
@@ -155,7 +156,7 @@ impl Nodes {
 }
 
 #[test]
-fn whatever_happens_there_is_one_leader_a_term_and_nothing_is_forgotten() {
+fn random_faults_leave_one_leader_per_term_and_lose_no_decision() {
     for seed in 0..SEEDS {
         let mut all = Nodes::new(seed);
         for _ in 0..80 {
@@ -166,7 +167,7 @@ fn whatever_happens_there_is_one_leader_a_term_and_nothing_is_forgotten() {
                 5 => all.cut_off = Some(id),
                 6 => all.cut_off = None,
                 7 => all.loss_percent = [0, 10, 40][usize::from(id.0) - 1],
-                _ if all.is_up[&id] && all.councils[&id].leads() => all.propose(id),
+                _ if all.is_up[&id] && all.by_id[&id].leads() => all.propose(id),
                 _ => {}
             }
             let ticks = all.stream.below(30);
@@ -180,30 +181,30 @@ fn whatever_happens_there_is_one_leader_a_term_and_nothing_is_forgotten() {
         let leader = all.leader().expect("somebody leads in the end");
         all.propose(leader);
         all.run(500);
-        let last = all.councils[&leader].accepted().number;
-        for (id, node) in &all.councils {
+        let last = all.by_id[&leader].accepted().number;
+        for (id, node) in &all.by_id {
             assert_eq!(node.decided().number, last, "seed {seed}: {id} knows what is decided in the end");
         }
-        assert!(all.councils[&leader].knows_all(all.now), "seed {seed}");
+        assert!(all.by_id[&leader].is_up_to_date_leader(all.now), "seed {seed}");
     }
 }
 
-/// A node that can't hear the others asks for votes in ever later terms. Once it is heard again it follows.
+/// A partitioned node requests votes in ever higher terms, without affecting the others.
 #[test]
-fn a_node_that_was_cut_off_deposes_nobody() {
+fn a_partitioned_node_does_not_depose_the_leader() {
     for cut_off in [NODES[1], NODES[2]] {
         let mut all = Nodes::new(7);
         all.run(300);
         all.cut_off = Some(cut_off);
         all.run(2_000);
-        assert!(all.councils[&cut_off].term() > 2, "it has asked more than once");
+        assert!(all.by_id[&cut_off].term() > 2, "it has asked more than once");
         let follower = NODES.into_iter().find(|id| *id != NODES[0] && *id != cut_off).expect("one of three");
-        let term = all.councils[&follower].term();
+        let term = all.by_id[&follower].term();
         assert_eq!((all.leader(), term), (Some(NODES[0]), 1));
     }
 }
 
-/// What it takes to depose a leader: that others have not heard it for a fifth of a second either.
+/// A leader can be deposed only if the voters have not heard from it for 200 ms either.
 #[test]
 fn a_node_votes_once_it_has_not_heard_its_leader_for_a_fifth_of_a_second() {
     for (silence_ms, is_heard) in [(199, false), (200, true)] {
@@ -213,14 +214,14 @@ fn a_node_votes_once_it_has_not_heard_its_leader_for_a_fifth_of_a_second() {
         let decide = ConsensusMessage::Decide { term: 1, decisions: Arc::default(), decided: 0 };
         node.on_message(Time::from_millis(10), NODES[0], decide, &mut out);
         out.effects.clear();
-        let wish = ConsensusMessage::RequestVote { term: 2, accepted: (1, 0) };
-        node.on_message(Time::from_millis(10 + silence_ms), NODES[2], wish, &mut out);
+        let request = ConsensusMessage::RequestVote { term: 2, accepted: (1, 0) };
+        node.on_message(Time::from_millis(10 + silence_ms), NODES[2], request, &mut out);
         assert_eq!(!out.effects.is_empty(), is_heard, "after {silence_ms} ms");
     }
 }
 
 #[test]
-fn who_hears_no_leader_waits_for_one_to_two_fifths_of_a_second() {
+fn the_election_timeout_is_between_200_and_400_ms() {
     let mut waits = Vec::new();
     for id in &NODES[1..] {
         let mut node = Consensus::new(*id, 3);
@@ -241,7 +242,7 @@ fn who_hears_no_leader_waits_for_one_to_two_fifths_of_a_second() {
     }
     waits.sort_unstable();
     waits.dedup();
-    assert!(waits.len() > 50, "the waits are drawn, or votes would be split for ever: {waits:?}");
+    assert!(waits.len() > 50, "timeouts must be random, or votes would split forever: {waits:?}");
 }
 
 #[test]
@@ -255,5 +256,5 @@ fn a_single_node_leads_whenever_it_starts_and_decides_by_itself() {
         assert_eq!(node.decided().number, term);
         assert!(!node.on_timer(Time::from_millis(1_000), &mut out));
     }
-    assert!(out.effects.is_empty(), "there is nobody to tell");
+    assert!(out.effects.is_empty(), "there are no other nodes");
 }

@@ -1,4 +1,5 @@
-//! Each safety rule of the coordinator's consensus, on one node that gets exactly the messages for which the rule exists.
+//! Each safety rule of the coordinator's consensus, on one node that gets exactly the messages for which the rule
+//! exists.
 
 use std::sync::Arc;
 
@@ -73,7 +74,7 @@ fn decide(term: u64, number: u64, decided: u64) -> ConsensusMessage {
     Decide { term, decisions: decisions(number), decided }
 }
 
-/// The leader may have committed the later one on this node's word.
+/// The leader may have committed the later one because this node accepted it.
 #[test]
 fn an_older_decision_that_arrives_late_does_not_replace_a_later_one() {
     let mut node = Node::started(2, 3);
@@ -182,7 +183,7 @@ fn a_decision_is_committed_once_a_majority_has_accepted_it() {
     let mut node = Node::started(1, 5);
     node.propose(1);
     node.propose(2);
-    // The last reply of node 2 was overtaken, and takes nothing back.
+    // The last reply of node 2 arrives out of order, and must not undo its earlier ones.
     for (from, number) in [(2, 2), (2, 2), (3, 1), (2, 1)] {
         node.receive(from, Accepted { term: 1, number });
         assert_eq!(node.numbers(), (2, 0), "after node {from} accepted decision {number}");

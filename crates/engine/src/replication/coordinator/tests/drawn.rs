@@ -1,5 +1,5 @@
-//! A coordinator that is told all kinds of things in a drawn order: each of its decisions keeps the laws, and once all
-//! servers are there and do what they should, the group is as it was meant to be.
+//! Random inputs to a coordinator. Every decision must satisfy the invariants, and once all servers are healthy the
+//! group must converge to its placement.
 
 use super::lab::{GROUP, Lab, everyone, rules, with_data, without_data};
 use crate::replication::{Acks, Epoch, Failover, GroupPlacement, MemberReport, Position};
@@ -26,7 +26,7 @@ fn lab(stream: &mut Stream) -> Lab {
     Lab::new(policy, count, spec)
 }
 
-/// Does something to the cluster, or has a server say something, be it true or not.
+/// Applies a random change to the cluster, or sends a report that may be false.
 fn step(lab: &mut Lab, stream: &mut Stream, old_reports: &mut Vec<(ServerId, MemberReport)>) {
     let all: Vec<ServerId> = lab.servers.keys().copied().collect();
     let (server, replica) = (pick(stream, &all), pick(stream, &all));
@@ -35,8 +35,8 @@ fn step(lab: &mut Lab, stream: &mut Stream, old_reports: &mut Vec<(ServerId, Mem
     match stream.below(26) {
         0..=2 => lab.server(server).is_heard = false,
         3..=5 => lab.server(server).is_heard = true,
-        6 => lab.server(server).starts_anew(false),
-        7 => lab.server(server).starts_anew(true),
+        6 => lab.server(server).restart(false),
+        7 => lab.server(server).restart(true),
         8 => lab.server(server).promises = stream.below(2) == 0,
         9..=11 => {
             let epoch = Epoch(epoch.0 - stream.below(epoch.0.min(3)));
@@ -69,7 +69,7 @@ fn step(lab: &mut Lab, stream: &mut Stream, old_reports: &mut Vec<(ServerId, Mem
     lab.run(25 * stream.below(12));
 }
 
-/// What the primary says now may come again later.
+/// Records reports to replay later as stale messages.
 fn remember_reports(lab: &Lab, old_reports: &mut Vec<(ServerId, MemberReport)>) {
     let membership = lab.membership();
     let (epoch, number) = (membership.epoch, membership.number);
@@ -84,9 +84,9 @@ fn remember_reports(lab: &Lab, old_reports: &mut Vec<(ServerId, MemberReport)>) 
     }
 }
 
-/// All servers are there and do what they should, for long enough.
+/// Makes all servers healthy and runs until the group has converged.
 fn settle(lab: &mut Lab) {
-    // The others get what one of them has.
+    // Give every server the most up-to-date log.
     let last = lab.servers.values().map(|server| server.last).max().unwrap_or_default();
     for server in lab.servers.values_mut() {
         (server.is_heard, server.promises, server.last) = (true, true, last);
@@ -94,18 +94,18 @@ fn settle(lab: &mut Lab) {
     lab.run(500);
     if lab.node.waits_for_operator(GROUP) {
         let named = lab.membership().in_sync.first().copied().or(lab.wanted().first().copied());
-        lab.promote(named.expect("somebody is there to stay"));
+        lab.promote(named.expect("some server is not draining"));
     }
-    come_right(lab);
-    // No group needs those that were to go, so that they can be taken out.
+    converge(lab);
+    // No group needs the draining servers, so they can be removed.
     for server in lab.draining.clone() {
-        assert!(!lab.membership().has(server), "{server} is needed still: {:?}", lab.membership());
+        assert!(!lab.membership().has(server), "{server} is still needed: {:?}", lab.membership());
         lab.remove(server);
     }
-    come_right(lab);
+    converge(lab);
 }
 
-fn come_right(lab: &mut Lab) {
+fn converge(lab: &mut Lab) {
     for _ in 0..40 {
         lab.run(200);
         lab.primary_reports(GROUP);
@@ -113,7 +113,7 @@ fn come_right(lab: &mut Lab) {
 }
 
 #[test]
-fn every_decision_keeps_the_laws_and_a_group_is_as_it_should_be_in_the_end() {
+fn every_decision_satisfies_the_invariants_and_the_group_converges() {
     for seed in 0..SEEDS {
         let mut stream = Streams::new(seed).stream(Purpose::Chaos, (0, 0));
         let mut lab = lab(&mut stream);

@@ -1,5 +1,4 @@
-//! One node of the coordinator, and servers that do no more than it takes to deal with it: they send heartbeats, follow
-//! what they are told, and promise what they are asked for.
+//! One coordinator node with stub servers, which only send heartbeats, follow memberships and give promises.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -19,13 +18,13 @@ pub const S2: ServerId = ServerId(2);
 pub const S3: ServerId = ServerId(3);
 pub const S4: ServerId = ServerId(4);
 
-/// A server as the coordinator meets it.
+/// A stub server.
 #[derive(Clone, Debug)]
 pub struct Server {
     pub incarnation: Incarnation,
     /// The end of its log.
     pub last: Position,
-    /// Whether messages reach the coordinator and come from there.
+    /// Whether it can exchange messages with the coordinator.
     pub is_heard: bool,
     /// Whether it answers when it is asked to promise.
     pub promises: bool,
@@ -46,20 +45,20 @@ pub struct Lab {
     pub now: Time,
     pub servers: BTreeMap<ServerId, Server>,
     pub draining: BTreeSet<ServerId>,
-    /// The last server that was added: no other ever gets its number.
+    /// The last server added. Ids are never reused.
     pub last_added: ServerId,
-    /// The disk and the start that the coordinator has heard of each server.
+    /// The incarnation that each server last reported to the coordinator.
     pub heard: BTreeMap<ServerId, Incarnation>,
-    /// Who has promised to follow in the epoch of the last search for a primary.
+    /// The promises for the epoch of the latest election.
     pub promised: BTreeMap<ServerId, Promise>,
-    searched: Option<Epoch>,
-    /// The last server that was primary by a decision.
+    election_epoch: Option<Epoch>,
+    /// The last server appointed as primary.
     pub led: Option<ServerId>,
-    /// Who has lost its disk, or was taken out, since the last decision.
+    /// The servers that lost their disks or were removed since the last decision.
     pub forgot: BTreeSet<ServerId>,
-    /// Each server that was ever a member by a decision, and the disk that it had in the last such decision.
-    pub had_part: BTreeMap<ServerId, u32>,
-    /// Whom an operator has named since the last decision.
+    /// Every server that has been a member, with its disk in the last decision that included it.
+    pub last_member_disk: BTreeMap<ServerId, u32>,
+    /// The server that an operator has promoted since the last decision.
     pub named: Option<ServerId>,
     pub notes: Vec<(Time, CoordinatorNote)>,
 }
@@ -78,11 +77,11 @@ pub fn with_data(placement: GroupPlacement) -> GroupSpec {
 }
 
 pub fn without_data(placement: GroupPlacement) -> GroupSpec {
-    let protocol = ProtocolKind::service("active-standby").expect("there is such a service");
+    let protocol = ProtocolKind::service("active-standby").expect("the service exists");
     GroupSpec { placement, protocol }
 }
 
-/// The usual rules, but for these.
+/// The default policy with these acks and this failover mode.
 pub fn rules(acks: Acks, failover: Failover) -> Policy {
     let control = ControlPolicy { failover, ..ControlPolicy::default() };
     Policy { control, primary_replica: Settings { acks, ..Settings::default() }, ..Policy::default() }
@@ -94,8 +93,8 @@ impl Server {
         Self { incarnation, last, is_heard: true, promises: true, follows: BTreeMap::new() }
     }
 
-    /// It starts anew, with its disk or another one.
-    pub fn starts_anew(&mut self, with_new_disk: bool) {
+    /// Restarts the server, optionally with a new disk.
+    pub fn restart(&mut self, with_new_disk: bool) {
         self.incarnation.start += 1;
         self.incarnation.disk += u32::from(with_new_disk);
         self.follows.clear();
@@ -106,7 +105,7 @@ impl Server {
 }
 
 impl Lab {
-    /// A coordinator of one node that has heard so many servers, and [`GROUP`], which they have on disk.
+    /// A one-node coordinator that has heard from `server_count` servers, with [`GROUP`] on them.
     #[expect(clippy::large_types_passed_by_value, reason = "tests build the policy in place")]
     pub fn new(policy: Policy, server_count: u16, spec: GroupSpec) -> Self {
         let mut lab = Self::without_groups(policy, server_count);
@@ -128,10 +127,10 @@ impl Lab {
             last_added: ServerId(server_count),
             heard: BTreeMap::new(),
             promised: BTreeMap::new(),
-            searched: None,
+            election_epoch: None,
             led: None,
             forgot: BTreeSet::new(),
-            had_part: BTreeMap::new(),
+            last_member_disk: BTreeMap::new(),
             named: None,
             notes: Vec::new(),
         };
@@ -140,7 +139,7 @@ impl Lab {
         lab
     }
 
-    /// Gives the node an input, holds what it decides against the laws, and has the servers do what it asks for.
+    /// Gives the node an input, checks any decision against the invariants, and delivers its messages to the servers.
     pub fn input(&mut self, cause: Cause, input: impl FnOnce(&mut Coordinator, Time, &mut CoordinatorOut)) {
         let before = self.node.membership(GROUP).cloned();
         let mut out = CoordinatorOut::default();
@@ -153,7 +152,7 @@ impl Lab {
             self.named = None;
         }
         if let Some(membership) = self.node.membership(GROUP) {
-            self.had_part
+            self.last_member_disk
                 .extend(membership.incarnations.iter().map(|(server, incarnation)| (*server, incarnation.disk)));
         }
         self.led = self.node.membership(GROUP).and_then(|membership| membership.primary).or(self.led);
@@ -164,7 +163,7 @@ impl Lab {
                 }
                 CoordinatorEffect::Tell { group, note } => {
                     if let (Some(GROUP), CoordinatorNote::ElectionStarted { epoch, .. }) = (group, &note) {
-                        self.searched = Some(*epoch);
+                        self.election_epoch = Some(*epoch);
                         self.promised.clear();
                     }
                     if let (Some(GROUP), CoordinatorNote::Promoted { server, .. }) = (group, &note) {
@@ -195,22 +194,22 @@ impl Lab {
         }
     }
 
-    /// A server tells the coordinator something about a group.
+    /// Sends the coordinator a server's report about a group.
     pub fn reports(&mut self, from: ServerId, group: GroupId, report: MemberReport) {
         if let MemberReport::Promise { epoch, incarnation, last } = report
             && group == GROUP
-            && self.searched == Some(epoch)
+            && self.election_epoch == Some(epoch)
             && self.known(from) == incarnation
         {
             self.promised.insert(from, Promise { epoch, incarnation, last });
         }
         let message = ControlMessage::Report(report);
-        self.input(Cause::Told(from, report), |node, now, out| {
+        self.input(Cause::Report(from, report), |node, now, out| {
             node.on_message(now, from.into(), Some(group), message, out);
         });
     }
 
-    fn beats(&mut self, from: ServerId) {
+    fn send_heartbeat(&mut self, from: ServerId) {
         let Some(server) = self.servers.get(&from).filter(|server| server.is_heard) else { return };
         let memberships = server.follows.values().fold(0_u64, |sum, number| sum.wrapping_add(share_of_sum(*number)));
         let (incarnation, clock) = (server.incarnation, self.now);
@@ -222,13 +221,13 @@ impl Lab {
         self.input(Cause::Heard, |node, now, out| node.on_message(now, from.into(), None, message, out));
     }
 
-    /// Lets time pass, in which all servers are heard that can be.
+    /// Advances time, with heartbeats from all reachable servers.
     pub fn run(&mut self, milliseconds: u64) {
         for _ in 0..milliseconds / 25 {
             self.now = self.now + Span::from_millis(25);
             self.input(Cause::Time, Coordinator::on_timer);
             for server in self.servers.keys().copied().collect::<Vec<_>>() {
-                self.beats(server);
+                self.send_heartbeat(server);
             }
         }
     }
@@ -260,7 +259,7 @@ impl Lab {
     }
 
     pub fn server(&mut self, server: ServerId) -> &mut Server {
-        self.servers.get_mut(&server).expect("there is such a server")
+        self.servers.get_mut(&server).expect("the server exists")
     }
 
     pub fn membership(&self) -> Arc<Membership> {
@@ -268,14 +267,14 @@ impl Lab {
     }
 
     pub fn membership_of(&self, group: GroupId) -> Arc<Membership> {
-        Arc::clone(self.node.membership(group).expect("the group is made"))
+        Arc::clone(self.node.membership(group).expect("the group exists"))
     }
 
     pub fn primary(&self) -> Option<ServerId> {
         self.membership().primary.filter(|_| !self.node.is_electing(GROUP))
     }
 
-    /// How many replicas acknowledge what is acknowledged in the group.
+    /// How many replica acks a write to the group needs.
     pub fn acks(&self) -> Acks {
         self.node.configuration.acks(GROUP)
     }
@@ -284,7 +283,7 @@ impl Lab {
         &self.node.configuration.groups[&GROUP]
     }
 
-    /// The servers that are to be members in the end.
+    /// The servers that should end up as members.
     pub fn wanted(&self) -> BTreeSet<ServerId> {
         let stay = self.servers.keys().copied().filter(|server| !self.draining.contains(server));
         match &self.spec().placement {
@@ -293,17 +292,17 @@ impl Lab {
         }
     }
 
-    /// The disk and the start that the coordinator counts on: those of a server that it has not heard yet are the first.
+    /// The server's incarnation as the coordinator knows it. Before the first heartbeat, that is the first one.
     pub fn known(&self, server: ServerId) -> Incarnation {
         self.heard.get(&server).copied().unwrap_or(Incarnation::FIRST)
     }
 
-    /// Whether the coordinator counts on hearing the server.
+    /// Whether the server is in the cluster and not suspected.
     pub fn is_heard(&self, server: ServerId) -> bool {
         self.servers.contains_key(&server) && !self.node.suspects().any(|suspect| suspect == server)
     }
 
-    /// The primary of a group says what it has to say about the others: who has caught up, and who may go.
+    /// Has the primary report that all joining servers have caught up and all leaving ones may leave.
     pub fn primary_reports(&mut self, group: GroupId) {
         let membership = self.membership_of(group);
         let Some(primary) = membership.primary.filter(|primary| self.servers.contains_key(primary)) else { return };
@@ -318,11 +317,11 @@ impl Lab {
         }
     }
 
-    pub fn times_told(&self, wanted: impl Fn(&CoordinatorNote) -> bool) -> usize {
+    pub fn count_notes(&self, wanted: impl Fn(&CoordinatorNote) -> bool) -> usize {
         self.notes.iter().filter(|(_, note)| wanted(note)).count()
     }
 
-    pub fn has_told(&self, note: &CoordinatorNote) -> bool {
-        self.times_told(|told| told == note) > 0
+    pub fn has_note(&self, note: &CoordinatorNote) -> bool {
+        self.count_notes(|told| told == note) > 0
     }
 }

@@ -15,7 +15,7 @@ fn last_disk_lost(unclean_election: bool) -> Lab {
         lab.server(server).is_heard = false;
         lab.run(500);
     }
-    lab.server(S1).starts_anew(true);
+    lab.server(S1).restart(true);
     lab.run(1_000);
     lab
 }
@@ -29,7 +29,7 @@ fn returns(lab: &mut Lab, server: ServerId) {
 fn nobody_is_promoted_until_all_that_may_have_the_data_have_answered() {
     let mut lab = last_disk_lost(false);
     assert_eq!(lab.primary(), None);
-    assert_eq!(lab.times_told(|note| matches!(note, CoordinatorNote::NoCandidate { .. })), 1);
+    assert_eq!(lab.count_notes(|note| matches!(note, CoordinatorNote::NoCandidate { .. })), 1);
     returns(&mut lab, S2);
     assert_eq!(lab.primary(), None, "S3 may have more");
     returns(&mut lab, S3);
@@ -49,7 +49,7 @@ fn a_server_that_is_removed_or_known_to_be_empty_is_not_waited_for() {
         if is_removed {
             lab.remove(S3);
         } else {
-            lab.server(S3).starts_anew(true);
+            lab.server(S3).restart(true);
             returns(&mut lab, S3);
             lab.server(S3).is_heard = false;
             lab.run(500);
@@ -60,10 +60,10 @@ fn a_server_that_is_removed_or_known_to_be_empty_is_not_waited_for() {
 }
 
 #[test]
-fn the_promise_of_a_server_that_loses_its_disk_meanwhile_counts_no_more() {
+fn a_promise_is_discarded_when_its_server_loses_its_disk() {
     let mut lab = last_disk_lost(false);
     returns(&mut lab, S3);
-    lab.server(S3).starts_anew(true);
+    lab.server(S3).restart(true);
     lab.run(100);
     returns(&mut lab, S2);
     assert_eq!(lab.primary(), Some(S2));
@@ -77,7 +77,7 @@ fn a_server_that_is_being_removed_hands_the_data_on_first() {
     lab.run(100);
     returns(&mut lab, S2);
     assert_eq!(lab.primary(), Some(S3));
-    assert!(!lab.has_told(&CoordinatorNote::Drained(S3)));
+    assert!(!lab.has_note(&CoordinatorNote::Drained(S3)));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! What must be true of each decision about a group, given the one before it and what the coordinator was told since.
+//! The invariants of each decision about a group, given the previous decision and the inputs since.
 
 use std::collections::BTreeSet;
 
@@ -6,18 +6,18 @@ use super::lab::{Lab, Promise};
 use crate::replication::{Acks, Failover, MemberReport, Membership, Position};
 use crate::sim::ServerId;
 
-/// The input on which the coordinator has decided.
+/// The input that triggered a decision.
 #[derive(Clone, Copy, Debug)]
 pub enum Cause {
     Time,
     Heard,
-    Told(ServerId, MemberReport),
+    Report(ServerId, MemberReport),
     Removed,
     /// An operator has added a server or a group, drains a server, or names a primary.
     Configured,
 }
 
-/// Panics with a sentence if the decision breaks a law.
+/// Panics if the decision violates an invariant.
 pub fn check(lab: &Lab, before: &Membership, after: &Membership, cause: Cause) {
     let context = || format!("{cause:?} at {}:\n{before:?}\n{after:?}", lab.now);
     assert!(after.number > before.number && after.epoch >= before.epoch, "decisions go forward: {}", context());
@@ -27,7 +27,7 @@ pub fn check(lab: &Lab, before: &Membership, after: &Membership, cause: Cause) {
     let members = after.in_sync.iter().chain(&after.joining);
     for server in members {
         let named = after.incarnations.get(server);
-        assert_eq!(named, lab.heard.get(server), "a decision says for which disks it was made: {}", context());
+        assert_eq!(named, lab.heard.get(server), "a decision records its members' incarnations: {}", context());
     }
     check_holders(lab, before, after, cause, &context);
     match after.primary {
@@ -37,35 +37,35 @@ pub fn check(lab: &Lab, before: &Membership, after: &Membership, cause: Cause) {
     }
 }
 
-/// Who may have an acknowledged update.
+/// The servers that may have an acknowledged update.
 fn holders(membership: &Membership) -> BTreeSet<ServerId> {
     membership.in_sync.iter().chain(&membership.forgetful).chain(&membership.departed).copied().collect()
 }
 
-/// With a fixed number of acks an update is on any of the holders: they are remembered until a primary says that enough
-/// others have everything.
+/// With a fixed number of acks an update may be on any holder, so holders are remembered until a primary reports that
+/// enough other servers have everything.
 fn check_holders(lab: &Lab, before: &Membership, after: &Membership, cause: Cause, context: &dyn Fn() -> String) {
     let is_fixed = matches!(lab.acks(), Acks::Count(_));
     for server in holders(before).difference(&holders(after)) {
         let may_go = may_leave(before, *server, cause);
         assert!(may_go || !is_fixed || !lab.spec().keeps_files(), "{server} is forgotten as a holder: {}", context());
-        let was_taken_out = before.departed.contains(server);
-        assert!(may_go || !was_taken_out, "nobody said that {server} can be forgotten: {}", context());
+        let was_removed = before.departed.contains(server);
+        assert!(may_go || !was_removed, "no report released {server} as a holder: {}", context());
     }
 }
 
-/// Whether the primary has just said that this server may go, and knew what was decided last.
+/// Whether the primary has just reported, under the latest membership, that this server may leave.
 fn may_leave(before: &Membership, server: ServerId, cause: Cause) -> bool {
-    let Cause::Told(from, MemberReport::MayLeave { epoch, membership, replica }) = cause else { return false };
+    let Cause::Report(from, MemberReport::MayLeave { epoch, membership, replica }) = cause else { return false };
     before.primary == Some(from) && (epoch, membership, replica) == (before.epoch, before.number, server)
 }
 
-/// The same primary goes on, or none: who comes and goes has a reason.
+/// Without a new primary, every server that joins or leaves must have a reason.
 fn check_members(lab: &Lab, before: &Membership, after: &Membership, cause: Cause, context: &dyn Fn() -> String) {
     let may_shrink = !matches!(lab.acks(), Acks::Count(_));
     for server in before.in_sync.difference(&after.in_sync) {
         let lags = match cause {
-            Cause::Told(from, MemberReport::Lags { epoch, replica }) => {
+            Cause::Report(from, MemberReport::Lags { epoch, replica }) => {
                 before.primary == Some(from) && epoch == before.epoch && replica == *server && replica != from
             }
             _ => false,
@@ -74,34 +74,38 @@ fn check_members(lab: &Lab, before: &Membership, after: &Membership, cause: Caus
         let has_reason = lab.forgot.contains(server)
             || (may_shrink && (lags || is_silent))
             || (before.leaving.contains(server) && may_leave(before, *server, cause));
-        assert!(has_reason, "{server} has everything, and is in sync no more: {}", context());
+        assert!(has_reason, "{server} left the in-sync set without a reason: {}", context());
     }
-    // Whom an operator named may be asked to hand over at once, if it is not to stay.
+    // A server that an operator promoted may be asked to hand over at once, if it is leaving.
     let is_named = |server: &&ServerId| lab.named == Some(**server);
     for server in after.in_sync.difference(&before.in_sync).filter(|server| !is_named(server)) {
         let has_caught_up = match cause {
-            Cause::Told(from, MemberReport::CaughtUp { epoch, membership, replica, incarnation }) => {
+            Cause::Report(from, MemberReport::CaughtUp { epoch, membership, replica, incarnation }) => {
                 let is_current = (epoch, membership) == (before.epoch, before.number);
                 let same_disk = lab.known(*server).disk == incarnation.disk;
                 before.primary == Some(from) && is_current && replica == *server && same_disk
             }
             _ => false,
         };
-        assert!(has_caught_up, "nobody said that {server} has everything: {}", context());
-        assert!(before.joining.contains(server), "{server} had no part in the group: {}", context());
+        assert!(has_caught_up, "{server} was not reported as caught up: {}", context());
+        assert!(before.joining.contains(server), "{server} was not joining: {}", context());
     }
     let mut leaves = after.leaving.difference(&before.leaving);
     let wanted = lab.wanted();
     let all_have_all = wanted.is_subset(&after.in_sync) && !wanted.is_empty();
-    assert!(leaves.all(|server| all_have_all && !wanted.contains(server)), "who is needed stays: {}", context());
+    assert!(
+        leaves.all(|server| all_have_all && !wanted.contains(server)),
+        "a needed server must not leave: {}",
+        context()
+    );
     for server in after.joining.difference(&before.joining) {
         let was_dropped = before.in_sync.contains(server);
-        assert!(lab.is_heard(*server), "{server} is not there to catch up: {}", context());
+        assert!(lab.is_heard(*server), "{server} joins while unreachable: {}", context());
         assert!(wanted.contains(server) || was_dropped, "nobody needs {server}: {}", context());
     }
 }
 
-/// A primary begins to lead: it is one that may, and the best of them.
+/// A new primary must be eligible, and the best of the eligible servers.
 fn check_leadership(
     lab: &Lab,
     before: &Membership,
@@ -114,17 +118,17 @@ fn check_leadership(
     };
     let promised = |server: &ServerId| lab.promised.get(server).filter(|promise| is_valid(server, promise));
     let Some(Promise { last, .. }) = promised(&primary).copied() else {
-        panic!("{primary} has not promised to follow nobody else: {}", context());
+        panic!("{primary} has not promised: {}", context());
     };
-    // Who keeps no data has none to lose.
+    // A server without data has none to lose.
     let has_disk = |server: &ServerId| {
         lab.servers.contains_key(server) && (!lab.forgot.contains(server) || !lab.spec().keeps_files())
     };
     let in_sync: BTreeSet<ServerId> = before.in_sync.iter().copied().filter(has_disk).collect();
     let is_manual = lab.policy.control.failover == Failover::Manual;
-    let goes_on = lab.led == Some(primary) && in_sync.contains(&primary);
-    if lab.named == Some(primary) || (is_manual && goes_on) {
-        // Nobody else was asked for.
+    let resumes = lab.led == Some(primary) && in_sync.contains(&primary);
+    if lab.named == Some(primary) || (is_manual && resumes) {
+        // There was no other candidate.
     } else {
         let hands_over = lab.led.is_some_and(|old| !lab.wanted().contains(&old) && promised(&old).is_some());
         assert!(!is_manual || hands_over, "nobody has named {primary}: {}", context());
@@ -138,7 +142,7 @@ fn check_leadership(
         let needed = lab.acks().promises_needed(holders(before).len()).min(in_sync.len()).max(1);
         assert!(voters.len() >= needed, "{} promises are too few, of {needed}: {}", voters.len(), context());
         if in_sync.is_empty() && lab.spec().keeps_files() && !lab.policy.control.unclean_election {
-            let kept_disk = |server: &&ServerId| lab.had_part.get(*server) == Some(&lab.known(**server).disk);
+            let kept_disk = |server: &&ServerId| lab.last_member_disk.get(*server) == Some(&lab.known(**server).disk);
             let skipped = lab.wanted().iter().filter(kept_disk).find(|server| promised(server).is_none()).copied();
             assert_eq!(skipped, None, "a server that may have the data was not heard: {}", context());
         }
@@ -148,14 +152,14 @@ fn check_leadership(
         let best = voters.iter().map(rank).max();
         assert!(best == Some(rank(&(primary, last))), "{primary} is not the best of {voters:?}: {}", context());
         let first = voters.iter().find(|voter| Some(rank(voter)) == best).map(|(server, _)| *server);
-        assert_eq!(first, Some(primary), "of equals the first one is taken: {}", context());
+        assert_eq!(first, Some(primary), "the lowest id wins a tie: {}", context());
     }
     let is_fixed = matches!(lab.acks(), Acks::Count(_)) || !lab.spec().keeps_files();
     for server in &after.in_sync {
-        let is_as_far = promised(server).is_some_and(|promise| promise.last == last);
-        assert!(is_fixed || is_as_far, "{server} may lack what {primary} has: {}", context());
+        let has_same_log = promised(server).is_some_and(|promise| promise.last == last);
+        assert!(is_fixed || has_same_log, "{server} may lack what {primary} has: {}", context());
         assert!(has_disk(server) || *server == primary, "{server} has lost its disk: {}", context());
     }
     let idle = lab.wanted().into_iter().find(|server| lab.is_heard(*server) && !after.has(*server));
-    assert!(idle.is_none(), "{idle:?} is there and has no part: {}", context());
+    assert!(idle.is_none(), "{idle:?} is reachable but not a member: {}", context());
 }

@@ -1,4 +1,4 @@
-//! Who is a member of a group: first in, then out, and nobody goes who is needed.
+//! Membership changes: members are added before others are removed, and a server that is needed never leaves.
 
 use super::lab::{GROUP, Lab, S1, S2, S3, S4, everyone, rules, set, without_data};
 use crate::replication::coordinator::CoordinatorNote;
@@ -10,28 +10,28 @@ fn with_acks(acks: Acks) -> Policy {
 }
 
 #[test]
-fn who_is_to_go_leaves_once_the_primary_says_so() {
+fn a_draining_server_leaves_once_the_primary_allows_it() {
     let mut lab = Lab::new(with_acks(Acks::All), 4, everyone());
     lab.drain(S4);
     lab.run(100);
     let membership = lab.membership();
     assert_eq!((&membership.in_sync, &membership.leaving), (&set(&[S1, S2, S3, S4]), &set(&[S4])));
-    assert!(!lab.has_told(&CoordinatorNote::Drained(S4)), "the group needs it still");
+    assert!(!lab.has_note(&CoordinatorNote::Drained(S4)), "the group still needs it");
     lab.primary_reports(GROUP);
     lab.run(100);
     assert_eq!(lab.membership().in_sync, set(&[S1, S2, S3]));
-    assert!(lab.has_told(&CoordinatorNote::Drained(S4)));
-    assert!(lab.has_told(&CoordinatorNote::Trimmed { server: S4 }));
-    assert_eq!(lab.times_told(|news| matches!(news, CoordinatorNote::Drained(_))), 1);
+    assert!(lab.has_note(&CoordinatorNote::Drained(S4)));
+    assert!(lab.has_note(&CoordinatorNote::Trimmed { server: S4 }));
+    assert_eq!(lab.count_notes(|note| matches!(note, CoordinatorNote::Drained(_))), 1);
 }
 
 #[test]
-fn nobody_leaves_while_one_of_those_who_stay_lacks_something() {
+fn no_server_leaves_while_a_remaining_one_is_out_of_sync() {
     let mut lab = Lab::new(with_acks(Acks::All), 4, everyone());
     lab.drain(S4);
     lab.run(100);
     // S3 loses its disk before the primary has said that S4 may go.
-    lab.server(S3).starts_anew(true);
+    lab.server(S3).restart(true);
     lab.run(100);
     let membership = lab.membership();
     assert_eq!((&membership.in_sync, &membership.leaving), (&set(&[S1, S2, S4]), &set(&[])));
@@ -44,7 +44,7 @@ fn nobody_leaves_while_one_of_those_who_stay_lacks_something() {
 }
 
 #[test]
-fn a_service_takes_in_and_lets_go_at_once() {
+fn a_service_adds_and_removes_members_immediately() {
     let spec = without_data(GroupPlacement::Fixed(vec![S1, S2, S3]));
     let mut lab = Lab::new(with_acks(Acks::All), 3, spec);
     lab.server(S3).is_heard = false;
@@ -77,37 +77,37 @@ fn a_hand_over_is_called_off_when_a_server_that_stays_drops_out() {
     assert_eq!((lab.primary(), lab.membership().hands_over), (Some(S1), false));
 }
 
-/// A primary that is to go hands over first. If it alone has the last update it is named again, and asked again only
-/// after a while.
+/// A leaving primary hands over first. If it alone has the last update it is re-elected, and asked again only after a
+/// pause.
 #[test]
-fn a_primary_that_is_to_go_is_asked_to_hand_over_once_a_second() {
+fn a_draining_primary_is_asked_to_hand_over_once_a_second() {
     let mut lab = Lab::new(with_acks(Acks::Count(1)), 3, everyone());
     lab.server(S1).last = Position { epoch: lab.membership().epoch, index: 7 };
-    let searches = |lab: &Lab| lab.times_told(|news| matches!(news, CoordinatorNote::ElectionStarted { .. }));
+    let elections = |lab: &Lab| lab.count_notes(|note| matches!(note, CoordinatorNote::ElectionStarted { .. }));
     let begun = lab.now;
     lab.drain(S1);
     lab.primary_reports(GROUP);
-    assert_eq!((lab.primary(), searches(&lab)), (Some(S1), 1));
+    assert_eq!((lab.primary(), elections(&lab)), (Some(S1), 1));
     lab.run(975);
     lab.primary_reports(GROUP);
-    assert_eq!(searches(&lab), 1);
+    assert_eq!(elections(&lab), 1);
     assert_eq!(lab.now, Time::from_micros(begun.as_micros() + 975_000));
     lab.run(25);
     lab.primary_reports(GROUP);
-    assert_eq!((lab.primary(), searches(&lab)), (Some(S1), 2));
+    assert_eq!((lab.primary(), elections(&lab)), (Some(S1), 2));
     let last = lab.server(S1).last;
     lab.server(S2).last = last;
     lab.run(1_000);
     lab.primary_reports(GROUP);
-    assert_eq!(lab.primary(), Some(S2), "of equals one that is to stay");
+    assert_eq!(lab.primary(), Some(S2), "a remaining server wins a tie");
     lab.run(25);
     assert_eq!(lab.membership().leaving, set(&[S1]));
 }
 
 #[test]
-fn who_lost_its_disk_and_is_taken_out_is_remembered_until_the_primary_needs_it_no_more() {
+fn a_removed_server_that_lost_its_disk_stays_a_holder_until_the_primary_releases_it() {
     let mut lab = Lab::new(with_acks(Acks::Count(1)), 4, everyone());
-    lab.server(S4).starts_anew(true);
+    lab.server(S4).restart(true);
     lab.run(100);
     assert_eq!(lab.membership().forgetful, set(&[S4]));
     lab.remove(S4);
@@ -119,14 +119,14 @@ fn who_lost_its_disk_and_is_taken_out_is_remembered_until_the_primary_needs_it_n
     assert_eq!(lab.membership().departed, set(&[]));
 }
 
-/// It never catches up again, so that it would count as a holder for ever, and no failover would hear enough of them.
+/// It never catches up, so it would otherwise count as a holder forever, and no election would get enough promises.
 #[test]
-fn who_loses_its_disk_while_it_leaves_is_forgotten_as_a_holder_too() {
+fn a_leaving_server_that_loses_its_disk_is_also_released_as_a_holder() {
     let mut lab = Lab::new(with_acks(Acks::Count(1)), 4, everyone());
     lab.drain(S4);
     lab.run(100);
     assert_eq!(lab.membership().leaving, set(&[S4]));
-    lab.server(S4).starts_anew(true);
+    lab.server(S4).restart(true);
     lab.run(100);
     let membership = lab.membership();
     assert_eq!((&membership.forgetful, &membership.departed), (&set(&[]), &set(&[S4])));
@@ -138,7 +138,7 @@ fn who_loses_its_disk_while_it_leaves_is_forgotten_as_a_holder_too() {
 }
 
 #[test]
-fn who_lags_or_is_silent_has_to_catch_up_unless_a_fixed_number_acknowledges() {
+fn a_lagging_or_silent_replica_leaves_the_in_sync_set_unless_the_ack_count_is_fixed() {
     for (acks, leaves) in [(Acks::All, true), (Acks::None, true), (Acks::Count(1), false)] {
         let mut lab = Lab::new(with_acks(acks), 3, everyone());
         let epoch = lab.membership().epoch;
@@ -149,13 +149,13 @@ fn who_lags_or_is_silent_has_to_catch_up_unless_a_fixed_number_acknowledges() {
         lab.run(500);
         let membership = lab.membership();
         assert_eq!(membership.in_sync.contains(&S3), !leaves, "{acks:?}");
-        assert!(!membership.joining.contains(&S3), "{acks:?}: it is not there to catch up");
+        assert!(!membership.joining.contains(&S3), "{acks:?}: an unreachable server cannot join");
     }
 }
 
-/// Who is to leave and lags or is silent is simply gone.
+/// A leaving server that lags or is silent is removed at once.
 #[test]
-fn who_lags_while_it_leaves_is_out() {
+fn a_leaving_server_that_lags_is_removed() {
     for is_silent in [true, false] {
         let mut lab = Lab::new(with_acks(Acks::All), 4, everyone());
         lab.drain(S4);
@@ -168,6 +168,6 @@ fn who_lags_while_it_leaves_is_out() {
         }
         lab.run(500);
         assert!(!lab.membership().has(S4) && lab.membership().leaving.is_empty(), "{:?}", lab.membership());
-        assert!(lab.has_told(&CoordinatorNote::Drained(S4)));
+        assert!(lab.has_note(&CoordinatorNote::Drained(S4)));
     }
 }

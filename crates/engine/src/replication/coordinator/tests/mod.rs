@@ -1,7 +1,7 @@
-//! The coordinator by itself: what it decides when servers come, go, fall silent and lose their disks.
+//! The coordinator in isolation: what it decides when servers join, leave, fall silent and lose their disks.
 //!
-//! Each decision is held against [`laws`], whatever a test is about; [`drawn`] has it decide about all kinds of things, and
-//! [`consensus`] has three nodes decide together. [`consensus_rules`] tests each of their rules on one node.
+//! In every test, each decision is checked against [`laws`]. [`drawn`] feeds the coordinator random inputs, and
+//! [`consensus`] runs three nodes together. [`consensus_rules`] tests each of their rules on one node.
 
 mod consensus;
 mod consensus_rules;

@@ -1,4 +1,4 @@
-//! Failover by hand: what waits for an operator, and whom an operator means.
+//! Manual failover: which groups wait for an operator, and which groups a promotion applies to.
 
 use super::lab::{GROUP, Lab, S1, S2, S3, S4, everyone, rules, with_data};
 use super::laws::Cause;
@@ -6,7 +6,7 @@ use crate::replication::coordinator::{CoordinatorNote, FailoverReason};
 use crate::replication::{Acks, Epoch, Failover, GroupPlacement, Policy};
 use crate::sim::{GroupId, ServerId};
 
-fn by_hand() -> Policy {
+fn manual_failover() -> Policy {
     rules(Acks::All, Failover::Manual)
 }
 
@@ -21,8 +21,8 @@ fn primary_of(lab: &Lab, group: GroupId) -> Option<ServerId> {
 }
 
 #[test]
-fn an_operator_means_the_groups_that_wait_and_in_which_the_server_has_a_part() {
-    let mut lab = Lab::new(by_hand(), 3, everyone());
+fn a_promotion_applies_to_the_waiting_groups_of_the_server() {
+    let mut lab = Lab::new(manual_failover(), 3, everyone());
     let (both, other, quiet) =
         (add_group(&mut lab, 2, &[S1, S2]), add_group(&mut lab, 3, &[S1, S3]), add_group(&mut lab, 4, &[S3, S2]));
     lab.run(100);
@@ -36,7 +36,7 @@ fn an_operator_means_the_groups_that_wait_and_in_which_the_server_has_a_part() {
     assert_eq!(waits(&lab), [false, false, true, false]);
     let primaries = [GROUP, both, quiet].map(|group| primary_of(&lab, group));
     assert_eq!(primaries, [Some(S2), Some(S2), Some(S3)]);
-    // The main group is meant in any case.
+    // A promotion always applies to the main group.
     lab.promote(S3);
     lab.run(200);
     let primaries = [GROUP, both, other, quiet].map(|group| primary_of(&lab, group));
@@ -44,7 +44,7 @@ fn an_operator_means_the_groups_that_wait_and_in_which_the_server_has_a_part() {
 }
 
 #[test]
-fn an_operator_ends_a_search_that_is_in_vain_and_no_other() {
+fn a_promotion_overrides_only_a_stalled_election() {
     for (waited_ms, ends) in [(50, false), (150, true)] {
         let mut lab = Lab::new(rules(Acks::Count(1), Failover::Automatic), 3, everyone());
         let second = add_group(&mut lab, 2, &[S1, S2, S3]);
@@ -64,24 +64,24 @@ fn an_operator_ends_a_search_that_is_in_vain_and_no_other() {
 }
 
 #[test]
-fn a_primary_that_is_heard_again_goes_on_and_nobody_is_waited_for() {
-    let mut lab = Lab::new(by_hand(), 3, everyone());
+fn a_primary_that_is_reachable_again_resumes_without_an_operator() {
+    let mut lab = Lab::new(manual_failover(), 3, everyone());
     lab.server(S1).is_heard = false;
     lab.run(1_000);
     assert!(lab.node.waits_for_operator(GROUP));
     let silent = CoordinatorNote::WaitsForOperator { primary: S1, reason: FailoverReason::Silent };
-    assert_eq!(lab.times_told(|news| *news == silent), 1);
+    assert_eq!(lab.count_notes(|note| *note == silent), 1);
     lab.server(S1).is_heard = true;
     lab.run(100);
     assert!(!lab.node.waits_for_operator(GROUP));
     assert_eq!((lab.primary(), lab.membership().epoch), (Some(S1), Epoch(1)));
 }
 
-/// Its new start has been heard, and nothing since: it may come back as before.
+/// The coordinator has seen it restart, but has no promise from it, so it may still resume.
 #[test]
-fn of_a_primary_that_is_silent_again_and_again_the_operator_hears_once() {
-    let mut lab = Lab::new(by_hand(), 3, everyone());
-    lab.server(S1).starts_anew(false);
+fn a_flapping_primary_is_reported_to_the_operator_once() {
+    let mut lab = Lab::new(manual_failover(), 3, everyone());
+    lab.server(S1).restart(false);
     lab.server(S1).promises = false;
     lab.run(100);
     for is_heard in [false, true, false] {
@@ -89,14 +89,14 @@ fn of_a_primary_that_is_silent_again_and_again_the_operator_hears_once() {
         lab.run(500);
     }
     let silent = CoordinatorNote::WaitsForOperator { primary: S1, reason: FailoverReason::Silent };
-    assert_eq!((lab.node.waits_for_operator(GROUP), lab.times_told(|news| *news == silent)), (true, 1));
+    assert_eq!((lab.node.waits_for_operator(GROUP), lab.count_notes(|note| *note == silent)), (true, 1));
 }
 
-/// It begins an epoch of its own, and waits for the primary as long as that takes to promise.
+/// It starts a new epoch, and the coordinator waits for its promise however long that takes.
 #[test]
-fn a_primary_that_starts_anew_with_its_disk_goes_on() {
-    let mut lab = Lab::new(by_hand(), 3, everyone());
-    lab.server(S1).starts_anew(false);
+fn a_primary_that_restarts_with_its_disk_resumes() {
+    let mut lab = Lab::new(manual_failover(), 3, everyone());
+    lab.server(S1).restart(false);
     lab.server(S1).promises = false;
     lab.run(2_000);
     assert_eq!(lab.primary(), None);
@@ -106,24 +106,24 @@ fn a_primary_that_starts_anew_with_its_disk_goes_on() {
 }
 
 #[test]
-fn with_automatic_failover_nobody_is_waited_for_any_more() {
-    let mut lab = Lab::new(by_hand(), 3, everyone());
-    lab.server(S1).starts_anew(true);
+fn switching_to_automatic_failover_ends_the_wait_for_an_operator() {
+    let mut lab = Lab::new(manual_failover(), 3, everyone());
+    lab.server(S1).restart(true);
     lab.run(1_000);
     assert!(lab.node.waits_for_operator(GROUP) && lab.primary().is_none());
     let reason = CoordinatorNote::WaitsForOperator { primary: S1, reason: FailoverReason::DiskLost };
-    assert_eq!(lab.times_told(|news| *news == reason), 1);
+    assert_eq!(lab.count_notes(|note| *note == reason), 1);
     lab.policy = Policy::default();
     lab.input(Cause::Configured, |node, now, out| node.set_policy(now, &Policy::default(), out));
     lab.run(100);
     assert_eq!((lab.primary(), lab.node.waits_for_operator(GROUP)), (Some(S2), false));
 }
 
-/// The server that an operator named is taken out before it has promised.
+/// The server that an operator named is removed before it has promised.
 #[test]
-fn who_was_named_and_is_taken_out_leaves_the_choice_to_the_operator() {
-    let mut lab = Lab::new(by_hand(), 3, everyone());
-    lab.server(S1).starts_anew(true);
+fn removing_the_named_server_returns_the_choice_to_the_operator() {
+    let mut lab = Lab::new(manual_failover(), 3, everyone());
+    lab.server(S1).restart(true);
     lab.run(500);
     lab.server(S3).promises = false;
     lab.promote(S3);
@@ -138,8 +138,8 @@ fn who_was_named_and_is_taken_out_leaves_the_choice_to_the_operator() {
 }
 
 #[test]
-fn who_was_named_is_waited_for_when_another_is_taken_out() {
-    let mut lab = Lab::new(by_hand(), 4, everyone());
+fn the_named_server_is_still_awaited_when_another_is_removed() {
+    let mut lab = Lab::new(manual_failover(), 4, everyone());
     lab.server(S3).promises = false;
     lab.promote(S3);
     lab.run(100);
@@ -151,10 +151,10 @@ fn who_was_named_is_waited_for_when_another_is_taken_out() {
     assert_eq!(lab.primary(), Some(S3));
 }
 
-/// The same while the old primary is there: it goes on.
+/// The named server is removed while the old primary is still available, so the old primary resumes.
 #[test]
-fn who_was_named_and_is_taken_out_leaves_the_place_to_the_old_primary() {
-    let mut lab = Lab::new(by_hand(), 3, everyone());
+fn removing_the_named_server_restores_the_old_primary() {
+    let mut lab = Lab::new(manual_failover(), 3, everyone());
     lab.server(S3).promises = false;
     lab.promote(S3);
     lab.run(500);

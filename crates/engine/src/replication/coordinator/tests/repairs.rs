@@ -1,4 +1,4 @@
-//! Copies that are made anew on other servers, a few at a time.
+//! Lost copies are recreated on other servers, a few at a time.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ fn ring() -> Lab {
     let mut lab = Lab::without_groups(Policy::default(), 5);
     for shard in GROUPS {
         let spec = with_data(GroupPlacement::Ring { shard, factor: 2 });
-        // Laws are held against decisions about groups that have a fixed place only.
+        // The invariants are checked only for groups with a fixed placement.
         lab.input(Cause::Configured, |node, now, out| node.add_group(now, GroupId(100 + shard), spec, out));
     }
     lab.run(100);
@@ -35,32 +35,32 @@ fn joining(lab: &Lab) -> usize {
 }
 
 #[test]
-fn copies_of_a_silent_server_are_made_anew_two_at_a_time_and_trimmed_when_it_returns() {
+fn copies_of_a_silent_server_are_recreated_two_at_a_time_and_trimmed_when_it_returns() {
     let mut lab = ring();
     let assignments: Vec<BTreeSet<ServerId>> = groups().map(|group| members(&lab, group)).collect();
     assert!(assignments.iter().all(|home| home.len() == 2));
     let lost = assignments.iter().filter(|home| home.contains(&S2)).count();
-    assert!(lost > 4, "S2 has a part in {lost} groups");
+    assert!(lost > 4, "S2 is a member of {lost} groups");
     lab.server(S2).is_heard = false;
     lab.run(1_000);
     assert_eq!(joining(&lab), 0, "it may come back soon");
-    assert!(!lab.has_told(&CoordinatorNote::GivenUp(S2)));
+    assert!(!lab.has_note(&CoordinatorNote::GivenUp(S2)));
     lab.run(500);
-    assert!(lab.has_told(&CoordinatorNote::GivenUp(S2)));
-    assert_eq!(joining(&lab), 2, "so many at once, and no more");
+    assert!(lab.has_note(&CoordinatorNote::GivenUp(S2)));
+    assert_eq!(joining(&lab), 2, "the limit on concurrent repairs");
     while joining(&lab) > 0 {
         for group in groups() {
             lab.primary_reports(group);
             assert!(joining(&lab) <= 2);
         }
     }
-    assert_eq!(lab.times_told(|news| matches!(news, CoordinatorNote::RepairStarted { .. })), lost);
+    assert_eq!(lab.count_notes(|note| matches!(note, CoordinatorNote::RepairStarted { .. })), lost);
     for group in groups() {
         let members = members(&lab, group);
         assert!(members.len() == 2 && !members.contains(&S2), "{group}: {members:?}");
     }
 
-    // It returns with its disk, catches up, and then the others may go.
+    // It returns with its disk and catches up, after which the replacements may leave.
     lab.server(S2).is_heard = true;
     for _ in 0..60 {
         lab.run(100);
@@ -70,13 +70,13 @@ fn copies_of_a_silent_server_are_made_anew_two_at_a_time_and_trimmed_when_it_ret
     assert_eq!(now, assignments);
 }
 
-/// A server that is back before it was given up keeps its place.
+/// A server that returns before it is given up keeps its place.
 #[test]
-fn who_is_silent_for_a_moment_is_not_replaced() {
+fn a_briefly_silent_server_is_not_replaced() {
     let mut lab = ring();
     lab.server(S1).is_heard = false;
     lab.run(700);
     lab.server(S1).is_heard = true;
     lab.run(2_000);
-    assert_eq!(lab.times_told(|news| matches!(news, CoordinatorNote::GivenUp(_))), 0);
+    assert_eq!(lab.count_notes(|note| matches!(note, CoordinatorNote::GivenUp(_))), 0);
 }
