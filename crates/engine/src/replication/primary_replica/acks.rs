@@ -1,4 +1,4 @@
-//! What a primary does with acknowledgements: counts them as the policy demands, and answers clients and readers.
+//! Acknowledgements at the primary: it counts them as the policy requires, and answers writers and readers.
 //!
 //! The primary keeps two numbers per replica: `matched_index`, up to which the logs agree on disk, and `counted_index`,
 //! up to which the policy counts acks. Only the first drives log agreement, so a weak ack can lose data but never mixes
@@ -8,16 +8,16 @@
 //! reports the replica, and stops counting it for `min_in_sync`.
 
 use super::peer::{Peer, Standing};
-use super::primary::{Leadership, UnderWay};
+use super::primary::{InFlight, Leadership};
 use super::{PrimaryReplica, RecordOut, WhenShort};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{AckWhen, Acks, Answer, Note, Waiting};
 use crate::sim::{ServerId, Time};
 
 impl Leadership {
-    /// Acknowledgements mean something else from now on: those that were counted may not have meant that. What is on a
-    /// disk was received and is in the memory too; what is applied is to be asked for.
-    pub(super) fn count_anew(&mut self, ack_when: AckWhen) {
+    /// Resets the counted acks after `ack_when` has changed. An update on disk has also been received and is in memory,
+    /// but whether it is applied must be asked.
+    pub(super) fn reset_counted_acks(&mut self, ack_when: AckWhen) {
         for peer in self.peers.values_mut() {
             peer.counted_index = if ack_when == AckWhen::Applied { 0 } else { peer.matched_index };
         }
@@ -25,7 +25,7 @@ impl Leadership {
 }
 
 impl PrimaryReplica {
-    /// What an operator's change of the policy makes possible or necessary at a primary.
+    /// Applies an operator's policy change at the primary.
     pub(super) fn act_on_policy(&mut self, now: Time, out: &mut RecordOut) {
         let settings = self.identity.settings;
         let Some(leadership) = &mut self.leadership else { return };
@@ -42,11 +42,11 @@ impl PrimaryReplica {
         self.advance(now, out);
     }
 
-    /// What waits at this primary for acknowledgements.
+    /// Describes the oldest update that waits for acknowledgements at this primary.
     #[must_use]
     pub fn waiting(&self) -> Option<Waiting> {
         let leadership = self.leadership.as_ref()?;
-        let oldest = &leadership.under_way.front()?.update;
+        let oldest = &leadership.in_flight.front()?.update;
         let index = oldest.position.index;
         let (acks, acks_needed) = self.acks(leadership, index);
         let missing =
@@ -65,18 +65,18 @@ impl PrimaryReplica {
     }
 
     pub(super) fn acks(&self, leadership: &Leadership, index: u64) -> (usize, usize) {
-        // In one pass: each ack that arrives has them counted anew.
+        // A single pass, because this runs for every ack.
         let (mut acks, mut awaited) = (0, 0);
         for (server, peer) in self.awaited(leadership) {
             awaited += 1;
-            acks += usize::from(peer.counted_index >= index && self.knows(*server, peer));
+            acks += usize::from(peer.counted_index >= index && self.counts_acks_of(*server, peer));
         }
         let needed = self.identity.settings.acks.needed(awaited);
         (acks, if leadership.is_async { 0 } else { needed })
     }
 
-    /// Whether a server's acknowledgements are waited for. Where every in-sync server may be promoted, one that is to
-    /// leave is among them until it has left.
+    /// Whether a server's acks are awaited. If any in-sync server may be promoted, a leaving one is awaited until it
+    /// has left.
     pub(super) fn awaits(&self, standing: Standing) -> bool {
         let may_be_promoted = self.identity.settings.acks == Acks::All && standing == Standing::Leaving;
         standing.counts() || (may_be_promoted && !broken(Mutation::ForgetLeaving))
@@ -86,14 +86,14 @@ impl PrimaryReplica {
         leadership.peers.iter().filter(|(_, peer)| self.awaits(peer.standing))
     }
 
-    /// The peers whose acknowledgements count: those of an in-sync server only from the disk that the coordinator knows,
-    /// since a new disk has forgotten what was promised to another primary. With a fixed number of acks a failover looks
-    /// among in-sync servers only, so that nobody else counts.
-    pub(super) fn known<'a>(&'a self, leadership: &'a Leadership) -> impl Iterator<Item = &'a Peer> {
-        self.awaited(leadership).filter(|(server, peer)| self.knows(**server, peer)).map(|(_, peer)| peer)
+    /// The peers whose acks count. An in-sync server's acks count only from the disk that the coordinator knows, since
+    /// a new disk has no record of promises to another primary. With a fixed number of acks only in-sync servers count,
+    /// since a failover considers no others.
+    pub(super) fn counted_peers<'a>(&'a self, leadership: &'a Leadership) -> impl Iterator<Item = &'a Peer> {
+        self.awaited(leadership).filter(|(server, peer)| self.counts_acks_of(**server, peer)).map(|(_, peer)| peer)
     }
 
-    fn knows(&self, server: ServerId, peer: &Peer) -> bool {
+    fn counts_acks_of(&self, server: ServerId, peer: &Peer) -> bool {
         let is_fixed = matches!(self.identity.settings.acks, Acks::Count(_));
         match peer.standing {
             Standing::InSync => self.has_same_disk(server, peer),
@@ -107,7 +107,7 @@ impl PrimaryReplica {
         peer.incarnation.is_none_or(|incarnation| incarnation.disk == named.disk) || broken(Mutation::CountNewDisk)
     }
 
-    /// Whether this primary may answer reads: its lease runs, and what it inherited is on enough servers.
+    /// Whether this primary may serve reads: its lease is valid, and the updates it inherited are on enough servers.
     #[must_use]
     pub fn may_answer_reads(&self, now: Time) -> bool {
         let Some(leadership) = &self.leadership else { return false };
@@ -116,15 +116,15 @@ impl PrimaryReplica {
         let is_settled = match settings.acks {
             Acks::Count(count) => {
                 let has_it = |peer: &Peer| peer.matched_index >= leadership.inherited_index;
-                // Where too few servers stay for the acks, it is enough that every possible next primary has it. A server
-                // that is to leave is one of those, and can't leave until the acks are there.
+                // If too few servers remain for the acks, it is enough that every possible next primary has them. That
+                // includes a leaving server, which can't leave until the acks arrive.
                 let all_have_it = || {
                     let mut in_sync =
                         leadership.peers.iter().filter(|(server, _)| self.membership.in_sync.contains(server));
                     in_sync.all(|(server, peer)| has_it(peer) && self.has_same_disk(*server, peer))
                 };
                 leadership.inherited_index == 0
-                    || self.known(leadership).filter(|peer| has_it(peer)).count() >= count
+                    || self.counted_peers(leadership).filter(|peer| has_it(peer)).count() >= count
                     || all_have_it()
             }
             Acks::None | Acks::All => true,
@@ -138,7 +138,7 @@ impl PrimaryReplica {
         if least <= 1 {
             return true;
         }
-        // Who is silent is still in sync for the coordinator, or for ever where a fixed number of replicas acknowledges.
+        // The coordinator may still list a silent server as in sync, and with a fixed number of acks it always does.
         let counting = leadership.peers.values().filter(|peer| peer.standing.counts() && !peer.is_silent).count();
         1 + counting >= least || (1 + leadership.peers.len() >= least && broken(Mutation::CountJoining))
     }
@@ -146,16 +146,16 @@ impl PrimaryReplica {
     pub(super) fn answer_acknowledged(&mut self, out: &mut RecordOut) {
         self.answer_repeated(out);
         while let Some(leadership) = &self.leadership {
-            let Some(oldest) = leadership.under_way.front() else { return };
+            let Some(oldest) = leadership.in_flight.front() else { return };
             let index = oldest.update.position.index;
             let Some(acks) = self.acks_if_enough(leadership, index) else { return };
             let answer = Answer::Done { version: oldest.update.version };
             out.note(Note::Answered { update: (*oldest.update).clone(), acks });
-            self.end_oldest(answer, out);
+            self.finish_oldest(answer, out);
         }
     }
 
-    /// How many acknowledgements an update has, if they are as many as the policy demands.
+    /// The number of acks for an update, if that satisfies the policy.
     pub(super) fn acks_if_enough(&self, leadership: &Leadership, index: u64) -> Option<usize> {
         let (acks, acks_needed) = self.acks(leadership, index);
         let own_is_enough = self.identity.settings.ack_when < AckWhen::OnDisk || self.synced_index >= index;
@@ -163,7 +163,7 @@ impl PrimaryReplica {
         (is_enough && own_is_enough && self.has_enough_in_sync()).then_some(acks)
     }
 
-    /// Answers those who asked again for what is in the log: it may be there without being acknowledged.
+    /// Answers retries of logged updates once they have enough acks. Being in the log does not mean being acknowledged.
     pub(super) fn answer_repeated(&mut self, out: &mut RecordOut) {
         if self.leadership.as_ref().is_none_or(|leadership| leadership.repeated.is_empty()) {
             return;
@@ -176,7 +176,7 @@ impl PrimaryReplica {
             let index = waiting.update.position.index;
             let acks = self.leadership.as_ref().and_then(|leadership| self.acks_if_enough(leadership, index));
             if let Some(acks) = acks {
-                let UnderWay { client, update, .. } = waiting;
+                let InFlight { client, update, .. } = waiting;
                 let answer = Answer::Done { version: update.version };
                 out.note(Note::Answered { update: (*update).clone(), acks });
                 out.answer(client, update.write.operation, answer);
@@ -186,27 +186,27 @@ impl PrimaryReplica {
         }
     }
 
-    /// Tells the client of the oldest update under way the outcome, and shows the update to readers.
-    pub(super) fn end_oldest(&mut self, answer: Answer, out: &mut RecordOut) {
-        let oldest = self.leadership.as_mut().and_then(|leadership| leadership.under_way.pop_front());
-        let Some(UnderWay { client, update, .. }) = oldest else { return };
+    /// Answers the client of the oldest update in flight, and makes the update visible to reads.
+    pub(super) fn finish_oldest(&mut self, answer: Answer, out: &mut RecordOut) {
+        let oldest = self.leadership.as_mut().and_then(|leadership| leadership.in_flight.pop_front());
+        let Some(InFlight { client, update, .. }) = oldest else { return };
         self.visible.insert(update.file, update.copy());
         out.answer(client, update.write.operation, answer);
     }
 
-    /// Does what the policy demands when acknowledgements stay out for too long.
+    /// Applies `when_short` when acks are overdue.
     pub(super) fn watch_clients(&mut self, now: Time, out: &mut RecordOut) {
         let when_short = self.identity.settings.when_short;
         let late = |leadership: &Leadership, after| {
-            leadership.under_way.front().is_some_and(|oldest| now.since(oldest.logged) >= after)
+            leadership.in_flight.front().is_some_and(|oldest| now.since(oldest.logged) >= after)
         };
         match when_short {
             WhenShort::Wait => {}
             WhenShort::TimeOut { after } => {
                 while let Some(oldest) = self.leadership.as_ref().filter(|leadership| late(leadership, after)) {
-                    let Some(update) = oldest.under_way.front().map(|oldest| (*oldest.update).clone()) else { break };
+                    let Some(update) = oldest.in_flight.front().map(|oldest| (*oldest.update).clone()) else { break };
                     out.note(Note::NotConfirmed(update));
-                    self.end_oldest(Answer::NotConfirmed, out);
+                    self.finish_oldest(Answer::NotConfirmed, out);
                 }
                 self.advance(now, out);
             }
@@ -222,7 +222,7 @@ impl PrimaryReplica {
         }
     }
 
-    /// Waits for acknowledgements again as soon as enough replicas have everything.
+    /// Returns to synchronous replication once enough replicas have caught up.
     pub(super) fn end_async(&mut self, out: &mut RecordOut) {
         let last_index = self.store.last().index;
         let settings = self.identity.settings;

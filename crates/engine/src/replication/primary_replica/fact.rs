@@ -1,31 +1,31 @@
-//! What only a primary–replica group has to tell, and how people are told of it.
+//! Events specific to primary–replica groups, and their descriptions.
 
 use serde::{Deserialize, Serialize};
 
 use crate::replication::{Describe, FileNames, Importance, Topic, counted, in_group};
 use crate::sim::{FileId, GroupId, ServerId};
 
-/// Something that happened in a primary–replica group, beside what happens in any group.
+/// An event that only a primary–replica group reports. Events common to all protocols are notes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fact {
-    /// The primary makes a request wait: the window is full.
+    /// The primary queues a request because the window is full.
     UpdateWaits {
         /// The file of the request.
         file: FileId,
-        /// How many acknowledgements the oldest update under way has.
+        /// How many acknowledgements the oldest update in flight has.
         acks: usize,
         /// How many it needs.
         acks_needed: usize,
-        /// How many updates may be under way.
+        /// The limit on updates in flight.
         window: usize,
     },
-    /// The primary sends a server what it lacks, from its log.
+    /// The primary sends a replica the missing updates from its log.
     CatchesUp {
         /// The server that lags.
         replica: ServerId,
-        /// The first index that it lacks.
+        /// The first missing index.
         from_index: u64,
-        /// How many updates it lacks.
+        /// The number of missing updates.
         count: u64,
     },
     /// The primary can't send a full copy, since one of its own copies is corrupt.
@@ -35,12 +35,12 @@ pub enum Fact {
         /// The corrupt file.
         file: FileId,
     },
-    /// The primary takes a replica to be cut off: it did not acknowledge in time.
+    /// The primary considers a replica unreachable, because it did not acknowledge in time.
     Lags {
         /// The replica.
         replica: ServerId,
     },
-    /// A replica has everything again.
+    /// A replica has caught up.
     CaughtUp {
         /// The replica.
         replica: ServerId,

@@ -1,4 +1,4 @@
-//! What the members of a primary–replica group tell one another.
+//! The messages between the members of a primary–replica group.
 
 use std::sync::Arc;
 
@@ -8,20 +8,20 @@ use crate::sim::FileId;
 /// A message between two members of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Message {
-    /// Replica → primary: an update has come this far, where the policy counts that as its acknowledgement.
+    /// Replica → primary: an ack for a stage other than the disk, sent if the policy counts that stage.
     Noticed {
         /// The epoch of the append.
         epoch: Epoch,
-        /// The last index that has come so far.
+        /// The last index that has reached the stage.
         index: u64,
-        /// How far it has come.
+        /// The stage.
         when: AckWhen,
-        /// The disk and the start that it is true of.
+        /// The sender's incarnation.
         incarnation: Incarnation,
-        /// The newest membership in which the sender knows its part.
+        /// The newest membership that the sender knows it belongs to.
         membership: u64,
     },
-    /// Server → other member: my copy of this file is corrupt; send me yours.
+    /// Server → other member: a request for a good copy of a file that is corrupt at the sender.
     FetchCopy {
         /// The file.
         file: FileId,
@@ -30,7 +30,7 @@ pub enum Message {
     GoodCopy {
         /// The file.
         file: FileId,
-        /// A copy whose checksum is right.
+        /// A copy with a valid checksum.
         copy: Copy,
     },
     /// The other answer to [`Message::FetchCopy`]: there is no copy, or it is corrupt too.
@@ -38,17 +38,17 @@ pub enum Message {
         /// The file.
         file: FileId,
     },
-    /// Primary → replica: updates that follow `previous`. Without updates it asks whether the logs agree there.
+    /// Primary → replica: updates that follow `previous`. An empty one probes whether the logs match there.
     Append {
         /// The primary's epoch.
         epoch: Epoch,
-        /// The place before the first update.
+        /// The position before the first update.
         previous: Position,
         /// The updates, in order.
         updates: Vec<Arc<Update>>,
-        /// The index at which the primary's log ends: an older tail beyond it has to go.
+        /// The end of the primary's log. The receiver truncates entries of older epochs beyond it.
         end_index: u64,
-        /// The number of the membership in which the receiver has its part.
+        /// The number of the membership that includes the receiver.
         membership: u64,
     },
     /// Replica → primary: received and on disk up to `index`.
@@ -57,19 +57,19 @@ pub enum Message {
         epoch: Epoch,
         /// The last index that is on disk and agrees with the primary's log.
         index: u64,
-        /// Disk and start of the sender.
+        /// The sender's incarnation.
         incarnation: Incarnation,
-        /// The newest membership in which the sender knows its part: what it had before a later one may be gone.
+        /// The newest membership that the sender knows it belongs to. It may have dropped its data before a later one.
         membership: u64,
     },
-    /// Replica → primary: my log is another one at that place.
+    /// Replica → primary: the sender's log does not match at `previous`.
     Mismatch {
         /// The epoch of the append.
         epoch: Epoch,
-        /// The last place at which the two logs may agree; `None` if only a full copy can help.
+        /// The last position at which the logs may match, or `None` if a full copy is needed.
         agreeing: Option<Position>,
     },
-    /// Primary → replica: I have heard nothing from you for a while; are you there?
+    /// Primary → replica: a liveness check after a period of silence.
     Ping {
         /// The primary's epoch.
         epoch: Epoch,
@@ -78,7 +78,7 @@ pub enum Message {
     Pong {
         /// The epoch of the ping.
         epoch: Epoch,
-        /// Disk and start of the sender.
+        /// The sender's incarnation.
         incarnation: Incarnation,
     },
     /// Primary → replica: a full copy of all files.
@@ -87,10 +87,10 @@ pub enum Message {
         epoch: Epoch,
         /// The files.
         snapshot: Snapshot,
-        /// The number of the membership in which the receiver has its part.
+        /// The number of the membership that includes the receiver.
         membership: u64,
     },
-    /// Replica → sender: your epoch is over.
+    /// Replica → sender: the sender's epoch is stale.
     Refused {
         /// The refusing server's epoch.
         current: Epoch,

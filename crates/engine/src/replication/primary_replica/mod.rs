@@ -1,36 +1,34 @@
-//! Primary–replica: the primary gets all the updates, they ripple through to the replicas, and each
-//! replica's message that it has received an update allows the next one to be sent.
+//! Primary–replica replication: the primary receives all updates and sends them to the replicas. By default, a
+//! replica's acknowledgement of one update allows the next to be sent.
 //!
 //! Sources: primary–backup with a log as in viewstamped replication (Liskov and Cowling 2012, §4); the
 //! in-sync set as in Kafka; log agreement and truncation as in Raft (Ongaro 2014, §3.5).
 //!
-//! **States** of a server: replica or primary (a `Leadership`); the primary sees each other server as probing
-//! (where do our logs agree?), streaming or taking a full copy, and as joining, entering, in sync or leaving.
+//! **States** of a server: replica or primary (a `Leadership`). The primary tracks each other server as probing
+//! (finding where the logs match), streaming or receiving a full copy, and as joining, entering, in sync or leaving.
 //!
-//! **Messages**: `Append` → `Appended` (received and on disk), or `Mismatch`, or `Refused` (an epoch that is
-//! over); `Noticed` where the policy counts another event than the disk; `FullCopy` → `Appended`; `Prepare` →
-//! `Promise`, `NewMembership` and `Lease` with the coordinator; `FetchCopy` → `GoodCopy` or
-//! `NoGoodCopy` against rot.
+//! **Messages**: `Append` → `Appended` (received and on disk), `Mismatch`, or `Refused` (stale epoch); `Noticed` if the
+//! policy counts a stage other than the disk; `FullCopy` → `Appended`; `Prepare` → `Promise`, `NewMembership` and
+//! `Lease` with the coordinator; `FetchCopy` → `GoodCopy` or `NoGoodCopy` to repair rot.
 //!
-//! **Acknowledgements** tell of which disk they are true. Those of an in-sync server count only from the disk that the
-//! coordinator knows: a new one has forgotten what it promised to a later primary. With `Acks::Count` nobody else counts,
-//! since a failover looks among them only. For the same reason a server that lost its disk, or was taken out, is a holder
-//! until it has caught up, or until enough others have everything.
+//! **Acknowledgements** name the disk they refer to. An in-sync server's acks count only from the disk that the
+//! coordinator knows, since a new disk has no record of promises to a later primary. With `Acks::Count` only in-sync
+//! servers count, since a failover considers no others. For the same reason a server that lost its disk or was removed
+//! remains a holder until it has caught up, or until enough others have everything.
 //!
-//! **Window**: at most `window` updates are in the primary's log and not yet acknowledged as the policy
-//! demands; later requests wait in memory. To each replica at most `window` updates go unacknowledged.
+//! **Window**: at most `window` updates are in the primary's log without the acks that the policy requires. Later
+//! requests wait in memory. Each replica has at most `window` unacknowledged updates in flight.
 //!
 //! **Hand-over**: a primary that is being removed sends new writes back to their clients, which retry, and tells the
 //! coordinator when its replicas have its whole log.
 //!
 //! **Promises**, if acks come from disks, fencing is on and the primary never goes asynchronous: with `Acks::All` an
 //! acknowledged update survives as long as one in-sync server keeps its disk; with `Acks::Count(k)` it survives any `k`
-//! lost disks; a server that promised an epoch takes nothing from an earlier primary; a copy whose checksum is wrong is not
-//! served. **Does not promise**: with `Acks::None`, or acks before the disk, a failover or a crash may lose
-//! what was acknowledged; without a read lease a deposed primary that doesn't know it yet may answer reads
-//! with what is no longer the last version; with `Acks::Count` a read after a failover may show an update that
-//! was never acknowledged and that a further failover takes back. A retried request is recognized by its key while its
-//! update is in the log, or among the 64 before that.
+//! lost disks; a server that promised an epoch accepts nothing from an earlier primary; a copy with a bad checksum is
+//! not served. **Does not promise**: with `Acks::None`, or acks before the disk, a failover or a crash may lose
+//! acknowledged updates; without a read lease a primary that doesn't yet know it is deposed may serve stale reads; with
+//! `Acks::Count` a read after a failover may return an update that was never acknowledged and that a further failover
+//! rolls back. A retried request is recognized by its key while its update is in the log, or among the 64 before that.
 
 mod acks;
 mod fact;
@@ -84,10 +82,10 @@ pub enum Timer {
 /// The primary that sent an update, and its epoch.
 type Sender = (ServerId, Epoch);
 
-/// What is to be done once what was written so far is on disk.
+/// An action deferred until all earlier writes are on disk.
 #[derive(Clone, Debug)]
-enum Then {
-    /// An update is on disk, and who sent it.
+enum Deferred {
+    /// An update is on disk. The sender is the primary that sent it, if any.
     Logged(Arc<Update>, Option<Sender>),
     Copied(u64),
     Appended {
@@ -109,12 +107,12 @@ enum Then {
 /// An update that is on disk and not yet applied.
 #[derive(Clone, Debug)]
 struct Unapplied {
-    /// The primary that waits to hear of it, if one does.
-    told: Option<Sender>,
+    /// The primary to notify once it is applied, if any.
+    sender: Option<Sender>,
     update: Arc<Update>,
 }
 
-/// One server's part in a primary–replica group.
+/// One server's state in a primary–replica group.
 #[derive(Clone, Debug)]
 pub struct PrimaryReplica {
     identity: Identity<Settings>,
@@ -123,26 +121,25 @@ pub struct PrimaryReplica {
     epoch: Epoch,
     membership: Arc<Membership>,
     store: Store,
-    /// What readers see here: at a replica what is applied, at the primary what is acknowledged.
+    /// What reads return: the applied state at a replica, the acknowledged state at the primary.
     visible: FileMap,
     synced_index: u64,
-    /// The end of the last full copy that it took: updates up to there are part of it, and older ones may not
-    /// come after it.
+    /// The last index of the most recently installed full copy. Pending syncs of updates up to here are ignored.
     copied_index: u64,
     received_index: u64,
     unapplied: VecDeque<Unapplied>,
     leadership: Option<Leadership>,
     lease_until: Time,
-    /// The newest membership by which a primary has sent it something.
-    told_membership: u64,
+    /// The highest membership number seen in a message from a primary.
+    sender_membership: u64,
     scrubber: Scrubber,
-    after_sync: AfterSync<Then>,
+    after_sync: AfterSync<Deferred>,
 }
 
 type RecordOut = Out<PrimaryReplica>;
 
 impl PrimaryReplica {
-    /// Whether this server believes to be primary.
+    /// Whether this server believes it is the primary.
     #[must_use]
     pub fn is_primary(&self) -> bool {
         self.leadership.is_some()
@@ -160,13 +157,13 @@ impl PrimaryReplica {
         &self.membership
     }
 
-    /// Log and files as they are in memory.
+    /// The log and files in memory.
     #[must_use]
     pub fn store(&self) -> &Store {
         &self.store
     }
 
-    /// What readers see here: at a replica what is applied, at the primary what is acknowledged.
+    /// What reads return: the applied state at a replica, the acknowledged state at the primary.
     #[must_use]
     pub fn visible(&self) -> &Files {
         self.visible.as_files()
@@ -177,61 +174,61 @@ impl PrimaryReplica {
         out.write(record);
     }
 
-    fn after_sync(&mut self, then: Then, out: &mut RecordOut) {
-        let is_early = || match then {
-            Then::Appended { .. } => broken(Mutation::AckBeforeDisk),
-            Then::Promise { .. } => broken(Mutation::PromiseBeforeDisk),
+    fn after_sync(&mut self, action: Deferred, out: &mut RecordOut) {
+        let is_early = || match action {
+            Deferred::Appended { .. } => broken(Mutation::AckBeforeDisk),
+            Deferred::Promise { .. } => broken(Mutation::PromiseBeforeDisk),
             _ => false,
         };
         if self.after_sync.is_synced() || is_early() {
-            self.perform(then, out);
+            self.perform(action, out);
         } else {
-            self.after_sync.put_off(then);
+            self.after_sync.put_off(action);
         }
     }
 
-    fn perform(&mut self, then: Then, out: &mut RecordOut) {
+    fn perform(&mut self, action: Deferred, out: &mut RecordOut) {
         let incarnation = self.identity.incarnation;
-        match then {
-            Then::Logged(update, told) => {
+        match action {
+            Deferred::Logged(update, sender) => {
                 out.note(Note::OnDisk((*update).clone()));
                 let index = update.position.index;
-                let was_cut_off = index > self.store.last().index
+                let was_truncated = index > self.store.last().index
                     || self.store.position(index).is_some_and(|position| position != update.position);
-                if was_cut_off || index <= self.copied_index {
+                if was_truncated || index <= self.copied_index {
                     return;
                 }
                 self.synced_index = index;
                 if !self.is_primary() {
-                    self.begin_to_apply(update, told, out);
+                    self.start_applying(update, sender, out);
                 }
             }
-            Then::Copied(index) if index == self.copied_index => self.synced_index = self.synced_index.max(index),
-            Then::Copied(_) => {}
-            Then::Appended { to, epoch, index } => {
+            Deferred::Copied(index) if index == self.copied_index => self.synced_index = self.synced_index.max(index),
+            Deferred::Copied(_) => {}
+            Deferred::Appended { to, epoch, index } => {
                 let membership = self.heard_membership();
                 out.send(to, Message::Appended { epoch, index, incarnation, membership });
             }
-            Then::Applied { to, epoch, index } => {
+            Deferred::Applied { to, epoch, index } => {
                 out.send(to, self.notice(epoch, index, AckWhen::Applied));
             }
-            Then::Promise { to, epoch } => {
+            Deferred::Promise { to, epoch } => {
                 let last = self.store.last();
                 out.report_to(to, MemberReport::Promise { epoch, incarnation, last });
             }
         }
     }
 
-    /// Appends an update to log and disk.
+    /// Appends an update to the log and writes it to disk.
     fn log(&mut self, update: &Arc<Update>, sender: Option<Sender>, out: &mut RecordOut) {
-        // What is not acknowledged yet may have to be cut off again, so that the log keeps at least that.
+        // Unacknowledged updates may have to be truncated, so the log keeps at least those.
         let log_limit = self.identity.settings.log_limit.max(self.identity.settings.window.saturating_mul(2));
         self.store.append(Arc::clone(update), log_limit);
         self.write(LogRecord::Append(Arc::clone(update), log_limit), out);
-        self.after_sync(Then::Logged(Arc::clone(update), sender), out);
+        self.after_sync(Deferred::Logged(Arc::clone(update), sender), out);
     }
 
-    /// Follows `epoch` from now on, if it is newer; a primary of an earlier one steps down.
+    /// Adopts `epoch` if it is newer. The primary of an earlier epoch steps down.
     fn adopt_epoch(&mut self, epoch: Epoch, out: &mut RecordOut) {
         if epoch <= self.epoch {
             return;
@@ -244,19 +241,19 @@ impl PrimaryReplica {
     fn step_down(&mut self, newer: Epoch, out: &mut RecordOut) {
         let Some(mut leadership) = self.leadership.take() else { return };
         out.note(Note::SteppedDown { epoch: self.epoch, newer });
-        // What waited was never logged, so the client can be told no. What is in the log may yet
-        // survive: its client gets no answer.
+        // Queued requests were never logged, so they can be refused. Logged ones may still survive, so their clients
+        // get no answer.
         let queued = core::iter::from_fn(|| leadership.queue.pop()).map(|asked| (asked.client, asked.write));
-        let under_way = leadership.under_way.into_iter().map(|under_way| (under_way.client, under_way.update.write));
-        for (client, write) in queued.chain(under_way.filter(|_| broken(Mutation::DenyUnderWay))) {
+        let in_flight = leadership.in_flight.into_iter().map(|in_flight| (in_flight.client, in_flight.update.write));
+        for (client, write) in queued.chain(in_flight.filter(|_| broken(Mutation::DenyUnderWay))) {
             let answer = Answer::SteppedDown;
             out.answer(client, write.operation, answer);
         }
         self.visible = self.store.file_map().clone();
     }
 
-    /// Refuses a message of an epoch that is over; says whether it did. Fencing is what a follower does: whoever leads
-    /// never follows a primary that it has replaced, and tells it so, whatever the policy.
+    /// Refuses a message from a stale epoch, and returns whether it did. The fencing setting applies only to followers:
+    /// a primary always refuses one that it has replaced.
     fn fences(&self, from: ServerId, epoch: Epoch, out: &mut RecordOut) -> bool {
         if epoch >= self.epoch {
             return false;
@@ -293,7 +290,7 @@ impl Protocol for PrimaryReplica {
             (Some(_), Acks::Count(count)) => Keeps::LostDisks(count),
             (Some(_), Acks::All) => Keeps::WhileOneInSync,
         };
-        // What is shown before it is acknowledged, as after a time-out, can be taken back by a failover.
+        // A failover can roll back an update that became visible without being acknowledged, as after a timeout.
         let shows_acknowledged_only = settings.when_short == WhenShort::Wait;
         let has_lease = control.read_lease.is_some() && keeps != Keeps::Nothing && shows_acknowledged_only;
         let reads = if has_lease { ReadsForward::UnderLease } else { ReadsForward::WhileOnePrimary };
@@ -336,7 +333,7 @@ impl Protocol for PrimaryReplica {
             unapplied: VecDeque::new(),
             leadership: None,
             lease_until: Time::ZERO,
-            told_membership: 0,
+            sender_membership: 0,
             scrubber,
             after_sync: AfterSync::default(),
         }
@@ -348,7 +345,7 @@ impl Protocol for PrimaryReplica {
         if before.ack_when != settings.ack_when
             && let Some(leadership) = &mut self.leadership
         {
-            leadership.count_anew(settings.ack_when);
+            leadership.reset_counted_acks(settings.ack_when);
         }
     }
 
@@ -360,8 +357,8 @@ impl Protocol for PrimaryReplica {
             && let Some(last) = updates.last()
             && *epoch >= self.epoch
         {
-            self.told_membership = self.told_membership.max(*membership);
-            // Received is all that it says: nobody has looked yet whether the logs agree.
+            self.sender_membership = self.sender_membership.max(*membership);
+            // This only confirms receipt. Whether the logs match has not been checked yet.
             let follows = previous.index <= self.received_index.max(self.store.last().index);
             if follows {
                 self.received_index = self.received_index.max(last.position.index);
@@ -375,34 +372,34 @@ impl Protocol for PrimaryReplica {
         let leads_in = |epoch: Epoch| self.leadership.is_some() && self.epoch == epoch;
         match message {
             Message::Append { epoch, previous, updates, end_index, membership } => {
-                self.told_membership = self.told_membership.max(membership);
+                self.sender_membership = self.sender_membership.max(membership);
                 self.on_append(from, epoch, previous, &updates, end_index, out);
             }
             Message::FullCopy { epoch, snapshot, membership } => {
-                self.told_membership = self.told_membership.max(membership);
+                self.sender_membership = self.sender_membership.max(membership);
                 self.on_full_copy(from, epoch, snapshot, out);
             }
             Message::Appended { epoch, index, incarnation, membership } if leads_in(epoch) => {
-                if self.peer(from).is_some_and(|peer| peer.holds_since(membership)) {
+                if self.peer(from).is_some_and(|peer| peer.is_ack_current(membership)) {
                     self.on_appended(now, from, index, incarnation, out);
                 }
             }
             Message::Noticed { epoch, index, when, incarnation, membership } if leads_in(epoch) => {
-                if self.peer(from).is_some_and(|peer| peer.holds_since(membership)) {
+                if self.peer(from).is_some_and(|peer| peer.is_ack_current(membership)) {
                     self.on_noticed(now, from, index, when, incarnation, out);
                 }
             }
             Message::Mismatch { epoch, agreeing } if leads_in(epoch) => self.on_mismatch(now, from, agreeing, out),
             Message::Ping { epoch } => self.on_ping(from, epoch, out),
             Message::Pong { epoch, incarnation } if leads_in(epoch) => self.on_pong(now, from, incarnation, out),
-            // Answers to a primary that this server is not, or not any more.
+            // Replies to an epoch that this server does not lead.
             Message::Appended { .. } | Message::Noticed { .. } | Message::Mismatch { .. } | Message::Pong { .. } => {}
             Message::Refused { current } => self.adopt_epoch(current, out),
             Message::FetchCopy { file } => self.on_fetch_copy(from, file, out),
             Message::GoodCopy { file, copy } => self.on_good_copy(from, file, &copy, out),
             Message::NoGoodCopy { file } => {
                 if let Some(peer) = self.peer(from) {
-                    peer.has_nothing_of.insert(file);
+                    peer.lacks_good_copy.insert(file);
                 }
             }
         }
@@ -414,7 +411,7 @@ impl Protocol for PrimaryReplica {
             Directive::NewMembership(membership) => self.on_membership(now, membership, out),
             Directive::Prepare { epoch } if epoch >= self.epoch => {
                 self.adopt_epoch(epoch, out);
-                self.after_sync(Then::Promise { to: from, epoch }, out);
+                self.after_sync(Deferred::Promise { to: from, epoch }, out);
             }
             Directive::Prepare { .. } => out.report(MemberReport::Refused { current: self.epoch }),
         }
@@ -447,7 +444,7 @@ impl Protocol for PrimaryReplica {
 
     fn on_tick(&mut self, now: Time, out: &mut RecordOut) {
         if self.leadership.is_none() && self.membership.primary == Some(self.identity.server) {
-            // Deposed for an epoch that never began: whoever looked for its primary has forgotten it.
+            // Deposed by an epoch that never began: the coordinator node that started the election has forgotten it.
             out.report(MemberReport::Refused { current: self.epoch });
         }
         self.check_timeouts(now, Trigger::Heartbeat, out);
@@ -479,8 +476,8 @@ impl Protocol for PrimaryReplica {
 
     fn on_synced(&mut self, now: Time, synced_count: u64, out: &mut RecordOut) {
         self.after_sync.on_synced(synced_count);
-        while let Some(then) = self.after_sync.next_due() {
-            self.perform(then, out);
+        while let Some(action) = self.after_sync.next_due() {
+            self.perform(action, out);
         }
         self.advance(now, out);
         self.set_timeout_timer(now, out);
@@ -496,7 +493,7 @@ impl Protocol for PrimaryReplica {
     }
 
     fn assert_sound(&self) {
-        self.assert_agrees_with_itself();
+        self.assert_invariants();
     }
 
     fn membership_number(&self) -> u64 {
@@ -504,6 +501,6 @@ impl Protocol for PrimaryReplica {
     }
 
     fn heard_membership(&self) -> u64 {
-        self.membership.number.max(self.told_membership)
+        self.membership.number.max(self.sender_membership)
     }
 }

@@ -1,4 +1,4 @@
-//! What those who watch may see of a primary–replica server.
+//! The state of a primary–replica server that observers can see.
 
 use super::peer::Peer;
 use super::{Message, PrimaryReplica};
@@ -60,7 +60,7 @@ impl Observed for PrimaryReplica {
             let lacks = |(server, peer): (&ServerId, &Peer)| (*server, last_index - peer.matched_index);
             let behind: Vec<(ServerId, u64)> =
                 leadership.peers.iter().map(lacks).filter(|(_, count)| *count > 0).collect();
-            lines.push(("Its replicas", told_of(&behind)));
+            lines.push(("Its replicas", describe_lag(&behind)));
         }
         lines
     }
@@ -98,14 +98,14 @@ impl Observed for PrimaryReplica {
     }
 }
 
-/// So many of those who lack updates are named.
-const NAMED: usize = 3;
+/// The maximum number of lagging replicas that are listed by name.
+const MAX_NAMED: usize = 3;
 
-/// Who lacks how many updates.
-fn told_of(behind: &[(ServerId, u64)]) -> String {
-    let named = behind.iter().take(NAMED).map(|(server, count)| format!("{server} is {count} behind"));
+/// Describes how far each lagging replica is behind.
+fn describe_lag(behind: &[(ServerId, u64)]) -> String {
+    let named = behind.iter().take(MAX_NAMED).map(|(server, count)| format!("{server} is {count} behind"));
     let mut parts: Vec<String> = named.collect();
-    match behind.len().saturating_sub(NAMED) {
+    match behind.len().saturating_sub(MAX_NAMED) {
         0 if parts.is_empty() => return "all up to date".to_owned(),
         0 => {}
         1 => parts.push("1 other is behind".to_owned()),
@@ -119,8 +119,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_lacks_updates_is_named_as_long_as_few_do() {
-        let behind = |count: u16| told_of(&(0..count).map(|one| (ServerId(one + 2), 1)).collect::<Vec<_>>());
+    fn only_the_first_few_lagging_replicas_are_named() {
+        let behind = |count: u16| describe_lag(&(0..count).map(|one| (ServerId(one + 2), 1)).collect::<Vec<_>>());
         assert_eq!(behind(0), "all up to date");
         assert_eq!(behind(2), "S2 is 1 behind, S3 is 1 behind");
         assert_eq!(behind(4), "S2 is 1 behind, S3 is 1 behind, S4 is 1 behind, 1 other is behind");

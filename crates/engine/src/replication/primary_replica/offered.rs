@@ -1,4 +1,4 @@
-//! The settings of primary–replica groups as an editor offers them.
+//! How the editor presents the settings of primary–replica groups.
 
 use crate::replication::offered::{About, COUNTS, Choice, Offered, SHORT_TIMES, TIMES, UPDATES, Values};
 

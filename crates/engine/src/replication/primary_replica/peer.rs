@@ -1,4 +1,4 @@
-//! What a primary knows of another server.
+//! The primary's state for each other member.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use crate::replication::Incarnation;
 use crate::replication::mutation::{Mutation, broken};
 use crate::sim::{FileId, Time};
 
-/// How the primary talks to another server.
+/// The state of replication to a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Flow {
     Probing,
@@ -14,16 +14,16 @@ pub(super) enum Flow {
     Copying,
 }
 
-/// Whether the primary counts on a server's acknowledgements.
+/// Whether a peer's acknowledgements count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Standing {
-    /// It catches up; its acknowledgements don't count.
+    /// It is catching up, and its acks don't count.
     Joining,
-    /// It has caught up and its acknowledgements count; the coordinator is still to confirm it.
+    /// It has caught up and its acks count, but the coordinator has not yet admitted it.
     Entering,
     /// It is in the in-sync set.
     InSync,
-    /// It is in the in-sync set and is to go: the others must have everything without it.
+    /// It is in the in-sync set and being removed, so the others must have everything without it.
     Leaving,
 }
 
@@ -33,31 +33,31 @@ impl Standing {
     }
 }
 
-/// What the primary knows of another server.
+/// The primary's state for one other member.
 #[derive(Clone, Debug)]
 pub(super) struct Peer {
     pub(super) flow: Flow,
     pub(super) standing: Standing,
     pub(super) incarnation: Option<Incarnation>,
-    /// The membership with which it became a peer.
+    /// The number of the membership in which it became a peer.
     since: u64,
     pub(super) next_index: u64,
     /// The last index that is on its disk and agrees with the primary's log.
     pub(super) matched_index: u64,
-    /// The last index that has come as far at it as the policy counts.
+    /// The last index that has reached the stage that the policy counts.
     pub(super) counted_index: u64,
-    /// When it last answered anything; at first, when it became a peer.
+    /// When it last replied or, initially, when it became a peer.
     pub(super) heard: Time,
     pub(super) waiting_since: Option<Time>,
     pub(super) silent_since: Option<Time>,
     /// Whether it was silent for too long, and has acknowledged nothing since.
     pub(super) is_silent: bool,
-    /// The files of which it said that it has no good copy, not even an older one.
-    pub(super) has_nothing_of: BTreeSet<FileId>,
-    /// The corrupt file for which it does not get the full copy that it needs.
+    /// The files of which it has reported having no good copy, not even an older one.
+    pub(super) lacks_good_copy: BTreeSet<FileId>,
+    /// The corrupt file that blocks the full copy it needs.
     pub(super) held_up_by: Option<FileId>,
-    /// The membership for which the coordinator was told that it may leave.
-    pub(super) told_to_leave: Option<u64>,
+    /// The membership under which the primary reported that it may leave.
+    pub(super) reported_may_leave: Option<u64>,
 }
 
 impl Peer {
@@ -74,28 +74,28 @@ impl Peer {
             waiting_since: None,
             silent_since: None,
             is_silent: false,
-            has_nothing_of: BTreeSet::new(),
+            lacks_good_copy: BTreeSet::new(),
             held_up_by: None,
-            told_to_leave: None,
+            reported_may_leave: None,
         }
     }
 
-    /// Whether it was sent nothing that it has not acknowledged.
+    /// Whether it has acknowledged everything it was sent.
     pub(super) fn owes_nothing(&self) -> bool {
         self.flow == Flow::Streaming && self.matched_index + 1 >= self.next_index && self.waiting_since.is_none()
     }
 
-    /// Whether what a server acknowledged by a membership still holds. One that was taken out has dropped its copies, and when
-    /// it comes back, what it said before may still be on its way.
-    pub(super) fn holds_since(&self, membership: u64) -> bool {
+    /// Whether an ack sent under this membership is still valid. A removed server drops its copies, and its old acks
+    /// may still be in flight when it rejoins.
+    pub(super) fn is_ack_current(&self, membership: u64) -> bool {
         membership >= self.since || broken(Mutation::CountOldAcks)
     }
 
-    /// Takes note of the disk and the start that an acknowledgement is true of; says whether they are not over.
-    pub(super) fn hears_of(&mut self, incarnation: Incarnation) -> bool {
+    /// Records the incarnation that a reply came from. Returns `false` if the incarnation is stale.
+    pub(super) fn accept_incarnation(&mut self, incarnation: Incarnation) -> bool {
         let before = self.incarnation.unwrap_or(incarnation);
         if incarnation < before && !broken(Mutation::CountOldAcks) {
-            // It was on its way when the server lost what it tells of.
+            // The reply predates a restart, which may have lost the data it acknowledges.
             return false;
         }
         if before.disk != incarnation.disk && !broken(Mutation::KeepAcksOfLostDisk) {

@@ -1,5 +1,4 @@
-//! What a server does as the primary: takes over, logs what clients ask for as the window allows, and knows
-//! whom it has to keep up to date.
+//! The primary role: taking over, logging client writes as the window allows, and tracking the peers.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -15,27 +14,27 @@ use crate::sim::{NodeId, ServerId, Time};
 
 /// An update in the log that is not yet acknowledged to its client.
 #[derive(Clone, Debug)]
-pub(super) struct UnderWay {
+pub(super) struct InFlight {
     pub(super) client: NodeId,
     pub(super) update: Arc<Update>,
     pub(super) logged: Time,
 }
 
-/// What a server knows while it is primary.
+/// The state that only the primary keeps.
 #[derive(Clone, Debug)]
 pub(super) struct Leadership {
     pub(super) peers: BTreeMap<ServerId, Peer>,
-    pub(super) under_way: VecDeque<UnderWay>,
-    /// What waits for the window.
+    pub(super) in_flight: VecDeque<InFlight>,
+    /// Requests that wait for room in the window.
     pub(super) queue: ChangeQueue,
-    /// Requests that came again for updates in the log that are not under way: they wait for the same acks.
-    pub(super) repeated: Vec<UnderWay>,
-    /// The end of the log when the leadership began: what is up to here may never have been acknowledged.
+    /// Retries of logged updates that are not in flight. They wait for the same acks as the original.
+    pub(super) repeated: Vec<InFlight>,
+    /// The end of the log when this server became primary. Updates up to here may never have been acknowledged.
     pub(super) inherited_index: u64,
-    /// Whether it goes on without acknowledgements until a replica has caught up.
+    /// Whether it replicates asynchronously until a replica has caught up.
     pub(super) is_async: bool,
-    /// The membership for which the coordinator was told that it may forget the servers that were taken out.
-    pub(super) told_to_forget: Option<u64>,
+    /// The membership under which it reported that the departed servers may be forgotten.
+    pub(super) reported_departed: Option<u64>,
     pub(super) hand_over: HandOver,
 }
 
@@ -51,13 +50,13 @@ impl PrimaryReplica {
         self.adopt_epoch(membership.epoch, out);
         self.membership = membership;
         if appointment == Appointment::Follower {
-            // Without fencing the news of another primary may come in the same epoch only.
+            // The membership may replace the primary without raising the epoch.
             self.step_down(self.epoch, out);
             return;
         }
         if self.leadership.is_none() {
             out.note(Note::BecamePrimary(self.epoch));
-            self.begin_to_lead();
+            self.become_primary();
         }
         if let Some(leadership) = &mut self.leadership {
             leadership.hand_over.on_membership(now, &self.membership);
@@ -66,28 +65,28 @@ impl PrimaryReplica {
         self.advance(now, out);
     }
 
-    /// The bytes of the requests that wait to be logged here.
+    /// The total size of the queued requests.
     #[must_use]
     pub fn queued_bytes(&self) -> u64 {
         self.leadership.as_ref().map_or(0, |leadership| leadership.queue.size_bytes())
     }
 
-    pub(super) fn begin_to_lead(&mut self) {
+    pub(super) fn become_primary(&mut self) {
         self.visible = self.store.file_map().clone();
         self.unapplied.clear();
         self.leadership = Some(Leadership {
             peers: BTreeMap::new(),
-            under_way: VecDeque::new(),
+            in_flight: VecDeque::new(),
             queue: ChangeQueue::default(),
             repeated: Vec::new(),
             inherited_index: self.store.last().index,
             is_async: false,
-            told_to_forget: None,
+            reported_departed: None,
             hand_over: HandOver::default(),
         });
     }
 
-    /// A client asks for a change: it is logged as soon as the window lets it, and once only.
+    /// Handles a client write. It is logged at most once, as soon as the window allows.
     pub(super) fn on_change(&mut self, now: Time, asked: AskedChange, out: &mut RecordOut) {
         let (file, client, write) = (asked.file, asked.client, asked.write);
         let operation = write.operation;
@@ -103,19 +102,19 @@ impl PrimaryReplica {
                 out.answer(client, operation, answer);
                 return;
             }
-            let waiting = leadership.under_way.iter_mut().chain(&mut leadership.repeated);
+            let waiting = leadership.in_flight.iter_mut().chain(&mut leadership.repeated);
             if let Some(waiting) = { waiting }.find(|waiting| waiting.update.write == write) {
                 waiting.client = client;
             } else {
-                leadership.repeated.push(UnderWay { client, update: Arc::clone(update), logged: now });
+                leadership.repeated.push(InFlight { client, update: Arc::clone(update), logged: now });
                 self.advance(now, out);
             }
             return;
         }
         if let Some(version) = self.store.remembered(write) {
             out.note(Note::Repeated { file, operation });
-            // What the log has no more may still wait for acks, if clients were told that the outcome is open, and may
-            // have been corrupt before anybody else had it.
+            // An update that has left the log may still lack acks, if its client got an unknown outcome. It may also
+            // have become corrupt before any replica had it.
             let base_index = self.store.base_index();
             let is_corrupt =
                 self.store.file_map().get(&file).is_some_and(|copy| copy.write == write && !copy.is_sound());
@@ -164,9 +163,9 @@ impl PrimaryReplica {
             };
             match leadership.peers.get_mut(server) {
                 Some(peer) if standing != Standing::Joining => peer.standing = standing,
-                // An entering server stays so: the coordinator decided before it heard that it caught up.
+                // An entering server keeps its standing: the coordinator decided before it learned of the catch-up.
                 Some(peer) if matches!(peer.standing, Standing::Joining | Standing::Entering) => {}
-                // New, or out of the in-sync set: its disk may be another one, so nothing is known of it.
+                // New, or dropped from the in-sync set. It may have a different disk, so start from scratch.
                 _ => {
                     leadership.peers.insert(*server, Peer::new(now, standing, membership.number));
                     to_probe.push(*server);
@@ -178,12 +177,12 @@ impl PrimaryReplica {
         }
     }
 
-    /// Does all that the last input has made possible: answers clients, lets servers in, logs what waited,
-    /// and sends what the windows allow.
+    /// Makes all possible progress: answers clients, admits servers, logs queued requests, and sends what the windows
+    /// allow.
     pub(super) fn advance(&mut self, now: Time, out: &mut RecordOut) {
         loop {
             self.answer_acknowledged(out);
-            self.let_in(out);
+            self.report_membership_progress(out);
             self.end_async(out);
             if !self.log_next(now, out) {
                 break;
@@ -193,7 +192,8 @@ impl PrimaryReplica {
         self.offer_hand_over(now, out);
     }
 
-    /// A primary that is being removed is ready once its clients have their answers and its replicas have its whole log.
+    /// A primary that is being removed is ready once its clients have their answers and its replicas have its whole
+    /// log.
     pub(super) fn offer_hand_over(&mut self, now: Time, out: &mut RecordOut) {
         let Some(leadership) = self.leadership.as_mut().filter(|one| one.hand_over.is_under_way(now, self.timing))
         else {
@@ -201,7 +201,7 @@ impl PrimaryReplica {
         };
         let last_index = self.store.last().index;
         let lags = |peer: &Peer| peer.standing.counts() && !peer.is_silent && peer.matched_index < last_index;
-        let is_idle = leadership.under_way.is_empty() && leadership.repeated.is_empty() && leadership.queue.is_empty();
+        let is_idle = leadership.in_flight.is_empty() && leadership.repeated.is_empty() && leadership.queue.is_empty();
         if is_idle
             && !leadership.peers.values().any(lags)
             && let Some(report) = leadership.hand_over.ready(&self.membership)
@@ -210,17 +210,17 @@ impl PrimaryReplica {
         }
     }
 
-    /// Logs the next request that waits, if the window lets it; says whether it did.
+    /// Logs the next queued request if the window allows. Returns whether it did.
     pub(super) fn log_next(&mut self, now: Time, out: &mut RecordOut) -> bool {
         let window = self.identity.settings.window.max(1);
         let Some(leadership) = &mut self.leadership else { return false };
-        if leadership.under_way.len() >= window && !leadership.queue.is_empty() && !broken(Mutation::IgnoreWindow) {
+        if leadership.in_flight.len() >= window && !leadership.queue.is_empty() && !broken(Mutation::IgnoreWindow) {
             return false;
         }
         let Some(AskedChange { client, write, file, change }) = leadership.queue.pop() else { return false };
         let position = Position { epoch: self.epoch, index: self.store.last().index + 1 };
         let update = Arc::new(Update::of(self.store.file_map().get(&file), position, file, change, write));
-        leadership.under_way.push_back(UnderWay { client, update: Arc::clone(&update), logged: now });
+        leadership.in_flight.push_back(InFlight { client, update: Arc::clone(&update), logged: now });
         out.note(Note::Logged((*update).clone()));
         self.log(&update, None, out);
         true

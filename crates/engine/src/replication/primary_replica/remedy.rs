@@ -1,22 +1,22 @@
-//! Which of the settings may save a file if they are others.
+//! Changes to the settings that may save a file.
 
 use super::settings::{Settings, WhenShort};
 use crate::replication::settings::{self, Price};
 use crate::replication::{AckWhen, Acks};
 
-/// The most numbers of acks that are offered.
+/// The maximum number of different ack counts to suggest.
 const COUNTS: usize = 5;
-/// More servers than this are not demanded to be in sync.
+/// The highest `min_in_sync` to suggest.
 const MIN_IN_SYNC: usize = 3;
 
 /// A setting that may save a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Remedy {
-    /// Servers refuse what a replaced primary sends.
+    /// Servers reject messages from a deposed primary.
     Fencing,
-    /// A primary that gets too few acks waits, and does not go on without them.
+    /// A primary that gets too few acks keeps waiting for them.
     WaitForAcks,
-    /// So many replicas must acknowledge.
+    /// A fixed number of replicas must acknowledge.
     AcksOf {
         /// How many.
         replicas: usize,
@@ -29,13 +29,13 @@ pub enum Remedy {
     AckApplied,
     /// Writes are refused with fewer servers in sync.
     MinInSync {
-        /// The least number, the primary among them.
+        /// The minimum, including the primary.
         servers: usize,
     },
 }
 
 impl Remedy {
-    /// What would be safer than these settings in a cluster of so many servers, from the cheapest to the dearest.
+    /// The safer settings for a cluster of `server_count` servers, cheapest first.
     pub(super) fn of(settings: &Settings, server_count: usize) -> Vec<Self> {
         let replicas = server_count.saturating_sub(1);
         let mut found = Vec::new();

@@ -1,11 +1,10 @@
-//! What a server does as a replica: takes updates and full copies, applies them, and cuts off what its
-//! primary lacks.
+//! The replica role: accepting updates and full copies, applying them, and truncating entries that the primary lacks.
 
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair as _;
 use std::sync::Arc;
 
-use super::{LogRecord, Message, PrimaryReplica, RecordOut, Sender, Then, Timer, Unapplied};
+use super::{Deferred, LogRecord, Message, PrimaryReplica, RecordOut, Sender, Timer, Unapplied};
 use crate::replication::{AckWhen, Epoch, Note, Position, Protocol as _, Snapshot, Update};
 use crate::sim::{ServerId, Span};
 
@@ -45,21 +44,20 @@ impl PrimaryReplica {
             out.send(from, self.notice(epoch, index, AckWhen::InMemory));
         }
         if self.identity.settings.ack_when == AckWhen::Applied && updates.is_empty() && self.unapplied.is_empty() {
-            // The primary asks again: an earlier notice may have been lost.
+            // The primary is probing, so an earlier notice may have been lost.
             let index = index.min(self.synced_index);
             out.send(from, self.notice(epoch, index, AckWhen::Applied));
         }
-        self.after_sync(Then::Appended { to: from, epoch, index }, out);
+        self.after_sync(Deferred::Appended { to: from, epoch, index }, out);
     }
 
-    /// The primary asks whether this server is there.
     pub(super) fn on_ping(&self, from: ServerId, epoch: Epoch, out: &mut RecordOut) {
         if !self.fences(from, epoch, out) {
             out.send(from, Message::Pong { epoch, incarnation: self.identity.incarnation });
         }
     }
 
-    /// The message that updates have come this far.
+    /// The ack that updates up to `index` have reached the stage `when`.
     pub(super) fn notice(&self, epoch: Epoch, index: u64, when: AckWhen) -> Message {
         let (incarnation, membership) = (self.identity.incarnation, self.heard_membership());
         Message::Noticed { epoch, index, when, incarnation, membership }
@@ -87,13 +85,13 @@ impl PrimaryReplica {
         let is_old =
             (last.epoch == epoch && last.index >= index) || self.store.position(index) == Some(snapshot.position);
         if is_old {
-            // It comes late or twice: this log has all of it, and perhaps more that was acknowledged since.
-            self.after_sync(Then::Appended { to: from, epoch, index }, out);
+            // A late or duplicate copy. This log already has all of it, and perhaps later acknowledged updates.
+            self.after_sync(Deferred::Appended { to: from, epoch, index }, out);
             return;
         }
         out.note(Note::TookFullCopy { files: snapshot.files.len() });
         self.store.install(snapshot.clone());
-        // What came corrupt was so everywhere that the primary could ask; somebody may come back with a good copy.
+        // The primary found no good copy of any corrupt file in it, but a server that returns may have one.
         self.mend_all(out);
         self.unapplied.clear();
         self.visible = self.store.file_map().clone();
@@ -102,28 +100,28 @@ impl PrimaryReplica {
         self.synced_index = if broken(Mutation::TakeCopyForSynced) { index } else { 0 };
         self.copied_index = index;
         self.write(LogRecord::Install(snapshot), out);
-        self.after_sync(Then::Copied(index), out);
-        self.after_sync(Then::Appended { to: from, epoch, index }, out);
+        self.after_sync(Deferred::Copied(index), out);
+        self.after_sync(Deferred::Appended { to: from, epoch, index }, out);
         if self.identity.settings.ack_when == AckWhen::Applied {
-            self.after_sync(Then::Applied { to: from, epoch, index }, out);
+            self.after_sync(Deferred::Applied { to: from, epoch, index }, out);
         }
     }
 
     /// An update is on disk: it becomes visible at once, or after the time that applying takes.
-    pub(super) fn begin_to_apply(&mut self, update: Arc<Update>, told: Option<Sender>, out: &mut RecordOut) {
+    pub(super) fn start_applying(&mut self, update: Arc<Update>, sender: Option<Sender>, out: &mut RecordOut) {
         let apply_time = self.identity.settings.apply_time;
-        self.unapplied.push_back(Unapplied { told, update });
+        self.unapplied.push_back(Unapplied { sender, update });
         if apply_time == Span::ZERO {
             self.apply_next(out);
         } else {
-            // One update is applied after the other.
+            // Updates are applied one at a time.
             let queued = self.unapplied.len() as u64;
             out.set_timer(Span::from_micros(apply_time.as_micros().saturating_mul(queued)), Timer::Applied);
         }
     }
 
     pub(super) fn apply_next(&mut self, out: &mut RecordOut) {
-        let Some(Unapplied { told, update }) = self.unapplied.pop_front() else { return };
+        let Some(Unapplied { sender, update }) = self.unapplied.pop_front() else { return };
         if self.is_primary() {
             return;
         }
@@ -131,7 +129,7 @@ impl PrimaryReplica {
         if self.identity.settings.apply_time > Span::ZERO {
             out.note(Note::Applied((*update).clone()));
         }
-        if let Some((primary, epoch)) = told.filter(|_| self.identity.settings.ack_when == AckWhen::Applied) {
+        if let Some((primary, epoch)) = sender.filter(|_| self.identity.settings.ack_when == AckWhen::Applied) {
             let index = update.position.index;
             out.send(primary, self.notice(epoch, index, AckWhen::Applied));
         }

@@ -8,7 +8,7 @@ use crate::replication::{Copy, FileMap, Identity, Note};
 use crate::sim::{FileId, NodeId, OperationId, ServerId};
 
 impl PrimaryReplica {
-    /// Answers a read with what is visible here, or says that the copy is corrupt and has it repaired.
+    /// Answers a read with the visible copy, or reports that it is corrupt and starts a repair.
     pub(super) fn answer_read(&mut self, client: NodeId, operation: OperationId, file: FileId, out: &mut RecordOut) {
         self.serve((client, operation), file, self.visible.get(&file).cloned(), out);
     }
@@ -20,16 +20,17 @@ impl PrimaryReplica {
         }
     }
 
-    /// A corrupt file that keeps the primary from sending this server a full copy, if there is one. With checksums
-    /// nothing corrupt is sent to who may have a good copy of it, be it an older one, since that would be replaced.
-    /// What is in the log or under way is mended at once, and for the rest the others are asked.
+    /// A corrupt file that keeps the primary from sending this server a full copy, if any. With checksums, a corrupt
+    /// copy is never sent to a server that may have a good one, even an older one, since it would be overwritten. Files
+    /// whose updates are in the log or in flight are repaired at once, and the rest are requested from the other
+    /// members.
     pub(super) fn held_up_by(&mut self, server: ServerId, out: &mut RecordOut) -> Option<FileId> {
         let corrupt = self.mend_all(out);
         let peer = self.peer(server)?;
-        corrupt.into_iter().find(|file| !peer.has_nothing_of.contains(file) && !broken(Mutation::SendCorrupt))
+        corrupt.into_iter().find(|file| !peer.lacks_good_copy.contains(file) && !broken(Mutation::SendCorrupt))
     }
 
-    /// Whether all copies here have the right checksum, as far as anybody can know.
+    /// Whether all local copies pass the checksum, if checksums are on.
     pub(super) fn is_intact(&self) -> bool {
         self.store.file_map().iter().all(|(_, copy)| self.passes_check(copy))
     }
@@ -53,10 +54,10 @@ impl RotRepair for PrimaryReplica {
 
     fn logged_copy(&self, file: FileId) -> Option<Copy> {
         let write = self.store.file_map().get(&file)?.write;
-        let under_way =
-            self.leadership.iter().flat_map(|leadership| leadership.under_way.iter().chain(&leadership.repeated));
-        let mut known = self.store.find(write).into_iter().chain(under_way.map(|under_way| &under_way.update));
-        known.find(|update| update.write == write).map(|update| update.copy())
+        let in_flight =
+            self.leadership.iter().flat_map(|leadership| leadership.in_flight.iter().chain(&leadership.repeated));
+        let mut updates = self.store.find(write).into_iter().chain(in_flight.map(|in_flight| &in_flight.update));
+        updates.find(|update| update.write == write).map(|update| update.copy())
     }
 
     fn fetch_good_copy(&self, file: FileId, out: &mut RecordOut) {
@@ -72,7 +73,7 @@ impl RotRepair for PrimaryReplica {
         }
         out.note(Note::RotRepaired { file, from });
         self.write(LogRecord::Repair(file, copy.clone()), out);
-        // Some may have got the corrupt copy from here, when there was no other.
+        // Peers may have received the corrupt copy from here when there was no better one.
         for server in
             self.leadership.iter().flat_map(|leadership| leadership.peers.keys()).filter(|server| **server != from)
         {

@@ -1,4 +1,4 @@
-//! What an operator can make of the settings: one of them as it is to be from now on, and which others would be safer.
+//! Changing the settings of a running cluster.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,25 +8,25 @@ use crate::replication::offered::Offered;
 use crate::replication::settings::{Rule, is_number, is_time, time};
 use crate::replication::{AckWhen, Acks};
 
-/// One of the settings as it is to be from now on. The rhythm of resends and of applying is set when a server starts.
+/// A new value for one setting. The resend interval and the apply time are fixed when a server starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SettingChange {
     /// How many replicas must acknowledge.
     Acks(Acks),
     /// What their acknowledgement means.
     AckWhen(AckWhen),
-    /// How many updates may be under way at once.
+    /// How many updates may be in flight at once.
     Window(usize),
     /// With fewer in-sync servers than this writes are refused.
     MinInSync(usize),
     /// What happens when acks don't come.
     WhenShort(WhenShort),
-    /// Whether what earlier primaries send is refused.
+    /// Whether messages from earlier primaries are rejected.
     Fencing(bool),
 }
 
 impl Rule<Settings> for SettingChange {
-    /// The log keeps what the longest window so far may have to take back.
+    /// The log stays long enough to truncate what the largest window so far has let through.
     fn apply(self, settings: &mut Settings) {
         match self {
             Self::Acks(acks) => settings.acks = acks,
@@ -155,7 +155,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_shorter_window_leaves_the_log_long_enough_for_what_the_longer_one_let_through() {
+    fn shrinking_the_window_keeps_the_log_long_enough_for_the_old_window() {
         let mut settings = Settings { window: 100, ..Settings::default() };
         SettingChange::Window(1).apply(&mut settings);
         assert_eq!((settings.window, settings.log_limit), (1, 200));

@@ -1,4 +1,4 @@
-//! What an operator sets for primary–replica groups: what an acknowledgement takes and means.
+//! The settings of primary–replica groups, above all which acknowledgements a write needs.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,10 +11,10 @@ use crate::sim::Span;
 /// What a primary does with an update that gets too few acknowledgements for too long.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WhenShort {
-    /// It waits for ever; its window stays full. The client may give up by itself.
+    /// It waits forever, and its window stays full. The client may time out on its own.
     Wait,
-    /// It tells the client that the outcome is open, and goes on. The update stays in the log, as with
-    /// `wtimeout` of `MongoDB`.
+    /// It reports an unknown outcome to the client, and continues. The update stays in the log, as with `wtimeout` in
+    /// `MongoDB`.
     TimeOut {
         /// How long it waits.
         after: Span,
@@ -27,27 +27,27 @@ pub enum WhenShort {
     },
 }
 
-/// The rules of all primary–replica groups of a cluster.
+/// The settings of all primary–replica groups of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Settings {
     /// How many replicas must acknowledge.
     pub acks: Acks,
     /// What their acknowledgement means.
     pub ack_when: AckWhen,
-    /// How many updates may be under way at once; with 1, each ack allows the next update. At least 1.
+    /// How many updates may be in flight at once. With 1, the minimum, each ack allows the next update.
     pub window: usize,
-    /// With fewer in-sync servers than this, the primary among them, writes are refused (Kafka's
-    /// `min.insync.replicas`). 1 never refuses.
+    /// Writes are refused with fewer in-sync servers than this, including the primary (Kafka's `min.insync.replicas`).
+    /// 1 never refuses.
     pub min_in_sync: usize,
     /// What happens when acks are missing.
     pub when_short: WhenShort,
-    /// Whether a server that has promised an epoch refuses what earlier primaries send.
+    /// Whether a server that has promised an epoch rejects messages from earlier primaries.
     pub fencing: bool,
-    /// The primary sends again what was not acknowledged for this long.
+    /// The primary resends an update that is unacknowledged for this long.
     pub resend_after: Span,
     /// The primary gives up on an in-sync replica that acknowledged nothing for this long.
     pub drop_after: Span,
-    /// How many updates a log keeps; a server that lags further gets a full copy. Less than two windows count as that.
+    /// How many updates a log keeps, but at least two windows. A server that lags further gets a full copy.
     pub log_limit: usize,
     /// How long a replica takes to apply an update once it is on disk.
     pub apply_time: Span,
@@ -136,7 +136,7 @@ table!(Settings {
 });
 
 impl Settings {
-    /// What has to have happened before a client is told ok.
+    /// The conditions for acknowledging a write to the client.
     #[must_use]
     pub fn ack_terms(&self) -> AckTerms {
         AckTerms {
@@ -157,8 +157,7 @@ impl Settings {
         }
     }
 
-    /// How long members wait, one thing after the other, until they have done all that they do by themselves about a server
-    /// that is silent.
+    /// The total time that the members need to finish reacting to a silent server on their own.
     #[must_use]
     pub fn patience(&self) -> Span {
         let short = match self.when_short {
@@ -168,7 +167,7 @@ impl Settings {
         self.drop_after + self.resend_after + short
     }
 
-    /// The rules as rows of a label and a value, for people.
+    /// The settings as label and value pairs, for display.
     #[must_use]
     pub fn rows(&self, control: &ControlPolicy) -> Vec<(&'static str, String)> {
         let means = match self.ack_when {
@@ -177,7 +176,7 @@ impl Settings {
             AckWhen::OnDisk => "on disk",
             AckWhen::Applied => "applied",
         };
-        let told = match self.acks {
+        let acked_by = match self.acks {
             Acks::None => format!("the primary alone, {means}"),
             Acks::Count(1) => format!("1 replica, {means}"),
             Acks::Count(count) => format!("{count} replicas, {means}"),
@@ -187,7 +186,7 @@ impl Settings {
         let fenced = if self.fencing { "fenced" } else { "not fenced" };
         let mut rows = vec![
             ("Protocol", "Primary–replica".to_owned()),
-            ("Acknowledged after", told),
+            ("Acknowledged after", acked_by),
             ("Window", window),
             ("Failover", format!("{} · {fenced}", control.failover_in_words())),
             ("Suspected after", control.suspicion_in_words()),

@@ -1,4 +1,4 @@
-//! How a primary brings the other servers what they lack, and hears how far they have come.
+//! How the primary sends updates to its peers and tracks their progress.
 
 use core::ops::Bound;
 
@@ -11,7 +11,7 @@ use crate::replication::{AckWhen, Incarnation, MemberReport, Note, Position};
 use crate::sim::{ServerId, Span, Time};
 
 impl PrimaryReplica {
-    /// Asks a server whether its log agrees with the primary's at the end.
+    /// Asks a server whether its log matches the end of the primary's.
     pub(super) fn probe(&mut self, now: Time, server: ServerId, out: &mut RecordOut) {
         let last = self.store.last();
         let (epoch, membership) = (self.epoch, self.membership.number);
@@ -29,7 +29,7 @@ impl PrimaryReplica {
         self.leadership.as_mut()?.peers.get_mut(&server)
     }
 
-    /// Sends the updates after `previous_index`, up to and with `to_index`.
+    /// Sends the updates after `previous_index`, up to and including `to_index`.
     pub(super) fn send_updates(
         &mut self,
         now: Time,
@@ -44,7 +44,7 @@ impl PrimaryReplica {
         };
         let updates: Vec<_> =
             (previous_index + 1..=to_index).filter_map(|index| self.store.update(index).cloned()).collect();
-        debug_assert_eq!(updates.len() as u64, to_index - previous_index, "no update between two is left out");
+        debug_assert_eq!(updates.len() as u64, to_index - previous_index, "the updates are contiguous");
         let (epoch, end_index, membership) = (self.epoch, self.store.last().index, self.membership.number);
         if let Some(peer) = self.peer(server) {
             peer.flow = Flow::Streaming;
@@ -58,12 +58,12 @@ impl PrimaryReplica {
     pub(super) fn send_full_copy(&mut self, now: Time, server: ServerId, out: &mut RecordOut) {
         let held_up_by = self.held_up_by(server, out);
         if let Some(peer) = self.peer(server) {
-            let is_news = held_up_by != core::mem::replace(&mut peer.held_up_by, held_up_by);
+            let is_new = held_up_by != core::mem::replace(&mut peer.held_up_by, held_up_by);
             if let Some(file) = held_up_by {
-                // It is asked again, and by then the file may be mended or written anew.
+                // It will be probed again, and by then the file may be repaired or rewritten.
                 peer.flow = Flow::Probing;
                 peer.waiting_since = Some(now);
-                if is_news {
+                if is_new {
                     out.fact(Fact::FullCopyHeldUp { replica: server, file });
                 }
                 return;
@@ -91,25 +91,25 @@ impl PrimaryReplica {
         let last_index = self.store.last().index;
         let settings = self.identity.settings;
         let Some(peer) = self.peer(from) else { return };
-        if !peer.hears_of(incarnation) {
+        if !peer.accept_incarnation(incarnation) {
             return;
         }
         peer.heard = now;
-        let is_news = index > peer.matched_index;
+        let is_new = index > peer.matched_index;
         peer.matched_index = index.max(peer.matched_index);
-        peer.has_nothing_of.clear();
+        peer.lacks_good_copy.clear();
         peer.is_silent = false;
         if settings.ack_when <= AckWhen::OnDisk {
             peer.counted_index = peer.counted_index.max(index);
         }
         if peer.flow == Flow::Copying && index + 1 < peer.next_index {
-            // It was sent before the full copy came, of which the answer is awaited still.
+            // This ack predates the full copy, whose own ack is still outstanding.
             return;
         }
         peer.next_index = if peer.flow == Flow::Streaming { peer.next_index.max(index + 1) } else { index + 1 };
         peer.flow = Flow::Streaming;
         let is_waiting = peer.matched_index + 1 < peer.next_index;
-        // The news that it is applied may be lost as well.
+        // The notice that it is applied may be lost too.
         let is_unnoticed = peer.counted_index < peer.matched_index;
         peer.waiting_since = (is_waiting || is_unnoticed).then_some(now);
         peer.silent_since = is_waiting.then_some(now);
@@ -117,18 +117,18 @@ impl PrimaryReplica {
         let joins = peer.standing == Standing::Joining;
         let behind = last_index.saturating_sub(peer.matched_index);
         let counts = self.awaits(standing) && settings.ack_when == AckWhen::OnDisk;
-        if let Some(leadership) = self.leadership.as_ref().filter(|_| is_news && counts) {
+        if let Some(leadership) = self.leadership.as_ref().filter(|_| is_new && counts) {
             let (acks, acks_needed) = self.acks(leadership, index);
             out.note(Note::Acknowledged { by: from, index, acks, acks_needed });
         }
         if joins && behind > 0 && !is_waiting {
-            // A server that joins gets all that it lacks at once.
+            // A joining server gets all missing updates at once.
             self.send_updates(now, from, index, last_index, out);
         }
         self.advance(now, out);
     }
 
-    /// An update has come as far at a replica as the policy counts.
+    /// An update has reached the stage at a replica that the policy counts.
     pub(super) fn on_noticed(
         &mut self,
         now: Time,
@@ -142,11 +142,11 @@ impl PrimaryReplica {
             return;
         }
         let Some(peer) = self.peer(from) else { return };
-        if !peer.hears_of(incarnation) {
+        if !peer.accept_incarnation(incarnation) {
             return;
         }
         peer.heard = now;
-        let is_news = index > peer.counted_index;
+        let is_new = index > peer.counted_index;
         peer.counted_index = peer.counted_index.max(index);
         let has_all = peer.counted_index >= peer.matched_index && peer.matched_index + 1 >= peer.next_index;
         if has_all && peer.flow == Flow::Streaming {
@@ -154,7 +154,7 @@ impl PrimaryReplica {
         }
         let standing = peer.standing;
         let counts = self.awaits(standing);
-        if let Some(leadership) = self.leadership.as_ref().filter(|_| is_news && counts) {
+        if let Some(leadership) = self.leadership.as_ref().filter(|_| is_new && counts) {
             let (acks, acks_needed) = self.acks(leadership, index);
             out.note(Note::Acknowledged { by: from, index, acks, acks_needed });
         }
@@ -163,21 +163,22 @@ impl PrimaryReplica {
 
     pub(super) fn on_mismatch(&mut self, now: Time, from: ServerId, agreeing: Option<Position>, out: &mut RecordOut) {
         let last_index = self.store.last().index;
-        let self_counts_disks = self.identity.settings.ack_when >= AckWhen::OnDisk;
+        let counts_disk_acks = self.identity.settings.ack_when >= AckWhen::OnDisk;
         let resend_after = self.identity.settings.resend_after;
         if let Some(peer) = self.peer(from) {
             peer.heard = now;
             let is_recent = peer.waiting_since.is_some_and(|since| now.since(since) < resend_after);
             if peer.flow == Flow::Copying && is_recent {
-                // A full copy is on its way already. One for each duplicated or late answer would be a storm.
+                // A full copy is already in flight. Sending one for each duplicate or late reply would cause a message
+                // storm.
                 return;
             }
-            // It has less than it once acknowledged, if it acknowledged anything: its disk was lost.
+            // If it had acknowledged anything, it has since lost its disk.
             peer.matched_index = 0;
-            if self_counts_disks {
+            if counts_disk_acks {
                 peer.counted_index = 0;
             }
-            // An entering server goes on to count: the coordinator may have let it in by now.
+            // An entering server still counts, since the coordinator may have admitted it by now.
         }
         let index = agreeing.and_then(|place| self.store.last_index_agreeing(place.epoch, place.index));
         match index {
@@ -190,21 +191,21 @@ impl PrimaryReplica {
         }
     }
 
-    /// A server that owed no acknowledgement is there. One that owes any is silent until it acknowledges.
+    /// A pong ends a server's silence only if it owes no acks. Otherwise it stays silent until it acknowledges.
     pub(super) fn on_pong(&mut self, now: Time, from: ServerId, incarnation: Incarnation, out: &mut RecordOut) {
         let Some(peer) = self.peer(from) else { return };
         let before = peer.incarnation;
-        if !peer.hears_of(incarnation) {
+        if !peer.accept_incarnation(incarnation) {
             return;
         }
         peer.heard = now;
         if before != Some(incarnation) {
-            // What it had in memory is gone, and perhaps its disk.
+            // It has lost its memory, and perhaps its disk.
             self.probe(now, from, out);
         } else if peer.owes_nothing() {
             peer.silent_since = None;
             let is_back = core::mem::replace(&mut peer.is_silent, false);
-            // Only who is back can change what goes on: in a quiet cluster of many servers this is most of the work.
+            // Only a returning server can unblock anything. Pongs are most of the work in a large idle cluster.
             if is_back {
                 self.advance(now, out);
             }
@@ -221,8 +222,8 @@ impl PrimaryReplica {
         }
     }
 
-    /// The first server from one on that may get an update, and the index of that. Each ack asks for it, and mostly there is
-    /// none.
+    /// The first server from `from` on that may be sent an update, and that update's index. This runs for every ack and
+    /// usually finds none.
     fn next_to_send(&self, from: Bound<ServerId>) -> Option<(ServerId, u64)> {
         let window = self.identity.settings.window.max(1) as u64;
         let last_index = self.store.last().index;
@@ -234,22 +235,23 @@ impl PrimaryReplica {
         peers.find(|(_, peer)| may_get(peer)).map(|(server, peer)| (*server, peer.next_index))
     }
 
-    /// Counts on servers that have all acknowledged updates from now on, and tells the coordinator.
-    pub(super) fn let_in(&mut self, out: &mut RecordOut) {
+    /// Starts counting the acks of servers that have caught up, and reports to the coordinator which servers have
+    /// caught up or may leave.
+    pub(super) fn report_membership_progress(&mut self, out: &mut RecordOut) {
         let last_index = self.store.last().index;
         let (epoch, settings, synced_index) = (self.epoch, self.identity.settings, self.synced_index);
         let membership = self.membership.number;
         let Some(leadership) = &self.leadership else { return };
-        let oldest = leadership.under_way.front().map(|under_way| under_way.update.position.index);
+        let oldest = leadership.in_flight.front().map(|in_flight| in_flight.update.position.index);
         let acknowledged_index = oldest.map_or(last_index, |index| index - 1);
         let have_all = || {
             let counting = leadership.peers.values().filter(|peer| peer.standing.counts()).count();
             let has_everything = |peer: &&Peer| peer.standing.counts() && peer.matched_index >= acknowledged_index;
-            self.known(leadership).filter(has_everything).count() >= settings.acks.needed(counting)
+            self.counted_peers(leadership).filter(has_everything).count() >= settings.acks.needed(counting)
         };
-        let parts = !self.membership.leaving.is_empty() || !self.membership.departed.is_empty();
-        // Who leaves may have the last good copy of what is corrupt here.
-        let safe_without = parts && have_all() && synced_index >= acknowledged_index && self.is_intact();
+        let has_leavers = !self.membership.leaving.is_empty() || !self.membership.departed.is_empty();
+        // A leaving server may hold the last good copy of a file that is corrupt here.
+        let safe_without = has_leavers && have_all() && synced_index >= acknowledged_index && self.is_intact();
         let Some(leadership) = &mut self.leadership else { return };
         for (server, peer) in &mut leadership.peers {
             if let (Standing::Joining, Flow::Streaming, Some(incarnation)) =
@@ -260,20 +262,20 @@ impl PrimaryReplica {
                 out.fact(Fact::CaughtUp { replica: *server });
                 out.report(MemberReport::CaughtUp { epoch, membership, replica: *server, incarnation });
             }
-            if peer.standing == Standing::Leaving && safe_without && peer.told_to_leave != Some(membership) {
-                peer.told_to_leave = Some(membership);
+            if peer.standing == Standing::Leaving && safe_without && peer.reported_may_leave != Some(membership) {
+                peer.reported_may_leave = Some(membership);
                 out.report(MemberReport::MayLeave { epoch, membership, replica: *server });
             }
         }
-        if safe_without && leadership.told_to_forget != Some(membership) {
-            leadership.told_to_forget = Some(membership);
+        if safe_without && leadership.reported_departed != Some(membership) {
+            leadership.reported_departed = Some(membership);
             for replica in self.membership.departed.iter().copied() {
                 out.report(MemberReport::MayLeave { epoch, membership, replica });
             }
         }
     }
 
-    /// Sends again what got no answer, and gives up on in-sync servers that are silent for too long.
+    /// Retries unanswered messages, and reports in-sync servers that have been silent for too long.
     pub(super) fn watch_peers(&mut self, now: Time, trigger: Trigger, out: &mut RecordOut) {
         let (is_heartbeat, has_rare_heartbeats) = (trigger == Trigger::Heartbeat, self.timeout_interval().is_some());
         let settings = self.identity.settings;
@@ -282,16 +284,17 @@ impl PrimaryReplica {
             self.mend_all(out);
         }
         let Some(leadership) = &mut self.leadership else { return };
-        // The coordinator may not have heard who can go.
-        leadership.told_to_forget = None;
+        // The reports of which servers may leave may have been lost.
+        leadership.reported_departed = None;
         leadership.hand_over.on_tick();
         let mut silent = Vec::new();
-        // There is time for several, since one may be lost.
+        // Start early enough for several pings, since one may be lost.
         let ping_after = Span::from_micros(settings.drop_after.as_micros() / 2);
         for (server, peer) in &mut leadership.peers {
             let is_idle = peer.standing != Standing::Joining && peer.owes_nothing();
             if is_idle && now.since(peer.heard) >= ping_after && (is_heartbeat || peer.silent_since.is_some()) {
-                // Between rare heartbeats nobody has asked it anything, so its silence counts from the first ping.
+                // With rare heartbeats it may not have been asked for a long time, so its silence counts from the first
+                // ping.
                 peer.silent_since =
                     if has_rare_heartbeats { peer.silent_since.or(Some(now)) } else { Some(peer.heard) };
                 out.send(*server, Message::Ping { epoch });
@@ -301,11 +304,11 @@ impl PrimaryReplica {
                 && let Some(incarnation) = peer.incarnation
             {
                 out.report(MemberReport::CaughtUp { epoch, membership, replica: *server, incarnation });
-                // The coordinator may know that its disk was lost since; the answer to a probe tells it here.
+                // The coordinator may know that it has since lost its disk. The reply to a probe reveals that here.
                 silent.push(*server);
                 continue;
             }
-            peer.told_to_leave = None;
+            peer.reported_may_leave = None;
             if peer.waiting_since.is_some_and(|since| now.since(since) >= settings.resend_after) {
                 silent.push(*server);
             }
@@ -320,7 +323,7 @@ impl PrimaryReplica {
         for server in silent {
             self.probe(now, server, out);
         }
-        self.let_in(out);
+        self.report_membership_progress(out);
         self.offer_hand_over(now, out);
     }
 }

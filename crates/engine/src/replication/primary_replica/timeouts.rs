@@ -1,5 +1,5 @@
-//! The primary checks its timeouts with each heartbeat. Where heartbeats are too rare for them, it also sets a timer for
-//! as long as one of them is running.
+//! The primary checks its timeouts with each heartbeat. Where heartbeats are too rare for them, it also sets a timer
+//! for as long as one of them is running.
 
 use super::peer::Peer;
 use super::{PrimaryReplica, RecordOut, Timer, WhenShort};
@@ -40,7 +40,7 @@ impl PrimaryReplica {
         let is_awaited =
             |peer: &Peer| peer.silent_since.map_or(peer.waiting_since.is_some(), |since| now.since(since) < limit);
         let may_give_up =
-            settings.when_short != WhenShort::Wait && !leadership.is_async && !leadership.under_way.is_empty();
+            settings.when_short != WhenShort::Wait && !leadership.is_async && !leadership.in_flight.is_empty();
         if may_give_up || leadership.peers.values().any(is_awaited) {
             self.has_timeout_timer = true;
             out.set_timer(interval, Timer::Timeouts);
