@@ -1,4 +1,4 @@
-//! What an acknowledgement takes and means.
+//! How many acknowledgements a write needs, and what they mean.
 
 use core::fmt;
 
@@ -8,12 +8,12 @@ use serde::{Deserialize, Serialize};
 use crate::notation::{Value, words};
 use crate::sim::SERVERS_LIMIT;
 
-/// How many replicas must acknowledge an update before the client is told ok.
+/// How many replicas must acknowledge an update before it is acknowledged to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Acks {
-    /// None: the primary alone is enough. A failover can lose what was acknowledged.
+    /// None: the primary alone is enough. A failover can lose acknowledged updates.
     None,
-    /// So many of the replicas, whichever are first, as `ANY k` of `PostgreSQL`.
+    /// The first `k` replicas to answer, like `ANY k` in `PostgreSQL`.
     Count(usize),
     /// All in-sync replicas, as Kafka's `acks=all`: with none left, the primary alone.
     All,
@@ -32,15 +32,15 @@ impl Acks {
 
     /// Whether the in-sync set may shrink because a server is silent.
     ///
-    /// With a fixed number of acks it may not: an update can be on any `k` replicas, so a failover must hear
-    /// enough of them, and a server that leaves would take the only other copy with it.
+    /// With a fixed number of acks it may not. An update can be on any `k` replicas, so a failover must reach enough of
+    /// them, and a server that leaves could take the only other copy with it.
     #[must_use]
     pub fn let_silent_servers_leave(self) -> bool {
         !matches!(self, Self::Count(_))
     }
 
-    /// Of `servers` that can have an acknowledged update, how many a failover has to hear so that one of them
-    /// has it: all but the `k` that the ack count covers.
+    /// How many of the `servers` that may hold an acknowledged update a failover must reach to be sure of finding it:
+    /// all but the `k` that the ack count covers.
     #[must_use]
     pub fn promises_needed(self, servers: usize) -> usize {
         match self {
@@ -64,13 +64,13 @@ impl From<Acks> for Value {
 /// fifth is that the primary knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum AckWhen {
-    /// The message arrived at the server, which has not looked at it yet.
+    /// The message has arrived at the server, which has not processed it yet.
     Received,
     /// It is in the log in the server's memory.
     InMemory,
     /// It is on the server's disk.
     OnDisk,
-    /// It is on disk, and those who read at this server see it.
+    /// It is on disk, and visible to reads at this server.
     Applied,
 }
 
@@ -89,7 +89,7 @@ impl From<AckWhen> for Value {
     }
 }
 
-/// What has to have happened before a client is told ok.
+/// The conditions for acknowledging a write to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AckTerms {
     /// How many replicas must acknowledge.
@@ -98,28 +98,27 @@ pub struct AckTerms {
     pub when: AckWhen,
     /// How many servers must be in sync.
     pub in_sync_min: usize,
-    /// Whether a primary that gets too few acknowledgements goes on without them.
+    /// Whether a primary that gets too few acknowledgements continues without them.
     pub may_go_async: bool,
-    /// Whether a server that has promised an epoch refuses what earlier primaries send.
+    /// Whether a server that has promised an epoch rejects messages from earlier primaries.
     pub is_fenced: bool,
 }
 
 impl AckTerms {
-    /// The server that answers has it on disk, and nobody else is asked.
+    /// The answering server has it on disk, and waits for no other server.
     pub const ALONE: Self =
         Self { by: Acks::All, when: AckWhen::OnDisk, in_sync_min: 1, may_go_async: false, is_fenced: true };
 
-    /// So many servers have it on disk, and none of them leads.
+    /// `servers` servers have it on disk, and there is no leader.
     #[must_use]
     pub const fn quorum(servers: usize) -> Self {
         Self { by: Acks::Count(servers.saturating_sub(1)), in_sync_min: servers, ..Self::ALONE }
     }
 
-    /// How many lost disks an update survives that was acknowledged by `acks` replicas; `None` where nothing at all is
-    /// promised.
+    /// How many lost disks an update survives if `acks` replicas acknowledged it, or `None` if nothing is promised.
     ///
-    /// A promise needs acknowledgements from disks and fencing. With [`Acks::None`] any failover may lose the
-    /// update, and with an earlier meaning of the ack a crash does.
+    /// A promise needs acknowledgements from disks, and fencing. With [`Acks::None`] any failover may lose the update,
+    /// and with an ack before the disk a crash may.
     #[must_use]
     pub fn disk_losses_survived(&self, acks: usize) -> Option<usize> {
         let kept = self.when >= AckWhen::OnDisk && self.is_fenced && self.by != Acks::None;
@@ -127,7 +126,7 @@ impl AckTerms {
     }
 }
 
-/// How many acknowledgements are needed, as it is written.
+/// The number of acks as a scenario writes it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct AcksForm(Acks);
 
@@ -152,7 +151,7 @@ impl<'de> Deserialize<'de> for AcksForm {
                 match text {
                     "all" => Ok(AcksForm(Acks::All)),
                     "none" => Ok(AcksForm(Acks::None)),
-                    // Groups differ in size and grow, so the word names no one number.
+                    // Groups differ in size and can grow, so the word stands for no single number.
                     "majority" | "quorum" => Err(E::custom(
                         "expected the number of replicas, not counting the primary; a majority is 1 for three \
                          servers and 2 for five",

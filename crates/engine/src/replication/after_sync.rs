@@ -1,8 +1,8 @@
-//! What a server puts off until its disk has everything that it has written before.
+//! Actions that a server defers until its earlier writes are on disk.
 
 use std::collections::VecDeque;
 
-/// What is to be done once what was written so far is on disk, in the order in which it was put off.
+/// A queue of actions, each deferred until the records written before it are on disk.
 #[derive(Clone, Debug)]
 pub struct AfterSync<Then> {
     written_count: u64,
@@ -16,7 +16,7 @@ impl<Then> AfterSync<Then> {
         self.written_count += 1;
     }
 
-    /// So many records are on disk, counted from the server's start.
+    /// The first `synced_count` records since the server's start are on disk.
     pub fn on_synced(&mut self, synced_count: u64) {
         debug_assert!(synced_count <= self.written_count, "nothing is synced that was not written");
         self.synced_count = synced_count;
@@ -28,18 +28,18 @@ impl<Then> AfterSync<Then> {
         self.written_count == self.synced_count
     }
 
-    /// Puts something off until what was written so far is on disk.
+    /// Defers an action until everything written so far is on disk.
     pub fn put_off(&mut self, then: Then) {
         self.put_off.push_back((self.written_count, then));
     }
 
-    /// Whether the time has come for something that was put off.
+    /// Whether a deferred action is ready to run.
     #[must_use]
     pub fn has_due(&self) -> bool {
         self.put_off.front().is_some_and(|(count, _)| *count <= self.synced_count)
     }
 
-    /// The next thing for which the time has come.
+    /// Removes and returns the next action that is ready to run.
     pub fn next_due(&mut self) -> Option<Then> {
         if self.has_due() { self.put_off.pop_front().map(|(_, then)| then) } else { None }
     }
@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_put_off_waits_for_all_that_was_written_before_it_and_for_nothing_later() {
+    fn a_deferred_action_waits_only_for_earlier_writes() {
         let mut after_sync = AfterSync::default();
         assert!(after_sync.is_synced());
         for then in ["first", "second"] {

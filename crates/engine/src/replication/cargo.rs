@@ -1,4 +1,4 @@
-//! What a message carries, in short: all that those who watch are told of it.
+//! The summary of a message that observers see.
 
 use core::convert::Infallible;
 
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::{Epoch, Version};
 use crate::sim::{FileId, GroupId};
 
-/// What a message is for: each kind has its own shape on the stage.
+/// The purpose of a message. The playground draws each kind with its own shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum MessageKind {
     /// A client's request.
@@ -16,9 +16,9 @@ pub enum MessageKind {
     Answer,
     /// An update, from the primary to a replica.
     Update,
-    /// A replica's message that it has received an update.
+    /// A replica's acknowledgement of an update.
     Ack,
-    /// A sign of life.
+    /// A heartbeat or another liveness check.
     Heartbeat,
     /// Part of a failover: prepare, promise, a new view.
     Election,
@@ -34,47 +34,47 @@ pub enum MessageKind {
     VoteRefused,
 }
 
-/// What a message carries, in short.
+/// A summary of a message's contents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cargo {
     /// What the message is for.
     pub kind: MessageKind,
-    /// The group that it is about, if it is about one.
+    /// The group concerned, if any.
     pub group: Option<GroupId>,
-    /// The file that it is about, if it is about one.
+    /// The file concerned, if any.
     pub file: Option<FileId>,
     /// The version that it carries or, in an ack, the newest one that it acknowledges.
     pub version: Option<Version>,
-    /// How many updates or files it carries; in an ack, the last log index that it acknowledges. In a vote or a request for
-    /// one, 1 marks a pre-vote.
+    /// How many updates or files it carries; in an ack, the last log index that it acknowledges. In a vote or a request
+    /// for one, 1 marks a pre-vote.
     pub count: u64,
-    /// The epoch that it names, if it names one.
+    /// The epoch that it names, if any.
     pub epoch: Option<Epoch>,
 }
 
 impl Cargo {
-    /// Nothing but its purpose.
+    /// A summary with only a kind.
     #[must_use]
     pub const fn plain(kind: MessageKind) -> Self {
         Self { kind, group: None, file: None, version: None, count: 0, epoch: None }
     }
 
-    /// Its purpose, and the epoch that it names.
+    /// A summary with a kind and an epoch.
     #[must_use]
     pub const fn in_epoch(kind: MessageKind, epoch: Epoch) -> Self {
         Self { epoch: Some(epoch), ..Self::plain(kind) }
     }
 }
 
-/// What the network, the disks and those who watch must know of a message.
+/// What the network, the disks and observers need to know about a message.
 pub trait Payload {
-    /// The bytes that it takes on a link beside its header.
+    /// Its size on a link, excluding the header.
     fn size_bytes(&self) -> u64;
 
-    /// What it carries; the group is told by its packet.
+    /// Its summary. The packet supplies the group.
     fn cargo(&self) -> Cargo;
 
-    /// Whether it brings updates or files, which take time and room at the server that gets them.
+    /// Whether it carries updates or files, which cost time and space at the receiver.
     fn brings_data(&self) -> bool;
 
     /// Whether its bytes restore a copy or a shard that a server lacks.
@@ -88,7 +88,7 @@ pub trait Payload {
     }
 }
 
-/// The message of a protocol whose members tell one another nothing.
+/// The message type of a protocol whose members exchange no messages.
 impl Payload for Infallible {
     fn size_bytes(&self) -> u64 {
         match *self {}

@@ -7,8 +7,8 @@ use crate::sim::{ClientId, FileId, OperationId};
 
 /// For each client, the newest of its writes of one file that is known.
 ///
-/// Dynamo has an entry for each coordinating server. With one for each client, as in early Riak, a write that is retried
-/// through another server keeps its vector, and no server has to keep a counter on disk.
+/// Dynamo has an entry for each coordinating server. With one for each client, as in early Riak, a write that is
+/// retried through another server keeps its vector, and no server has to keep a counter on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VersionVector(Arc<[(ClientId, Version)]>);
 

@@ -1,4 +1,4 @@
-//! Changes that clients ask for, and that wait until there is room for them in the log.
+//! Client writes that wait for room in the log.
 
 use std::collections::VecDeque;
 
@@ -8,9 +8,9 @@ use crate::sim::{FileId, NodeId};
 /// A change that a client asks for.
 #[derive(Clone, Debug)]
 pub struct AskedChange {
-    /// Who is told how it ends.
+    /// The client to answer.
     pub client: NodeId,
-    /// The name of the write.
+    /// The write's id.
     pub write: WriteId,
     /// The file.
     pub file: FileId,
@@ -18,35 +18,35 @@ pub struct AskedChange {
     pub change: Change,
 }
 
-/// The changes that wait, each of them once.
+/// A queue of changes without duplicates.
 #[derive(Clone, Debug, Default)]
 pub struct ChangeQueue(VecDeque<AskedChange>);
 
 impl ChangeQueue {
-    /// A client asks for a change again that may wait here: then it is the one that is told. Returns whether it does.
+    /// Returns whether the write is already queued. If so, `client` becomes the one to answer.
     pub fn asks_again(&mut self, client: NodeId, write: WriteId) -> bool {
         let waiting = self.0.iter_mut().find(|waiting| waiting.write == write);
         waiting.map(|waiting| waiting.client = client).is_some()
     }
 
-    /// Whether a change waits here.
+    /// Whether the write is queued.
     #[must_use]
     pub fn has(&self, write: WriteId) -> bool {
         self.0.iter().any(|waiting| waiting.write == write)
     }
 
-    /// Whether nothing waits.
+    /// Whether the queue is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Puts a change behind all others.
+    /// Appends a change.
     pub fn push(&mut self, asked: AskedChange) {
         self.0.push_back(asked);
     }
 
-    /// Takes out the change that has waited for longest.
+    /// Removes and returns the oldest change.
     pub fn pop(&mut self) -> Option<AskedChange> {
         self.0.pop_front()
     }
@@ -57,7 +57,7 @@ impl ChangeQueue {
         self.0.iter().map(|waiting| waiting.file).collect()
     }
 
-    /// The bytes that wait.
+    /// The total size of the queued contents.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
         self.0

@@ -5,7 +5,8 @@ use serde::{Deserialize, Serialize};
 use super::{Epoch, Position, Version, WriteId};
 use crate::sim::{FileId, ServerId, Stream, Time};
 
-/// A server with one particular disk. A new disk has forgotten the votes and entries of the old one, so it is another voter.
+/// A server with one particular disk. A new disk has forgotten the votes and entries of the old one, so it is another
+/// voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Voter {
     /// The server.
@@ -145,7 +146,7 @@ pub trait ConsensusLog {
     }
 }
 
-/// The smallest majority of so many voters.
+/// The smallest majority of `voters` voters.
 #[must_use]
 pub const fn majority(voters: usize) -> usize {
     voters / 2 + 1

@@ -1,4 +1,4 @@
-//! What the coordinator and those whom it coordinates tell one another.
+//! The messages between the coordinator and the servers.
 
 use std::sync::Arc;
 
@@ -8,27 +8,27 @@ use crate::sim::{GroupId, ServerId, Time};
 /// A message from or to a node of the coordinator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ControlMessage {
-    /// Server → coordinator: a sign of life.
+    /// Server → coordinator: a liveness signal.
     Heartbeat {
-        /// Disk and start of the sender.
+        /// The sender's incarnation.
         incarnation: Incarnation,
-        /// The sum of [`share_of_sum`](super::share_of_sum) of the memberships that it follows: tells whether it missed one.
+        /// The sum of [`share_of_sum`](super::share_of_sum) over the sender's memberships, which reveals a missed one.
         memberships: u64,
-        /// What its own clock showed when it sent this.
+        /// The sender's clock when it sent this.
         clock: Time,
     },
-    /// Coordinator → server: I heard you. A primary that is told so may answer reads for the span of its lease.
+    /// Coordinator → server: confirms a heartbeat. A primary may then serve reads for the duration of its lease.
     Lease {
         /// The clock of the heartbeat.
         clock: Time,
     },
-    /// Coordinator → server: these are all groups in which you have a part; drop what you keep of others.
+    /// Coordinator → server: the complete list of the server's groups. It drops the data of all others.
     PartIn {
         /// The groups.
         groups: Vec<GroupId>,
         /// The number of the newest membership that went into the list.
         membership: u64,
-        /// Disk and start of the server, as the coordinator has heard: after another start the list says nothing.
+        /// The server's incarnation as the coordinator knows it. The list is void after a restart.
         incarnation: Incarnation,
     },
     /// Coordinator → member of a group.
@@ -39,60 +39,60 @@ pub enum ControlMessage {
     Consensus(ConsensusMessage),
 }
 
-/// What the coordinator tells a member of a group that has a primary.
+/// An instruction from the coordinator to a member of a group that has a primary.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Directive {
-    /// Promise to follow no primary before this epoch, and say how far you are.
+    /// Asks the member to reject primaries of earlier epochs, and to report the end of its log.
     Prepare {
-        /// The epoch to come.
+        /// The new epoch.
         epoch: Epoch,
     },
     /// The new membership.
     NewMembership(Arc<Membership>),
 }
 
-/// What a member of a group that has a primary tells the coordinator.
+/// A report to the coordinator from a member of a group that has a primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MemberReport {
-    /// Promised, and on disk.
+    /// The member has promised the epoch, and the promise is on disk.
     Promise {
         /// The epoch that was promised.
         epoch: Epoch,
-        /// Disk and start of the sender.
+        /// The sender's incarnation.
         incarnation: Incarnation,
         /// The end of its log.
         last: Position,
     },
-    /// From a primary: this server has all updates now and I wait for its acks from now on.
+    /// From a primary: this server has caught up, and its acks are awaited from now on.
     CaughtUp {
         /// The primary's epoch.
         epoch: Epoch,
-        /// The number of the membership that the primary follows: in another one the server may not have had to
-        /// acknowledge all along.
+        /// The number of the primary's membership. Under a different one, the server's acks may not have been awaited
+        /// throughout.
         membership: u64,
         /// The server that caught up.
         replica: ServerId,
-        /// Disk and start of that server.
+        /// That server's incarnation.
         incarnation: Incarnation,
     },
-    /// From a primary: this replica doesn't acknowledge; may I go on without it?
+    /// From a primary: this replica is not acknowledging, and should leave the in-sync set.
     Lags {
         /// The primary's epoch.
         epoch: Epoch,
         /// The replica.
         replica: ServerId,
     },
-    /// From a primary: all that was acknowledged is safe without this leaving server. If it names itself, it has no
+    /// From a primary: every acknowledged update is safe without this leaving server. If it names itself, it has no
     /// update in flight and is ready to hand over.
     MayLeave {
         /// The primary's epoch.
         epoch: Epoch,
-        /// The number of the membership that told it of the leaving.
+        /// The number of the membership that marked the server as leaving.
         membership: u64,
         /// The server.
         replica: ServerId,
     },
-    /// The epoch of your decision is over.
+    /// The member rejects a directive whose epoch is stale.
     Refused {
         /// The epoch that the member has promised since.
         current: Epoch,

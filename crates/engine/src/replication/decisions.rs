@@ -1,4 +1,4 @@
-//! What the coordinator decides, and how its nodes tell one another.
+//! The coordinator's decisions, and the consensus messages between its nodes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,22 +15,22 @@ pub struct Decisions {
     pub memberships: BTreeMap<GroupId, Arc<Membership>>,
 }
 
-/// What the nodes of a coordinator tell one another.
+/// A message between the nodes of a coordinator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ConsensusMessage {
-    /// I want to lead this term; this is the last decision that I have accepted.
+    /// A candidate asks for a vote in this term.
     RequestVote {
         /// The term.
         term: u64,
         /// The term and the number of the last accepted decision.
         accepted: (u64, u64),
     },
-    /// You have my vote.
+    /// The sender grants its vote.
     Vote {
         /// The term.
         term: u64,
     },
-    /// The leader's decision, and its sign of life.
+    /// The leader's latest decision, which also serves as its heartbeat.
     Decide {
         /// The leader's term.
         term: u64,
@@ -39,7 +39,7 @@ pub enum ConsensusMessage {
         /// The number of the last decision that a majority has.
         decided: u64,
     },
-    /// The decision is on my disk.
+    /// The decision is on the sender's disk.
     Accepted {
         /// The leader's term.
         term: u64,

@@ -1,7 +1,7 @@
-//! How those who watch are told of what only one protocol knows of.
+//! How protocol-specific events are described to observers.
 //!
-//! What ledger, checks and explanations read is common to all protocols: see [`Note`](super::Note). Everything else is a
-//! fact of its protocol, which has the words for it.
+//! The events that the ledger, the checks and the explanations read are common to all protocols: see
+//! [`Note`](super::Note). Every other event is a fact, which its own protocol describes.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,47 +11,47 @@ use crate::sim::{FileId, GroupId, ServerId};
 /// The group of all servers, which every world has.
 pub const MAIN_GROUP: GroupId = GroupId(0);
 
-/// How much an event matters to someone who watches.
+/// How much an event matters to an observer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Importance {
     /// The ordinary traffic.
     Routine,
     /// Worth reading.
     Notable,
-    /// An acknowledgement or a good end.
+    /// An acknowledgement or a successful outcome.
     Good,
     /// Something waits.
     Waiting,
     /// Something broke.
     Fault,
-    /// Something was lost, or nobody knows.
+    /// Something was lost, or its outcome is unknown.
     Loss,
-    /// A primary fell or rose.
+    /// A primary was deposed or promoted.
     Failover,
 }
 
 /// What a fact is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Topic {
-    /// An update on its way, of which a run has thousands.
+    /// An update in flight. A run has thousands of them.
     Traffic,
     /// A copy that is being brought up to date.
     Copying,
-    /// A copy that has everything again.
+    /// A copy that has caught up.
     Recovery,
-    /// Who still counts as a member.
+    /// A change of membership.
     Members,
 }
 
 /// The names of files.
 pub type FileNames<'a, 'b> = &'b dyn Fn(FileId) -> &'a str;
 
-/// A protocol's own fact, as people are told of it.
+/// How a protocol-specific fact is presented.
 pub trait Describe {
     /// What happened at the server, which is a member of the group: one plain sentence.
     fn sentence(&self, server: ServerId, group: GroupId, names: FileNames<'_, '_>) -> String;
 
-    /// The same in a few words, as they stand beside the server in a diagram.
+    /// The same in a few words, to show beside the server in a diagram.
     fn label(&self) -> String;
 
     /// How much it matters.
@@ -65,7 +65,7 @@ pub trait Describe {
         None
     }
 
-    /// The same for who gives the file another number.
+    /// The same, mutably, for renumbering files.
     fn file_mut(&mut self) -> Option<&mut FileId> {
         None
     }
@@ -85,12 +85,13 @@ pub trait Describe {
         false
     }
 
-    /// What an update waits for from now on until the next one is sent, in a few words, if one does.
+    /// What a queued update waits for, in a few words, if the fact reports one. This lasts until the next update is
+    /// sent.
     fn waits_for(&self) -> Option<String> {
         None
     }
 
-    /// The servers in the order in which updates go from one to the next from now on, if it tells that.
+    /// The new order in which updates pass through the servers, if the fact reports one.
     fn order(&self) -> Option<&[ServerId]> {
         None
     }
@@ -118,19 +119,19 @@ impl Describe for NoFact {
     }
 }
 
-/// A group after a noun, as in " of group 3"; nothing for the one of all servers, which goes without saying.
+/// A suffix such as " of group 3". It is empty for the main group.
 #[must_use]
 pub fn of_group(group: GroupId) -> String {
     if group == MAIN_GROUP { String::new() } else { format!(" of {group}") }
 }
 
-/// A place in a group, as in " in group 3"; nothing for the one of all servers.
+/// A suffix such as " in group 3". It is empty for the main group.
 #[must_use]
 pub fn in_group(group: GroupId) -> String {
     if group == MAIN_GROUP { String::new() } else { format!(" in {group}") }
 }
 
-/// So many of something, as in "1 update" and "2 updates".
+/// A number with its noun, as in "1 update" and "2 updates".
 #[must_use]
 pub fn counted(number: u64, noun: &str) -> String {
     if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }

@@ -1,4 +1,5 @@
-//! How a protocol describes itself. The ledger, the analyses and the views read this, and never ask which protocol it is.
+//! How a protocol describes itself. The ledger, the analyses and the views read this, and never ask which protocol it
+//! is.
 
 use super::Redundancy;
 use crate::sim::{FileId, OperationId, ServerId};
@@ -79,13 +80,13 @@ impl Description {
         Self { roles: Some(roles), ..self }
     }
 
-    /// The same on so many servers of the ring, of which a read and a write each wait for some.
+    /// The same on `servers` servers of the ring, with these read and write quorums.
     #[must_use]
     pub const fn with_quorums(self, servers: usize, read: usize, write: usize) -> Self {
         Self { servers: Some(servers), quorums: Some(Quorums { read, write }), ..self }
     }
 
-    /// The same with one shard on each server, of which so many rebuild the file.
+    /// The same with one shard on each server, of which `needed` rebuild the file.
     #[must_use]
     pub const fn with_shards(self, needed: usize) -> Self {
         Self { shards_needed: Some(needed), ..self }

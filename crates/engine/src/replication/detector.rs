@@ -1,16 +1,16 @@
-//! Failure detectors: when is a peer that was not heard for a while taken to have failed?
+//! Failure detectors, which decide when a silent peer is considered failed.
 //!
-//! A crash, a pause and a cut look the same from outside: silence. A [`HeartbeatHistory`] keeps the times at which
-//! one peer's heartbeats arrived, and a [`Detector`] judges the silence since the last one.
+//! A crash, a pause and a partition all look like silence from outside. A [`HeartbeatHistory`] keeps the arrival times
+//! of one peer's heartbeats, and a [`Detector`] judges the silence since the last one.
 //!
 //! **Sources**: Hayashibara, Défago, Yared and Katayama, "The φ accrual failure detector" (SRDS 2004),
 //! where φ grows with the silence and each application picks its own threshold; the least deviation, the
 //! accepted pause and the first samples are Akka's (`PhiAccrualFailureDetector`). Where Akka approximates
 //! the normal distribution by a logistic curve, this takes the distribution itself, as the paper does.
 //!
-//! **Promises**: a peer that stays silent is suspected for ever after (completeness). **Does not promise**
-//! that a suspected peer has failed: with threshold t one suspicion in 10^t intervals is wrong if the
-//! intervals are normally distributed, which they seldom are.
+//! **Promises**: a peer that stays silent is eventually suspected forever (completeness). **Does not promise** that a
+//! suspected peer has failed: with threshold t, one interval in 10^t causes a false suspicion if the intervals are
+//! normally distributed, which they seldom are.
 
 use std::collections::VecDeque;
 
@@ -20,29 +20,29 @@ use crate::sim::{Span, Time};
 
 /// How many intervals a history keeps.
 const WINDOW: usize = 100;
-/// An interval longer than so many times the mean is taken to be an outage.
+/// An interval longer than this multiple of the mean counts as an outage.
 const OUTAGE_FACTOR: u64 = 4;
-/// A longer interval counts as this long (some 13 days), so that no sum of squares overflows.
+/// Intervals are capped at this (about 13 days), so that the sum of squares cannot overflow.
 const INTERVAL_LIMIT_MICROS: u64 = 1 << 40;
-/// Beyond so many deviations the tail of the normal distribution is too small for a 64-bit float.
+/// Beyond this many standard deviations, the tail of the normal distribution is too small for a 64-bit float.
 const EXACT_DEVIATIONS: f64 = 37.0;
 
-/// By which rule silence becomes suspicion.
+/// The rule that decides when a silent peer is suspected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Detector {
-    /// A peer that was not heard for a fixed time is suspected.
+    /// A peer is suspected after a fixed time without a heartbeat.
     TimeOut {
-        /// The longest silence that is not suspect.
+        /// The longest tolerated silence.
         after: Span,
     },
     /// A peer is suspected when its silence is improbable, judged by the intervals between its past
     /// heartbeats: when φ = −log₁₀(probability that its next heartbeat comes even later) reaches a threshold
     /// (Hayashibara et al. 2004).
     PhiAccrual {
-        /// The least φ that is suspect, in tenths: 80 is the usual threshold of 8.
+        /// The φ at which a peer is suspected, in tenths. 80 is the usual threshold of 8.
         threshold_tenths: u32,
-        /// The least standard deviation to reckon with, so that a very regular peer is not suspected
-        /// because of a trifle. Akka: 100 ms, where heartbeats come each second.
+        /// The minimum standard deviation to assume, so that a very regular peer is not suspected over a tiny delay.
+        /// Akka uses 100 ms, with heartbeats every second.
         deviation_min: Span,
         /// The silence to accept on top of the mean interval, for lost heartbeats and pauses. Akka: 0 for
         /// the bare detector, 3 s in a cluster, where heartbeats come each second.
@@ -66,16 +66,15 @@ impl Detector {
 
 /// When the heartbeats of one peer arrived: the last time, and the last 100 intervals.
 ///
-/// **An outage is not an interval.** When a peer comes back after a long silence, that silence says nothing
-/// about how regularly it beats, and as a sample it would make the detector blind for the next 100
-/// heartbeats. So an interval that is longer than four times the mean is left out of the history, unless
-/// the interval before was as long: two in a row are the peer's new rhythm, and the detector adapts to it.
-/// (Akka leaves out every interval during which the peer was suspected, and so never adapts to a peer that
-/// became slower for good; the paper leaves out none.) A silence that was suspected but is shorter does
-/// count: from a false suspicion a detector learns.
+/// **An outage is not an interval.** When a peer returns after a long silence, that silence says nothing about how
+/// regular its heartbeats are, and as a sample it would blind the detector for the next 100 heartbeats. So an interval
+/// longer than four times the mean is left out of the history, unless the previous one was that long too: two in a row
+/// are the peer's new rate, and the detector adapts to it. (Akka leaves out every interval during which the peer was
+/// suspected, and so never adapts to a peer that has become permanently slower. The paper leaves out none.) A shorter
+/// silence counts even if it caused a suspicion, so the detector learns from false suspicions.
 ///
-/// A heartbeat costs the same few operations however long the history is: the sums are kept up to date, in
-/// whole microseconds and so exactly.
+/// Recording a heartbeat takes constant time, because the sums are updated incrementally. They are in whole
+/// microseconds, and so exact.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HeartbeatHistory {
     last_heard: Time,
@@ -86,10 +85,11 @@ pub struct HeartbeatHistory {
 }
 
 impl HeartbeatHistory {
-    /// The history of a peer that is first heard, or first expected, at `now` and should beat each `expected`.
+    /// The history of a peer that is first heard from, or first expected, at `now`, with a heartbeat interval of
+    /// `expected`.
     ///
-    /// As in Akka the history begins with two made-up intervals whose mean is `expected` and whose standard
-    /// deviation is a quarter of it: wide enough for a peer that nobody knows yet.
+    /// As in Akka, the history begins with two synthetic intervals whose mean is `expected` and whose standard
+    /// deviation is a quarter of it, which is wide enough for an unknown peer.
     #[must_use]
     pub fn new(now: Time, expected: Span) -> Self {
         let expected = expected.as_micros().min(INTERVAL_LIMIT_MICROS);
@@ -155,7 +155,7 @@ impl HeartbeatHistory {
         minus_log_of_tail((silence - mean) / deviation)
     }
 
-    /// Whether the silence since the last heartbeat is suspect by the rules of `detector`.
+    /// Whether `detector` suspects the peer, given the silence since its last heartbeat.
     #[must_use]
     pub fn is_silent(&self, detector: Detector, now: Time) -> bool {
         match detector {
@@ -166,7 +166,7 @@ impl HeartbeatHistory {
         }
     }
 
-    /// Takes an interval into the history; the oldest goes when there are too many.
+    /// Adds an interval to the history, and drops the oldest if the history is full.
     fn remember(&mut self, interval: u64) {
         if self.intervals.len() == WINDOW
             && let Some(oldest) = self.intervals.pop_front()
@@ -178,7 +178,7 @@ impl HeartbeatHistory {
         self.intervals.push_back(interval);
         self.sum += interval;
         self.sum_of_squares += u128::from(interval) * u128::from(interval);
-        debug_assert!(self.intervals.len() <= WINDOW, "the history has an end");
+        debug_assert!(self.intervals.len() <= WINDOW, "the history is bounded");
         debug_assert_eq!(self.sum, self.intervals.iter().sum::<u64>(), "the sum is that of the history");
     }
 
@@ -188,8 +188,8 @@ impl HeartbeatHistory {
     }
 }
 
-/// −log₁₀ of the probability that a normally distributed value lies more than so many deviations above its
-/// mean.
+/// −log₁₀ of the probability that a normally distributed value lies more than `deviations` standard deviations above
+/// its mean.
 fn minus_log_of_tail(deviations: f64) -> f64 {
     if deviations < EXACT_DEVIATIONS {
         return -libm::log10(libm::erfc(deviations * core::f64::consts::FRAC_1_SQRT_2) / 2.0);

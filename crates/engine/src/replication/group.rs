@@ -1,8 +1,8 @@
-//! What a replica group is to those who manage it.
+//! The specification of a replica group.
 
 use super::{GroupPlacement, ProtocolKind};
 
-/// What a group is.
+/// A group's placement and protocol.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct GroupSpec {
     /// Where its members come from.
@@ -12,7 +12,7 @@ pub struct GroupSpec {
 }
 
 impl GroupSpec {
-    /// Whether its members keep files, which a new one has to get first.
+    /// Whether its members keep files, which a new member must receive first.
     #[must_use]
     pub fn keeps_files(&self) -> bool {
         self.protocol.keeps_files()

@@ -1,13 +1,13 @@
 //! A primary that is being removed finishes its updates before the coordinator looks for its successor, as in Raft's
 //! leadership transfer (Ongaro 2014, §3.10).
 //!
-//! The coordinator sets [`Membership::hands_over`]. The primary accepts no new writes from then on, and their clients retry.
-//! Once the other members have its whole log it reports `MayLeave` about itself, and the election begins.
+//! The coordinator sets [`Membership::hands_over`]. The primary accepts no new writes from then on, and their clients
+//! retry. Once the other members have its whole log it reports `MayLeave` about itself, and the election begins.
 
 use super::{MemberReport, Membership, Timing};
 use crate::sim::Time;
 
-/// After so many units the coordinator begins the election anyway. The primary then accepts writes again, because the
+/// After this many units the coordinator begins the election anyway. The primary then accepts writes again, because the
 /// coordinator may be down.
 pub(super) const HAND_OVER_UNITS: u64 = 20;
 
@@ -36,7 +36,7 @@ impl HandOver {
     /// No update is in flight any more. Returns the report that says so, unless it was just sent.
     pub fn ready(&mut self, membership: &Membership) -> Option<MemberReport> {
         let (epoch, replica, membership) = (membership.epoch, membership.primary?, membership.number);
-        let is_news = self.reported.replace(membership) != Some(membership);
-        is_news.then_some(MemberReport::MayLeave { epoch, membership, replica })
+        let is_new = self.reported.replace(membership) != Some(membership);
+        is_new.then_some(MemberReport::MayLeave { epoch, membership, replica })
     }
 }

@@ -7,9 +7,9 @@ use super::{Copy, Revision};
 /// What a server has of a file on its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Held<'a> {
-    /// A copy that is enough by itself, or none.
+    /// A whole copy, or none.
     Copy(Option<&'a Copy>),
-    /// Copies of writes that know nothing of each other.
+    /// Copies of concurrent writes.
     Siblings(&'a [Copy]),
     /// A part of a copy.
     Shard {
@@ -44,7 +44,7 @@ impl<'a> Held<'a> {
         }
     }
 
-    /// Those that readers may be given.
+    /// The copies or shards that reads may return.
     #[must_use]
     pub fn committed(self) -> &'a [Copy] {
         match self {

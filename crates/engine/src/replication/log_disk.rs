@@ -1,4 +1,4 @@
-//! What a server has on disk whose protocol keeps one log, and how it changes.
+//! The durable state of a protocol that keeps one log, and the records that change it.
 
 use std::sync::Arc;
 
@@ -19,9 +19,9 @@ pub struct LogDisk {
 pub enum LogRecord {
     /// A new epoch.
     Epoch(Epoch),
-    /// An update at the end of the log, which keeps so many.
+    /// An update to append, and the limit on the log's length.
     Append(Arc<Update>, usize),
-    /// All updates from this index on are cut off.
+    /// Truncates all updates from this index on.
     Truncate(u64),
     /// A full copy replaces everything.
     Install(Snapshot),
@@ -30,7 +30,7 @@ pub enum LogRecord {
 }
 
 impl LogRecord {
-    /// The bytes that it takes on the disk, with some 100 bytes of header.
+    /// Its size on disk, including a header of about 100 bytes.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
         match self {

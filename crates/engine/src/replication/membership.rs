@@ -1,4 +1,4 @@
-//! Who has which part in a replica group, as the coordinator has decided.
+//! The members of a replica group and their roles, as the coordinator has decided.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,8 +8,8 @@ use super::Epoch;
 use super::mutation::{Mutation, broken};
 use crate::sim::{ServerId, mixed};
 
-/// Which disk a server runs on and how often it has started: a changed disk has forgotten what the old
-/// one promised, and a new start has forgotten what was in memory.
+/// A server's disk and start count. A new disk has no record of the old one's promises, and a restart loses what was in
+/// memory.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Incarnation {
     /// The number of the disk; a kill replaces it.
@@ -19,14 +19,14 @@ pub struct Incarnation {
 }
 
 impl Incarnation {
-    /// What every new server begins as.
+    /// The incarnation of a new server.
     pub const FIRST: Self = Self { disk: 1, start: 1 };
 }
 
 /// The coordinator's decision about a replica group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Membership {
-    /// Grows with each decision about any group; a server takes only newer ones.
+    /// Increases with each decision about any group. A server accepts only newer memberships.
     pub number: u64,
     /// The epoch of the primary.
     pub epoch: Epoch,
@@ -36,47 +36,49 @@ pub struct Membership {
     pub hands_over: bool,
     /// The servers that have all acknowledged updates, the primary among them.
     pub in_sync: BTreeSet<ServerId>,
-    /// The in-sync servers that came in during this epoch, in the order in which they came.
+    /// The in-sync servers that were admitted during this epoch, in order of admission.
     pub admitted: Vec<ServerId>,
     /// Servers that are up and have to catch up.
     pub joining: BTreeSet<ServerId>,
-    /// In-sync servers that are to go: they may once enough of the others have everything that was acknowledged.
+    /// In-sync servers that are being removed. They may leave once enough others have every acknowledged update.
     pub leaving: BTreeSet<ServerId>,
     /// Servers that were in sync, lost their disk, and have not caught up since.
     pub forgetful: BTreeSet<ServerId>,
-    /// Servers that could have acknowledged updates when they were taken out of the cluster, or when they lost their disk
-    /// and were not to stay: they count as holders until the primary says that enough of the others have everything.
+    /// Servers that may have held acknowledged updates when they were removed from the cluster, or when they lost their
+    /// disk while no longer wanted. They count as holders until the primary reports that enough others have everything.
     pub departed: BTreeSet<ServerId>,
-    /// Servers that dropped out of the group because they were silent, each with the number of the disk that it had then.
-    /// They may have the only copies once every in-sync disk is lost.
+    /// Servers that dropped out of the group because they were silent, each with the number of the disk that it had
+    /// then. They may have the only copies once every in-sync disk is lost.
     pub absent: BTreeMap<ServerId, u32>,
-    /// The disk and the start of each member that the decision was made for. A later leader of the coordinator
-    /// knows by it who has forgotten something since, and a primary that has doesn't take it for its own.
+    /// Each member's incarnation at the time of the decision. It shows a later coordinator leader which members have
+    /// restarted since, and keeps a restarted primary from acting on an old appointment.
     pub incarnations: BTreeMap<ServerId, Incarnation>,
 }
 
-/// What a membership adds to the sum by which a heartbeat says which memberships a server follows: its number, mixed
-/// so that other memberships don't add up to the same.
+/// A membership's contribution to the checksum in a heartbeat. The number is hashed, so that different sets of
+/// memberships don't have the same sum.
 #[must_use]
 pub fn share_of_sum(number: u64) -> u64 {
     mixed(number)
 }
 
-/// What a decision of the coordinator means to a server that hears of it.
+/// What a membership means for the server that receives it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Appointment {
-    /// Nothing: it knows a later one, or has forgotten since what it was named for. The coordinator will hear of that.
+    /// Nothing: the server knows a later one, or has restarted since it was appointed. The coordinator will notice the
+    /// restart.
     None,
-    /// It has promised a later epoch, whose search has been forgotten, and may neither lead nor follow in this one.
+    /// It has promised a later epoch, whose election was abandoned, and may neither lead nor follow in this one.
     Refused,
     /// It is the primary.
     Primary,
-    /// It follows whoever is.
+    /// It follows the primary.
     Follower,
 }
 
 impl Membership {
-    /// What this decision means to a server that follows the membership of that number and has promised this epoch.
+    /// What this decision means for a server that follows membership `followed_number` and has promised the epoch
+    /// `promised`.
     #[must_use]
     pub fn appointment(
         &self,
@@ -98,20 +100,20 @@ impl Membership {
         }
     }
 
-    /// The disk and the start of a server for which the decision was made.
+    /// The server's incarnation at the time of the decision.
     #[must_use]
     pub fn incarnation_of(&self, server: ServerId) -> Incarnation {
         self.incarnations.get(&server).copied().unwrap_or(Incarnation::FIRST)
     }
 
-    /// Whether the server has a part in the group.
+    /// Whether the server is in sync or joining.
     #[must_use]
     pub fn has(&self, server: ServerId) -> bool {
         self.in_sync.contains(&server) || self.joining.contains(&server)
     }
 
-    /// The last in-sync server of a chain. Each epoch begins with the primary first and the others in the order of their ids,
-    /// and servers join at the end.
+    /// The last in-sync server of a chain. Each epoch begins with the primary first and the others in the order of
+    /// their ids, and servers join at the end.
     #[must_use]
     pub fn tail(&self) -> Option<ServerId> {
         let primary = self.primary?;

@@ -1,4 +1,4 @@
-//! The protocols, a folder each, all behind one trait; and the coordinator that names the primary.
+//! The protocols, one per folder and all behind one trait, and the coordinator that appoints primaries.
 //!
 //! A protocol is a pure state machine: see [`Protocol`]. Outside of its folder only the [registry](Instance) names it.
 
@@ -46,7 +46,7 @@ mod rot_repair;
 mod scrubber;
 pub mod service;
 mod settings;
-/// A solution of the blanks in the protocol that students write.
+/// A solution to the protocol exercise for students.
 #[cfg(feature = "solution")]
 #[path = "../../../../examples/solution/mod.rs"]
 pub mod solution;

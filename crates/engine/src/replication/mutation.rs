@@ -1,13 +1,13 @@
-//! Breakages on purpose: each takes one rule out of the protocols, so that a test can show that its checks notice.
+//! Deliberate bugs. Each disables one rule of the protocols, so that a test can show that its checks notice.
 //!
-//! They exist under the feature `mutations` only. Without it [`broken`] is a constant `false`, and nothing of them is
-//! left in the program. With it, each call is counted: the protocols ask last, once everything else says that the rule
-//! decides, so that `times_decided` tells how often a rule was needed.
+//! They exist only with the feature `mutations`. Without it [`broken`] is a constant `false`, and they are compiled
+//! out. With it, each call is counted. The protocols call it last, only when the rule decides the outcome, so
+//! `times_decided` shows how often a rule was needed.
 
-/// A rule that can be taken out.
+/// A rule that can be disabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Mutation {
-    /// A server takes what a primary of an earlier epoch sends.
+    /// A server accepts messages from the primary of an earlier epoch.
     SkipFencing,
     /// A replica acknowledges before the update is on its disk.
     AckBeforeDisk,
@@ -17,57 +17,57 @@ pub enum Mutation {
     PromoteStale,
     /// Any server is promoted, in sync or not.
     PromoteOutsider,
-    /// An old tail beyond the primary's log is not cut off.
+    /// Stale entries beyond the end of the primary's log are not truncated.
     ForgetTruncation,
     /// A corrupt copy is served.
     ServeCorrupt,
     /// A server that should have a copy never gets one.
     LoseReplication,
-    /// A server is let in before it has all acknowledged updates.
+    /// A server is admitted before it has all acknowledged updates.
     LetInEarly,
-    /// More updates are under way than the window allows.
+    /// More updates are in flight than the window allows.
     IgnoreWindow,
-    /// The client is told ok without waiting for acks.
+    /// A write is acknowledged to the client without waiting for acks.
     AnswerWithoutAcks,
     /// Servers whose disk was lost no longer count as holders in an election.
     ForgetForgetful,
-    /// That a server came back with another disk is not noticed.
+    /// The coordinator does not notice that a server came back with a new disk.
     ForgetLostDisk,
-    /// A decision of the coordinator is made for good before a majority has it.
+    /// A decision of the coordinator is committed before a majority has it.
     DecideAlone,
-    /// A primary that is being replaced may go on to answer reads.
+    /// A new primary is appointed while the old one's read lease is still valid.
     IgnoreLease,
-    /// A repeated request is done twice in spite of its key.
+    /// A retried request is applied twice despite its idempotency key.
     RepeatTwice,
-    /// A server never drops the groups in which it has no part any more.
+    /// A server never drops the data of groups that it has left.
     KeepForever,
-    /// A member leaves before those that stay have everything.
+    /// A member leaves before the remaining ones have caught up.
     TrimEarly,
-    /// A search for a primary is forgotten when the coordinator's leader changes.
+    /// An election is abandoned when the coordinator's leader changes.
     ForgetElection,
     /// A corrupt copy is never repaired.
     SkipRepair,
     /// Acknowledgements from a new disk count before the coordinator knows of it.
     CountNewDisk,
-    /// A server that was taken out no longer counts as a holder in an election.
+    /// A removed server no longer counts as a holder in an election.
     ForgetDeparted,
-    /// Updates are acknowledged without an in-sync server that is to leave and may be promoted still.
+    /// Updates are acknowledged without a leaving in-sync server, which could still be promoted.
     ForgetLeaving,
     /// A full copy is sent with the corrupt files in it.
     SendCorrupt,
-    /// With manual failover the coordinator names another primary when the old one has started anew.
+    /// With manual failover the coordinator appoints another primary when the old one has restarted.
     ElectUnasked,
-    /// Without fencing a current primary takes updates from one that it has replaced.
+    /// Without fencing, the current primary accepts updates from one that it has replaced.
     FollowReplaced,
-    /// The coordinator lets a server go on the word of an earlier membership.
+    /// The coordinator removes a server based on a report from an earlier membership.
     TakeOldLeave,
-    /// The coordinator takes a server for caught up on the word of an earlier membership.
+    /// The coordinator admits a server based on a report from an earlier membership.
     TakeOldCaughtUp,
-    /// Acknowledgements count that a replica sent before it started anew.
+    /// Acknowledgements that a replica sent before it restarted still count.
     CountOldAcks,
-    /// Acknowledgements of a replica's old disk go on counting for its new one.
+    /// Acknowledgements from a replica's old disk still count for its new one.
     KeepAcksOfLostDisk,
-    /// A failover takes the longest log for the most up-to-date, whatever its epoch.
+    /// A failover treats the longest log as the most up-to-date, regardless of its epoch.
     CompareIndexOnly,
     /// A new leader of the coordinator knows nothing of the read leases that an earlier one granted.
     ForgetLeases,
@@ -75,25 +75,25 @@ pub enum Mutation {
     LeaseUnconfirmed,
     /// A read lease is granted to a server that doesn't follow the last decision.
     LeaseOutdated,
-    /// A read lease is granted to a primary in whose place another was named, as long as that is not made for good.
+    /// A read lease is granted to a primary that an uncommitted decision replaces.
     LeaseReplaced,
     /// A read lease counts from its arrival and not from the heartbeat that it confirms.
     LeaseFromArrival,
-    /// A replica takes a full copy for synced as soon as it arrives.
+    /// A replica treats a full copy as synced as soon as it arrives.
     TakeCopyForSynced,
     /// A repeated request for an update in the log is answered at once, whether or not it has its acks.
     AnswerRepeatedEarly,
-    /// A repeated request for an update that the log has no more is answered at once, whether or not it has its acks.
+    /// A repeated request for an update that has left the log is answered at once, whether or not it has its acks.
     AnswerRememberedEarly,
-    /// Servers that still catch up count for `min_in_sync`.
+    /// Servers that are still catching up count towards `min_in_sync`.
     CountJoining,
-    /// A client is told *no* by a later try though an earlier one is open.
+    /// A refused retry is reported as a failure, although the outcome of an earlier attempt is unknown.
     DenyEarlierTry,
-    /// A primary that steps down tells clients *not done* for updates that are under way.
+    /// A primary that steps down reports updates in flight as failed.
     DenyUnderWay,
     /// A member of a chain answers a read of a file that is being written without asking the tail for the version.
     AnswerDirty,
-    /// The ledger takes cut links for working ones.
+    /// The ledger treats cut links as working.
     LedgerIgnoresCuts,
     /// The ledger calls a file deleted although its deletion was undone.
     LedgerIgnoresUndoneDeletions,
@@ -207,13 +207,13 @@ std::thread_local! {
         const { core::cell::RefCell::new([0; COUNT]) };
 }
 
-/// Takes one rule out for everything that runs on this thread, or puts all back.
+/// Disables one rule for everything that runs on this thread. `None` restores all rules.
 #[cfg(feature = "mutations")]
 pub fn break_on_purpose(mutation: Option<Mutation>) {
     CHOSEN.set(mutation);
 }
 
-/// Whether this rule is taken out.
+/// Whether this rule is disabled.
 #[cfg(feature = "mutations")]
 #[must_use]
 pub fn broken(mutation: Mutation) -> bool {
@@ -221,14 +221,14 @@ pub fn broken(mutation: Mutation) -> bool {
     CHOSEN.get() == Some(mutation)
 }
 
-/// How often this rule has decided something on this thread, whether it was taken out or not.
+/// How often this rule has decided an outcome on this thread, whether or not it was disabled.
 #[cfg(feature = "mutations")]
 #[must_use]
 pub fn times_decided(mutation: Mutation) -> u64 {
     DECIDED.with_borrow(|counts| counts[mutation as usize])
 }
 
-/// Whether this rule is taken out: never.
+/// Whether this rule is disabled, which it never is in this build.
 #[cfg(not(feature = "mutations"))]
 #[must_use]
 pub const fn broken(_: Mutation) -> bool {

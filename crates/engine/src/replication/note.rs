@@ -3,14 +3,14 @@
 use super::{Epoch, Position, Revision, Update, Version};
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Time};
 
-/// What happens in the groups of any protocol.
+/// An event that can occur in any protocol.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Note {
     /// The primary put an update into its log.
     Logged(Update),
     /// An update reached this server's disk.
     OnDisk(Update),
-    /// This server's update was applied: those who read here see it.
+    /// An update was applied, and is visible to reads at this server.
     Applied(Update),
     /// A server's acknowledgement was counted.
     Acknowledged {
@@ -23,20 +23,20 @@ pub enum Note {
         /// How many it needs.
         acks_needed: usize,
     },
-    /// The server gets too few acknowledgements and goes on without them.
+    /// The server gets too few acknowledgements and continues without them.
     WentAsync,
     /// The server waits for acknowledgements again.
     BackInSync,
-    /// The primary told a client ok.
+    /// The primary acknowledged a write to its client.
     Answered {
         /// The update.
         update: Update,
         /// How many replicas had acknowledged it.
         acks: usize,
     },
-    /// The primary told a client that the outcome is open.
+    /// The primary reported an unknown outcome to a client.
     NotConfirmed(Update),
-    /// A request came again and was not done twice.
+    /// A retried request was recognized and not applied twice.
     Repeated {
         /// The file.
         file: FileId,
@@ -54,18 +54,18 @@ pub enum Note {
     },
     /// The server refused a message of an older epoch.
     Fenced {
-        /// Who sent it.
+        /// The sender.
         from: NodeId,
         /// The epoch of the message.
         stale: Epoch,
         /// The epoch of this server.
         current: Epoch,
     },
-    /// The server cut off updates that its primary doesn't have.
+    /// The server truncated updates that its primary doesn't have.
     Truncated {
-        /// The first index that went.
+        /// The first truncated index.
         from_index: u64,
-        /// How many updates went.
+        /// The number of truncated updates.
         count: u64,
     },
     /// The server sends another one a full copy, since its log doesn't reach back far enough.
@@ -73,7 +73,7 @@ pub enum Note {
         /// The server that lags.
         replica: ServerId,
     },
-    /// The server took over a full copy.
+    /// The server installed a full copy.
     TookFullCopy {
         /// How many files it has.
         files: usize,
@@ -87,7 +87,7 @@ pub enum Note {
     RotRepaired {
         /// The file.
         file: FileId,
-        /// Who had the good copy: another server, or this one in its log.
+        /// The source of the good copy: another server, or this one's own log.
         from: ServerId,
     },
     /// The server started an election for this epoch.

@@ -1,8 +1,8 @@
-//! A protocol's settings as an editor offers them: data, so that any editor can show those of any protocol.
+//! Descriptions of a protocol's settings. They are plain data, so that any editor can show any protocol.
 
 use crate::notation::{Value, span};
 
-/// Values, each as a scenario writes it and as people call it.
+/// Values, each as a scenario writes it and with its label.
 pub type Values = &'static [(&'static str, &'static str)];
 
 /// Which values are offered, and how they relate to each other.
@@ -10,11 +10,11 @@ pub type Values = &'static [(&'static str, &'static str)];
 pub enum Choice {
     /// Off or on.
     Switch,
-    /// A few that stand beside each other.
+    /// A few values, shown side by side.
     Few(Values),
-    /// From less to more.
+    /// Values in increasing order.
     Ordered(Values),
-    /// Others.
+    /// An unordered list of values.
     Listed(Values),
 }
 
@@ -32,10 +32,10 @@ impl Choice {
     }
 }
 
-/// What a setting is about, and so beside which others it stands.
+/// The topic of a setting, by which an editor groups it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum About {
-    /// What an acknowledgement takes.
+    /// What an acknowledgement requires.
     Acknowledging,
     /// Who leads after a failure.
     Failover,
@@ -43,7 +43,7 @@ pub enum About {
     Shortage,
     /// What readers see.
     Reads,
-    /// How copies are kept and made anew.
+    /// How copies are kept and recreated.
     Copies,
     /// What a disk does.
     Disks,
@@ -56,20 +56,20 @@ pub struct Offered {
     pub name: &'static str,
     /// What it is about.
     pub about: About,
-    /// What people call it.
+    /// Its display name.
     pub label: &'static str,
-    /// By which other names somebody may mean it.
+    /// Other names that refer to it.
     pub also: &'static [&'static str],
     /// The values to choose from.
     pub choice: Choice,
-    /// What stands before the value where nothing else tells what it is.
+    /// A prefix for the value, where the context doesn't name the setting.
     pub brief: &'static str,
-    /// What it trades, in a sentence or two.
+    /// Its trade-off, in a sentence or two.
     pub says: &'static str,
 }
 
 impl Offered {
-    /// A setting whose value says enough by itself.
+    /// A setting whose value needs no prefix.
     #[must_use]
     pub const fn new(
         name: &'static str,
@@ -87,7 +87,7 @@ impl Offered {
         Self { brief, ..self }
     }
 
-    /// The first of its values that is not this one, as a scenario writes them, and what people call it.
+    /// The first value that differs from `now`, as a scenario writes it and with its label.
     #[must_use]
     pub fn another(&self, now: &Value) -> Option<(&'static str, &'static str)> {
         // A scenario may leave out quotation marks, and write a time in other units.
@@ -113,7 +113,7 @@ pub const TIMES: Values = &[
     ("10 s", "10 s"),
 ];
 
-/// Times that something takes.
+/// Short durations of an operation.
 pub const SHORT_TIMES: Values = &[
     ("0 ms", "no time"),
     ("1 ms", "1 ms"),
@@ -124,7 +124,7 @@ pub const SHORT_TIMES: Values = &[
     ("300 ms", "300 ms"),
 ];
 
-/// So many updates.
+/// Numbers of updates.
 pub const UPDATES: Values = &[
     ("1", "1 update"),
     ("2", "2 updates"),
@@ -135,6 +135,6 @@ pub const UPDATES: Values = &[
     ("64", "64 updates"),
 ];
 
-/// So many of anything.
+/// Plain numbers.
 pub const COUNTS: Values =
     &[("1", "1"), ("2", "2"), ("3", "3"), ("4", "4"), ("5", "5"), ("8", "8"), ("16", "16"), ("32", "32"), ("64", "64")];

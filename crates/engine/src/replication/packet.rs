@@ -3,10 +3,10 @@
 use super::{Cargo, ClientMessage, ControlMessage, Payload, PeerMessage};
 use crate::sim::GroupId;
 
-/// The bytes of a packet's header, about.
+/// The approximate size of a packet's header.
 const HEADER_BYTES: u64 = 100;
 
-/// A message on the network, apart by who talks with whom.
+/// A message on the network, classified by its endpoints.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Packet {
     /// From or to a client.
@@ -18,7 +18,7 @@ pub enum Packet {
 }
 
 impl Packet {
-    /// The bytes that it takes on a link: its files, and a header.
+    /// Its size on a link, including the header.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
         let body = match self {
@@ -29,7 +29,7 @@ impl Packet {
         HEADER_BYTES + body
     }
 
-    /// What it carries, as a part of what is said in a group.
+    /// Its summary, attributed to `group`.
     #[must_use]
     pub fn cargo(&self, group: Option<GroupId>) -> Cargo {
         let cargo = match self {
@@ -40,7 +40,7 @@ impl Packet {
         Cargo { group, ..cargo }
     }
 
-    /// Whether it brings updates or files, which take room at the server that gets them.
+    /// Whether it carries updates or files, which take space at the receiver.
     #[must_use]
     pub fn brings_data(&self) -> bool {
         match self {

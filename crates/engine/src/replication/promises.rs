@@ -9,7 +9,7 @@ pub enum Keeps {
     Nothing,
     /// Crashes of its server, but not the loss of that disk, nor a corrupt copy.
     Crashes,
-    /// Crashes, and the loss of up to so many disks (or copies, by rot) since it was logged.
+    /// Crashes, and the loss of up to this many disks (or copies, through rot) since it was logged.
     LostDisks(usize),
     /// Crashes, and the loss of disks (or copies, by rot), as long as one in-sync server keeps its own.
     WhileOneInSync,
@@ -17,59 +17,60 @@ pub enum Keeps {
     Majority,
 }
 
-/// When a read that begins after another has ended shows the same version or a later one, if both ask the primary.
+/// When reads from the primary are monotonic: a read that begins after another has ended returns the same version or a
+/// later one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReadsForward {
     /// Never: there is nothing to read.
     Never,
-    /// As long as no search for another primary has begun; the loss of a disk in between is excepted.
+    /// As long as no election has begun, and no disk is lost between the reads.
     WhileOnePrimary,
-    /// Over failovers too, as long as no clock is set off, since the primary holds a read lease; the loss of a
-    /// disk in between is excepted, and ends the promise where a fixed number of replicas acknowledges.
+    /// Across failovers too, because the primary holds a read lease, as long as no clock is skewed. A disk lost between
+    /// the reads is an exception, and with a fixed number of acks it ends the promise.
     UnderLease,
-    /// The tail of a chain answers in the primary's place, with the promise of [`Self::WhileOnePrimary`]. A tail that was
-    /// taken out of the chain is excepted: it answers until it knows.
+    /// The tail of a chain serves reads instead of the primary, with the promise of [`Self::WhileOnePrimary`]. A
+    /// removed tail is an exception, since it serves reads until it learns of its removal.
     FromTail,
     /// Always, and whatever the clocks do: a majority confirms the leader before it answers.
     Confirmed,
 }
 
-/// What those see who take the answer of any server that has a part in the group.
+/// What is promised to clients that read from any member of the group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReadsAnywhere {
-    /// Perhaps an old version: nothing is promised to them.
+    /// Nothing: they may get a stale version.
     Unpromised,
-    /// The same as those who read from the primary, as long as nobody is taken out of the group: who doesn't know of that
-    /// yet goes on answering.
+    /// The same as for reads from the primary, as long as no server is removed from the group. A removed server keeps
+    /// serving reads until it learns of its removal.
     AsFromPrimary,
-    /// Perhaps an old version, and for ever: nothing in the background brings a stale copy up to date.
+    /// They may get a stale version indefinitely, because no background process repairs stale copies.
     MayStayStale,
 }
 
 /// How the acknowledged writes of a file are ordered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum WriteOrder {
-    /// One after the other, each of which knows the one before: of two that don't know each other one is lost.
+    /// In a single sequence, each based on the previous one. Of two concurrent writes, one is lost.
     #[default]
     OneLine,
-    /// Several may know nothing of each other. All of them are kept until a later one replaces them.
+    /// Writes may be concurrent. All of them are kept until a later write replaces them.
     Concurrent,
-    /// Several may know nothing of each other. Only the one with the latest timestamp is kept.
+    /// Writes may be concurrent. Only the one with the latest timestamp is kept.
     LastWriterWins,
 }
 
-/// What a protocol promises under its policy. A promotion by hand voids it for all that was written before.
+/// What a protocol promises under its policy. A manual promotion voids it for all earlier writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Promises {
     /// What an acknowledged write survives.
     pub keeps: Keeps,
-    /// When reads from the primary never go back.
+    /// When reads from the primary are monotonic.
     pub reads: ReadsForward,
-    /// What is promised to those who read from any server.
+    /// What is promised to clients that read from any server.
     pub reads_anywhere: ReadsAnywhere,
-    /// Whether a copy whose checksum is wrong is never served.
+    /// Whether a copy with a bad checksum is never served.
     pub corrupt_unserved: bool,
-    /// What has to have happened before a client is told ok.
+    /// The conditions for acknowledging a write to the client.
     pub acks: AckTerms,
 }
 
@@ -101,21 +102,21 @@ impl DecidedBy {
     }
 }
 
-/// What those see who read where a group answers for all of its copies: at the primary, if it has one.
+/// The consistency of reads that the group answers as a whole, which is at the primary if it has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Consistency {
-    /// What they would see if there were one copy: whoever reads sees all that was acknowledged before.
+    /// As if there were a single copy: a read sees every write acknowledged before it.
     Linearizable,
-    /// The same, as long as no search for another primary begins.
+    /// The same, as long as no election begins.
     LinearizableUntilFailover,
-    /// Perhaps less than was acknowledged. Once nobody writes, all copies become the same.
+    /// A read may miss acknowledged writes. Once writes stop, all copies converge.
     Eventual,
 }
 
-/// All that a group is held to.
+/// All the guarantees that a group is checked against.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Contract {
-    /// What survives which faults, when reads never go back, and what an acknowledgement means.
+    /// What survives which faults, when reads are monotonic, and what an acknowledgement means.
     pub promises: Promises,
     /// How the acknowledged writes of a file are ordered.
     pub writes: WriteOrder,
@@ -166,7 +167,7 @@ impl Contract {
         }
     }
 
-    /// The contract as sentences for people.
+    /// The contract as sentences, for display.
     #[must_use]
     pub fn sentences(&self) -> Vec<String> {
         if self.is_leaderless() {
@@ -194,7 +195,7 @@ impl Contract {
         let members = match self.members {
             DecidedBy::Nobody => Some("Membership is fixed, and there is no leader."),
             DecidedBy::Protocol => Some("The members agree on membership and elect their own leader."),
-            // That goes without saying.
+            // This is the default, so it is not mentioned.
             DecidedBy::Manager => None,
         };
         sentences.extend(members.map(str::to_owned));
@@ -240,7 +241,7 @@ impl Promises {
         acks: AckTerms::ALONE,
     };
 
-    /// The promises as sentences for people.
+    /// The promises as sentences, for display.
     #[must_use]
     pub fn sentences(&self) -> Vec<String> {
         let keeps = match self.keeps {
@@ -283,24 +284,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_contract_tells_what_is_unusual_beside_the_promises() {
-        let told = |writes, members| Contract { writes, members, ..Contract::NONE }.sentences().split_off(3);
-        assert_eq!(told(WriteOrder::OneLine, DecidedBy::Manager), [""; 0]);
-        let unusual = told(WriteOrder::Concurrent, DecidedBy::Nobody);
+    fn a_contract_adds_sentences_for_unusual_properties() {
+        let sentences_for = |writes, members| Contract { writes, members, ..Contract::NONE }.sentences().split_off(3);
+        assert_eq!(sentences_for(WriteOrder::OneLine, DecidedBy::Manager), [""; 0]);
+        let unusual = sentences_for(WriteOrder::Concurrent, DecidedBy::Nobody);
         assert_eq!(unusual, ["All concurrent writes are kept.", "Membership is fixed, and there is no leader.",]);
     }
 
     #[test]
     fn a_contract_says_whether_any_server_answers_as_the_primary_does() {
-        let told = |reads_anywhere| {
+        let sentences_for = |reads_anywhere| {
             let promises = Promises { reads: ReadsForward::WhileOnePrimary, reads_anywhere, ..Promises::NONE };
             Contract { promises, members: DecidedBy::Manager, ..Contract::NONE }.sentences().split_off(3)
         };
         let from_primary = "Reads are linearizable as long as no failover begins.";
         let anywhere =
             "The same holds for reads from any other server, as long as no server is removed from the group.";
-        assert_eq!(told(ReadsAnywhere::Unpromised), [from_primary]);
-        assert_eq!(told(ReadsAnywhere::AsFromPrimary), [from_primary, anywhere]);
+        assert_eq!(sentences_for(ReadsAnywhere::Unpromised), [from_primary]);
+        assert_eq!(sentences_for(ReadsAnywhere::AsFromPrimary), [from_primary, anywhere]);
     }
 
     #[test]
@@ -311,7 +312,7 @@ mod tests {
         };
         let (one_line, kept) = (WriteOrder::OneLine, Keeps::WhileOneInSync);
         assert_eq!(found(kept, ReadsForward::UnderLease, one_line), Consistency::Linearizable);
-        // What a failover loses, nobody reads after it.
+        // A read after a failover misses the writes that the failover lost.
         let until_failover = Consistency::LinearizableUntilFailover;
         assert_eq!(found(Keeps::Nothing, ReadsForward::UnderLease, one_line), until_failover);
         assert_eq!(found(kept, ReadsForward::WhileOnePrimary, one_line), until_failover);
@@ -320,11 +321,11 @@ mod tests {
     }
 
     #[test]
-    fn promises_are_told_in_sentences() {
-        let told =
+    fn promises_are_described_in_sentences() {
+        let sentences_for =
             |keeps, reads, corrupt_unserved| Promises { keeps, reads, corrupt_unserved, ..Promises::NONE }.sentences();
         assert_eq!(
-            told(Keeps::LostDisks(1), ReadsForward::WhileOnePrimary, true),
+            sentences_for(Keeps::LostDisks(1), ReadsForward::WhileOnePrimary, true),
             [
                 "An acknowledged write survives crashes and the loss of any one disk.",
                 "Reads from the primary are monotonic as long as no failover begins.",
@@ -332,7 +333,7 @@ mod tests {
             ]
         );
         assert_eq!(
-            told(Keeps::Nothing, ReadsForward::Never, false),
+            sentences_for(Keeps::Nothing, ReadsForward::Never, false),
             ["A failover or a crash may lose an acknowledged write.", "A corrupt copy may be served."]
         );
     }

@@ -1,4 +1,4 @@
-//! What every protocol is: a pure state machine that is told what happened and asks for what is to happen.
+//! The interface of every protocol: a pure state machine that receives inputs and returns effects.
 
 use core::fmt::Debug;
 
@@ -20,9 +20,9 @@ pub type RecordOf<P> = <<P as Protocol>::Durable as Durable>::Record;
 pub enum Effect<P: Protocol> {
     /// Send a message to another member of the group.
     Send {
-        /// To whom.
+        /// The recipient.
         to: ServerId,
-        /// What.
+        /// The message.
         message: P::Message,
     },
     /// Answer a client.
@@ -34,11 +34,11 @@ pub enum Effect<P: Protocol> {
         /// The answer.
         answer: Answer,
     },
-    /// Tell the coordinator something.
+    /// Send a report to the coordinator.
     Report {
-        /// The node that is to hear it; without, every node is.
+        /// The receiving node, or `None` for all nodes.
         to: Option<NodeId>,
-        /// What.
+        /// The report.
         report: MemberReport,
     },
     /// Write a record to the disk, to be synced as soon as the disk is free.
@@ -50,13 +50,13 @@ pub enum Effect<P: Protocol> {
         /// What it is for.
         timer: P::Timer,
     },
-    /// Something happened that can happen in any group, and that people want to know.
+    /// Report an event that is common to all protocols.
     Note(Note),
-    /// Something happened that only this protocol knows of.
+    /// Report an event that is specific to this protocol.
     Fact(P::Fact),
 }
 
-/// What a protocol has asked for while it handled one input.
+/// The effects that a protocol produced while handling one input.
 #[derive(Debug)]
 pub struct Out<P: Protocol> {
     /// The effects, in order.
@@ -64,7 +64,7 @@ pub struct Out<P: Protocol> {
 }
 
 impl<P: Protocol> Out<P> {
-    /// Nothing asked for yet.
+    /// No effects yet.
     #[must_use]
     pub fn new() -> Self {
         Self { effects: Vec::new() }
@@ -80,12 +80,12 @@ impl<P: Protocol> Out<P> {
         self.effects.push(Effect::Answer { client, operation, answer });
     }
 
-    /// Asks to tell every node of the coordinator.
+    /// Asks to send a report to every node of the coordinator.
     pub fn report(&mut self, report: MemberReport) {
         self.effects.push(Effect::Report { to: None, report });
     }
 
-    /// Asks to tell one node of the coordinator.
+    /// Asks to send a report to one node of the coordinator.
     pub fn report_to(&mut self, node: NodeId, report: MemberReport) {
         self.effects.push(Effect::Report { to: Some(node), report });
     }
@@ -95,12 +95,12 @@ impl<P: Protocol> Out<P> {
         self.effects.push(Effect::Write(record));
     }
 
-    /// Asks to be woken.
+    /// Asks to set a timer.
     pub fn set_timer(&mut self, after: Span, timer: P::Timer) {
         self.effects.push(Effect::SetTimer { after, timer });
     }
 
-    /// Tells something that can happen in any group.
+    /// Reports an event that is common to all protocols.
     pub fn note(&mut self, note: Note) {
         self.effects.push(Effect::Note(note));
     }
@@ -111,7 +111,7 @@ impl<P: Protocol> Out<P> {
         self.send(from, reply);
     }
 
-    /// Tells something that only this protocol knows of.
+    /// Reports an event that is specific to this protocol.
     pub fn fact(&mut self, fact: P::Fact) {
         self.effects.push(Effect::Fact(fact));
     }
@@ -123,25 +123,25 @@ impl<P: Protocol> Default for Out<P> {
     }
 }
 
-/// Who a protocol instance is and by which rules it runs.
+/// A protocol instance's server and configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Identity<Settings> {
     /// The server.
     pub server: ServerId,
     /// Which disk it runs on and how often it has started.
     pub incarnation: Incarnation,
-    /// The rules by which failures are handled in all groups.
+    /// The policy for handling failures, shared by all groups.
     pub control: ControlPolicy,
-    /// The protocol's own rules.
+    /// The protocol's own settings.
     pub settings: Settings,
 }
 
-/// What waits at a primary, for people to see.
+/// The writes that wait at a primary, for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Waiting {
     /// The files of the requests that wait for the window, in order.
     pub queued: Vec<FileId>,
-    /// The file of the oldest update under way.
+    /// The file of the oldest update in flight.
     pub file: FileId,
     /// Its version.
     pub version: Version,
@@ -151,7 +151,7 @@ pub struct Waiting {
     pub acks_needed: usize,
     /// The servers that count and have not acknowledged it.
     pub missing: Vec<ServerId>,
-    /// How many updates may be under way at once.
+    /// How many updates may be in flight at once.
     pub window: usize,
 }
 
@@ -165,32 +165,31 @@ impl From<Waiting> for Wait {
     }
 }
 
-/// What a server takes itself for in a group that has a primary.
+/// A server's own view of its role in a group that has a primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rank {
-    /// Whether it takes itself for the primary.
+    /// Whether it believes it is the primary.
     pub is_primary: bool,
     /// The highest epoch that it has seen.
     pub epoch: Epoch,
 }
 
-/// The place of a server where updates go from one server to the next.
+/// A server's place in a chain, where updates pass from one server to the next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Station {
-    /// What the server is called there.
+    /// The name of its role.
     pub title: &'static str,
-    /// To whom it passes on what it gets.
+    /// Its successor.
     pub next: Option<ServerId>,
 }
 
-/// One server's part in a replica group: a pure state machine. The implementing type is the volatile state.
+/// One member of a replica group, as a pure state machine.
 ///
-/// It has no clock and no thread, and its only randomness is the stream in [`Startup`].
-/// What it keeps in memory is the implementing type itself, which a
-/// crash loses; what it keeps on disk is [`Protocol::Durable`]. Its own words are types of its own: what members tell one
-/// another, what timers are for, what it has to tell.
+/// It has no clock and no thread, and its only randomness is the stream in [`Startup`]. The implementing type is its
+/// volatile state, which a crash loses, and [`Protocol::Durable`] is its state on disk. It defines its own types for
+/// messages, timers and facts.
 pub trait Protocol: Clone + Debug + Sized {
-    /// Its rules, which an operator sets for all of its groups.
+    /// Its settings, which an operator sets for all of its groups.
     type Settings: Settings;
 
     /// Which variant of it a group runs.
@@ -199,19 +198,19 @@ pub trait Protocol: Clone + Debug + Sized {
     /// What survives a crash.
     type Durable: Stored;
 
-    /// What members of a group tell one another.
+    /// The messages between the members of a group.
     type Message: Payload + Clone + Debug + PartialEq + Eq;
 
     /// What a timer is for.
     type Timer: Copy + Debug + PartialEq + Eq;
 
-    /// What happens in its groups and in no others.
+    /// The events that are specific to this protocol.
     type Fact: Describe + Clone + Debug + PartialEq + Eq;
 
     /// Whether the coordinator chooses the members of its groups.
     const IS_MANAGED: bool;
 
-    /// Whether its groups keep files, which a new member has to get first.
+    /// Whether its groups keep files, which a new member must receive first.
     const KEEPS_FILES: bool;
 
     /// Who decides on the members of its groups.
@@ -220,27 +219,27 @@ pub trait Protocol: Clone + Debug + Sized {
     /// How the acknowledged writes of a file are ordered.
     const WRITE_ORDER: WriteOrder = WriteOrder::OneLine;
 
-    /// Whether the schema of scenarios has its words. One that is there for a course only has none to show to others.
+    /// Whether the scenario schema lists its keywords. A protocol that exists only for a course is not listed.
     const IS_PUBLISHED: bool = true;
 
-    /// The services that it can run, each by the word for it in a scenario.
+    /// The services that it can run, each with its scenario keyword.
     const SERVICES: &'static [(&'static str, Self::Variant)] = &[];
 
-    /// The ways in which it can keep files that are on several servers, each by the word for it in a scenario.
+    /// The ways in which it can keep replicated files, each with its scenario keyword.
     const FILES: &'static [(&'static str, Self::Variant)] = &[];
 
-    /// What people call it.
+    /// Its display name.
     fn title(variant: Self::Variant) -> &'static str;
 
-    /// Whom clients ask: any member, whatever they want, or else the primary, unless any copy will do for the client.
+    /// Whether clients may send any request to any member. Otherwise they ask the primary, unless any copy will do.
     fn all_answer(_variant: Self::Variant) -> bool {
         false
     }
 
-    /// What the protocol promises under these rules, and so what it may be blamed for.
+    /// What the protocol promises under these settings, and so what it may be blamed for.
     fn promises(control: &ControlPolicy, settings: &Self::Settings) -> Promises;
 
-    /// The rules as rows of a label and a value, for people.
+    /// The settings as label and value pairs, for display.
     fn rows(control: &ControlPolicy, settings: &Self::Settings) -> Vec<(&'static str, String)>;
 
     /// How the acknowledged writes of a file are ordered, if that depends on the settings.
@@ -269,13 +268,12 @@ pub trait Protocol: Clone + Debug + Sized {
         0
     }
 
-    /// How many members have to run so that a client can be answered, where there is no primary.
+    /// How many members must be running to answer a client, if there is no primary.
     fn members_needed(_settings: &Self::Settings) -> usize {
         1
     }
 
-    /// How long members wait, one thing after the other, until they have done all that they do by themselves about a server
-    /// that is silent.
+    /// The total time that the members need to finish reacting to a silent server on their own.
     fn patience(_settings: &Self::Settings) -> Span {
         Span::ZERO
     }
@@ -288,10 +286,10 @@ pub trait Protocol: Clone + Debug + Sized {
     /// The bytes that a record takes on the disk.
     fn record_size_bytes(record: &RecordOf<Self>) -> u64;
 
-    /// The server starts, for the first time or again, with what is on its disk.
+    /// The server starts or restarts from the contents of its disk.
     fn on_start(identity: Identity<Self::Settings>, disk: &Self::Durable, out: &mut Out<Self>) -> Self;
 
-    /// Which variant the group runs; told once, after the start.
+    /// Sets the variant that the group runs. Called once, after the start.
     #[must_use]
     fn with_variant(self, _variant: Self::Variant) -> Self {
         self
@@ -303,20 +301,20 @@ pub trait Protocol: Clone + Debug + Sized {
     /// An operator intervenes in a group that elects its own leader.
     fn on_operator(&mut self, _now: Time, _request: OperatorRequest, _out: &mut Out<Self>) {}
 
-    /// Who is in the group, where nobody manages it: told after each start, and when servers come or go.
+    /// The members of an unmanaged group. Called after each start, and when servers are added or removed.
     fn on_members(&mut self, _members: &[ServerId]) {}
 
-    /// The servers that stand in for members, in the order of the ring: told right after the members.
+    /// The servers that stand in for members, in ring order. Called right after [`Protocol::on_members`].
     fn on_fallbacks(&mut self, _fallbacks: &[ServerId]) {}
 
     /// The unit for timers that have no setting of their own. It is given right after each start.
     fn on_timing(&mut self, _timing: Timing) {}
 
-    /// An operator has changed the policy, and this is how it is from now on. What follows from that comes with
-    /// [`Protocol::on_policy_changed`], at once or when the server goes on.
+    /// Stores a policy that an operator has changed. [`Protocol::on_policy_changed`] follows, at once or when the
+    /// server resumes.
     fn set_policy(&mut self, control: ControlPolicy, settings: Self::Settings);
 
-    /// An operator has changed the policy, as [`Protocol::set_policy`] was told.
+    /// Acts on the policy that [`Protocol::set_policy`] has stored.
     fn on_policy_changed(&mut self, _now: Time, _out: &mut Out<Self>) {}
 
     /// A message from another member arrived.
@@ -328,7 +326,8 @@ pub trait Protocol: Clone + Debug + Sized {
     /// A client's request arrived.
     fn on_client(&mut self, now: Time, from: NodeId, operation: OperationId, request: Request, out: &mut Out<Self>);
 
-    /// A client's change arrived with what the client knew. Clients send that unless writes are [`WriteOrder::OneLine`].
+    /// A client's change arrived with what the client knew. Clients send that unless writes are
+    /// [`WriteOrder::OneLine`].
     fn on_causal_client(
         &mut self,
         now: Time,
@@ -344,22 +343,22 @@ pub trait Protocol: Clone + Debug + Sized {
     /// The regular tick of the server, once in each heartbeat interval.
     fn on_tick(&mut self, _now: Time, _out: &mut Out<Self>) {}
 
-    /// A timer rang.
+    /// A timer fired.
     fn on_timer(&mut self, now: Time, timer: Self::Timer, out: &mut Out<Self>);
 
     /// The first `synced_count` records written since the start are on disk.
     fn on_synced(&mut self, now: Time, synced_count: u64, out: &mut Out<Self>);
 
-    /// A message that brings data arrived at the server, which has not come to handle it yet.
+    /// A message with data has arrived at the server, which has not processed it yet.
     fn on_arrival(&mut self, _from: ServerId, _message: &Self::Message, _out: &mut Out<Self>) {}
 
     /// The coordinator confirmed a heartbeat that was sent when this server's clock showed `clock`.
     fn on_lease(&mut self, _clock: Time) {}
 
-    /// The medium below has changed one bit of a copy: what is read from the disk is wrong from now on.
+    /// One bit of a copy has flipped on the disk, so reading it returns corrupt data from now on.
     fn on_rot(&mut self, _file: FileId, _bit: u64) {}
 
-    /// Panics with a sentence if the state contradicts itself. Tests and debug builds ask after each input.
+    /// Panics if the state is inconsistent. Tests and debug builds call it after each input.
     fn assert_sound(&self) {}
 
     /// The number of the membership that it follows; 0 if it follows none.
@@ -367,16 +366,16 @@ pub trait Protocol: Clone + Debug + Sized {
         0
     }
 
-    /// The number of the newest membership in which it knows to have a part, be it from its primary; 0 if it has
+    /// The number of the newest membership that it knows it belongs to, perhaps only from its primary. 0 if it has
     /// heard of none since it started.
     fn heard_membership(&self) -> u64 {
         self.membership_number()
     }
 }
 
-/// What those who watch may see of a server that runs, whom no server and no client can ask.
+/// The state of a running server that observers can see. Servers and clients have no access to it.
 pub trait Observed: Protocol {
-    /// The files in the memory, if it keeps them in a [`FileMap`].
+    /// The files in memory, if it keeps them in a [`FileMap`].
     fn file_map(&self) -> Option<&FileMap> {
         None
     }
@@ -386,7 +385,7 @@ pub trait Observed: Protocol {
         self.file_map()
     }
 
-    /// The files in the memory. A protocol implements either this or [`Observed::file_map`].
+    /// The files in memory. A protocol implements either this or [`Observed::file_map`].
     fn files(&self) -> Option<&Files> {
         self.file_map().map(FileMap::as_files)
     }
@@ -396,7 +395,7 @@ pub trait Observed: Protocol {
         self.file_map_shown().map(FileMap::as_files).or_else(|| self.files())
     }
 
-    /// The end of the log in the memory, if the protocol has one.
+    /// The end of the log in memory, if the protocol has one.
     fn log_end(&self) -> Option<Position> {
         None
     }
@@ -406,7 +405,7 @@ pub trait Observed: Protocol {
         None
     }
 
-    /// What the server takes itself for, where the group has a primary.
+    /// The server's own view of its role, if the group has a primary.
     fn rank(&self) -> Option<Rank> {
         None
     }
@@ -421,12 +420,12 @@ pub trait Observed: Protocol {
         None
     }
 
-    /// Its place, where updates go from one server to the next and not from the primary to all.
+    /// Its place in the chain, if updates pass from one server to the next.
     fn station(&self) -> Option<Station> {
         None
     }
 
-    /// What waits here, if anything does.
+    /// The writes that wait here, if any.
     fn waiting(&self) -> Option<Waiting> {
         None
     }
@@ -441,12 +440,12 @@ pub trait Observed: Protocol {
         false
     }
 
-    /// Who answers in its place the reads that it gets as the primary, if another server does.
+    /// The server to which this primary forwards reads, if any.
     fn reader(&self) -> Option<ServerId> {
         None
     }
 
-    /// Whether a read of this file can't be answered here until another member has been heard.
+    /// Whether a read of this file must wait here for a message from another member.
     fn holds_back(&self, _file: FileId) -> bool {
         false
     }
@@ -456,7 +455,7 @@ pub trait Observed: Protocol {
         None
     }
 
-    /// Whether it answers any reader with what is acknowledged, though it is not the primary.
+    /// Whether it serves acknowledged data to any reader, although it is not the primary.
     fn answers_anyone(&self) -> bool {
         false
     }
@@ -476,18 +475,19 @@ pub trait Observed: Protocol {
         Vec::new()
     }
 
-    /// What an inspector shows of it beside what any protocol has: labels and values, for people.
+    /// Protocol-specific label and value pairs for the inspector.
     fn lines(&self) -> Vec<(&'static str, String)> {
         Vec::new()
     }
 
-    /// The bytes of the files here, with what is under way to the disk and what waits to be logged.
+    /// The total size of the files here, including unsynced writes and queued requests.
     fn held_bytes(&self) -> u64 {
         let files = FilesRef::new(self.file_map(), || self.files());
         files.into_iter().flat_map(FilesRef::iter).map(|(_, copy)| copy.size_bytes()).sum()
     }
 
-    /// What [`Observed::held_bytes`] would be after a message; none where it changes nothing. There may be no member here yet.
+    /// What [`Observed::held_bytes`] would be after a message, or `None` if it has no effect. The member may not exist
+    /// yet.
     fn held_bytes_after(_member: Option<&Self>, _message: &Self::Message) -> Option<u64> {
         None
     }

@@ -1,4 +1,4 @@
-//! What clients and those whom they ask tell one another.
+//! The messages that clients send and receive.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ pub enum Request {
         file: FileId,
         /// The change.
         change: Change,
-        /// The name of the write, by which a repeated request is known.
+        /// The write's id, by which a retry is recognized.
         write: WriteId,
     },
     /// To read a file.
@@ -31,12 +31,12 @@ pub enum Request {
 /// A server's answer to a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// The change is done as the policy demands.
+    /// The change is acknowledged as the policy requires.
     Done {
         /// The version that it made.
         version: Version,
     },
-    /// What the file is; `None` if this server knows no such file.
+    /// The file's copy, or `None` if this server knows no such file.
     Found(Option<Copy>),
     /// This server is not the primary; nothing was done.
     NotPrimary,
@@ -74,7 +74,7 @@ pub enum ClientMessage {
     Request {
         /// The operation.
         operation: OperationId,
-        /// How often it was sent by now.
+        /// How many times it has been sent so far.
         sending: u32,
         /// What is asked for.
         request: Request,
@@ -83,7 +83,7 @@ pub enum ClientMessage {
     Answer {
         /// The operation.
         operation: OperationId,
-        /// Which sending of it the server answers, if it does so at once.
+        /// The `sending` of the request, if the server answers immediately.
         sending: Option<u32>,
         /// The answer.
         answer: Answer,
@@ -105,7 +105,7 @@ pub enum ClientMessage {
     CausalRequest {
         /// The operation.
         operation: OperationId,
-        /// How often it was sent by now.
+        /// How many times it has been sent so far.
         sending: u32,
         /// The change.
         request: Request,
@@ -160,7 +160,7 @@ impl Payload for ClientMessage {
 }
 
 impl Answer {
-    /// The version that it is about, if it is about one.
+    /// The version that it refers to, if any.
     fn version(&self) -> Option<Version> {
         match self {
             Self::Done { version } => Some(*version),

@@ -2,7 +2,7 @@
 
 use super::Incarnation;
 
-/// The name of one exchange with other servers. A reply from before a restart matches none after it.
+/// The id of one exchange with other servers. A reply from before a restart matches no request after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RequestId {
     start: u32,

@@ -23,12 +23,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::sim::{ServerId, ZoneId};
 
-/// Keeps the hashes of files apart from all others.
+/// The domain separator for file hashes.
 const FILE_CONTEXT: &str = "replicarium 2026 ring: the shard of a file";
-/// Keeps the hashes of virtual nodes apart from all others.
+/// The domain separator for virtual node hashes.
 const VIRTUAL_NODE_CONTEXT: &str = "replicarium 2026 ring: the position of a virtual node";
 
-/// What a ring is made by. It must stay the same for as long as files are placed by it.
+/// The parameters of a ring. They must not change while it places files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RingSettings {
     /// How many shards the files are divided into; 0 counts as 1.
@@ -71,13 +71,12 @@ pub struct Ring {
     settings: RingSettings,
     servers: BTreeMap<ServerId, ZoneId>,
     virtual_nodes: Vec<(u64, ServerId)>,
-    /// How many servers each zone has, counted once since every walk asks.
+    /// The number of servers in each zone, cached because every walk needs it.
     zone_sizes: BTreeMap<ZoneId, usize>,
 }
 
 impl Ring {
-    /// The ring of these servers. Their order does not matter; of a server that is named twice, the last
-    /// zone counts.
+    /// The ring of these servers. Their order does not matter. If a server is listed twice, the last zone counts.
     #[must_use]
     pub fn new(settings: RingSettings, servers: impl IntoIterator<Item = (ServerId, ZoneId)>) -> Self {
         let nothing = BTreeMap::new();
@@ -85,8 +84,8 @@ impl Ring {
         empty.with_servers(servers)
     }
 
-    /// The ring of other servers, made by the same settings. Who stays keeps its positions, which need not be hashed
-    /// again; it is the ring that [`Self::new`] gives.
+    /// The ring that [`Self::new`] would build for these servers with the same settings. Servers that remain keep their
+    /// positions, which saves hashing them again.
     #[must_use]
     pub fn with_servers(&self, servers: impl IntoIterator<Item = (ServerId, ZoneId)>) -> Self {
         let settings = self.settings;
@@ -96,7 +95,7 @@ impl Ring {
             (0..settings.virtual_nodes.max(1)).map(move |index| (virtual_node(server, index), server))
         });
         let mut virtual_nodes: Vec<(u64, ServerId)> = stay.chain(new).collect();
-        // A stable sort, which is quick where most is in order.
+        // A stable sort, which is fast on mostly sorted input.
         virtual_nodes.sort();
         let mut zone_sizes = BTreeMap::new();
         for zone in servers.values() {
@@ -105,7 +104,7 @@ impl Ring {
         Self { settings, servers, virtual_nodes, zone_sizes }
     }
 
-    /// What the ring is made by.
+    /// The ring's settings.
     #[must_use]
     pub fn settings(&self) -> RingSettings {
         self.settings
@@ -140,7 +139,7 @@ impl Ring {
                 }
                 !takes
             });
-            // The walk goes on only as far as this pass can still find somebody: a ring can be long.
+            // The ring can be long, so walk only while this pass can still find a server.
             while !self.is_complete(pass, wanted, &taken_of_zone) {
                 let Some((server, zone)) = walk.next() else { break };
                 let taken = taken_of_zone.entry(zone).or_default();
@@ -164,7 +163,7 @@ impl Ring {
             || self.zone_sizes.iter().all(|(zone, size)| taken(zone) >= pass.min(*size))
     }
 
-    /// All servers and their zones, each where the walk from the shard's position meets it first.
+    /// All servers with their zones, in the order in which a walk from the shard's position first meets them.
     fn clockwise(&self, shard: u16) -> impl Iterator<Item = (ServerId, ZoneId)> + '_ {
         let from = self.settings.position_of(shard);
         let (before, after) =
@@ -182,7 +181,7 @@ fn virtual_node(server: ServerId, index: u16) -> u64 {
     hash(VIRTUAL_NODE_CONTEXT, &[server_low, server_high, index_low, index_high])
 }
 
-/// The first 64 bits of the BLAKE3 hash of `bytes`, in the mode that keeps one context apart from another.
+/// The first 64 bits of the BLAKE3 hash of `bytes`, with `context` as the domain separator.
 fn hash(context: &str, bytes: &[u8]) -> u64 {
     let mut first = [0_u8; 8];
     blake3::Hasher::new_derive_key(context).update(bytes).finalize_xof().fill(&mut first);

@@ -19,7 +19,8 @@ pub(super) trait RotRepair: Protocol {
     /// Asks the other members for their copies of a file.
     fn fetch_good_copy(&self, file: FileId, out: &mut Out<Self>);
 
-    /// Replaces the corrupt copy in memory and on disk, if `copy` is intact and of the same write. Returns whether it did.
+    /// Replaces the corrupt copy in memory and on disk, if `copy` is intact and of the same write. Returns whether it
+    /// did.
     fn mend(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut Out<Self>) -> bool;
 
     /// Whether a copy passes the checksum, or no checksum is verified.
@@ -79,7 +80,7 @@ pub(super) trait RotRepair: Protocol {
         }
     }
 
-    /// Before a full copy is installed, what is corrupt in it is taken from this disk, if that has the same write intact.
+    /// Before a full copy is installed, replaces its corrupt files with intact local copies of the same writes.
     fn keep_intact_copies(&self, snapshot: &mut Snapshot) {
         for (file, own) in self.latest_files().iter().filter(|(_, own)| own.is_sound()) {
             if snapshot.files.get(file).is_some_and(|copy| copy.write == own.write && !self.passes_check(copy)) {

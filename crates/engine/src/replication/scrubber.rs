@@ -1,26 +1,27 @@
-//! The scrub: one copy after the other is checked for rot, at the pace that the policy says.
+//! Scrubbing: copies are checked for rot one at a time, at the rate that the policy sets.
 
 use core::ops::Bound;
 
 use super::{ControlPolicy, FileMap, Files};
 use crate::sim::{FileId, Span};
 
-/// How far a server's scrub is.
+/// The progress of a server's scrub.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Scrubber {
     /// The file that was checked last.
     last: Option<FileId>,
-    /// Whether a timer runs that brings the next check.
+    /// Whether the timer for the next check is running.
     is_due: bool,
 }
 
 impl Scrubber {
-    /// The policy is this one now. Returns after which time the next copy is to be checked, if no timer runs for that yet.
+    /// Applies the current policy. Returns the delay until the next check, unless scrubbing is off or a timer is
+    /// already running.
     pub fn begin(&mut self, control: &ControlPolicy) -> Option<Span> {
         control.scrub_every.filter(|_| !core::mem::replace(&mut self.is_due, true))
     }
 
-    /// The timer rang. Returns after which time it is to ring again; never, if the scrub was given up.
+    /// The timer fired. Returns the delay until the next check, or `None` if scrubbing was turned off.
     pub fn go_on(&mut self, control: &ControlPolicy) -> Option<Span> {
         self.is_due = control.scrub_every.is_some();
         control.scrub_every
@@ -31,7 +32,7 @@ impl Scrubber {
         self.next_file(files).filter(|file| files.get(file).is_some_and(|copy| !copy.is_sound()))
     }
 
-    /// The file whose turn it is.
+    /// The next file to check.
     pub fn next_file(&mut self, files: &Files) -> Option<FileId> {
         self.advance(|start| files.range((start, Bound::Unbounded)).next().map(|(file, _)| *file))
     }

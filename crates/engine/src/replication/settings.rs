@@ -1,4 +1,4 @@
-//! What an operator sets: the rules of a protocol, one of them in a cluster that runs, and which others would be safer.
+//! The traits for a protocol's settings, for changing them at run time, and for suggesting safer ones.
 
 use core::convert::Infallible;
 use core::fmt::Debug;
@@ -12,59 +12,59 @@ use super::offered::Offered;
 use crate::notation::{PERIOD_MIN, Table, WAIT_LIMIT, exact};
 use crate::sim::Span;
 
-/// The most updates, servers or the like that a rule may name.
+/// The largest number that a setting may have.
 const NUMBER_LIMIT: usize = 1_000_000;
-/// The shortest and the longest time that a rule may name.
+/// The range of durations that a setting may have.
 pub(super) const SPANS: RangeInclusive<Span> = PERIOD_MIN..=WAIT_LIMIT;
 
-/// The rules of a protocol, which hold in all of its groups.
+/// The settings of a protocol, which apply to all of its groups.
 pub trait Settings: Table + Copy + Debug + Default + PartialEq + Eq + Serialize + DeserializeOwned {
-    /// One of them as it is to be from now on, of those that can change while a cluster runs.
+    /// A new value for one of the settings that can change while a cluster runs.
     type Change: Rule<Self>;
 
-    /// One of them as it would be safer.
+    /// A safer value for one of the settings.
     type Remedy: SaferSetting<Self>;
 
-    /// How an editor offers them.
+    /// How an editor presents them.
     const OFFERED: &'static [Offered] = &[];
 
     /// The names of the few that define a design, which a figure lets people change.
     const KEY_SETTINGS: &'static [&'static str] = &[];
 
-    /// The name of a setting that can't work in a cluster of so many servers, and why. `copies` is the number that a
+    /// The name of a setting that can't work in a cluster of `servers` servers, and why. `copies` is the number that a
     /// file asks for, if it does.
     fn conflict(&self, _copies: Option<usize>, _servers: usize) -> Option<(&'static str, String)> {
         None
     }
 
-    /// The change that makes the setting of this name in a running cluster what it is here; none if it can't change there.
+    /// The change that gives the named setting its value here, or `None` if it can't change in a running cluster.
     fn change(&self, name: &str) -> Option<Self::Change>;
 
-    /// Each rule as it is in the one of the two that promises less by it.
+    /// Combines the two, taking the weaker value of each setting.
     #[must_use]
     fn weaker(self, other: Self) -> Self;
 
-    /// What would be safer in a cluster of so many servers, from the cheapest to the dearest.
+    /// The safer settings for a cluster of `server_count` servers, cheapest first.
     fn remedies(self, server_count: usize) -> Vec<Self::Remedy>;
 }
 
-/// One rule out of some settings, as it is to be from now on.
+/// A new value for one setting.
 ///
-/// A change holds everywhere from the same moment on, as if all machines had read it at once. What changes nothing that
-/// was agreed on while the old rule held can be changed so; what can't is left out.
+/// A change takes effect on all machines at the same moment. A setting can be changed this way only if that invalidates
+/// nothing agreed under the old value.
 pub trait Rule<Settings>: Copy + Debug + PartialEq + Eq {
     /// Makes the change.
     fn apply(self, settings: &mut Settings);
 
-    /// Whether the settings say so already.
+    /// Whether the settings already have this value.
     fn holds(self, settings: &Settings) -> bool;
 
-    /// Whether a cluster can run with it: no number is zero or huge, no time shorter than a millisecond or longer than
+    /// Whether the value is valid: no number is zero or huge, and no time is shorter than a millisecond or longer than
     /// a day.
     fn is_possible(self) -> bool;
 
-    /// Whether what an acknowledged write or a read is promised depends on it, and so whether nothing is promised any
-    /// more of what was written under the old rule.
+    /// Whether the guarantees for writes or reads depend on the setting. If so, changing it voids them for earlier
+    /// writes.
     fn changes_promises(self) -> bool;
 
     /// The name of the rule, as a scenario calls it.
@@ -74,7 +74,7 @@ pub trait Rule<Settings>: Copy + Debug + PartialEq + Eq {
     fn describe(self) -> String;
 }
 
-/// How dear a remedy is, from the cheapest on. The order is one of judgement, and this is it.
+/// The cost of a remedy, cheapest first. The order is a matter of judgement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Price {
     /// It costs next to nothing in each operation.
@@ -85,7 +85,7 @@ pub enum Price {
     Load,
     /// It makes clients wait.
     Waiting,
-    /// It refuses what clients ask for while something is broken.
+    /// It refuses client requests while something is broken.
     Refusals,
     /// It takes more disks.
     Disks,
@@ -101,13 +101,13 @@ pub trait SaferSetting<Settings>: Copy + Debug + PartialEq + Eq {
     /// The name of the setting, as a scenario calls it.
     fn name(self) -> &'static str;
 
-    /// How dear it is.
+    /// Its cost category.
     fn price(self) -> Price;
 
     /// What it costs, in words.
     fn cost(self) -> &'static str;
 
-    /// What it is, as an order with a small first letter.
+    /// Its description, as an imperative that starts in lower case.
     fn describe(self) -> String;
 
     /// Whether the other one is the same, perhaps with another number.
@@ -187,17 +187,17 @@ impl<Settings: Copy + Debug + PartialEq + Eq> SaferSetting<Settings> for NoRemed
     }
 }
 
-/// Whether a rule may name such a number.
+/// Whether a setting may have this number.
 pub(super) fn is_number(number: usize) -> bool {
     (1..=NUMBER_LIMIT).contains(&number)
 }
 
-/// Whether a rule may name such a time, which something waits for.
+/// Whether a setting may have this timeout or interval.
 pub(super) fn is_time(span: Span) -> bool {
     SPANS.contains(&span)
 }
 
-/// A time, for people.
+/// Formats a duration for display.
 pub(super) fn time(span: Span) -> String {
     let micros = span.as_micros();
     if micros.is_multiple_of(1_000_000) && micros > 0 {
@@ -219,8 +219,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_is_told_in_the_biggest_unit_that_needs_no_fraction() {
-        let told = [0, 1_500, 250_000, 2_000_000].map(|micros| time(Span::from_micros(micros)));
-        assert_eq!(told, ["0 ms", "1500 µs", "250 ms", "2 s"]);
+    fn a_time_is_formatted_in_the_largest_unit_that_needs_no_fraction() {
+        let formatted = [0, 1_500, 250_000, 2_000_000].map(|micros| time(Span::from_micros(micros)));
+        assert_eq!(formatted, ["0 ms", "1500 µs", "250 ms", "2 s"]);
     }
 }

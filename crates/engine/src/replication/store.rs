@@ -1,4 +1,4 @@
-//! The replicated log of updates, and the files that it makes.
+//! The replicated log of updates, and the files that result from it.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -7,15 +7,14 @@ use super::mutation::{Mutation, broken};
 use super::{Copy, Epoch, FileMap, Files, Position, Update, Version, WriteId};
 use crate::sim::FileId;
 
-/// All files at one place in the log.
+/// All files at one position in the log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Snapshot {
-    /// The place of the last update in it.
+    /// The position of its last update.
     pub position: Position,
     /// The files.
     pub files: Arc<Files>,
-    /// The last writes in it, oldest first, and the versions that they made: by them a request that comes again
-    /// is known. Some 64 of them (`WRITES_REMEMBERED`).
+    /// Its last 64 writes (`WRITES_REMEMBERED`) with their versions, oldest first. They are used to recognize retries.
     pub writes: Arc<VecDeque<(WriteId, Version)>>,
 }
 
@@ -32,7 +31,7 @@ impl Snapshot {
     }
 }
 
-/// A [`Snapshot`] that a server keeps and changes: what its log no longer has.
+/// A mutable [`Snapshot`] of the updates that have left the log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Base {
     pub position: Position,
@@ -46,7 +45,7 @@ impl From<Snapshot> for Base {
     }
 }
 
-/// How many writes are remembered that the log has no more.
+/// How many writes are remembered after they have left the log.
 pub const WRITES_REMEMBERED: usize = 64;
 
 fn remember(writes: &mut VecDeque<(WriteId, Version)>, update: &Update) {
@@ -64,12 +63,12 @@ pub struct Store {
     base: Base,
     log: VecDeque<Arc<Update>>,
     files: FileMap,
-    /// The log has no write after this one: most requests are new, and are known for it without a search.
+    /// An upper bound on the write ids in the log. Most requests are new, and this shows it without a search.
     newest: Option<WriteId>,
 }
 
 impl Store {
-    /// The place of the last update.
+    /// The position of the last update.
     #[must_use]
     pub fn last(&self) -> Position {
         self.log.back().map_or(self.base.position, |update| update.position)
@@ -136,7 +135,8 @@ impl Store {
         self.log.get(usize::try_from(offset).ok()?)
     }
 
-    /// The file and version that the update at `index` wrote, if that update is in the log or is the last one in the base.
+    /// The file and version that the update at `index` wrote, if that update is in the log or is the last one in the
+    /// base.
     #[must_use]
     pub fn written_at(&self, index: u64) -> Option<(FileId, Version)> {
         if index != self.base_index() {
@@ -147,7 +147,7 @@ impl Store {
         Some((*file, copy.version))
     }
 
-    /// The place at `index`, if it is the base or in the log.
+    /// The position at `index`, if it is the base or in the log.
     #[must_use]
     pub fn position(&self, index: u64) -> Option<Position> {
         if index == self.base_index() {
@@ -176,7 +176,7 @@ impl Store {
         may_have.then(|| self.log.iter().rev().find(|update| update.write == write)).flatten()
     }
 
-    /// The version that a write made which the log has no more, if it is one of the last.
+    /// The version that a write produced, if it is among the last to have left the log.
     #[must_use]
     pub fn remembered(&self, write: WriteId) -> Option<Version> {
         self.base.writes.iter().rev().find(|(known, _)| *known == write).map(|(_, version)| *version)
@@ -187,7 +187,7 @@ impl Store {
         rot(self.files.get_mut(&file), bit)
     }
 
-    /// The same, where readers are shown a copy in memory: what flipped in it is wrong as well, unless it is of an earlier write.
+    /// Like `rot`, and also corrupts the copy that reads return, unless that is from an earlier write.
     pub(super) fn rot_shown(&mut self, shown: &mut FileMap, file: FileId, bit: u64) {
         let is_shown = shown.get(&file).map(|copy| copy.write) == self.files.get(&file).map(|copy| copy.write);
         self.rot(file, bit);
@@ -196,7 +196,7 @@ impl Store {
         }
     }
 
-    /// Puts a good copy in the place of a corrupt one of the same write. Returns whether it did.
+    /// Replaces a corrupt copy with a good one of the same write. Returns whether it did.
     pub fn repair(&mut self, file: FileId, copy: &Copy) -> bool {
         repair(&mut self.files, file, copy)
     }
@@ -207,8 +207,8 @@ impl Store {
         self.files.size_bytes()
     }
 
-    /// The bytes that the files would take after these updates. Those that the log has are left out, and where they
-    /// disagree with it, it is taken to be cut off first.
+    /// The size that the files would have after these updates. Updates already in the log are skipped, and conflicting
+    /// log entries count as truncated.
     #[must_use]
     pub fn size_bytes_with(&self, updates: &[Arc<Update>]) -> u64 {
         let is_known = |update: &Arc<Update>| {
@@ -226,7 +226,8 @@ impl Store {
         files.size_bytes()
     }
 
-    /// The same of updates that come after this place; none where the logs don't meet there, so that nothing is appended.
+    /// The same for updates that follow `previous`, or `None` if the logs don't match there and nothing would be
+    /// appended.
     #[must_use]
     pub fn size_bytes_after(&self, previous: Position, updates: &[Arc<Update>]) -> Option<u64> {
         (self.position(previous.index) == Some(previous)).then(|| self.size_bytes_with(updates))
@@ -235,7 +236,7 @@ impl Store {
     /// Appends an update, and folds the oldest into the base when there are more than `log_limit`.
     pub fn append(&mut self, update: Arc<Update>, log_limit: usize) {
         debug_assert_eq!(update.position.index, self.last().index + 1, "a log has no holes");
-        debug_assert!(update.position.epoch >= self.last().epoch, "nobody logs for a primary after its successor");
+        debug_assert!(update.position.epoch >= self.last().epoch, "epochs in a log never decrease");
         apply(&mut self.files, &update);
         self.newest = self.newest.max(Some(update.write));
         self.log.push_back(update);
@@ -248,7 +249,7 @@ impl Store {
         }
     }
 
-    /// Cuts off all updates from `from_index` on; what is in the base stays. Returns how many went.
+    /// Truncates all updates from `from_index` on, except those in the base. Returns how many were removed.
     pub fn truncate(&mut self, from_index: u64) -> u64 {
         let before = self.log.len();
         while self.log.back().is_some_and(|update| update.position.index >= from_index) {
@@ -265,7 +266,7 @@ impl Store {
         count as u64
     }
 
-    /// Replaces everything by a full copy.
+    /// Replaces everything with a full copy.
     pub fn install(&mut self, snapshot: Snapshot) {
         self.base = snapshot.into();
         self.files = self.base.files.clone();
@@ -278,7 +279,7 @@ fn apply(files: &mut FileMap, update: &Update) {
     files.insert(update.file, update.copy());
 }
 
-/// What rotted stays corrupt, where the files still have copies of the same writes.
+/// Carries corruption over from `before` to the copies of the same writes in `files`.
 pub(super) fn keep_damage(files: &mut FileMap, before: &FileMap) {
     for (file, copy) in before.iter().filter(|(_, copy)| !copy.is_sound()) {
         repair(files, *file, copy);
@@ -293,8 +294,8 @@ pub(super) fn rot(copy: Option<&mut Copy>, bit: u64) -> bool {
     true
 }
 
-/// Puts a good copy in the place of the corrupt one of the same write, in the log's files and in those that readers see.
-/// Returns whether it did.
+/// Replaces a corrupt copy with a good one of the same write, in the store and in the files that reads return. Returns
+/// whether it did.
 pub(super) fn mend(store: &mut Store, shown: &mut FileMap, file: FileId, good: &Copy) -> bool {
     let is_mended = good.is_sound() && !broken(Mutation::SkipRepair) && store.repair(file, good);
     if is_mended {
@@ -303,7 +304,7 @@ pub(super) fn mend(store: &mut Store, shown: &mut FileMap, file: FileId, good: &
     is_mended
 }
 
-/// Puts the bytes of a copy in the place of those of one of the same write. Returns whether it did.
+/// Overwrites the bytes of the copy of the same write. Returns whether there was one.
 pub(super) fn repair(files: &mut FileMap, file: FileId, copy: &Copy) -> bool {
     let Some(own) = files.get_mut(&file).filter(|own| own.write == copy.write) else { return false };
     own.content.clone_from(&copy.content);

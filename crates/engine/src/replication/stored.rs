@@ -1,4 +1,4 @@
-//! What those who watch may see of a disk, whom no server and no client can ask.
+//! The contents of a disk that observers can see. Servers and clients have no access to this view.
 
 use super::{ConsensusLog, Epoch, FileMap, Files, FilesRef, Held, Position, Version, VersionVector};
 use crate::sim::{Durable, FileId, ServerId};

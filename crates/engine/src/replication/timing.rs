@@ -7,8 +7,8 @@ pub(super) const DEFAULT_UNIT: Span = Span::from_millis(50);
 
 /// How fast a cluster runs. A timer without a setting of its own is a number of units.
 ///
-/// The unit is the heartbeat interval, because timers are checked with the heartbeats. Where a round trip takes longer, the
-/// unit is the round trip, because a timer must leave time for an answer.
+/// The unit is the heartbeat interval, because timers are checked with the heartbeats. Where a round trip takes longer,
+/// the unit is the round trip, because a timer must leave time for an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Timing {
     heartbeat_every: Span,
@@ -26,19 +26,20 @@ impl Timing {
         Self { heartbeat_every, round_trip: Span::ZERO, coordinator_round_trip: Span::ZERO, client_timeout: Span::ZERO }
     }
 
-    /// So many units.
+    /// The duration of `count` units.
     #[must_use]
     pub fn units(self, count: u64) -> Span {
         self.heartbeat_every.max(self.round_trip).times(count)
     }
 
-    /// So many round trips to a server, with a sync each.
+    /// The duration of `count` round trips to a server, each with a sync.
     #[must_use]
     pub fn round_trips(self, count: u64) -> Span {
         self.round_trip.times(count)
     }
 
-    /// A wait that suits the default settings, lengthened in proportion if this cluster is slower. It is never shortened.
+    /// A wait that suits the default settings, lengthened in proportion if this cluster is slower. It is never
+    /// shortened.
     #[must_use]
     pub fn stretch(self, wait: Span) -> Span {
         let micros = u128::from(wait.as_micros()) * u128::from(self.units(1).as_micros());

@@ -1,4 +1,4 @@
-//! An update, its place in a log, and the copy of a file that it makes.
+//! An update, its position in a log, and the copy of a file that it produces.
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::sim::{Content, FileId, OperationId};
 
-/// The time in which one server is the primary; the coordinator raises it with each promotion. Raft calls it a term.
+/// The period in which one server is the primary. The coordinator raises it with each promotion. Raft calls it a term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Epoch(pub u64);
 
@@ -36,7 +36,7 @@ impl fmt::Display for Version {
     }
 }
 
-/// A place in the log. A later epoch is more up to date than any index of an earlier one.
+/// A position in the log. A later epoch is more up to date than any index of an earlier one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Position {
     /// The epoch in which the update was logged.
@@ -45,10 +45,10 @@ pub struct Position {
     pub index: u64,
 }
 
-/// The name of one write: the operation that asked for it, and which attempt of it.
+/// The id of one write: the operation that requested it, and the attempt.
 ///
-/// A client that retries with an idempotency key sends the same name again, so that the write is done once;
-/// one that retries without it sends a new attempt, which counts as another write.
+/// A client that retries with an idempotency key sends the same id again, so the write is applied once. Without a key
+/// it sends a new attempt, which counts as another write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct WriteId {
     /// The operation.
@@ -69,7 +69,7 @@ pub enum Change {
 /// One update in the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Update {
-    /// Its place in the log.
+    /// Its position in the log.
     pub position: Position,
     /// The file that it changes.
     pub file: FileId,
@@ -79,7 +79,7 @@ pub struct Update {
     pub change: Change,
     /// The write that asked for it.
     pub write: WriteId,
-    /// What it replaces: several revisions, where these knew nothing of each other.
+    /// The revisions that it replaces. There are several if those were concurrent.
     pub replaces: Revisions,
 }
 
@@ -89,14 +89,14 @@ impl Update {
         (self.file == file).then(|| (0, self.copy()))
     }
 
-    /// The update by which a write changes a file of which there is this copy so far.
+    /// The update that a write makes to a file whose current copy is `before`.
     #[must_use]
     pub fn of(before: Option<&Copy>, position: Position, file: FileId, change: Change, write: WriteId) -> Self {
         let version = Version(before.map_or(0, |copy| copy.version.0) + 1);
         Self { position, file, version, change, write, replaces: before.map(Copy::revision).into() }
     }
 
-    /// What it makes of the file.
+    /// The revision that it produces.
     #[must_use]
     pub fn revision(&self) -> Revision {
         Revision { version: self.version, epoch: self.position.epoch, write: self.write }
@@ -112,7 +112,7 @@ impl Update {
         Copy { version: self.version, epoch: self.position.epoch, write: self.write, content }
     }
 
-    /// The bytes that the update takes on a link, with some 100 bytes of header.
+    /// The update's size on a link, including a header of about 100 bytes.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
         match &self.change {
@@ -124,8 +124,8 @@ impl Update {
 
 /// A state of a file in its history.
 ///
-/// A write can be done twice, by two primaries that don't know of each other, or by one that has forgotten it: each
-/// time it makes another revision.
+/// A write can be applied twice, by two primaries that don't know of each other or by one that has forgotten it. Each
+/// time it produces a different revision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Revision {
     /// The version; what it replaced has an earlier one.
@@ -136,7 +136,7 @@ pub struct Revision {
     pub write: WriteId,
 }
 
-/// Some revisions of a file. Mostly there is none or one, which take no memory of their own.
+/// A set of revisions of a file. The usual cases, none or one, need no allocation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Revisions {
     /// None.
@@ -144,7 +144,7 @@ pub enum Revisions {
     None,
     /// One.
     One(Revision),
-    /// Several, of which none comes after another.
+    /// Several concurrent ones.
     Several(Arc<[Revision]>),
 }
 
@@ -203,7 +203,7 @@ impl Copy {
         self.content.as_ref().map_or(0, Content::size_bytes)
     }
 
-    /// Whether [`Self::is_sound`] would fail, without the time that it takes to compute a checksum.
+    /// Whether [`Self::is_sound`] would fail, without the cost of computing a checksum.
     #[must_use]
     pub fn is_corrupt(&self) -> bool {
         self.content.as_ref().is_some_and(Content::is_corrupt)
@@ -217,7 +217,7 @@ impl Copy {
         Update { position, file, version: self.version, change, write: self.write, replaces: Revisions::None }
     }
 
-    /// Whether its bytes still have their checksum; a deleted file has none to lose.
+    /// Whether its bytes match their checksum. A deleted file always passes.
     #[must_use]
     pub fn is_sound(&self) -> bool {
         self.content.as_ref().is_none_or(Content::is_sound)

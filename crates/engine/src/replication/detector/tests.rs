@@ -5,7 +5,7 @@ use super::*;
 const SECOND: Span = Span::from_millis(1_000);
 const HUNDRED: Span = Span::from_millis(100);
 
-/// A history that has heard heartbeats at these intervals, in milliseconds, over and over.
+/// A history of heartbeats at these intervals, in milliseconds, repeated cyclically.
 fn history(intervals: &[u64], heartbeats: usize) -> HeartbeatHistory {
     let mut history = HeartbeatHistory::new(Time::ZERO, SECOND);
     for milliseconds in intervals.iter().cycle().take(heartbeats) {
@@ -46,7 +46,7 @@ fn phi_never_falls_and_stays_finite() {
 }
 
 #[test]
-fn a_new_pulse_has_the_expected_mean_and_a_quarter_of_it_as_deviation() {
+fn a_new_history_has_the_expected_mean_and_a_quarter_of_it_as_deviation() {
     let history = HeartbeatHistory::new(Time::from_millis(7), SECOND);
     assert_eq!(history.last_heard(), Time::from_millis(7));
     assert_eq!((history.mean(), history.deviation()), (SECOND, Span::from_millis(250)));
@@ -57,7 +57,7 @@ fn a_new_pulse_has_the_expected_mean_and_a_quarter_of_it_as_deviation() {
 }
 
 #[test]
-fn a_time_out_is_over_after_its_time_and_not_before() {
+fn a_timeout_expires_only_after_its_duration() {
     let mut history = HeartbeatHistory::new(Time::from_millis(10), SECOND);
     let detector = Detector::TimeOut { after: Span::from_millis(160) };
     assert!(!history.is_silent(detector, Time::from_millis(170)));
@@ -68,7 +68,7 @@ fn a_time_out_is_over_after_its_time_and_not_before() {
 }
 
 #[test]
-fn the_least_deviation_and_the_accepted_pause_put_suspicion_off() {
+fn the_minimum_deviation_and_the_accepted_pause_delay_suspicion() {
     let history = history(&[1_000], 200);
     assert_eq!(history.deviation(), Span::ZERO);
     let at = |milliseconds| history.last_heard() + Span::from_millis(milliseconds);
@@ -94,7 +94,7 @@ fn an_irregular_peer_is_given_more_time_than_a_regular_one() {
     assert_eq!(regular.mean(), irregular.mean());
     assert!(phi_after(&regular, 1_700) > 11.0);
     assert!(phi_after(&irregular, 1_700) < 1.2);
-    // It forgets: a hundred regular heartbeats later both are alike.
+    // Old samples expire: a hundred regular heartbeats later, both are alike.
     let mut calmed = irregular;
     for _ in 0..100 {
         calmed.heard(calmed.last_heard() + SECOND);
@@ -103,7 +103,7 @@ fn an_irregular_peer_is_given_more_time_than_a_regular_one() {
 }
 
 #[test]
-fn an_outage_leaves_no_trace_but_a_new_rhythm_does() {
+fn the_history_ignores_an_outage_but_adapts_to_a_new_rate() {
     let mut history = history(&[900, 1_100], 100);
     let before = (history.mean(), history.deviation());
     for _ in 0..3 {
@@ -119,7 +119,7 @@ fn an_outage_leaves_no_trace_but_a_new_rhythm_does() {
 }
 
 #[test]
-fn an_interval_of_four_means_is_no_outage_yet() {
+fn an_interval_of_four_times_the_mean_is_not_an_outage() {
     for (micros, is_learned_from) in [(4_000_000, true), (4_000_001, false)] {
         let mut history = history(&[1_000], 200);
         history.heard(history.last_heard() + Span::from_micros(micros));
@@ -128,8 +128,8 @@ fn an_interval_of_four_means_is_no_outage_yet() {
 }
 
 #[test]
-fn lost_heartbeats_are_learned_from() {
-    // Each tenth heartbeat is lost on the way.
+fn the_detector_adapts_to_lost_heartbeats() {
+    // Every tenth heartbeat is lost.
     let history = history(&[1_000, 1_000, 1_000, 1_000, 1_000, 1_000, 1_000, 1_000, 2_000], 100);
     let detector = Detector::PhiAccrual { threshold_tenths: 80, deviation_min: HUNDRED, pause_accepted: Span::ZERO };
     assert!(!history.is_silent(detector, history.last_heard() + Span::from_millis(2_100)));
@@ -137,7 +137,7 @@ fn lost_heartbeats_are_learned_from() {
 }
 
 #[test]
-fn no_times_however_odd_overflow_the_sums() {
+fn extreme_times_do_not_overflow_the_sums() {
     let mut history = HeartbeatHistory::new(Time::from_micros(u64::MAX), Span::from_micros(u64::MAX));
     history.heard(Time::ZERO);
     assert_eq!(history.last_heard(), Time::from_micros(u64::MAX));

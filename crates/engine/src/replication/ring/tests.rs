@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::*;
 
-/// Servers 1 to `count`, dealt out to `zones` zones in turn.
+/// Servers 1 to `count`, assigned to `zones` zones round-robin.
 fn servers(count: u16, zones: u16) -> Vec<(ServerId, ZoneId)> {
     (1..=count).map(|number| (ServerId(number), ZoneId(u8::try_from(number % zones).unwrap()))).collect()
 }
@@ -22,7 +22,7 @@ fn loads(ring: &Ring, factor: usize) -> BTreeMap<ServerId, u32> {
     loads
 }
 
-/// Which of the ring's lists are not the same on the other ring: the servers that joined each of them.
+/// For each shard, the servers that hold it on `after` but not on `before`.
 fn joined(before: &Ring, after: &Ring, factor: usize) -> Vec<BTreeSet<ServerId>> {
     (0..before.settings.shards)
         .map(|shard| {
@@ -61,7 +61,7 @@ fn files_are_spread_evenly_over_the_shards() {
 }
 
 #[test]
-fn copies_lie_in_as_many_zones_as_there_are_and_evenly() {
+fn copies_are_spread_evenly_over_the_zones() {
     for (count, zones) in [(9, 3), (10, 4), (5, 5), (4, 2)] {
         let ring = ring(count, zones);
         for (shard, factor) in (0..64).flat_map(|shard| (1..=usize::from(count)).map(move |factor| (shard, factor))) {
@@ -107,7 +107,7 @@ fn a_new_server_changes_lists_only_by_joining_them() {
 }
 
 #[test]
-fn with_zones_too_only_the_new_server_gets_copies() {
+fn only_the_new_server_gets_copies_even_with_zones() {
     let fresh = BTreeSet::from([ServerId(12)]);
     for (zones, factor) in [(3, 2), (3, 3), (3, 5), (4, 3), (2, 4)] {
         let joined = joined(&ring(11, zones), &ring(12, zones), factor);
@@ -136,7 +136,7 @@ fn the_same_servers_give_the_same_ring_in_any_order_and_on_every_target() {
     let mut reversed = servers(9, 3);
     reversed.reverse();
     assert_eq!(Ring::new(RingSettings::default(), reversed), ring(9, 3));
-    // Written down, so that a change of the hashing, which would move everybody's files, is noticed.
+    // Pinned values, to catch a change of the hashing, which would move every file.
     let settings = RingSettings::default();
     assert_eq!(["notes.txt", "", "w0001.txt"].map(|name| settings.shard_of(name)), [3, 48, 54]);
     assert_eq!(ring(9, 3).members(7, 3), [1, 8, 3].map(ServerId));
@@ -154,7 +154,7 @@ fn settings_of_zero_count_as_one() {
 }
 
 #[test]
-fn a_ring_of_other_servers_is_the_same_as_one_that_is_made_anew() {
+fn an_updated_ring_equals_a_rebuilt_one() {
     let settings = RingSettings { shards: 200, virtual_nodes: 32 };
     let all = servers(12, 4);
     let without = |left_out: &[u16]| all.iter().copied().filter(|(server, _)| !left_out.contains(&server.0)).collect();

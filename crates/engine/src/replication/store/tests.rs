@@ -1,4 +1,4 @@
-//! The log and the files that it makes, with updates that are dropped, repeated and damaged.
+//! Tests of the log and its files, with updates that are dropped, repeated and corrupted.
 
 use super::*;
 use crate::replication::{Change, Revisions};
@@ -32,7 +32,7 @@ fn truncation_brings_the_earlier_version_back() {
 }
 
 #[test]
-fn what_rotted_stays_corrupt_when_another_update_is_cut_off() {
+fn a_corrupt_copy_stays_corrupt_when_another_update_is_truncated() {
     let mut store = store(&[(1, 1)], 64);
     let other = Update { file: FileId(1), ..(*update(1, 2)).clone() };
     store.append(Arc::new(other), 64);
@@ -64,7 +64,7 @@ fn an_empty_or_deleted_file_has_no_bit_to_flip() {
 }
 
 #[test]
-fn one_revision_takes_no_memory_of_its_own() {
+fn a_single_revision_needs_no_allocation() {
     let revision = update(1, 1).revision();
     let collected = |count| core::iter::repeat_n(revision, count).collect::<Revisions>();
     assert_eq!([collected(0), collected(1)], [Revisions::None, Revisions::One(revision)]);
@@ -84,7 +84,7 @@ fn the_past_can_be_read_as_far_as_the_log_reaches_back() {
 }
 
 #[test]
-fn what_updates_will_take_is_known_before_they_are_appended() {
+fn the_size_after_updates_is_known_before_they_are_appended() {
     let store = store(&[(1, 1), (1, 2)], 64);
     let longer = |epoch, index| {
         let change = Change::Put(Content::new(b"longer than the others"));
@@ -93,13 +93,13 @@ fn what_updates_will_take_is_known_before_they_are_appended() {
     assert_eq!(store.size_bytes(), 3);
     assert_eq!(store.size_bytes_with(&[update(1, 1), update(1, 2)]), 3, "it has both");
     assert_eq!(store.size_bytes_with(&[update(1, 2), longer(1, 3)]), 22, "one is new");
-    assert_eq!(store.size_bytes_with(&[longer(2, 2)]), 22, "update 2 is cut off");
+    assert_eq!(store.size_bytes_with(&[longer(2, 2)]), 22, "update 2 is truncated");
     let other = Arc::new(Update { file: FileId(1), ..(*longer(2, 2)).clone() });
-    assert_eq!(store.size_bytes_with(&[other]), 3 + 22, "and what was before comes back");
+    assert_eq!(store.size_bytes_with(&[other]), 3 + 22, "the earlier version is restored");
 }
 
 #[test]
-fn old_updates_fold_into_the_base_and_cannot_be_cut_off() {
+fn old_updates_fold_into_the_base_and_cannot_be_truncated() {
     let mut store = store(&[(1, 1), (1, 2), (1, 3)], 2);
     assert_eq!(store.base_index(), 1);
     assert!(store.update(1).is_none());
