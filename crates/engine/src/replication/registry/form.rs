@@ -1,4 +1,4 @@
-//! The rules of a cluster as a scenario writes them, and those of them that an operator changes.
+//! Reading a cluster's settings, and an operator's changes to them, from a scenario.
 
 use core::fmt;
 
@@ -8,28 +8,28 @@ use super::{Policy, PolicyChange, ProtocolKind};
 use crate::notation::{OneOf, Table as _, word};
 use crate::replication::{ControlForm, ControlPolicy};
 
-/// Rules as one table, those of the protocols beside those by which failures are handled: what an operator changes.
+/// The settings that an operator changes: those of the protocols and of failure handling, in one table.
 #[derive(Clone, Debug, Default)]
 pub struct PolicyForm {
     control: ControlForm,
     own: Policy,
-    /// Which of them were named.
+    /// The settings that the table names.
     named: Vec<&'static str>,
 }
 
-/// What all of the rules are called.
+/// The names of all settings.
 fn names() -> Vec<&'static str> {
     Policy::own_names().chain(ControlForm::names()).collect()
 }
 
 impl PolicyForm {
-    /// The policy that it describes. A rule that was not named has its usual value.
+    /// The policy that it describes. Omitted settings have their defaults.
     #[must_use]
     pub fn policy(&self) -> Policy {
         Policy { control: self.control.policy(), ..self.own }
     }
 
-    /// The rules that it changes in a cluster that runs.
+    /// The changes that it makes to a running cluster.
     ///
     /// # Errors
     /// If a rule can't be changed there: its name.
@@ -67,14 +67,14 @@ impl<'de> Deserialize<'de> for PolicyForm {
     }
 }
 
-/// The protocol of the files that are on several servers, and its rules; and those of others that single files name.
+/// The protocol for replicated files with its settings, and the settings of other protocols that individual files use.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ProtocolForm(Policy);
 
-/// The field that says which protocol it is.
+/// The field that selects the protocol.
 const NAME: &str = "name";
 
-/// A protocol for files that are on several servers, by the word for it.
+/// A protocol for replicated files, read from its keyword.
 #[derive(Clone, Copy, Debug)]
 pub struct ProtocolWord(#[doc = "The protocol."] pub ProtocolKind);
 
@@ -128,7 +128,7 @@ impl Policy {
 }
 
 impl ProtocolForm {
-    /// The policy that it describes together with the rules by which failures are handled.
+    /// The policy that it describes, combined with the settings for failure handling.
     #[must_use]
     pub fn policy(&self, control: ControlPolicy) -> Policy {
         Policy { control, ..self.0 }
@@ -155,7 +155,7 @@ impl<'de> Deserialize<'de> for ProtocolForm {
                 while let Some(name) = table.next_key_seed(OneOf(&names(policy.files)))? {
                     let protocol = policy.files;
                     if name == NAME {
-                        // It comes first, whatever its place in the text.
+                        // This key is always read first, wherever it is in the text.
                         ProtocolWord(policy.files) = table.next_value()?;
                     } else if !protocol.read(&mut policy, name, &mut table)?
                         && let Some((_, protocol)) = ProtocolKind::with_rules().find(|(word, _)| *word == name)

@@ -1,4 +1,4 @@
-//! What a protocol on a server is told, and what it asks of the world.
+//! The inputs and effects of a protocol instance.
 
 use super::{PeerMessage, ProtocolFact, ProtocolTimer};
 use crate::replication::{
@@ -6,19 +6,19 @@ use crate::replication::{
 };
 use crate::sim::{NodeId, OperationId, ServerId, Span, Time};
 
-/// What a protocol is told.
+/// An input to a protocol.
 #[derive(Clone, Debug)]
 pub enum Input<'a> {
-    /// A message that brings data has arrived, and is to be handled later.
+    /// A message with data has arrived, and will be processed later.
     Arrival {
-        /// Who sent it.
+        /// The sender.
         from: ServerId,
         /// The message.
         message: &'a PeerMessage,
     },
-    /// A message of another member.
+    /// A message from another member.
     Message {
-        /// Who sent it.
+        /// The sender.
         from: ServerId,
         /// The message.
         message: PeerMessage,
@@ -41,15 +41,15 @@ pub enum Input<'a> {
     },
     /// The regular tick of the server.
     Tick,
-    /// A timer rang.
+    /// A timer fired.
     Timer(ProtocolTimer),
-    /// An operator has changed the policy, and the server comes to act on it.
+    /// An operator has changed the policy, and the server can now act on it.
     PolicyChanged,
     /// Records have reached the disk.
     Synced,
-    /// Servers have come or gone, and these are the members of the group, which nobody manages.
+    /// The new members of an unmanaged group, after servers were added or removed.
     Members(&'a [ServerId]),
-    /// A heartbeat of this clock was confirmed.
+    /// The coordinator confirmed the heartbeat sent at this local time.
     Lease(Time),
     /// The server has started.
     Started(Startup),
@@ -77,7 +77,7 @@ pub enum Input<'a> {
 pub enum InstanceEffect {
     /// To send a message to another member.
     Send {
-        /// To whom.
+        /// The recipient.
         to: ServerId,
         /// The message.
         message: PeerMessage,
@@ -91,11 +91,11 @@ pub enum InstanceEffect {
         /// The answer.
         answer: Answer,
     },
-    /// To tell one node of the coordinator something, or without one all of them.
+    /// To send a report to one node of the coordinator, or to all of them.
     Report {
         /// The node.
         to: Option<NodeId>,
-        /// What.
+        /// The report.
         report: MemberReport,
     },
     /// To sync a record of this size.
@@ -103,15 +103,15 @@ pub enum InstanceEffect {
         /// The bytes that it takes on the disk.
         size_bytes: u64,
     },
-    /// To be woken.
+    /// To set a timer.
     SetTimer {
         /// How long from now, by the server's own clock.
         after: Span,
         /// What it is for.
         timer: ProtocolTimer,
     },
-    /// To tell what can happen in any group.
+    /// To report an event that is common to all protocols.
     Note(Note),
-    /// To tell what happens with this protocol only.
+    /// To report an event that is specific to this protocol.
     Fact(ProtocolFact),
 }

@@ -1,4 +1,4 @@
-//! One server's part in a group, whatever its protocol is.
+//! One member of a group, for any protocol.
 
 use super::member::Member;
 use super::{Input, InstanceEffect, PeerMessage, Policy};
@@ -15,7 +15,7 @@ macro_rules! instances {
             use crate::replication::$field::$name;
         )+
 
-        /// One server's part in a group: its part of the disk, and its memory while the server is up.
+        /// One member of a group: its durable state, and its memory while the server is up.
         #[derive(Clone, Debug)]
         #[allow(missing_docs, reason = "each variant is named after its protocol")]
         pub enum Instance {
@@ -30,7 +30,7 @@ macro_rules! instances {
                 }
             }
 
-            /// The bytes that a member would hold after this message; none where it changes nothing.
+            /// The bytes that a member would hold after this message, or `None` if it has no effect.
             fn held_bytes_after(&self, instance: Option<&Instance>) -> Option<u64> {
                 match self {
                     $($(#[$on])* Self::$name(own) => {
@@ -45,7 +45,7 @@ macro_rules! instances {
             }
         }
 
-        /// Does the same with the member, whatever its protocol is.
+        /// Evaluates an expression on the member of any protocol.
         macro_rules! with_member {
             ($instance:expr, $member:ident => $result:expr) => {
                 match $instance {
@@ -65,7 +65,7 @@ impl Instance {
         with_member!(self, member => member.state().is_some())
     }
 
-    /// Starts the protocol on this server from its disk. If nobody manages the group, these are its members.
+    /// Starts the protocol on this server from its disk. `members` is used only if the group is unmanaged.
     pub fn start(
         &mut self,
         server: ServerId,
@@ -77,7 +77,7 @@ impl Instance {
         with_member!(self, member => member.start(server, incarnation, policy, members, effects));
     }
 
-    /// The policy is another one from now on.
+    /// Replaces the policy.
     pub fn set_policy(&mut self, policy: &Policy) {
         with_member!(self, member => member.set_policy(policy));
     }
@@ -103,7 +103,7 @@ impl Instance {
         with_member!(self, member => member.crash());
     }
 
-    /// One bit of a copy flips, on the disk and so in all that is read from it. Returns whether there was one.
+    /// Flips one bit of a copy on the disk, and so in everything read from it. Returns whether there was a bit to flip.
     pub fn rot(&mut self, file: FileId, bit: u64) -> bool {
         with_member!(self, member => member.rot(file, bit))
     }
@@ -114,7 +114,7 @@ impl Instance {
         with_member!(self, member => member.state().map_or(0, Protocol::membership_number))
     }
 
-    /// The newest membership by which the server has a part in the group.
+    /// The newest membership that the server knows it belongs to.
     #[must_use]
     pub fn heard_membership(&self) -> u64 {
         with_member!(self, member => member.state().map_or(0, Protocol::heard_membership))
@@ -138,7 +138,7 @@ impl Instance {
         with_member!(self, member => member.held_on_disk(file))
     }
 
-    /// The files: those in memory while it runs, else those on its disk.
+    /// The files in memory while it runs, otherwise those on its disk.
     #[must_use]
     pub fn files(&self) -> Option<&Files> {
         self.copies().map(FilesRef::as_files)
@@ -161,7 +161,7 @@ impl Instance {
         with_member!(self, member => member.log_end_on_disk())
     }
 
-    /// The end of the log: that in memory while it runs, else that on its disk.
+    /// The end of the log in memory while it runs, otherwise of the log on its disk.
     #[must_use]
     pub fn log_end(&self) -> Option<Position> {
         with_member!(self, member => member.log_end())
@@ -179,25 +179,25 @@ impl Instance {
         with_member!(self, member => member.epoch_on_disk())
     }
 
-    /// What the server takes itself for, while it runs, where the group has a primary.
+    /// The running server's own view of its role, if the group has a primary.
     #[must_use]
     pub fn rank(&self) -> Option<Rank> {
         with_member!(self, member => member.state().and_then(Observed::rank))
     }
 
-    /// The server's place, while it runs, where updates go from one server to the next.
+    /// The running server's place in the chain, if updates pass from one server to the next.
     #[must_use]
     pub fn station(&self) -> Option<Station> {
         with_member!(self, member => member.state().and_then(Observed::station))
     }
 
-    /// Whether it answers any reader with what is acknowledged, though it is not the primary.
+    /// Whether it serves acknowledged data to any reader, although it is not the primary.
     #[must_use]
     pub fn answers_anyone(&self) -> bool {
         with_member!(self, member => member.state().is_some_and(Observed::answers_anyone))
     }
 
-    /// Whether a read of this file can't be answered here until another member has been heard.
+    /// Whether a read of this file must wait here for a message from another member.
     #[must_use]
     pub fn holds_back(&self, file: FileId) -> bool {
         with_member!(self, member => member.state().is_some_and(|state| state.holds_back(file)))
@@ -215,13 +215,13 @@ impl Instance {
         with_member!(self, member => member.state().map_or(&[], |state| state.hints(file)))
     }
 
-    /// What an inspector shows of it beside what any protocol has, while it runs.
+    /// Protocol-specific label and value pairs for the inspector, while it runs.
     #[must_use]
     pub fn lines(&self) -> Vec<(&'static str, String)> {
         with_member!(self, member => member.state().map(Observed::lines).unwrap_or_default())
     }
 
-    /// What waits here, if anything does.
+    /// The writes that wait here, if any.
     #[must_use]
     pub fn waiting(&self) -> Option<Waiting> {
         with_member!(self, member => member.state().and_then(Observed::waiting))
@@ -253,7 +253,7 @@ impl Instance {
         with_member!(self, member => member.state().is_some_and(|state| state.answers_reads(now)))
     }
 
-    /// Who answers in its place the reads that it gets as the primary, if another server does.
+    /// The server to which this primary forwards reads, if any.
     #[must_use]
     pub fn reader(&self) -> Option<ServerId> {
         with_member!(self, member => member.state().and_then(Observed::reader))
@@ -265,14 +265,14 @@ impl Instance {
         with_member!(self, member => member.bytes_on_disk())
     }
 
-    /// The bytes of the files, with what is under way to the disk and what waits to be logged.
+    /// The total size of the files, including unsynced writes and queued requests.
     #[must_use]
     pub fn held_bytes(&self) -> u64 {
         with_member!(self, member => member.state().map_or_else(|| member.bytes_on_disk(), Observed::held_bytes))
     }
 
-    /// What [`Self::held_bytes`] would be after a message of another member; none where it changes nothing. There may be no
-    /// instance here yet.
+    /// What [`Self::held_bytes`] would be after a message from another member, or `None` if it has no effect. The
+    /// instance may not exist yet.
     #[must_use]
     pub fn held_bytes_after(instance: Option<&Self>, message: &PeerMessage) -> Option<u64> {
         message.held_bytes_after(instance)
@@ -284,7 +284,7 @@ impl Instance {
         with_member!(self, member => member.state().and_then(Observed::consensus_state))
     }
 
-    /// The log that the members agree on by majority: that in memory while it runs, else that on its disk.
+    /// The consensus log in memory while it runs, otherwise the one on its disk.
     #[must_use]
     pub fn consensus_log(&self) -> Option<&dyn ConsensusLog> {
         with_member!(self, member => member.consensus_log())

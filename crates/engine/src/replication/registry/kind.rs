@@ -1,4 +1,4 @@
-//! Which protocol a group runs, and what everybody may know of it.
+//! Which protocol a group runs, and that protocol's properties.
 
 use serde::de::MapAccess;
 
@@ -12,7 +12,7 @@ use crate::replication::{
 };
 use crate::sim::Span;
 
-/// The variant of a protocol for which there is this word.
+/// The protocol variant with this keyword.
 fn variant<V: core::marker::Copy>(variants: &[(&str, V)], word: &str) -> Option<V> {
     variants.iter().find(|(known, _)| *known == word).map(|(_, variant)| *variant)
 }
@@ -25,27 +25,27 @@ macro_rules! kinds {
         )+
 
         impl ProtocolKind {
-            /// The service that a scenario calls by this word.
+            /// The service with this scenario keyword.
             #[must_use]
             pub fn service(word: &str) -> Option<Self> {
                 let find = [$($(#[$on])* variant($name::SERVICES, word).map(Self::$name)),+];
                 find.into_iter().flatten().next()
             }
 
-            /// The protocol that a scenario calls by this word, where it is for files that are on several servers.
+            /// The protocol for replicated files with this scenario keyword.
             #[must_use]
             pub fn for_files(word: &str) -> Option<Self> {
                 let find = [$($(#[$on])* variant($name::FILES, word).map(Self::$name)),+];
                 find.into_iter().flatten().next()
             }
 
-            /// The words by which a scenario calls the protocols for files that are on several servers.
+            /// The scenario keywords of the protocols for replicated files.
             pub fn file_words() -> impl Iterator<Item = &'static str> {
                 let words = [$($(#[$on])* $name::FILES.iter().map(|(word, _)| *word).collect::<Vec<_>>()),+];
                 words.into_iter().flatten()
             }
 
-            /// What the rules of the protocol are called.
+            /// The names of the protocol's settings.
             #[must_use]
             pub fn names(self) -> Vec<&'static str> {
                 match self {
@@ -53,7 +53,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// The rules of the protocol as an editor offers them.
+            /// How an editor presents the protocol's settings.
             #[must_use]
             pub fn offered(self) -> &'static [Offered] {
                 match self {
@@ -61,7 +61,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// The schema of a table with the rules of the protocol.
+            /// The schema of a table with the protocol's settings.
             #[cfg(feature = "schema")]
             pub(super) fn schema(self, generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
                 match self {
@@ -69,7 +69,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// Reads the protocol's rule of this name, whose value is next. Returns whether it has one.
+            /// Reads the next value into the named setting. Returns whether the protocol has that setting.
             pub(super) fn read<'de, A: MapAccess<'de>>(
                 self,
                 policy: &mut Policy,
@@ -81,7 +81,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// The words by which a scenario calls the services that there are.
+            /// The scenario keywords of the services.
             pub fn service_words() -> impl Iterator<Item = &'static str> {
                 let words = [$($(#[$on])* $name::SERVICES.iter().map(|(word, _)| *word).collect::<Vec<_>>()),+];
                 words.into_iter().flatten()
@@ -103,7 +103,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// The rules of such groups as rows of a label and a value, for people.
+            /// The protocol's settings as label and value pairs, for display.
             #[must_use]
             pub fn rows(self, policy: &Policy) -> Vec<(&'static str, String)> {
                 match self {
@@ -127,7 +127,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// All that such groups are held to under a policy.
+            /// All the guarantees that such groups are checked against under a policy.
             #[must_use]
             pub fn contract(self, policy: &Policy) -> Contract {
                 let members = match self {
@@ -166,7 +166,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// The name of a setting that can't work in a cluster of so many servers, and why. `copies` is the number
+            /// The name of a setting that can't work in a cluster of `servers` servers, and why. `copies` is the number
             /// that a file asks for, if it does.
             #[must_use]
             pub fn conflict(self, policy: &Policy, copies: Option<usize>, servers: usize) -> Option<(&'static str, String)> {
@@ -184,7 +184,7 @@ macro_rules! kinds {
                 names.iter().filter_map(|name| self.offered().iter().find(|offered| offered.name == *name)).collect()
             }
 
-            /// How many members have to run so that a client can be answered, where there is no primary.
+            /// How many members must be running to answer a client, if there is no primary.
             #[must_use]
             pub fn members_needed(self, policy: &Policy) -> usize {
                 match self {
@@ -208,7 +208,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// How long the members of such a group take to do all that they do by themselves about a silent server.
+            /// The total time that the members need to finish reacting to a silent server on their own.
             #[must_use]
             pub fn patience(self, policy: &Policy) -> Span {
                 self.patience_at(policy, crate::replication::Timing::of_heartbeats(policy.control.heartbeat_every))
@@ -228,7 +228,8 @@ macro_rules! kinds {
                 }
             }
 
-            /// The change that gives this protocol's setting of that name its value in the policy, if it can change in a run.
+            /// The change that gives this protocol's setting of that name its value in the policy, if it can change in
+            /// a run.
             #[must_use]
             pub fn change(self, policy: &Policy, name: &str) -> Option<PolicyChange> {
                 match self {
@@ -244,7 +245,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// Whether the published schema has its words.
+            /// Whether the published schema lists its keywords.
             #[cfg(feature = "schema")]
             const fn is_published(self) -> bool {
                 match self {
@@ -252,7 +253,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// What people call it.
+            /// Its display name.
             #[must_use]
             pub fn title(self) -> &'static str {
                 match self {
@@ -274,28 +275,27 @@ macro_rules! kinds {
 with_protocols!(kinds);
 
 impl ProtocolKind {
-    /// The protocols that have rules, by their words.
+    /// The protocols that have settings, with their keywords.
     pub fn with_rules() -> impl Iterator<Item = (&'static str, Self)> {
         let files = Self::file_words().filter_map(|word| Some((word, Self::for_files(word)?)));
         let services = Self::service_words().filter_map(|word| Some((word, Self::service(word)?)));
         files.chain(services).filter(|(_, protocol)| !protocol.names().is_empty())
     }
 
-    /// What the rules of the protocol are called that can change while a cluster runs.
+    /// The names of the protocol's settings that can change while a cluster runs.
     #[must_use]
     pub fn changeable(self) -> Vec<&'static str> {
         let policy = Policy::default();
         self.names().into_iter().filter(|name| self.change(&policy, name).is_some()).collect()
     }
 
-    /// The words by which the published schema calls the protocols for files that are on several servers.
+    /// The keywords of the protocols for replicated files that the published schema lists.
     #[cfg(feature = "schema")]
     pub(super) fn published_file_words() -> Vec<&'static str> {
         Self::file_words().filter(|word| Self::for_files(word).is_some_and(Self::is_published)).collect()
     }
 
-    /// What the files of this protocol run that are placed so: where a file is on one server only, there is nothing to
-    /// replicate.
+    /// The protocol that files with this placement actually run. A file on a single server needs no replication.
     #[must_use]
     pub const fn placed(self, placement: &GroupPlacement) -> Self {
         match placement {
@@ -312,13 +312,13 @@ impl Policy {
         self.files.description(self)
     }
 
-    /// The rules of files that are on several servers, as rows of a label and a value, for people.
+    /// The settings for replicated files as label and value pairs, for display.
     #[must_use]
     pub fn rows(&self) -> Vec<(&'static str, String)> {
         self.files.rows(self)
     }
 
-    /// What is promised of files that are on several servers.
+    /// What is promised for replicated files.
     #[must_use]
     pub fn promises(&self) -> Promises {
         self.files.promises(self)

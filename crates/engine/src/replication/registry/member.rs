@@ -1,4 +1,4 @@
-//! A protocol on a server: its part of the disk, and its memory while the server is up.
+//! A protocol on a server: its durable state, and its memory while the server is up.
 
 use super::types::Registered;
 use super::{Input, InstanceEffect, Policy};
@@ -9,13 +9,13 @@ use crate::replication::{
 };
 use crate::sim::{Durable as _, FileId, ServerId, Time, Volume};
 
-/// One server's part in a group of one protocol.
+/// One member of a group that runs protocol `P`.
 #[derive(Clone, Debug)]
 pub struct Member<P: Registered> {
     variant: P::Variant,
     volume: Volume<P::Durable>,
     state: Option<P>,
-    /// Empty between two inputs; kept so that not every input needs new memory.
+    /// Empty between inputs. It is reused to avoid an allocation per input.
     buffer: Vec<Effect<P>>,
 }
 
@@ -131,7 +131,7 @@ impl<P: Registered> Member<P> {
         happened
     }
 
-    #[expect(clippy::unused_self, reason = "it is asked of a member whose protocol nobody knows")]
+    #[expect(clippy::unused_self, reason = "callers don't know the member's protocol")]
     pub fn has_managed_files(&self) -> bool {
         P::IS_MANAGED && P::KEEPS_FILES
     }

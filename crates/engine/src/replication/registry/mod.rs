@@ -1,11 +1,11 @@
 //! The registry: the list of all protocols, and the only place outside of their folders that names them.
 //!
-//! Closed sums are made out of the list, so that everything can be cloned and compared, and nothing has to be looked up at run
-//! time. A new protocol is one more name in the list.
+//! Enums are generated from the list, so that everything can be cloned and compared, and nothing is looked up at run
+//! time. Adding a protocol means adding its name to the list.
 
-/// Gives the list of all protocols to a macro: the name of each one's folder, by which the policy has its settings, and its
-/// type. Links have a protocol's place in the list, so that a new one comes after the others. The front page's
-/// program is built without `all-protocols`; what it lacks comes last, so that the places are the same there.
+/// Passes the list of all protocols to a macro: each one's folder, which also names its field in the policy, and its
+/// type. Shared links encode a protocol by its position in the list, so a new one goes last. The front page's program
+/// is built without `all-protocols`, so the protocols it lacks come after the others to keep the positions the same.
 macro_rules! with_protocols {
     ($make:ident) => {
         $make! {

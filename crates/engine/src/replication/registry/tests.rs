@@ -1,4 +1,4 @@
-//! The policy as people are told of it, and each rule that can change.
+//! Tests of how the policy is displayed, and of each setting that can change.
 
 use super::{Input, Instance, Policy, PolicyChange, PolicyRemedy, ProtocolKind};
 use crate::replication::chain;
@@ -11,8 +11,8 @@ use crate::replication::{
 use crate::sim::{ClientId, Content, FileId, NodeId, OperationId, ServerId, Span, Time};
 
 #[test]
-fn a_policy_tells_what_is_out_of_the_ordinary_and_leaves_out_the_rest() {
-    let told = |policy: &Policy| -> Vec<String> {
+fn a_policy_shows_optional_rows_only_for_unusual_settings() {
+    let rows = |policy: &Policy| -> Vec<String> {
         policy.rows().into_iter().map(|(label, value)| format!("{label}: {value}")).collect()
     };
     let ordinary = [
@@ -22,7 +22,7 @@ fn a_policy_tells_what_is_out_of_the_ordinary_and_leaves_out_the_rest() {
         "Failover: automatic · fenced",
         "Suspected after: 160 ms of silence",
     ];
-    assert_eq!(told(&Policy::default()), ordinary);
+    assert_eq!(rows(&Policy::default()), ordinary);
     let control = ControlPolicy {
         failover: Failover::Manual,
         checksums: false,
@@ -52,20 +52,20 @@ fn a_policy_tells_what_is_out_of_the_ordinary_and_leaves_out_the_rest() {
         "Checksums: not checked",
         "Scrub: one copy every 25 ms",
     ];
-    assert_eq!(told(&Policy { control, primary_replica, ..Policy::default() }), expected);
+    assert_eq!(rows(&Policy { control, primary_replica, ..Policy::default() }), expected);
 }
 
 #[test]
-fn each_protocol_tells_its_own_rules_only() {
+fn each_protocol_shows_only_its_own_settings() {
     let scrubbed = ControlPolicy { scrub_every: Some(Span::from_millis(25)), ..ControlPolicy::default() };
     let chain = chain::Settings { apportioned_reads: true, in_flight: 2 };
     let policy = Policy { control: scrubbed, chain, ..Policy::default() };
-    let told = |kind: ProtocolKind| -> Vec<String> {
+    let rows = |kind: ProtocolKind| -> Vec<String> {
         kind.rows(&policy).into_iter().map(|(label, value)| format!("{label}: {value}")).collect()
     };
     let scrub = "Scrub: one copy every 25 ms";
-    assert_eq!(told(ProtocolKind::OneCopy(())), [scrub]);
-    assert_eq!(told(ProtocolKind::Service(ServiceMode::ActiveActive)), [scrub]);
+    assert_eq!(rows(ProtocolKind::OneCopy(())), [scrub]);
+    assert_eq!(rows(ProtocolKind::Service(ServiceMode::ActiveActive)), [scrub]);
     let of_chain = [
         "Protocol: Chain replication",
         "Acknowledged after: the tail has it on disk",
@@ -75,11 +75,11 @@ fn each_protocol_tells_its_own_rules_only() {
         "Reads: any server, checking the version with the tail",
         scrub,
     ];
-    assert_eq!(told(ProtocolKind::Chain(())), of_chain);
+    assert_eq!(rows(ProtocolKind::Chain(())), of_chain);
 }
 
 #[test]
-fn what_no_cluster_can_run_with_is_not_possible() {
+fn invalid_values_are_rejected() {
     for change in [
         PolicyChange::PrimaryReplica(SettingChange::Window(0)),
         PolicyChange::Chain(chain::SettingChange::InFlight(0)),
@@ -93,7 +93,7 @@ fn what_no_cluster_can_run_with_is_not_possible() {
     assert!(PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::Count(2))).is_possible());
 }
 
-/// A change of each rule to something else than the default, and how it is told. They are in the order of links.
+/// A non-default value for each setting, with its name and description, in the order in which links encode them.
 fn changes() -> Vec<(PolicyChange, &'static str, &'static str)> {
     let own = PolicyChange::PrimaryReplica;
     let control = PolicyChange::Control;
@@ -122,7 +122,7 @@ fn changes() -> Vec<(PolicyChange, &'static str, &'static str)> {
     ]
 }
 
-/// The same of chains, whose rules are younger.
+/// The same for chains, whose settings were added later.
 fn changes_of_chains() -> Vec<(PolicyChange, &'static str, &'static str)> {
     let own = PolicyChange::Chain;
     vec![
@@ -132,7 +132,7 @@ fn changes_of_chains() -> Vec<(PolicyChange, &'static str, &'static str)> {
 }
 
 #[test]
-fn each_rule_holds_once_it_is_changed_and_no_other_is() {
+fn a_change_affects_only_its_own_setting() {
     let all = || changes().into_iter().chain(changes_of_chains());
     for (change, name, described) in all() {
         assert_eq!((change.name(), change.describe().as_str()), (name, described));
@@ -146,14 +146,14 @@ fn each_rule_holds_once_it_is_changed_and_no_other_is() {
 }
 
 #[test]
-fn what_was_written_before_is_promised_nothing_once_acks_failover_or_checksums_are_others() {
+fn changing_acks_failover_or_checksums_voids_earlier_promises() {
     let all = changes().into_iter().chain(changes_of_chains());
     let names: Vec<&str> = all.filter(|(change, ..)| change.changes_promises()).map(|(_, name, _)| name).collect();
     assert_eq!(names, ["acks", "ack_when", "when_short", "failover", "fencing", "checksums"]);
 }
 
 #[test]
-fn a_rule_has_the_key_that_it_has_in_a_scenario() {
+fn a_change_has_its_scenario_key() {
     let keys = changes().into_iter().chain(changes_of_chains()).map(|(change, ..)| change.key());
     let (of_files, of_failures): (Vec<String>, Vec<String>) = keys.partition(|key| key.starts_with("protocol."));
     assert_eq!(
@@ -164,9 +164,9 @@ fn a_rule_has_the_key_that_it_has_in_a_scenario() {
     assert!(of_files.contains(&"protocol.in_flight".to_owned()));
 }
 
-/// Whichever of the two comes first.
+/// The order of the two policies does not matter.
 #[test]
-fn of_two_policies_the_weaker_one_has_of_each_rule_what_promises_less() {
+fn weaker_takes_the_weaker_value_of_each_setting() {
     let (own, control, of_chain) = (PolicyChange::PrimaryReplica, PolicyChange::Control, PolicyChange::Chain);
     let after = Span::from_millis(250);
     let scrubs = Some(Span::from_millis(100));
@@ -196,9 +196,9 @@ fn of_two_policies_the_weaker_one_has_of_each_rule_what_promises_less() {
     }
 }
 
-/// The weakest rules that there are, and what would be safer.
+/// Starts from the weakest possible settings.
 #[test]
-fn what_would_be_safer_is_offered_from_the_cheapest_to_the_dearest_with_its_cost() {
+fn remedies_are_offered_cheapest_first_with_their_costs() {
     let control = ControlPolicy { failover: Failover::Manual, checksums: false, ..ControlPolicy::default() };
     let primary_replica = Settings {
         acks: Acks::None,
@@ -251,7 +251,7 @@ fn what_would_be_safer_is_offered_from_the_cheapest_to_the_dearest_with_its_cost
     let expected = expected.map(|(key, described, cost)| (key.to_owned(), described.to_owned(), cost));
     assert_eq!(offered, expected);
 
-    // With each of them the rule says so, and nothing is offered that is there already.
+    // Each remedy changes the policy, and is not offered again afterwards.
     for remedy in weakest.remedies(3, false) {
         let mut safer = weakest;
         remedy.apply(&mut safer);
@@ -259,11 +259,11 @@ fn what_would_be_safer_is_offered_from_the_cheapest_to_the_dearest_with_its_cost
         assert!(!safer.remedies(3, false).contains(&remedy), "{remedy:?}");
     }
     let alone: Vec<&str> = weakest.remedies(1, false).into_iter().map(PolicyRemedy::name).collect();
-    assert!(!alone.contains(&"acks") && !alone.contains(&"min_in_sync"), "there is nobody else: {alone:?}");
+    assert!(!alone.contains(&"acks") && !alone.contains(&"min_in_sync"), "a single server has no replicas: {alone:?}");
 }
 
 #[test]
-fn a_chain_may_answer_readers_with_what_all_have() {
+fn a_chain_offers_apportioned_reads_as_a_remedy() {
     let mut policy = Policy { files: ProtocolKind::Chain(()), ..Policy::default() };
     let offered = |policy: Policy| -> Vec<PolicyRemedy> {
         policy
@@ -292,7 +292,7 @@ fn each_protocol_has_a_title() {
 
 /// A service keeps nothing, and a file with one copy has no log, no epoch and no primary.
 #[test]
-fn those_who_watch_see_of_a_member_what_its_protocol_has() {
+fn observers_see_only_the_state_that_a_protocol_has() {
     let started = |kind: ProtocolKind| {
         let mut instance = kind.instance();
         instance.start(ServerId(1), Incarnation::FIRST, &Policy::default(), &[], &mut Vec::new());
@@ -319,7 +319,7 @@ fn those_who_watch_see_of_a_member_what_its_protocol_has() {
     assert_eq!(only.copy_shown(file).map(|copy| copy.version), Some(Version(1)));
 }
 
-/// Links that were made when there was one list of rules have the number of each in it.
+/// Links from the time of the flat list encode each setting by its position in that list.
 #[test]
 fn a_change_has_the_encoding_that_it_has_always_had() {
     for (number, (change, name, _)) in (0..).zip(changes()) {
@@ -336,7 +336,7 @@ fn a_change_has_the_encoding_that_it_has_always_had() {
 }
 
 #[test]
-fn no_time_is_longer_than_a_day_nor_zero_where_it_is_waited_for() {
+fn durations_are_at_most_a_day_and_timeouts_are_not_zero() {
     let (day, least) = (Span::from_millis(86_400_000), Span::from_millis(1));
     let longer = day + Span::from_micros(1);
     let accrual = |threshold_tenths, deviation_min, pause_accepted| {
@@ -358,7 +358,7 @@ fn no_time_is_longer_than_a_day_nor_zero_where_it_is_waited_for() {
 
 #[test]
 fn no_two_protocols_have_a_rule_of_the_same_name() {
-    // Who changes a rule of a cluster that runs says what it is called, and not whose it is.
+    // A change to a running cluster names only the setting, not its protocol.
     let mut names: Vec<&str> = Policy::own_names().collect();
     names.sort_unstable();
     let twice: Vec<&[&str]> = names.windows(2).filter(|pair| pair[0] == pair[1]).collect();

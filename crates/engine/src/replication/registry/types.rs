@@ -1,4 +1,4 @@
-//! What protocols say: to one another's members, to themselves by timers, and to people.
+//! The messages, timers and facts of all protocols, as enums.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,7 +6,7 @@ use super::Policy;
 use crate::replication::{Cargo, Describe, FileNames, Importance, Observed, Payload, Protocol, Topic};
 use crate::sim::{FileId, GroupId, ServerId};
 
-/// How a protocol's own words are known to everybody else.
+/// Converts between a protocol's own types and the enums for all protocols.
 pub trait Registered: Observed {
     fn message(own: Self::Message) -> PeerMessage;
     fn own_message(message: PeerMessage) -> Option<Self::Message>;
@@ -24,21 +24,21 @@ macro_rules! words {
             use crate::replication::$field::$name;
         )+
 
-        /// What the members of a group tell one another, by their protocol.
+        /// A message between the members of a group, for any protocol.
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[allow(missing_docs, reason = "each variant is named after its protocol")]
         pub enum PeerMessage {
             $($(#[$on])* $name(<$name as Protocol>::Message)),+
         }
 
-        /// What a timer is for, by the protocol that has set it.
+        /// A timer of any protocol.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[allow(missing_docs, reason = "each variant is named after its protocol")]
         pub enum ProtocolTimer {
             $($(#[$on])* $name(<$name as Protocol>::Timer)),+
         }
 
-        /// What only one protocol has to tell.
+        /// A protocol-specific event of any protocol.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[allow(missing_docs, reason = "each variant is named after its protocol")]
         pub enum ProtocolFact {

@@ -1,4 +1,4 @@
-//! The rules of a cluster: those by which failures are handled, and those of each protocol.
+//! A cluster's policy: the settings for failure handling and those of each protocol.
 
 mod recorded;
 
@@ -26,18 +26,18 @@ macro_rules! policies {
             $($(#[$on])* $name(<$name as Protocol>::Variant)),+
         }
 
-        /// The rules of a cluster.
+        /// The settings of a cluster.
         #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
         #[allow(missing_docs, reason = "each field but the first is named after its protocol")]
         pub struct Policy {
             /// How failures are noticed and handled, whatever the groups run.
             pub control: ControlPolicy,
-            /// Which protocol the files run that are on several servers and name no other.
+            /// The default protocol for replicated files.
             pub files: ProtocolKind,
             $($(#[$on])* pub $field: <$name as Protocol>::Settings),+
         }
 
-        /// One rule of the policy, as it is to be from now on.
+        /// A new value for one setting of the policy.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[serde(from = "Recorded", into = "Recorded")]
         #[allow(missing_docs, reason = "each variant but the first is named after its protocol")]
@@ -47,7 +47,7 @@ macro_rules! policies {
             $($(#[$on])* $name(<<$name as Protocol>::Settings as Settings>::Change)),+
         }
 
-        /// A rule of the policy that may save a file if it is another.
+        /// A change to the policy that may save a file.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         #[allow(missing_docs, reason = "each variant but the first is named after its protocol")]
         pub enum PolicyRemedy {
@@ -65,7 +65,7 @@ macro_rules! policies {
                 }
             }
 
-            /// The word for the protocol whose rule it is, where the files run another one.
+            /// The keyword of the protocol that the setting belongs to, if the files run a different one.
             fn elsewhere(self, files: ProtocolKind) -> Option<&'static str> {
                 match (self, files) {
                     (Self::Control(_), _) => None,
@@ -85,7 +85,7 @@ macro_rules! policies {
             }
         }
 
-        /// Does the same with a remedy, whatever it is about.
+        /// Evaluates an expression on any kind of remedy.
         macro_rules! with_remedy {
             ($policy_remedy:expr, $remedy:ident => $result:expr) => {
                 match $policy_remedy {
@@ -95,14 +95,14 @@ macro_rules! policies {
             };
         }
 
-        /// A change of a protocol's rule as it is recorded where no older form of it has to be kept.
+        /// The recorded form of a change to a protocol's setting, where no older encoding must be kept.
         #[derive(Serialize, Deserialize)]
         enum OwnChange {
             $($(#[$on])* $name(<<$name as Protocol>::Settings as Settings>::Change)),+
         }
 
         impl OwnChange {
-            /// The change of a protocol's rule, or else that of a rule by which failures are handled.
+            /// The change to a protocol's setting, or `Err` if it changes failure handling.
             fn of(change: PolicyChange) -> Result<Self, ControlChange> {
                 match change {
                     PolicyChange::Control(change) => Err(change),
@@ -126,7 +126,7 @@ macro_rules! policies {
                 }
             }
 
-            /// Whether groups that run this protocol keep to the rule.
+            /// Whether the setting applies to groups that run this protocol.
             #[must_use]
             pub fn is_of(self, protocol: ProtocolKind) -> bool {
                 match (self, protocol) {
@@ -136,7 +136,7 @@ macro_rules! policies {
                 }
             }
 
-            /// Whether the policy says so already.
+            /// Whether the policy already has this value.
             #[must_use]
             pub fn holds(self, policy: &Policy) -> bool {
                 match self {
@@ -146,7 +146,7 @@ macro_rules! policies {
             }
         }
 
-        /// Does the same with a change, whatever it is about.
+        /// Evaluates an expression on any kind of change.
         macro_rules! with_change {
             ($policy_change:expr, $change:ident => $result:expr) => {
                 match $policy_change {
@@ -157,21 +157,21 @@ macro_rules! policies {
         }
 
         impl Policy {
-            /// The most replicas that the settings of any protocol demand, in use or not. [`ProtocolKind::replicas_needed`]
-            /// has the number for one protocol.
+            /// The most replicas that the settings of any protocol demand, in use or not.
+            /// [`ProtocolKind::replicas_needed`] has the number for one protocol.
             #[must_use]
             pub fn replicas_needed(&self) -> usize {
                 [$($(#[$on])* $name::replicas_needed(&self.$field)),+].into_iter().max().unwrap_or(0)
             }
 
-            /// How long members wait, one thing after the other, until they have done all that they do by themselves about
-            /// a server that is silent. This is for the protocol of the files; `WorldSettings` knows the others in use.
+            /// The total time that the members need to finish reacting to a silent server on their own. This is for the
+            /// protocol of the files; `WorldSettings` knows the others in use.
             #[must_use]
             pub fn patience(&self) -> Span {
                 self.files.patience(self)
             }
 
-            /// The value of the rule of this name, if there is one.
+            /// The value of the named setting, if it exists.
             #[must_use]
             pub fn value(&self, name: &str) -> Option<Value> {
                 let own = [$($(#[$on])* self.$field.value(name)),+];
@@ -179,7 +179,7 @@ macro_rules! policies {
                 ControlForm::from(self.control).value(name).or(own)
             }
 
-            /// Each rule as it is in the one of the two that promises less by it.
+            /// Combines the two, taking the weaker value of each setting.
             #[must_use]
             pub fn weaker(self, other: Self) -> Self {
                 Self {
@@ -189,8 +189,8 @@ macro_rules! policies {
                 }
             }
 
-            /// What would be safer in a cluster of so many servers, from the cheapest to the dearest. An operator may have
-            /// promoted a server by hand, which automatic failover does without.
+            /// The safer settings for a cluster of `server_count` servers, cheapest first. If an operator has promoted
+            /// a server manually, they include automatic failover.
             #[must_use]
             pub fn remedies(self, server_count: usize, was_promoted_by_hand: bool) -> Vec<PolicyRemedy> {
                 let control = self.control.remedies(was_promoted_by_hand).into_iter().map(PolicyRemedy::Control);
@@ -207,8 +207,8 @@ macro_rules! policies {
                 remedies
             }
 
-            /// The change that makes the rule of this name in a running cluster what it is here; none if it can't change
-            /// there.
+            /// The change that gives the named setting its value here, or `None` if it can't change in a running
+            /// cluster.
             #[must_use]
             pub fn change(&self, name: &str) -> Option<PolicyChange> {
                 let own = [$($(#[$on])* self.$field.change(name).map(PolicyChange::$name)),+];
@@ -216,13 +216,13 @@ macro_rules! policies {
                 control.or_else(|| self.files.change(self, name)).or_else(|| own.into_iter().flatten().next())
             }
 
-            /// What the rules of the protocols are called.
+            /// The names of all protocols' settings.
             pub fn own_names() -> impl Iterator<Item = &'static str> {
                 let names = [$($(#[$on])* <$name as Protocol>::Settings::names().collect::<Vec<_>>()),+];
                 names.into_iter().flatten()
             }
 
-            /// Reads the rule of this name, whose value is next, if a protocol has it. Returns whether one does.
+            /// Reads the next value into the named setting. Returns whether any protocol has that setting.
             pub(super) fn read_own<'de, A: MapAccess<'de>>(&mut self, name: &str, table: &mut A) -> Result<bool, A::Error> {
                 $(
                     $(#[$on])*
@@ -235,7 +235,7 @@ macro_rules! policies {
                 Ok(false)
             }
 
-            /// The schemas of the rules of the protocols.
+            /// The schemas of the protocols' settings.
             #[cfg(feature = "schema")]
             pub(super) fn own_schemas(generator: &mut schemars::SchemaGenerator) -> Vec<schemars::Schema> {
                 Vec::from([$($(#[$on])* <$name as Protocol>::Settings::schema(generator)),+])
@@ -279,13 +279,13 @@ impl Default for ProtocolKind {
     }
 }
 
-/// The key of a rule in a scenario: each stands with what it is about.
+/// The key of a setting in a scenario, prefixed with its table.
 fn key(is_own: bool, name: &str) -> String {
     format!("{}.{name}", if is_own { "protocol" } else { "policy" })
 }
 
 impl PolicyRemedy {
-    /// The key of the rule in a scenario whose files run this protocol, unless they name another one.
+    /// The setting's key in a scenario whose default protocol for files is `files`.
     #[must_use]
     pub fn key(self, files: ProtocolKind) -> String {
         match self.elsewhere(files) {
@@ -300,7 +300,7 @@ impl PolicyRemedy {
         with_remedy!(self, remedy => remedy.name())
     }
 
-    /// How dear it is.
+    /// Its cost category.
     #[must_use]
     pub fn price(self) -> Price {
         with_remedy!(self, remedy => remedy.price())
@@ -312,7 +312,7 @@ impl PolicyRemedy {
         with_remedy!(self, remedy => remedy.cost())
     }
 
-    /// What it is, as an order with a small first letter.
+    /// Its description, as an imperative that starts in lower case.
     #[must_use]
     pub fn describe(self) -> String {
         with_remedy!(self, remedy => remedy.describe())
@@ -326,15 +326,15 @@ impl PolicyChange {
         key(!matches!(self, Self::Control(_)), self.name())
     }
 
-    /// Whether a cluster can run with it: no number is zero or huge, no time shorter than a millisecond or longer than
+    /// Whether the value is valid: no number is zero or huge, and no time is shorter than a millisecond or longer than
     /// a day.
     #[must_use]
     pub fn is_possible(self) -> bool {
         with_change!(self, change => change.is_possible())
     }
 
-    /// Whether what an acknowledged write or a read is promised depends on it, and so whether nothing is promised any
-    /// more of what was written under the old rule.
+    /// Whether the guarantees for writes or reads depend on the setting. If so, changing it voids them for earlier
+    /// writes.
     #[must_use]
     pub fn changes_promises(self) -> bool {
         with_change!(self, change => change.changes_promises())

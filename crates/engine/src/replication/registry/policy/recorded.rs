@@ -1,6 +1,6 @@
-//! Changes of the policy as links and traces have them: one list, which is older than the rules of each protocol by itself.
+//! The encoding of policy changes in links and traces: one flat list, which predates per-protocol settings.
 //!
-//! Its order must stay, so that links which were made before can be opened. What is new comes at the end.
+//! Its order must not change, so that existing links still open. New variants go at the end.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,7 @@ use crate::replication::primary_replica::{SettingChange, WhenShort};
 use crate::replication::{AckWhen, Acks, ControlChange, Detector, Failover};
 use crate::sim::Span;
 
-/// One rule of the policy, as it is to be from now on.
+/// A new value for one setting of the policy.
 #[derive(Serialize, Deserialize)]
 #[serde(rename = "PolicyChange")]
 pub(super) enum Recorded {
