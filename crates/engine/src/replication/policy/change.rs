@@ -1,4 +1,4 @@
-//! One of the rules as it is to be from now on, in a cluster that runs.
+//! Changing the settings for failure handling in a running cluster.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,21 +7,21 @@ use crate::replication::Detector;
 use crate::replication::settings::{Rule, SPANS, is_time, time};
 use crate::sim::Span;
 
-/// One of the rules as it is to be from now on.
+/// A new value for one setting.
 ///
-/// A read lease is a promise about the time to come that a shorter or longer one would break; the rhythm of heartbeats is
-/// set when a server starts.
+/// The read lease can't change, because that would break the leases already granted. The heartbeat interval is fixed
+/// when a server starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ControlChange {
     /// Who names a new primary.
     Failover(Failover),
     /// Whether checksums are checked.
     Checksums(bool),
-    /// How the coordinator tells that a server has failed.
+    /// How the coordinator detects a failed server.
     Detector(Detector),
     /// How often each server checks a copy for rot.
     ScrubEvery(Option<Span>),
-    /// How long a server must be suspected until its copies are made anew.
+    /// How long a server must be suspected before its copies are recreated.
     RepairAfter(Span),
     /// Whether a server may be promoted while another that may have more of the data is away.
     UncleanElection(bool),
@@ -97,7 +97,7 @@ impl Rule<ControlPolicy> for ControlChange {
 }
 
 impl ControlPolicy {
-    /// The change that makes the setting of this name in a running cluster what it is here; none if it can't change there.
+    /// The change that gives the named setting its value here, or `None` if it can't change in a running cluster.
     #[must_use]
     pub fn change(&self, name: &str) -> Option<ControlChange> {
         match name {

@@ -1,4 +1,4 @@
-//! How a scenario writes the rules by which failures are handled.
+//! Reading the settings for failure handling from a scenario.
 
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, MapAccess};
@@ -129,7 +129,8 @@ table!(ControlPolicy {
     unclean_election: bool,
 });
 
-/// The rules as they are written. With what the detector reckons depends on the heartbeats, which may be read after it.
+/// The settings as a scenario writes them. The detector's defaults depend on the heartbeat interval, which may be read
+/// later.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ControlForm {
     policy: ControlPolicy,

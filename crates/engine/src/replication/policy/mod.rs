@@ -1,4 +1,4 @@
-//! The rules by which a cluster handles failures, whatever its groups run.
+//! The settings for failure handling, which apply to every protocol.
 
 mod change;
 mod form;
@@ -26,28 +26,28 @@ pub enum Failover {
     Manual,
 }
 
-/// The rules by which servers and coordinator notice failures and handle them, in the groups of any protocol.
+/// How the servers and the coordinator detect and handle failures, for every protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ControlPolicy {
     /// Who names a new primary.
     pub failover: Failover,
     /// Whether a server verifies the checksum of what it reads from its disk.
     pub checksums: bool,
-    /// How long a primary may answer reads after the coordinator has last confirmed it, by the primary's own
-    /// clock; without, it answers as long as it believes to be primary.
+    /// How long a primary may serve reads after the coordinator last confirmed it, by the primary's own clock. With
+    /// `None` it serves reads as long as it believes it is the primary.
     pub read_lease: Option<Span>,
     /// How often each server sends a heartbeat.
     pub heartbeat_every: Span,
-    /// How the coordinator tells that a server has failed.
+    /// How the coordinator detects a failed server.
     pub detector: Detector,
-    /// How often each server checks one of its copies for rot; without, never.
+    /// How often each server checks one of its copies for rot. `None` turns scrubbing off.
     pub scrub_every: Option<Span>,
-    /// How long a server must be suspected until its copies are made anew elsewhere.
+    /// How long a server must be suspected before its copies are recreated elsewhere.
     pub repair_after: Span,
     /// How many servers may be brought up to date at once for a repair, over all groups.
     pub repairs_at_once: usize,
-    /// Whether a group that has lost all its in-sync servers promotes the best server that answers, without waiting for the
-    /// others that may still have its data (Kafka's `unclean.leader.election.enable`).
+    /// Whether a group that has lost all its in-sync servers promotes the best server that answers, without waiting for
+    /// the others that may still have its data (Kafka's `unclean.leader.election.enable`).
     #[serde(default)]
     pub unclean_election: bool,
 }
@@ -69,7 +69,7 @@ impl Default for ControlPolicy {
 }
 
 impl ControlPolicy {
-    /// Who names a new primary, for people.
+    /// The failover mode, for display.
     #[must_use]
     pub const fn failover_in_words(&self) -> &'static str {
         match self.failover {
@@ -78,7 +78,7 @@ impl ControlPolicy {
         }
     }
 
-    /// When a server is suspected, for people.
+    /// When a server is suspected, for display.
     #[must_use]
     pub fn suspicion_in_words(&self) -> String {
         match self.detector {
@@ -89,7 +89,7 @@ impl ControlPolicy {
         }
     }
 
-    /// What is out of the ordinary, as rows of a label and a value, for people.
+    /// The unusual settings as label and value pairs, for display.
     #[must_use]
     pub fn unusual_rows(&self) -> Vec<(&'static str, String)> {
         let milliseconds = |span: Span| span.as_micros() / 1_000;
@@ -99,7 +99,7 @@ impl ControlPolicy {
         let unclean = self.unclean_election.then(|| ("Unclean election", "allowed".to_owned()));
         [lease, checksums, scrub, unclean].into_iter().flatten().collect()
     }
-    /// Each rule as it is in the one of the two that promises less by it.
+    /// Combines the two, taking the weaker value of each setting.
     #[must_use]
     pub fn weaker(self, other: Self) -> Self {
         let either = |is_weak: fn(&Self) -> bool| if is_weak(&other) { other } else { self };

@@ -1,17 +1,16 @@
-//! Which of the rules may save a file if they are others.
+//! Changes to failure handling that may save a file.
 
 use super::{ControlPolicy, Failover};
 use crate::replication::Timing;
 use crate::replication::settings::{Price, SaferSetting};
 use crate::sim::Span;
 
-/// How often a server checks a copy where a remedy turns scrubbing on.
+/// The scrub interval that the remedy sets.
 const SCRUB_EVERY: Span = Span::from_millis(100);
-/// How long a primary may answer reads where a remedy turns leases on. Slower heartbeats renew it less often, so it
-/// grows with them.
+/// The read lease that the remedy sets. Slower heartbeats renew it less often, so it grows with them.
 const READ_LEASE: Span = Span::from_millis(200);
 
-/// A rule that may save a file.
+/// A setting that may save a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ControlRemedy {
     /// Servers compare the checksum of what they read.
@@ -27,7 +26,7 @@ pub enum ControlRemedy {
 }
 
 impl ControlPolicy {
-    /// What would be safer, from the cheapest to the dearest.
+    /// The safer settings, cheapest first.
     #[must_use]
     pub fn remedies(&self, was_promoted_by_hand: bool) -> Vec<ControlRemedy> {
         let is_manual = self.failover == Failover::Manual || was_promoted_by_hand;
