@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::sim::Content;
 
-/// A code of so many data and parity shards.
+/// A code with `data` data shards and `parity` parity shards.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Code {
     pub data: usize,
@@ -26,7 +26,8 @@ impl Code {
         Some(shards)
     }
 
-    /// The first `size` bytes that these shards make, given by their indices. None if they are too few or differ in size.
+    /// Decodes the first `size` bytes from these shards, keyed by index. Returns `None` if they are too few or differ
+    /// in size.
     pub fn decode(self, shards: &BTreeMap<usize, &Content>, size: usize) -> Option<Vec<u8>> {
         let data = shards.range(..self.data).map(|(index, shard)| (*index, shard.bytes()));
         let parity = shards.range(self.data..).map(|(index, shard)| (index - self.data, shard.bytes()));
@@ -52,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn any_k_shards_make_the_file_and_fewer_make_nothing() {
+    fn any_k_shards_decode_the_file_and_fewer_do_not() {
         for (data, parity, size) in [(4, 2, 1_001), (1, 2, 7), (3, 3, 0), (2, 1, 1), (6, 3, 640)] {
             let (code, bytes) =
                 (Code { data, parity }, (0..=u8::MAX).cycle().step_by(7).take(size).collect::<Vec<u8>>());

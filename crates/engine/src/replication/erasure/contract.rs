@@ -8,8 +8,8 @@ use crate::replication::settings::time;
 use crate::replication::{AckTerms, ControlPolicy, Keeps, Promises, ReadsAnywhere, ReadsForward, counted};
 
 impl Settings {
-    /// Only the write quorum is promised. A file that has all its shards survives m losses, but the next write may replace
-    /// it with one that has fewer.
+    /// Only the write quorum is promised. A file that has all its shards survives m losses, but the next write may
+    /// replace it with one that has fewer.
     pub(super) fn promises(&self, control: &ControlPolicy) -> Promises {
         let keeps = match self.write_quorum() - self.data_shards {
             spare if spare > 0 && control.checksums => Keeps::LostDisks(spare),

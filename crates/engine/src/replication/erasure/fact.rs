@@ -1,4 +1,4 @@
-//! What happens only in erasure coding, and the sentences for it.
+//! Events specific to erasure coding, and their descriptions.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! What the servers of an erasure-coded group tell one another.
+//! The messages between the servers of an erasure-coded group.
 
 use std::sync::Arc;
 

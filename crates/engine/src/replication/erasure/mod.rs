@@ -1,15 +1,15 @@
 //! Erasure coding: a file is k data and m parity shards on k + m servers, and any k of them rebuild it.
 //!
-//! Any member coordinates. A write *prepares* a round, *stores* its shards beside the old ones, and *commits* them, each at
-//! a write quorum. Only the commit deletes old shards. A read returns the newest version that some server has committed
-//! and of which it finds k shards.
+//! Any member coordinates. A write *prepares* a round, *stores* its shards beside the old ones, and *commits* them,
+//! each at a write quorum. Only the commit deletes old shards. A read returns the newest version that some server has
+//! committed and of which it finds k shards.
 //!
-//! **Sources**: the three phases, and a commit that readers help to finish, follow Cadambe et al., *A Coded Shared Atomic
-//! Memory Algorithm* (2014). The rounds are those of Paxos (Lamport 2001). The code is Reed–Solomon.
+//! **Sources**: the three phases, and a commit that readers help to finish, follow Cadambe et al., *A Coded Shared
+//! Atomic Memory Algorithm* (2014). The rounds are those of Paxos (Lamport 2001). The code is Reed–Solomon.
 //!
-//! **Promises**: a write quorum is a majority, so only one side of a partition can commit. It has at least k servers and
-//! leaves fewer than k, so the new version is whole before the old one goes, and the old one can't be read afterwards.
-//! **Does not promise** that a write which is retried through another server takes effect only once.
+//! **Promises**: a write quorum is a majority, so only one side of a partition can commit. It has at least k servers
+//! and leaves fewer than k, so the new version is whole before the old one goes, and the old one can't be read
+//! afterwards. **Does not promise** that a write which is retried through another server takes effect only once.
 
 mod code;
 mod contract;
@@ -43,13 +43,13 @@ use super::{
 };
 use crate::sim::{Content, Durable as _, FileId, NodeId, OperationId, ServerId, SharedMap, Span, Stream, Time};
 
-/// How often a request is sent before it times out.
-const SENDINGS: u64 = 3;
+/// How many times a request is sent before it times out.
+const SEND_ATTEMPTS: u64 = 3;
 
 /// What a timer is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
-    /// To go on without the servers that are slow.
+    /// To continue without the slow servers.
     Stragglers(RequestId),
     /// To ask the silent servers again.
     Resend(RequestId),
@@ -63,17 +63,17 @@ pub enum Timer {
     Scrub,
 }
 
-/// What waits for the disk.
+/// An action deferred until all earlier writes are on disk.
 #[derive(Clone, Debug)]
 enum Deferred {
     Send(ServerId, Message),
     Note(Note),
     Fact(Fact),
-    /// A record of this file is no longer on its way.
+    /// A record of this file has been synced.
     Synced(FileId),
 }
 
-/// One server's part in an erasure-coded group.
+/// One server's state in an erasure-coded group.
 #[derive(Clone, Debug)]
 pub struct Erasure {
     server: ServerId,
@@ -82,7 +82,7 @@ pub struct Erasure {
     /// The server of each shard.
     members: Vec<ServerId>,
     store: ShardStore,
-    /// For each file, how many records are on their way to the disk.
+    /// The number of unsynced records of each file.
     unsynced: BTreeMap<FileId, usize>,
     after_sync: AfterSync<Deferred>,
     /// What it has sent to itself, to be handled before the next input.
@@ -150,7 +150,7 @@ impl Erasure {
     }
 
     fn resend_after(&self) -> Span {
-        Span::from_micros(self.settings.request_timeout.as_micros().div_ceil(SENDINGS))
+        Span::from_micros(self.settings.request_timeout.as_micros().div_ceil(SEND_ATTEMPTS))
     }
 
     /// A random time below this one.
@@ -307,7 +307,7 @@ impl Protocol for Erasure {
     }
 
     fn on_rot(&mut self, file: FileId, bit: u64) {
-        // A record that is on its way will overwrite what has rotted.
+        // A pending write will overwrite the corrupt data.
         if !self.unsynced.contains_key(&file) {
             self.store.rot(file, bit);
         }

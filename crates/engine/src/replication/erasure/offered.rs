@@ -1,4 +1,4 @@
-//! The settings of erasure coding as an editor offers them.
+//! How the editor presents the settings of erasure coding.
 
 use crate::replication::offered::{About, Choice, Offered, Values};
 

@@ -17,7 +17,7 @@ pub(super) enum Reader {
     Repair,
 }
 
-/// A file that was put together again.
+/// A file that was decoded from its shards.
 #[derive(Clone, Debug)]
 pub(super) struct Decoded {
     pub whole: Copy,
@@ -26,7 +26,7 @@ pub(super) struct Decoded {
     pub sources: BTreeMap<u8, ServerId>,
 }
 
-/// A read under way.
+/// A read in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Read {
     pub reader: Reader,

@@ -78,7 +78,7 @@ impl Erasure {
         self.reads.values().filter(|read| read.reader == Reader::Repair).map(|read| read.file)
     }
 
-    /// Puts a file in line. Returns whether it was not there or under way already.
+    /// Queues a file for rebuilding. Returns `false` if it is already queued or being rebuilt.
     fn want(&mut self, file: FileId) -> bool {
         self.rebuilding().all(|other| other != file) && self.wanted.insert(file)
     }
@@ -94,7 +94,8 @@ impl Erasure {
         }
     }
 
-    /// Stores the own shard of a file that was decoded. One that could not be is tried again when it is next found missing.
+    /// Stores this server's shard of a decoded file. If decoding failed, it is retried when the shard is next found
+    /// missing.
     pub(super) fn finish_rebuild(&mut self, file: FileId, decoded: Option<Decoded>, out: &mut Out<Self>) {
         let is_rebuilt = decoded.is_some_and(|decoded| self.store_rebuilt(file, decoded, out).is_some());
         self.rebuild_next(out);

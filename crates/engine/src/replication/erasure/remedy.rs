@@ -8,7 +8,7 @@ use crate::replication::{Price, SaferSetting};
 pub enum Remedy {
     /// Servers rebuild the shards that they lack.
     Rebuild,
-    /// A write needs so many shards beyond k.
+    /// A write needs this many shards beyond k.
     ExtraShards(usize),
     /// A code with more parity.
     Code {

@@ -26,22 +26,22 @@ enum Phase {
     Committing(Vec<ServerId>),
 }
 
-/// A write under way.
+/// A write in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Write {
     client: NodeId,
     file: FileId,
     change: Change,
     id: WriteId,
-    /// Its name for the timeout.
+    /// The request id of its timeout.
     first_request: RequestId,
-    /// The name of the current phase.
+    /// The request id of the current phase.
     request: RequestId,
     ballot: Ballot,
     phase: Phase,
-    /// Who has replied in this phase, by the indices of their shards.
+    /// The servers that have replied in this phase, by shard index.
     replies: BTreeMap<u8, ServerId>,
-    /// What its latest attempt that got promises made of it.
+    /// The update of its latest attempt that got a quorum of promises.
     update: Option<Update>,
 }
 

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::sim::{Durable, FileId, NodeId, OperationId, ServerId, Time};
 
-/// It is time to check one copy for rot.
+/// The timer that triggers checking one copy for rot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Scrub;
 
@@ -22,7 +22,7 @@ pub struct Scrub;
 pub struct OneCopyDisk {
     /// The files.
     pub files: Files,
-    /// The last writes, oldest first, and the versions that they made: by them a repeated request is known.
+    /// The last writes with their versions, oldest first. They are used to recognize retries.
     recent: VecDeque<(WriteId, Version)>,
 }
 
@@ -85,8 +85,8 @@ pub struct OneCopy {
 }
 
 impl OneCopy {
-    /// The version that a write made, if it is one of the last.
-    fn made_by(&self, write: WriteId) -> Option<Version> {
+    /// The version that a recent write produced.
+    fn version_of(&self, write: WriteId) -> Option<Version> {
         self.recent.iter().rev().find(|(recent, _)| *recent == write).map(|(_, version)| *version)
     }
 }
@@ -150,7 +150,7 @@ impl Protocol for OneCopy {
     fn on_client(&mut self, _: Time, client: NodeId, operation: OperationId, request: Request, out: &mut Out<Self>) {
         match request {
             Request::Read { file, .. } => {
-                // Only what is on disk is served: a read never shows what a crash can take back.
+                // Only data on disk is served, so a read never returns what a crash could lose.
                 let unsynced = self.unsynced.iter().any(|unsynced| unsynced.update.file == file);
                 let copy = self.files.get(&file);
                 let answer = match copy {
@@ -161,10 +161,10 @@ impl Protocol for OneCopy {
                 out.answer(client, operation, answer);
             }
             Request::Call => out.answer(client, operation, Answer::NotPrimary),
-            Request::Change { file, write, .. } if self.made_by(write).is_some() => {
-                // The request came again. It is answered when it is on disk, and done once.
+            Request::Change { file, write, .. } if self.version_of(write).is_some() => {
+                // A retry is not applied again, and is answered only once the write is on disk.
                 out.note(Note::Repeated { file, operation });
-                let version = self.made_by(write).unwrap_or(Version(0));
+                let version = self.version_of(write).unwrap_or(Version(0));
                 if !self.unsynced.iter().any(|unsynced| unsynced.update.write == write) {
                     out.answer(client, operation, Answer::Done { version });
                 }
@@ -189,7 +189,7 @@ impl Protocol for OneCopy {
     fn on_timer(&mut self, _: Time, Scrub: Scrub, out: &mut Out<Self>) {
         let Some(every) = self.scrubber.go_on(&self.control) else { return };
         out.set_timer(every, Scrub);
-        // There is no other copy to mend it by: all that a scrub can do is to tell.
+        // There is no other copy to repair it from, so the scrub can only report it.
         if let Some(file) = self.scrubber.check_next_in(&self.files).filter(|_| self.control.checksums) {
             out.note(Note::RotFound { file });
         }

@@ -1,4 +1,5 @@
-//! Anti-entropy: two replicas walk down their Merkle trees where the hashes differ, and exchange only those files (§4.7).
+//! Anti-entropy: two replicas walk down their Merkle trees where the hashes differ, and exchange only those files
+//! (§4.7).
 
 use std::collections::{BTreeMap, BTreeSet};
 

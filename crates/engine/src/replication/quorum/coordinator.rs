@@ -1,4 +1,5 @@
-//! The server that a client asks: it sends the operation to all N replicas, and answers after W or R of them have (§4.5).
+//! The server that a client asks: it sends the operation to all N replicas, and answers after W or R of them have
+//! (§4.5).
 
 use std::sync::Arc;
 
@@ -8,7 +9,7 @@ use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Answer, Copy, Note, Out, RequestId, Update, VersionVector, Wait};
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Time};
 
-/// An operation under way.
+/// An operation in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Coordination {
     client: NodeId,
@@ -18,9 +19,9 @@ pub(super) struct Coordination {
     update: Option<Update>,
     /// The value that is written, or all replies to a read so far, reconciled.
     value: Arc<Siblings>,
-    /// The replicas for which nobody has replied. A replica and its fallback count as one.
+    /// The replicas for which no server has replied. A replica and its fallback count as one.
     silent: Vec<ServerId>,
-    /// Who has replied, and to a read with what.
+    /// The servers that have replied, with their values if this is a read.
     replies: Vec<(ServerId, Option<Arc<Siblings>>)>,
     /// The fallback servers that have not been asked, last first.
     fallbacks: Vec<ServerId>,
@@ -71,7 +72,8 @@ impl Quorum {
         out: &mut Out<Self>,
     ) {
         let (file, has_timestamps) = (update.file, self.settings.conflicts == Conflicts::LastWriterWins);
-        // Without siblings, a write is meant to overwrite what its coordinator has, whether its client has read that or not.
+        // Without siblings, a write is meant to overwrite what its coordinator has, whether its client has read that or
+        // not.
         let own = self.entries.get(file).siblings;
         if let Some((copy, clock)) = own.iter().find(|(copy, _)| has_timestamps && copy.version < update.version) {
             update.replaces = Some(copy.revision()).into();

@@ -10,7 +10,7 @@ use crate::sim::{Durable, FileId, ServerId, SharedMap};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Entry {
     pub siblings: Arc<Siblings>,
-    /// The replicas that are still to get it from here.
+    /// The replicas to which this server must still hand it off.
     pub hints: Vec<ServerId>,
 }
 

@@ -1,4 +1,4 @@
-//! What happens only in leaderless quorums, and the sentences for it.
+//! Events specific to leaderless quorums, and their descriptions.
 
 use serde::{Deserialize, Serialize};
 

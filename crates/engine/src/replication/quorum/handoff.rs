@@ -27,7 +27,7 @@ impl Quorum {
         }
     }
 
-    /// The hints that an entry should have, if the ring has made its own wrong.
+    /// The hints that an entry should have, if a change of the ring has invalidated its current ones.
     fn hints_after_rebalancing(&self, entry: &Entry) -> Option<Vec<ServerId>> {
         let is_right = entry.hints.iter().all(|owner| self.members.contains(owner));
         if self.members.contains(&self.server) {
@@ -57,7 +57,7 @@ impl Quorum {
 
     pub(super) fn on_handoff_stored(&mut self, owner: ServerId, file: FileId, digest: u64, out: &mut Out<Self>) {
         let mut entry = self.entries.get(file);
-        // What has arrived here since then is still to be delivered.
+        // Values that have arrived since then must still be delivered.
         if entry.siblings.digest() != digest || !entry.hints.contains(&owner) || !self.members.contains(&owner) {
             return;
         }

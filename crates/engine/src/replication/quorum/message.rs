@@ -1,4 +1,4 @@
-//! What the replicas of a quorum group tell one another.
+//! The messages between the replicas of a quorum group.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use super::siblings::Siblings;
 use crate::replication::{Cargo, MessageKind, Payload, RequestId, Version};
 use crate::sim::{FileId, ServerId};
 
-/// The bytes of a hash and of what it is the hash of.
+/// The size of a hash together with its key.
 const HASH_BYTES: u64 = 12;
 
 /// A message between two servers. `owner` is the replica for which a server answers: itself, unless it is a fallback.
@@ -22,7 +22,7 @@ pub enum Message {
     Get { request: RequestId, owner: ServerId, file: FileId },
     /// This is what I have.
     Values { request: RequestId, owner: ServerId, file: FileId, siblings: Arc<Siblings> },
-    /// Take in these values, which read repair or anti-entropy found you to lack.
+    /// Values to merge, which read repair or anti-entropy found the receiver to lack.
     Repair { file: FileId, siblings: Arc<Siblings> },
     /// Send me a repair of this file.
     Pull { file: FileId },

@@ -1,10 +1,10 @@
 //! Leaderless quorums: any replica coordinates an operation, and waits for W acks or R replies of the N replicas.
 //!
-//! **Source**: `DeCandia` et al., *Dynamo* (SOSP 2007), §§4.3 to 4.7. Tombstones that expire, and hints at a coordinator
-//! that is itself a replica, are as in Cassandra.
+//! **Source**: `DeCandia` et al., *Dynamo* (SOSP 2007), §§4.3 to 4.7. Tombstones that expire, and hints at a
+//! coordinator that is itself a replica, are as in Cassandra.
 //!
-//! **Promises**: with version vectors, an acknowledged write is on W disks, and stays until a write replaces it whose client
-//! had seen it. With anti-entropy the replicas converge. **Does not promise** linearizability, for any R and W.
+//! **Promises**: with version vectors, an acknowledged write is on W disks, and stays until a write replaces it whose
+//! client had seen it. With anti-entropy the replicas converge. **Does not promise** linearizability, for any R and W.
 
 mod anti_entropy;
 mod contract;
@@ -60,7 +60,7 @@ pub enum Timer {
 enum Deferred {
     Send(ServerId, Message),
     Note(Note),
-    /// A record of this file is no longer on its way.
+    /// A record of this file has been synced.
     Synced(FileId),
 }
 
@@ -75,7 +75,7 @@ pub struct Quorum {
     /// The next ones.
     fallbacks: Vec<ServerId>,
     entries: Entries,
-    /// For each file, how many records are on their way to the disk.
+    /// The number of unsynced records of each file.
     unsynced: BTreeMap<FileId, usize>,
     after_sync: AfterSync<Deferred>,
     coordinations: BTreeMap<RequestId, Coordination>,
@@ -302,7 +302,7 @@ impl Protocol for Quorum {
     }
 
     fn on_rot(&mut self, file: FileId, bit: u64) {
-        // A record that is on its way will overwrite what has rotted.
+        // A pending write will overwrite the corrupt data.
         if !self.unsynced.contains_key(&file) {
             self.entries.rot(file, bit);
         }

@@ -1,4 +1,4 @@
-//! The settings of leaderless quorums as an editor offers them.
+//! How the editor presents the settings of leaderless quorums.
 
 use crate::replication::offered::{About, Choice, Offered, TIMES, Values};
 

@@ -20,7 +20,7 @@ impl Quorum {
         out: &mut Out<Self>,
     ) {
         self.store(from, file, value, (owner != self.server).then_some(owner), out);
-        // The write may have been taken in by a later value, which protects it only while that is intact.
+        // A later value may have superseded the write, and protects it only while that value is intact.
         let version = value.newest().map(|copy| copy.version);
         let kept = self.entries.get(file).siblings;
         if !self.is_corrupt(&kept) || kept.copies().iter().any(|copy| Some(copy.version) == version) {
@@ -64,7 +64,7 @@ impl Quorum {
         (siblings, dropped)
     }
 
-    /// Takes in values from a server. With a hint, they are meant for that replica.
+    /// Merges values from a server. With a hint, they are meant for that replica.
     pub(super) fn store(
         &mut self,
         from: ServerId,

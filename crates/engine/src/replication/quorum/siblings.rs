@@ -59,7 +59,7 @@ impl Siblings {
         self.clocks.iter().map(|clock| clock.timestamp).max().filter(|_| is_deleted)
     }
 
-    /// A hash of which writes these are. The bytes are the business of checksums.
+    /// A hash that identifies these writes. It leaves out their bytes, which checksums cover.
     pub(super) fn digest(&self) -> u64 {
         self.iter().fold(1, |digest, (copy, clock)| mixed(mixed(digest ^ copy.version.0) ^ clock.timestamp.as_micros()))
     }
@@ -76,7 +76,7 @@ impl Siblings {
         true
     }
 
-    /// Takes in a value, unless one that is here replaces it. With `checksums`, good bytes replace corrupt ones.
+    /// Adds a value, unless an existing one supersedes it. With `checksums`, good bytes replace corrupt ones.
     pub(super) fn insert(
         &mut self,
         copy: &Copy,

@@ -1,4 +1,4 @@
-//! What happens only in Raft, and the sentences for it.
+//! Events specific to Raft, and their descriptions.
 
 use serde::{Deserialize, Serialize};
 

@@ -13,7 +13,8 @@ pub(super) struct Progress {
     pub voter: Voter,
     pub next_index: u64,
     pub match_index: u64,
-    /// Whether the leader is searching for the place where the logs match. Otherwise it sends without waiting for replies.
+    /// Whether the leader is searching for the place where the logs match. Otherwise it sends without waiting for
+    /// replies.
     pub is_probing: bool,
     /// The latest round that the server has answered.
     pub round: Round,

@@ -1,9 +1,9 @@
 //! Raft: the servers elect a leader, and a write is committed once a majority has it. No coordinator is needed.
 //!
 //! Section numbers refer to Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm* (extended
-//! version, 2014), and "thesis" to Ongaro, *Consensus: Bridging Theory and Practice* (2014). This file has the state and
-//! the rules for all servers from figure 2. The others follow the paper: `election.rs`, `leader.rs` and `follower.rs` for
-//! log replication, `commit.rs`, `membership.rs`, `snapshot.rs` and `clients.rs`.
+//! version, 2014), and "thesis" to Ongaro, *Consensus: Bridging Theory and Practice* (2014). This file has the state
+//! and the rules for all servers from figure 2. The others follow the paper: `election.rs`, `leader.rs` and
+//! `follower.rs` for log replication, `commit.rs`, `membership.rs`, `snapshot.rs` and `clients.rs`.
 
 mod clients;
 mod commit;

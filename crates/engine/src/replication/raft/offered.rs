@@ -1,4 +1,4 @@
-//! Raft's settings as an editor offers them.
+//! How the editor presents Raft's settings.
 
 use crate::replication::offered::{About, COUNTS, Choice, Offered, Values};
 
@@ -17,7 +17,7 @@ const READ_MODES: Values = &[("\"read index\"", "read index"), ("\"lease\"", "le
 const ENTRIES: Values =
     &[("4", "4 entries"), ("8", "8 entries"), ("32", "32 entries"), ("128", "128 entries"), ("1024", "1024 entries")];
 
-/// A setting, and the words that stand before its value.
+/// A setting, with its label and the prefix for its value.
 const fn setting(
     name: &'static str,
     about: About,

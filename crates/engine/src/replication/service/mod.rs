@@ -141,7 +141,7 @@ impl Protocol for Service {
                     out.note(Note::SteppedDown { epoch: old_epoch, newer: epoch });
                 }
             }
-            // The news of an earlier decision comes late.
+            // Ignore an earlier membership that arrives late.
             Directive::NewMembership(_) => {}
             Directive::Prepare { epoch } => {
                 out.report_to(from, MemberReport::Promise { epoch, incarnation, last: Position::default() });

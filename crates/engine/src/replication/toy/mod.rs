@@ -1,7 +1,7 @@
-//! A toy: a service whose instances tell one another how many calls each has answered.
+//! A toy service whose instances report to each other how many calls they have answered.
 //!
-//! It is there in tests only, to show that a protocol is a folder and its place in the registry: it has messages, a timer,
-//! facts and a setting of its own, and no other module knows of it.
+//! It exists only in tests, to show that a protocol needs just a folder and an entry in the registry. It has its own
+//! messages, timer, facts and setting, and no other module knows of it.
 
 mod types;
 
@@ -13,11 +13,11 @@ use super::{
     Rank, Request, Stored,
 };
 use crate::sim::{Durable, NodeId, OperationId, ServerId, Time};
-pub use types::{Fact, Rhythm, Tally};
+pub use types::{Fact, Tally, ToySettings};
 
-/// It is time to tell the others.
+/// The timer for reporting to the other instances.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Tell;
+pub struct ReportTimer;
 
 /// How many times the server has started with this disk.
 #[derive(Clone, Copy, Debug, Default)]
@@ -40,18 +40,18 @@ impl Durable for Starts {
 /// One instance.
 #[derive(Clone, Debug)]
 pub struct Toy {
-    identity: Identity<Rhythm>,
+    identity: Identity<ToySettings>,
     membership: Arc<Membership>,
     /// How many calls each instance has answered, as far as this one knows.
     answered: BTreeMap<ServerId, u64>,
 }
 
 impl Protocol for Toy {
-    type Settings = Rhythm;
+    type Settings = ToySettings;
     type Variant = ();
     type Durable = Starts;
     type Message = Tally;
-    type Timer = Tell;
+    type Timer = ReportTimer;
     type Fact = Fact;
 
     const IS_MANAGED: bool = true;
@@ -66,25 +66,25 @@ impl Protocol for Toy {
         true
     }
 
-    fn promises(_: &ControlPolicy, _: &Rhythm) -> Promises {
+    fn promises(_: &ControlPolicy, _: &ToySettings) -> Promises {
         Promises::NONE
     }
 
-    fn rows(_: &ControlPolicy, rhythm: &Rhythm) -> Vec<(&'static str, String)> {
-        vec![("Tells the others every", format!("{} ms", rhythm.toy_tells_every.as_micros() / 1_000))]
+    fn rows(_: &ControlPolicy, settings: &ToySettings) -> Vec<(&'static str, String)> {
+        vec![("Tells the others every", format!("{} ms", settings.toy_tells_every.as_micros() / 1_000))]
     }
 
     fn record_size_bytes(_: &u64) -> u64 {
         8
     }
 
-    fn on_start(identity: Identity<Rhythm>, disk: &Starts, out: &mut Out<Self>) -> Self {
+    fn on_start(identity: Identity<ToySettings>, disk: &Starts, out: &mut Out<Self>) -> Self {
         out.write(disk.0 + 1);
-        out.set_timer(identity.settings.toy_tells_every, Tell);
+        out.set_timer(identity.settings.toy_tells_every, ReportTimer);
         Self { identity, membership: Arc::default(), answered: BTreeMap::new() }
     }
 
-    fn set_policy(&mut self, control: ControlPolicy, settings: Rhythm) {
+    fn set_policy(&mut self, control: ControlPolicy, settings: ToySettings) {
         (self.identity.control, self.identity.settings) = (control, settings);
     }
 
@@ -109,12 +109,12 @@ impl Protocol for Toy {
         out.answer(client, operation, Answer::Served);
     }
 
-    fn on_timer(&mut self, _: Time, Tell: Tell, out: &mut Out<Self>) {
+    fn on_timer(&mut self, _: Time, ReportTimer: ReportTimer, out: &mut Out<Self>) {
         let own = self.answered.get(&self.identity.server).copied().unwrap_or_default();
         for other in self.membership.in_sync.iter().filter(|other| **other != self.identity.server) {
             out.send(*other, Tally(own));
         }
-        out.set_timer(self.identity.settings.toy_tells_every, Tell);
+        out.set_timer(self.identity.settings.toy_tells_every, ReportTimer);
     }
 
     fn on_synced(&mut self, _: Time, _: u64, _: &mut Out<Self>) {}
@@ -139,7 +139,7 @@ mod tests {
     use crate::world::{Command, EventKind, ServiceSettings, World, WorldSettings};
 
     #[test]
-    fn a_protocol_is_run_told_and_set_though_no_layer_knows_it() {
+    fn a_protocol_runs_reports_and_is_configured_though_no_layer_knows_it() {
         let form: ProtocolForm = toml::from_str("[toy]\ntoy_tells_every = \"20 ms\"").unwrap();
         let policy = form.policy(ControlPolicy::default());
         assert_eq!(policy.toy.toy_tells_every, Span::from_millis(20));
@@ -160,7 +160,7 @@ mod tests {
             }
         }
         let has = |text: &str| events.iter().any(|event| world.sentence(event).contains(text));
-        assert!(has("has answered 1 call"), "its facts are told in its own words");
+        assert!(has("has answered 1 call"), "it describes its own facts");
         assert!(has("how often the toy tells to 30 ms"), "an operator can set it");
         assert!(events.iter().any(|event| matches!(event.kind, EventKind::Protocol { .. })));
         assert_eq!(world.view().services[0].mode, "toy");

@@ -1,4 +1,4 @@
-//! What the toy says: its message, its fact, and its setting.
+//! The toy's message, fact and setting.
 
 use serde::{Deserialize, Serialize};
 
@@ -50,29 +50,29 @@ impl Describe for Fact {
     }
 }
 
-/// How often an instance tells the others.
+/// How often an instance reports to the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Rhythm {
+pub struct ToySettings {
     pub toy_tells_every: Span,
 }
 
-impl Default for Rhythm {
+impl Default for ToySettings {
     fn default() -> Self {
         Self { toy_tells_every: Span::from_millis(100) }
     }
 }
 
-table!(Rhythm {
+table!(ToySettings {
     /// How often an instance of the toy tells the others how many calls it has answered.
     toy_tells_every: Period,
 });
 
-impl Settings for Rhythm {
-    type Change = RhythmChange;
+impl Settings for ToySettings {
+    type Change = IntervalChange;
     type Remedy = NoRemedy<Self>;
 
-    fn change(&self, name: &str) -> Option<RhythmChange> {
-        (name == "toy_tells_every").then_some(RhythmChange(self.toy_tells_every))
+    fn change(&self, name: &str) -> Option<IntervalChange> {
+        (name == "toy_tells_every").then_some(IntervalChange(self.toy_tells_every))
     }
 
     fn weaker(self, _: Self) -> Self {
@@ -84,17 +84,17 @@ impl Settings for Rhythm {
     }
 }
 
-/// Another rhythm.
+/// A new reporting interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RhythmChange(pub Span);
+pub struct IntervalChange(pub Span);
 
-impl Rule<Rhythm> for RhythmChange {
-    fn apply(self, rhythm: &mut Rhythm) {
-        rhythm.toy_tells_every = self.0;
+impl Rule<ToySettings> for IntervalChange {
+    fn apply(self, settings: &mut ToySettings) {
+        settings.toy_tells_every = self.0;
     }
 
-    fn holds(self, rhythm: &Rhythm) -> bool {
-        rhythm.toy_tells_every == self.0
+    fn holds(self, settings: &ToySettings) -> bool {
+        settings.toy_tells_every == self.0
     }
 
     fn is_possible(self) -> bool {
