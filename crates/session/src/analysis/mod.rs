@@ -1,5 +1,5 @@
-//! What is found out about a session: why a file was lost, which failures it would not survive, how two runs differ,
-//! and what caused an event.
+//! Analyses of a session: why a file was lost, which failures it would not survive, how two runs differ, and what
+//! caused an event.
 
 mod audit;
 mod causality;

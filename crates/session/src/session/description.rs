@@ -1,4 +1,4 @@
-//! What the world says about its protocols, its files and their failures.
+//! Descriptions of the world's protocols, files and failures.
 
 use replicarium_engine::check::{Statement, Verdict};
 use replicarium_engine::replication::{Description, Version};
@@ -8,13 +8,13 @@ use replicarium_engine::world::{FileDescription, SpreadView};
 use super::Session;
 
 impl Session {
-    /// How the protocol of the files describes itself. A file that names its own protocol has it in [`Self::describe`].
+    /// The description of the default file protocol. For a file with its own protocol, see [`Self::describe`].
     #[must_use]
     pub fn description(&self) -> Description {
         self.settings().policy.description()
     }
 
-    /// Who holds what of a file, and how its protocol keeps it; none if there is no such file.
+    /// Which servers hold a file and how its protocol replicates it; none if there is no such file.
     #[must_use]
     pub fn describe(&self, file: FileId) -> Option<FileDescription> {
         self.world.describe(file)
@@ -44,8 +44,8 @@ impl Session {
         self.observer.meter.as_ref()?.missed_by(read)
     }
 
-    /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or is not among
-    /// the last 200 that ended.
+    /// Why an operation failed, as a clause about the time at which it ended; none if it did not fail or is not among
+    /// the last 200 completed operations.
     #[must_use]
     pub fn failure(&self, operation: OperationId) -> Option<&Statement> {
         self.world.failure(operation)

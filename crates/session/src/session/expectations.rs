@@ -1,4 +1,4 @@
-//! Whether what a scenario expects came true.
+//! Checks a scenario's expectations.
 
 use core::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,40 +16,39 @@ use replicarium_scenario::{Condition, Counted, Expectation, Health, StatusLabel}
 use super::expectation_text::{self as text, Fact};
 use crate::session::{EventList, Session};
 
-/// Whether an expectation came true.
+/// Whether an expectation was met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fulfilment {
-    /// It came true.
+    /// It was met.
     Met,
-    /// It did not.
+    /// It was not met.
     Failed,
-    /// Its time has not come.
+    /// The run has not reached its time yet.
     Open,
 }
 
-/// What became of an expectation.
+/// The result of checking an expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExpectationResult {
-    /// When it should have come true.
+    /// The time of the check.
     pub at: Time,
-    /// Whether it did.
+    /// Whether it was met.
     pub fulfilment: Fulfilment,
     /// What was found, followed by the goal unless that would repeat it.
     pub sentence: String,
-    /// Why it was expected, as the scenario says; may be empty.
+    /// The scenario's reason for the expectation; may be empty.
     pub because: String,
 }
 
 impl Session {
-    /// What became of each of the scenario's expectations, in their order. Those of a time that the run has not
-    /// reached yet are open; what was recorded for after now does not count.
+    /// Checks the scenario's expectations and returns the results in their order. Expectations after the current time
+    /// are open, even if that part of the run has been recorded.
     #[must_use]
     pub fn check_expectations(&self) -> Vec<ExpectationResult> {
         self.judge(&self.scenario().expectations)
     }
 
-    /// What became of each of these expectations, in their order, as [`Self::check_expectations`] tells it of the
-    /// scenario's own.
+    /// Like [`Self::check_expectations`], but for the given expectations.
     #[must_use]
     pub fn judge(&self, expectations: &[Expectation]) -> Vec<ExpectationResult> {
         let mut order: Vec<(usize, &Expectation)> = expectations.iter().enumerate().collect();
@@ -243,7 +242,7 @@ fn measured_events(session: &Session) -> EventList<'_> {
     session.events().skip(session.opening_events)
 }
 
-/// Of the operations that start in these events, how many got what they asked for, and how many ended at all.
+/// Counts the operations that start in these events. Returns how many succeeded and how many ended.
 fn ended_operations(events: EventList<'_>) -> (u64, u64) {
     let mut started: BTreeSet<OperationId> = BTreeSet::new();
     let (mut ok, mut ended) = (0, 0);
@@ -289,8 +288,8 @@ fn latencies(events: EventList<'_>, kind: OperationKind) -> Vec<Span> {
     latencies
 }
 
-/// How many reads found an older version than one that was acknowledged before they began. A read that finds no file
-/// found what the last deletion left.
+/// Counts the reads that returned an older version than one acknowledged before they began. A read that finds no file
+/// counts as returning the version of the last deletion.
 fn stale_reads(events: EventList<'_>) -> u64 {
     let mut acknowledged: BTreeMap<FileId, u64> = BTreeMap::new();
     let mut deletions: BTreeSet<OperationId> = BTreeSet::new();

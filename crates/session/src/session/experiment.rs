@@ -8,8 +8,7 @@ use replicarium_scenario::TimedCommand;
 use super::Session;
 
 impl Session {
-    /// Every command until now, of the plan, of chaos and of a person, in the order in which they were given. Chaos is there
-    /// as the faults that it drew.
+    /// Every command so far from the plan, chaos and the user, in time order. Chaos appears as the faults it generated.
     pub(crate) fn command_history(&self) -> Vec<TimedCommand> {
         let all = self.plan[..self.planned].iter().chain(self.live_chaos.given()).chain(&self.commands[..self.given]);
         let is_plain = |timed: &&TimedCommand| !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos);
@@ -18,18 +17,18 @@ impl Session {
         all
     }
 
-    /// From now on it saves no worlds and checks no invariants.
+    /// Stops saving worlds and checking invariants.
     pub(super) fn become_experiment(&mut self) {
         self.saved.save_only_at(BTreeSet::new());
         self.observer.skips_checks = true;
     }
 
-    /// Lets everything happen that is due at this very moment.
+    /// Runs everything that is due at the current time.
     pub(crate) fn finish_moment(&mut self) {
         self.advance_without_saving(self.now());
     }
 
-    /// Gives a command, and returns its first event; none if the world refuses it.
+    /// Applies a command and returns its first event; none if the world refuses it.
     pub(crate) fn try_command(&mut self, command: Command) -> Option<Event> {
         self.finish_moment();
         let before = self.events().len();

@@ -70,18 +70,19 @@ struct Logged {
     operation: OperationId,
 }
 
-/// Collects a session's history, in slices if need be.
+/// Collects a session's history, incrementally if necessary.
 #[derive(Default)]
 pub struct HistoryRecorder {
     read: usize,
-    /// In the order of their ids.
+    /// Sorted by ID.
     operations: Vec<Started>,
-    /// By file, in the order of versions.
+    /// Indexed by file and sorted by version.
     logs: Vec<Vec<Logged>>,
 }
 
 impl HistoryRecorder {
-    /// Reads at most so many more events; returns whether all have been read. The session must not move in between.
+    /// Reads up to `most` more events, and returns whether all have been read. The session must not advance or seek
+    /// between calls.
     pub fn read(&mut self, session: &Session, most: usize) -> bool {
         for event in session.events().skip(self.read).iter().take(most) {
             self.observe(session, &event);
@@ -142,14 +143,14 @@ impl HistoryRecorder {
             ..log.partition_point(|logged| logged.version <= version)]
     }
 
-    /// A value is its write. A version number that was given out again is shown with a prime.
+    /// A value is identified by its write. A reused version number is shown with a prime.
     fn value(&self, file: FileId, version: Version, write: Option<OperationId>) -> Value {
         let Some(write) = write else { return Value::new(version.to_string()) };
         let earlier = self.with_version(file, version).iter().take_while(|logged| logged.operation != write).count();
         Value::new(format!("write {}", write.0)).with_label(format!("{version}{}", "′".repeat(earlier.min(3))))
     }
 
-    /// For each operation, the last version that it was logged as, and whether a later epoch took all of those back.
+    /// For each operation, the last version it was logged as, and whether later epochs rolled back all its attempts.
     fn fates(&self) -> Vec<Option<(Version, bool)>> {
         let mut fates = vec![None; self.operations.len()];
         for log in &self.logs {
@@ -167,7 +168,7 @@ impl HistoryRecorder {
         fates
     }
 
-    /// The history of what was read, with the clients named by `name`.
+    /// The history of the events read so far, with the clients named by `name`.
     #[must_use]
     pub fn finish(&self, session: &Session, name: &dyn Fn(NodeId) -> String) -> History {
         let mut history = History::new(TimeUnit::Microseconds);

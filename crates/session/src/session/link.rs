@@ -1,5 +1,5 @@
-//! Links that replay a run: scenario, seed and commands, compressed into the part of an address after `#`. A
-//! built-in scenario travels by its name, any other one as its text.
+//! Links that replay a run: scenario, seed and commands, compressed into a URL fragment. A built-in scenario is stored
+//! by name, and any other as its text.
 
 use std::sync::Arc;
 
@@ -14,31 +14,31 @@ use thiserror::Error;
 use super::recording::{ENGINE_VERSION, RecordedBy};
 use super::{RunIsFull, Session};
 
-/// A file above this size, in bytes, travels in a link as a stand-in: as many bytes of another content.
+/// In a link, a file larger than this many bytes is replaced by placeholder content of the same size.
 pub const STAND_IN_ABOVE_BYTES: u64 = 8 * 1024;
-/// The version of the format, in front of each link.
+/// The format version, which starts each link.
 const PREFIX: &str = "r3.";
-/// Version 2 has the same content, but without the engine's identifier at its end.
+/// Version 2 is the same, but lacks the trailing engine identifier.
 const PREFIX_2: &str = "r2.";
-/// The longest link, in characters.
+/// The maximum length of a link, in characters.
 pub const LINK_LIMIT_CHARACTERS: usize = 1024 * 1024;
-/// The most bytes that a link may unpack to.
+/// The maximum decompressed size of a link.
 const UNPACKED_LIMIT_BYTES: usize = 2 * 1024 * 1024;
-/// The most commands of a link.
+/// The maximum number of commands in a link.
 const COMMANDS_LIMIT: usize = 10_000;
-/// What is too much, in the words of [`LinkError::Limit`].
+/// The messages of [`LinkError::Limit`].
 const TOO_MANY_CHARACTERS: &str = "too many characters";
 const TOO_MANY_COMMANDS: &str = "too many commands";
 const TOO_MANY_EVENTS: &str = "too many events";
 const TOO_MANY_BYTES: &str = "too much file data";
 const TOO_LONG: &str = "more than an hour of virtual time";
-/// What stand-ins are filled with.
-const STAND_IN: &[u8] = b"This file was too big for the link. ";
+/// Placeholder content repeats this text.
+const PLACEHOLDER: &[u8] = b"This file was too big for the link. ";
 
 /// Why a link can't be opened.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum LinkError {
-    /// It doesn't begin as a link does.
+    /// The version prefix is missing or unknown.
     #[error(
         "the link does not start with {PREFIX} or {PREFIX_2}, so it is either not a Replicarium link or from another version"
     )]
@@ -46,37 +46,36 @@ pub enum LinkError {
     /// A character or the length is wrong.
     #[error("the link is damaged; it contains an invalid character or was cut short")]
     Encoding,
-    /// The bytes can't be unpacked.
+    /// The bytes can't be decompressed or decoded.
     #[error("the link is damaged and can't be decoded")]
     Packing,
     /// The scenario isn't known.
     #[error("the link refers to the unknown scenario {0}")]
     Scenario(String),
-    /// The link's own scenario is wrong.
+    /// The embedded scenario is invalid.
     #[error("the scenario in the link is invalid: {0}")]
     ScenarioText(ScenarioError),
-    /// The scenario is not what its text says.
+    /// The scenario no longer matches its source text.
     #[error("the scenario {0} was changed after it was parsed, but a link can only contain its original text")]
     ScenarioChanged(String),
     /// A limit is exceeded.
     #[error("the link exceeds the limits of a run: {0}")]
     Limit(&'static str),
-    /// A command can't be carried out.
+    /// A command can't be applied.
     #[error("command {number} in the link can't be applied: {reason}")]
     Command {
-        /// Its number, from 1.
+        /// Its number, starting at 1.
         number: usize,
-        /// Why.
+        /// The reason.
         reason: String,
     },
 }
 
-/// The scenario of a link.
 #[derive(Serialize, Deserialize)]
 pub(super) enum PackedScenario {
-    /// A built-in one, by its slug.
+    /// A built-in scenario's slug.
     BuiltIn(String),
-    /// Any other one: the name of its file, its text, and what was set over it.
+    /// Any other scenario, with its source text and overrides.
     Text { file_name: String, source: Arc<str>, overrides: Vec<Override> },
 }
 
@@ -88,26 +87,27 @@ struct Packed {
     commands: Vec<PackedCommand>,
 }
 
-/// A command as a link has it.
+/// A command as it is stored in a link.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct PackedCommand {
     pub at: Time,
     command: Command,
-    /// The size of the content whose stand-in the command carries.
+    /// The size of the original content, if it was replaced by a placeholder.
     stand_in_bytes: Option<u64>,
 }
 
 impl Session {
-    /// The link, without `#`, that brings another browser to this very moment.
+    /// The link, without `#`, that reproduces this run up to the current time.
     #[must_use]
     pub fn to_link(&self) -> String {
         encode(&self.packed_bytes())
     }
 
-    /// The link as [`Session::to_link`] makes it, if it can be opened again.
+    /// Like [`Session::to_link`], but checks that the link can be opened again.
     ///
     /// # Errors
-    /// If the run is longer or bigger than a link may be, or its scenario is not what its text says.
+    ///
+    /// If the run exceeds the limits of a link, or its scenario no longer matches its source text.
     pub fn to_checked_link(&self) -> Result<String, LinkError> {
         if PackedScenario::of(&self.scenario).open()? != self.scenario {
             return Err(LinkError::ScenarioChanged(self.scenario.slug.clone()));
@@ -134,13 +134,13 @@ impl Session {
             now: self.now(),
             commands: before_now.iter().map(pack).collect(),
         };
-        // Nothing in a session is beyond what postcard can encode.
+        // Postcard can encode everything in a session.
         let bytes = postcard::to_allocvec(&(packed, ENGINE_VERSION)).unwrap_or_default();
         debug_assert!(!bytes.is_empty(), "every session has an encoding");
         bytes
     }
 
-    /// The names of the files for which [`Session::to_link`] has stand-ins.
+    /// The names of the files whose content [`Session::to_link`] replaces with a placeholder.
     #[must_use]
     pub fn stand_ins(&self) -> Vec<String> {
         let mut names: Vec<String> = Vec::new();
@@ -157,7 +157,7 @@ impl Session {
     }
 }
 
-/// A link as it was read, with its run yet to be made.
+/// A decoded link whose run has not been replayed yet.
 pub(super) struct UnpackedLink {
     pub scenario: Arc<Scenario>,
     pub seed: u64,
@@ -198,19 +198,19 @@ impl UnpackedLink {
     }
 }
 
-/// A link's run is longer than one may be.
+/// The error for a link whose run exceeds the time limit.
 pub(super) fn too_long() -> LinkError {
     LinkError::Limit(TOO_LONG)
 }
 
-pub(super) fn too_much(full: RunIsFull) -> LinkError {
+pub(super) fn limit_exceeded(full: RunIsFull) -> LinkError {
     LinkError::Limit(match full {
         RunIsFull::Events { .. } | RunIsFull::EventsOfOpening => TOO_MANY_EVENTS,
         RunIsFull::Contents { .. } | RunIsFull::ContentsOfOpening => TOO_MANY_BYTES,
     })
 }
 
-/// Checked, compressed and in letters that an address may have.
+/// Adds a checksum, compresses, and encodes as URL-safe Base64.
 fn encode(bytes: &[u8]) -> String {
     let mut checked = crc32fast::hash(bytes).to_le_bytes().to_vec();
     checked.extend(miniz_oxide::deflate::compress_to_vec(bytes, 9));
@@ -253,14 +253,14 @@ fn pack(timed: &TimedCommand) -> PackedCommand {
 }
 
 impl From<TimedCommand> for PackedCommand {
-    /// The command as it is, without a stand-in.
+    /// Keeps the command's content, however large.
     fn from(TimedCommand { at, command }: TimedCommand) -> Self {
         Self { at, command, stand_in_bytes: None }
     }
 }
 
 impl PackedCommand {
-    /// The command that it stands for.
+    /// Restores the command, filling in any placeholder content.
     pub fn unpack(self) -> Result<Command, String> {
         let mut command = self.command;
         let Some(size_bytes) = self.stand_in_bytes else { return Ok(command) };
@@ -271,7 +271,7 @@ impl PackedCommand {
             return Err(format!("its file is too large ({size_bytes} bytes)"));
         }
         let length = usize::try_from(size_bytes).unwrap_or(0);
-        let bytes: Vec<u8> = STAND_IN.iter().copied().cycle().take(length).collect();
+        let bytes: Vec<u8> = PLACEHOLDER.iter().copied().cycle().take(length).collect();
         *content = Content::new(&bytes);
         Ok(command)
     }

@@ -1,7 +1,7 @@
-//! Chaos in a run that is under way: faults drawn from the seed and the moment at which they were let loose.
+//! Chaos started during a run: random faults derived from the seed and the start time.
 //!
-//! [`Command::BeginChaos`] is recorded like any other command. What it draws depends on nothing but the seed, the time,
-//! and the servers that there are, so that a run that is repeated meets the same faults. What has begun ends, even after
+//! [`Command::BeginChaos`] is recorded like any other command. Its faults depend only on the seed, the time and the
+//! current servers, so a replay gets the same faults. A fault in progress still ends on schedule after
 //! [`Command::EndChaos`].
 
 use std::sync::Arc;
@@ -12,30 +12,30 @@ use replicarium_engine::world::{Command, RandomFault, RandomFaultKind, World};
 use replicarium_scenario::TimedCommand;
 use replicarium_scenario::{Chaos, FaultRate};
 
-/// Spreads the moments at which chaos begins over the seeds.
-const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
+/// Mixes the start time into the seed.
+const SEED_MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// What random faults a person let loose have come to.
+/// Statistics of the random faults that the user started.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChaosTally {
-    /// When the last of them was let loose, if any was.
+    /// When chaos was last started, if ever.
     pub began: Option<Time>,
-    /// Until when faults begin.
+    /// The time after which no new faults begin.
     pub until: Option<Time>,
-    /// How many faults of each kind have struck.
+    /// The number of faults of each kind so far.
     pub struck: Vec<(RandomFaultKind, usize)>,
-    /// After how many of them more acknowledged files were lost than before.
+    /// The number of faults after which more acknowledged files were lost than before.
     pub unsurvived: usize,
 }
 
 impl ChaosTally {
-    /// How many faults have struck.
+    /// The total number of faults so far.
     #[must_use]
     pub fn total(&self) -> usize {
         self.struck.iter().map(|(_, count)| count).sum()
     }
 
-    /// The faults and what was survived, as a sentence; the kinds that struck most come first.
+    /// A sentence about how many faults were survived, with the most frequent kinds first.
     #[must_use]
     pub fn sentence(&self) -> String {
         let total = self.total();
@@ -56,65 +56,66 @@ impl ChaosTally {
     }
 }
 
-/// A command that chaos gives.
+/// A command that chaos generated.
 #[derive(Clone, Debug)]
 struct ChaosCommand {
     timed: TimedCommand,
-    /// Which fault it belongs to.
+    /// The number of the fault that it belongs to.
     fault: usize,
     /// The kind, if it begins the fault.
     begins: Option<RandomFaultKind>,
 }
 
-/// The random faults of a run that is under way.
+/// The random faults started during a run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LiveChaos {
-    /// What is to come and what was, in the order of the times.
-    strikes: Arc<[ChaosCommand]>,
-    /// How many of them are before now.
+    /// Past and future commands, sorted by time.
+    schedule: Arc<[ChaosCommand]>,
+    /// The number of scheduled commands that have been applied or refused.
     done: usize,
-    /// The commands that were given before the first of `strikes`.
+    /// The commands from earlier schedules.
     earlier: Arc<[TimedCommand]>,
     tally: ChaosTally,
-    /// How many acknowledged files were lost when it was last counted.
+    /// The number of lost acknowledged files at the last count.
     lost: usize,
-    /// Whether a file that is lost now is lost by a fault of another's: the last one was not a random one.
-    is_innocent: bool,
+    /// Whether the last fault came from the user or the plan, so that chaos is not blamed for new losses.
+    is_last_fault_external: bool,
 }
 
 impl LiveChaos {
-    /// The next command, if it is due until then.
+    /// The next command, if it is due by `until`.
     pub fn next(&self, until: Time) -> Option<&TimedCommand> {
-        self.strikes.get(self.done).map(|strike| &strike.timed).filter(|timed| timed.at <= until)
+        self.schedule.get(self.done).map(|entry| &entry.timed).filter(|timed| timed.at <= until)
     }
 
-    /// All commands that were given until now, in order.
+    /// All commands issued so far, in order.
     pub fn given(&self) -> impl Iterator<Item = &TimedCommand> {
-        self.earlier.iter().chain(self.strikes[..self.done].iter().map(|strike| &strike.timed))
+        self.earlier.iter().chain(self.schedule[..self.done].iter().map(|entry| &entry.timed))
     }
 
-    /// The next command is about to be given: what was lost until now, earlier faults have lost.
-    pub fn before_strike(&mut self, world: &World) {
-        if self.strikes.get(self.done).is_some_and(|strike| strike.begins.is_some()) {
+    /// Call before applying the next command. It attributes the losses so far to earlier faults.
+    pub fn before_chaos_command(&mut self, world: &World) {
+        if self.schedule.get(self.done).is_some_and(|entry| entry.begins.is_some()) {
             self.count_lost(world);
-            self.is_innocent = false;
+            self.is_last_fault_external = false;
         }
     }
 
-    /// What it is once a command of a person or a plan is carried out: what is lost after a fault of theirs, that has lost.
+    /// The state to adopt if this command from the user or the plan succeeds. If it is a fault, later losses are
+    /// attributed to it and not to chaos.
     pub fn before(&self, world: &World, command: &Command) -> Self {
         let mut live_chaos = self.clone();
         if live_chaos.tally.began.is_some() && command.is_fault() {
             live_chaos.count_lost(world);
-            live_chaos.is_innocent = true;
+            live_chaos.is_last_fault_external = true;
         }
         live_chaos
     }
 
-    /// The next command was given, and perhaps carried out.
-    pub fn on_strike(&mut self, carried_out: bool) {
-        let Some(strike) = self.strikes.get(self.done) else { return };
-        if let (Some(kind), true) = (strike.begins, carried_out) {
+    /// Call after the next command was applied or refused.
+    pub fn after_chaos_command(&mut self, was_applied: bool) {
+        let Some(entry) = self.schedule.get(self.done) else { return };
+        if let (Some(kind), true) = (entry.begins, was_applied) {
             match self.tally.struck.iter_mut().find(|(known, _)| *known == kind) {
                 Some((_, count)) => *count += 1,
                 None => self.tally.struck.push((kind, 1)),
@@ -123,7 +124,6 @@ impl LiveChaos {
         self.done += 1;
     }
 
-    /// What it has come to by now.
     pub fn tally(&self, world: &World) -> ChaosTally {
         let mut counted = self.clone();
         counted.count_lost(world);
@@ -132,13 +132,13 @@ impl LiveChaos {
 
     fn count_lost(&mut self, world: &World) {
         let lost = lost(world);
-        if lost > self.lost && !self.is_innocent && self.tally.total() > self.tally.unsurvived {
+        if lost > self.lost && !self.is_last_fault_external && self.tally.total() > self.tally.unsurvived {
             self.tally.unsurvived += 1;
         }
         self.lost = lost;
     }
 
-    /// A command was carried out: it may begin or end the chaos.
+    /// Starts or stops chaos if the applied command asks for that.
     pub fn on_command(&mut self, world: &World, seed: u64, files: &[String], command: &Command) {
         match command {
             Command::BeginChaos { faults, span } => self.begin(world, seed, files, faults, *span),
@@ -151,36 +151,36 @@ impl LiveChaos {
         let now = world.now();
         self.end(now);
         self.lost = lost(world);
-        self.is_innocent = false;
+        self.is_last_fault_external = false;
         self.tally = ChaosTally { began: Some(now), until: Some(now + span), ..ChaosTally::default() };
         let mut settings = world.settings().clone();
         settings.servers = zones(world);
-        let seed = seed ^ now.as_micros().wrapping_mul(SPREAD);
-        let mut strikes: Vec<ChaosCommand> = self.strikes.to_vec();
-        let mut number = strikes.iter().map(|strike| strike.fault + 1).max().unwrap_or(0);
+        let seed = seed ^ now.as_micros().wrapping_mul(SEED_MULTIPLIER);
+        let mut schedule: Vec<ChaosCommand> = self.schedule.to_vec();
+        let mut number = schedule.iter().map(|entry| entry.fault + 1).max().unwrap_or(0);
         for fault in faults {
-            // Each kind is drawn alone, so that what begins a fault of it and what ends it stand beside each other.
+            // Generate each kind separately, so that the start and end of each fault come as a pair.
             let chaos = chaos_of(*fault, span);
             for (begin, end) in chaos.faults(&settings, files, seed) {
                 let later = |timed: TimedCommand| TimedCommand { at: now + timed.at.since(Time::ZERO), ..timed };
-                strikes.push(ChaosCommand { timed: later(begin), fault: number, begins: Some(fault.kind) });
-                strikes.extend(end.map(|end| ChaosCommand { timed: later(end), fault: number, begins: None }));
+                schedule.push(ChaosCommand { timed: later(begin), fault: number, begins: Some(fault.kind) });
+                schedule.extend(end.map(|end| ChaosCommand { timed: later(end), fault: number, begins: None }));
                 number += 1;
             }
         }
-        strikes.sort_by_key(|strike| strike.timed.at);
-        self.strikes = Arc::from(strikes);
+        schedule.sort_by_key(|entry| entry.timed.at);
+        self.schedule = Arc::from(schedule);
         self.done = 0;
     }
 
-    /// No more faults begin; what has begun ends when it would have.
+    /// Cancels the faults that have not begun. Those in progress end on schedule.
     fn end(&mut self, now: Time) {
-        let (past, future) = self.strikes.split_at(self.done);
-        let begun: Vec<usize> = past.iter().filter(|strike| strike.begins.is_some()).map(|one| one.fault).collect();
-        let stays = |strike: &&ChaosCommand| strike.begins.is_none() && begun.contains(&strike.fault);
+        let (past, future) = self.schedule.split_at(self.done);
+        let begun: Vec<usize> = past.iter().filter(|entry| entry.begins.is_some()).map(|one| one.fault).collect();
+        let stays = |entry: &&ChaosCommand| entry.begins.is_none() && begun.contains(&entry.fault);
         let future: Vec<ChaosCommand> = future.iter().filter(stays).cloned().collect();
         self.earlier = self.given().cloned().collect();
-        self.strikes = Arc::from(future);
+        self.schedule = Arc::from(future);
         self.done = 0;
         self.tally.until = self.tally.until.map(|until| until.min(now));
     }
@@ -190,8 +190,8 @@ fn lost(world: &World) -> usize {
     world.ledger().rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged).count()
 }
 
-/// The zone of each server from the first on; one that was taken out counts as one of the first zone, and what meets it
-/// is refused.
+/// The zone of each server, starting with S1. A removed server counts as being in the first zone, and faults that
+/// target it are refused.
 fn zones(world: &World) -> Vec<ZoneId> {
     let servers = world.view().servers;
     let most = servers.iter().map(|server| server.id.0).max().unwrap_or(0);

@@ -1,5 +1,5 @@
-//! A session: a scenario, a seed and a log of commands. It is the only door to the engine: the page, the
-//! tests and every other program go through it.
+//! A session: a scenario, a seed and a command log. It is the only entry point to the engine for the page, the tests
+//! and all other programs.
 
 mod branches;
 mod description;
@@ -57,13 +57,13 @@ use self::observer::Observer;
 use self::recording::Recording;
 use self::saved::{Saved, SavedWorlds};
 
-/// How far apart the moments are at which it is looked whether a run is full.
-const LOOK_EVERY: Span = Span::from_millis(1_000);
+/// The interval between checks of the run's size limit.
+const LIMIT_CHECK_INTERVAL: Span = Span::from_millis(1_000);
 
-/// How far apart the moments are at which a world may be saved.
-const SAVE_AT: Span = Span::from_millis(20);
+/// Worlds are saved only at multiples of this interval.
+const SAVE_INTERVAL: Span = Span::from_millis(20);
 
-/// Who gives a command.
+/// Commands with the same time are applied in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum CommandSource {
     Plan,
@@ -71,21 +71,21 @@ enum CommandSource {
     Person,
 }
 
-/// A run of a scenario under a seed, with the commands that were given to it.
+/// A run of a scenario with a seed, and the commands applied to it.
 #[derive(Clone)]
 pub struct Session {
     pub(crate) scenario: Arc<Scenario>,
     pub(crate) seed: u64,
-    /// What the scenario has planned, in the order of its times, from when the world began.
+    /// The scenario's planned commands, sorted by their absolute times.
     pub(crate) plan: Arc<[TimedCommand]>,
-    /// How much of the plan is before now.
+    /// The number of planned commands that have been applied or refused.
     pub(crate) planned: usize,
-    /// How much of it could not be carried out as things stood.
+    /// The number of planned commands that were refused.
     refused: usize,
-    /// The random faults that a person let loose.
+    /// The random faults that the user started.
     live_chaos: LiveChaos,
     pub(crate) commands: Vec<TimedCommand>,
-    /// How many of the commands are before now.
+    /// The number of `commands` that have been applied.
     pub(crate) given: usize,
     pub(crate) world: World,
     observer: Observer,
@@ -99,13 +99,13 @@ pub struct Session {
 }
 
 impl Session {
-    /// The learner enters a world into which the opening files are written.
+    /// Starts the session from a world in which the initial files have been written.
     fn enter(scenario: Arc<Scenario>, seed: u64, mut world: World, mut observer: Observer) -> Self {
         let mut events = Events::default();
         let opening_events = world.fresh_events().len();
-        events.happen(world.take_events());
+        events.append(world.take_events());
         observer.on_taken();
-        observer.begin_to_measure(&world);
+        observer.start_measuring(&world);
         let start = world.now();
         world.begin_workloads();
         let mut plan: Vec<TimedCommand> = scenario.plan.clone();
@@ -159,7 +159,7 @@ impl Session {
         self.recording.notice().or_else(|| self.scenario.engine_notice())
     }
 
-    /// The time now.
+    /// The current time.
     #[must_use]
     pub fn now(&self) -> Time {
         self.world.now()
@@ -171,33 +171,33 @@ impl Session {
         self.start
     }
 
-    /// The furthest time that was reached.
+    /// The furthest time that the run has reached.
     #[must_use]
     pub fn end(&self) -> Time {
         self.end
     }
 
-    /// How many of the scenario's planned commands could not be carried out as things stood: a server that is
-    /// down can't crash.
+    /// The number of planned commands that were refused. For example, a server that is down can't crash.
     #[must_use]
     pub fn refused(&self) -> usize {
         self.refused
     }
 
-    /// The commands, those after now among them.
+    /// The recorded commands, including those after the current time.
     #[must_use]
     pub fn commands(&self) -> &[TimedCommand] {
         &self.commands
     }
 
-    /// Gives a command now. Given in the past, it replaces all that was to come. Returns the operation that a client began
-    /// by it, if it asks a client for one.
+    /// Applies a command now. In the past, this discards the recorded future. Returns the client operation that the
+    /// command started, if any.
     ///
     /// # Errors
-    /// If the command can't be carried out as things stand; then nothing changes.
+    ///
+    /// If the command is invalid in the current state. Nothing changes in that case.
     pub fn apply(&mut self, command: Command) -> Result<Option<OperationId>, CommandError> {
         let now = self.now();
-        // What is due at this very moment comes before, as it does when the command is repeated.
+        // Run what is due at this time first, as a replay of the command will.
         self.observer.advance(&mut self.world, now);
         self.take_events();
         let live_chaos = self.live_chaos.before(&self.world, &command);
@@ -214,34 +214,35 @@ impl Session {
         Ok(operation)
     }
 
-    /// Lets time pass to `until`, with the commands that were recorded for the time between; less far if the run
-    /// becomes full, as [`Self::check_room`] tells.
+    /// Advances to `until`, replaying the recorded commands on the way. Stops early if the run reaches a size limit
+    /// (see [`Self::check_room`]).
     pub fn advance(&mut self, until: Time) {
         while self.now() < until && self.check_room().is_ok() {
-            // Always at the same moments, so that a run that was full there at first is full there again.
-            let next_look = next_multiple(self.start, self.now(), LOOK_EVERY);
-            self.advance_and_save(until.min(next_look));
+            // Check at fixed times, so that a replay reaches the limit at the same point.
+            let next_check = next_multiple(self.start, self.now(), LIMIT_CHECK_INTERVAL);
+            self.advance_and_save(until.min(next_check));
         }
         self.end = self.end.max(self.now());
     }
 
-    /// Goes to a time between start and end; what is after it is kept.
+    /// Seeks to a time between start and end. The recorded future is kept.
     pub fn seek(&mut self, to: Time) {
-        let to = self.approach(to);
+        let to = self.restore_nearest(to);
         self.advance(to);
     }
 
     /// Saves no more worlds to seek from, except before the moments that the scenario's expectations check. A run that
     /// only moves forward then needs less memory. A seek gives the same result, but may replay the whole run.
     pub fn stop_saving_worlds(&mut self) {
-        let before =
-            |expectation: &Expectation| next_multiple(self.start, self.start + expectation.at, SAVE_AT) - SAVE_AT;
+        let before = |expectation: &Expectation| {
+            next_multiple(self.start, self.start + expectation.at, SAVE_INTERVAL) - SAVE_INTERVAL
+        };
         let times = self.scenario.expectations.iter().map(before).collect();
         self.saved.save_only_at(times);
     }
 
-    /// Goes back to `end`, if the run went further, and forgets what came after: as if it had never been run. A command
-    /// that was given after it keeps the run as it is.
+    /// If the run went past `end`, seeks back to it and discards the rest. Does nothing if there is a command after
+    /// `end`.
     pub fn forget_after(&mut self, end: Time) {
         if end >= self.end || end < self.start || self.commands.last().is_some_and(|last| last.at > end) {
             return;
@@ -252,8 +253,8 @@ impl Session {
         self.events.forget_future();
     }
 
-    /// Goes to the last saved world before a time between start and end, if that is a short cut; tells the time.
-    fn approach(&mut self, to: Time) -> Time {
+    /// Restores the last saved world up to `to` if that saves work. Returns `to`, clamped to the run's start and end.
+    fn restore_nearest(&mut self, to: Time) -> Time {
         let to = to.max(self.start).min(self.end);
         let nearer = self.saved.last_until(to).is_some_and(|(at, _)| at > self.now());
         if to < self.now() || nearer {
@@ -262,7 +263,7 @@ impl Session {
         to
     }
 
-    /// Goes to the last saved world that is not after `to`.
+    /// Restores the last saved world at or before `to`.
     fn go_to_saved(&mut self, to: Time) {
         let Some((_, saved)) = self.saved.last_until(to) else { return };
         self.world = saved.world.clone();
@@ -274,7 +275,7 @@ impl Session {
         self.live_chaos = saved.live_chaos.clone();
     }
 
-    /// A picture of this moment.
+    /// A snapshot of the current state.
     #[must_use]
     pub fn view(&self) -> View {
         self.world.view()
@@ -292,38 +293,38 @@ impl Session {
         self.world.siblings(operation).to_vec()
     }
 
-    /// What the protocol of a server tells of it, as labels and values, for people.
+    /// The protocol state of a server, as human-readable labels and values.
     #[must_use]
     pub fn server_lines(&self, server: ServerId) -> Vec<(&'static str, String)> {
         self.world.server_lines(server)
     }
 
-    /// The messages that are under way at this moment, which are a part of the picture.
+    /// The messages in flight, which are also part of the view.
     #[must_use]
     pub fn messages(&self) -> Vec<MessageView> {
         self.world.messages()
     }
 
-    /// The survival ledger of this moment, which is a part of the picture.
+    /// The current survival ledger, which is also part of the view.
     #[must_use]
     pub fn ledger(&self) -> Ledger {
         self.world.ledger()
     }
 
-    /// What was measured from when the learner entered until now.
+    /// The metrics from the start of the run until now.
     #[must_use]
     pub fn metrics(&self) -> Metrics {
         self.observer.metrics(&self.world)
     }
 
-    /// The invariants that did not hold up to now, first to last.
+    /// The invariant violations so far, oldest first.
     #[must_use]
     pub fn violations(&self) -> &[Violation] {
         self.observer.checker.violations()
     }
 
-    /// What is wrong if this is a moment at which faults have stopped and everything was healed for a while:
-    /// replicas that differ, promised writes that are gone, and a ledger that calls safe what no client can read.
+    /// Checks a cluster that has been free of faults for a while. It reports replicas that differ, guaranteed writes
+    /// that are lost, and files that the ledger calls safe but no client can read.
     #[must_use]
     pub fn check_settled(&self) -> Vec<Violation> {
         let mut violations = self.observer.checker.check_settled(&self.world, self.now());
@@ -331,17 +332,17 @@ impl Session {
         violations
     }
 
-    /// What the ledger says of acknowledged files at such a moment, and what a client finds that reads them in a copy of
-    /// this world: what is called safe or at risk can be read, what is called deleted is gone, and nothing else that is
-    /// not lost is said not to exist.
+    /// Checks the ledger of a settled cluster by reading the acknowledged files in a copy of the world. Files that are
+    /// safe or at risk must be readable, deleted files must be gone, and no other file may be missing unless it is
+    /// lost.
     ///
-    /// It skips the files whose policy lets stale copies remain, since a read may meet only those.
+    /// It skips files whose policy lets stale copies remain, since a read may reach only those.
     #[must_use]
     pub fn check_readable(&self) -> Vec<Violation> {
         readable::check_readable(self)
     }
 
-    /// A copy of the world as it is now. Nothing that is done to it affects this session.
+    /// A copy of the current world. Changing it does not affect this session.
     #[must_use]
     pub fn copy_of_world(&self) -> World {
         self.world.clone()
@@ -359,13 +360,13 @@ impl Session {
         self.world.sentence(event)
     }
 
-    /// Whether an event concerns nobody: who leads the group of all files, where there are services and no files.
+    /// Whether an event is irrelevant: it is about the leadership of the file group in a world that has only services.
     #[must_use]
     pub fn concerns_nobody(&self, event: &Event) -> bool {
         self.world.serves_only() && events::leads(&event.kind) == Some(MAIN_GROUP)
     }
 
-    /// The name of a file or a service that one of this session's events tells of.
+    /// The name of a file or service that one of this session's events refers to.
     #[must_use]
     pub fn file_name(&self, file: FileId) -> &str {
         self.world.file_name(file)
@@ -377,7 +378,7 @@ impl Session {
     pub fn trace_hash(&self) -> String {
         let mut hasher = blake3::Hasher::new();
         for event in self.events() {
-            // An event has nothing that postcard could fail to encode.
+            // Postcard can encode every event.
             let bytes = postcard::to_allocvec(&event).unwrap_or_default();
             debug_assert!(!bytes.is_empty(), "every event has an encoding");
             hasher.update(&bytes);
@@ -398,7 +399,7 @@ impl Session {
         while let Some((TimedCommand { at, command }, source)) = self.next_command(until) {
             self.observer.advance(&mut self.world, at);
             if source == CommandSource::Chaos {
-                self.live_chaos.before_strike(&self.world);
+                self.live_chaos.before_chaos_command(&self.world);
             }
             let live_chaos = self.live_chaos.before(&self.world, &command);
             let carried_out = self.world.apply(command.clone());
@@ -417,9 +418,9 @@ impl Session {
                     self.planned += 1;
                     self.refused += usize::from(carried_out.is_err());
                 }
-                CommandSource::Chaos => self.live_chaos.on_strike(carried_out.is_ok()),
+                CommandSource::Chaos => self.live_chaos.after_chaos_command(carried_out.is_ok()),
                 CommandSource::Person => {
-                    debug_assert!(carried_out.is_ok(), "what was carried out once is carried out again");
+                    debug_assert!(carried_out.is_ok(), "a recorded command succeeds on replay");
                     self.on_command(&command);
                     self.given += 1;
                 }
@@ -431,11 +432,11 @@ impl Session {
 
     fn take_events(&mut self) {
         self.observer.observe(&self.world);
-        self.events.happen(self.world.take_events());
+        self.events.append(self.world.take_events());
         self.observer.on_taken();
     }
 
-    /// The next command until then, and who gives it; at the same time the scenario comes first, then chaos.
+    /// The next command due by `until`, and its source. Ties go to the plan, then to chaos.
     fn next_command(&self, until: Time) -> Option<(TimedCommand, CommandSource)> {
         let planned = self.plan.get(self.planned).filter(|timed| timed.at <= until);
         let struck = self.live_chaos.next(until);
@@ -452,22 +453,22 @@ impl Session {
         }
     }
 
-    /// What the random faults that a person let loose have come to.
+    /// Statistics of the random faults that the user started.
     #[must_use]
     pub fn chaos(&self) -> ChaosTally {
         self.live_chaos.tally(&self.world)
     }
 
-    /// How the cluster is set up now: as the scenario says, and as it was changed since.
+    /// The cluster's current settings: the scenario's, plus any later changes.
     #[must_use]
     pub fn settings(&self) -> &WorldSettings {
         self.world.settings()
     }
 
-    /// Lets time pass, and saves the world here and there.
+    /// Advances, and saves the world whenever a save is due.
     fn advance_and_save(&mut self, until: Time) {
         while self.now() < until {
-            let next = next_multiple(self.start, self.now(), SAVE_AT);
+            let next = next_multiple(self.start, self.now(), SAVE_INTERVAL);
             self.advance_without_saving(until.min(next));
             if self.now() == next && self.saved.is_due(next, self.events().len()) {
                 self.save();
@@ -476,10 +477,10 @@ impl Session {
     }
 
     fn save(&mut self) {
-        self.saved.add(self.now(), self.to_save());
+        self.saved.add(self.now(), self.snapshot());
     }
 
-    fn to_save(&self) -> Saved {
+    fn snapshot(&self) -> Saved {
         Saved {
             world: self.world.clone(),
             observer: self.observer.clone(),
@@ -492,14 +493,14 @@ impl Session {
     }
 }
 
-/// The next moment after `now` that is some multiple of `span` after `start`.
+/// The first time after `now` that is a multiple of `span` after `start`.
 fn next_multiple(start: Time, now: Time, span: Span) -> Time {
     let passed = now.since(start).as_micros() / span.as_micros();
     start + Span::from_micros((passed + 1) * span.as_micros())
 }
 
 impl core::fmt::Debug for Session {
-    /// What tells one session from another; its world would fill pages.
+    /// Omits the world, which would fill pages.
     fn fmt(&self, formatter: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         let mut shown = formatter.debug_struct("Session");
         shown.field("scenario", &self.scenario.slug()).field("seed", &self.seed);

@@ -1,4 +1,4 @@
-//! Lets a world run on step by step, and has each step checked and measured.
+//! Steps a world, and checks and measures each step.
 
 use replicarium_engine::check::{Checker, Meter, Metrics};
 use replicarium_engine::sim::Time;
@@ -6,19 +6,19 @@ use replicarium_engine::world::World;
 
 use super::read_sources::ReadSources;
 
-/// Who watches a session's world: the invariants from the beginning, the meter from when the learner enters.
+/// Watches a session's world. Invariants are checked from the beginning, and metrics start after the opening.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Observer {
     pub checker: Checker,
     pub read_sources: ReadSources,
     pub meter: Option<Meter>,
     pub skips_checks: bool,
-    /// How many of the world's fresh events it has seen.
+    /// The number of the world's fresh events that have been observed.
     seen: usize,
 }
 
 impl Observer {
-    /// Lets time pass to `until`, and observes each step.
+    /// Advances to `until` and observes each step.
     pub fn advance(&mut self, world: &mut World, until: Time) {
         while let Some(next) = world.next_at().filter(|at| *at <= until) {
             self.sample(world, next);
@@ -29,7 +29,7 @@ impl Observer {
         world.advance(until);
     }
 
-    /// Observes what happened since the last time.
+    /// Observes the events since the last call.
     pub fn observe(&mut self, world: &World) {
         let fresh = world.fresh_events();
         if let Some(events) = fresh.get(self.seen..).filter(|events| !events.is_empty()) {
@@ -44,24 +44,22 @@ impl Observer {
         }
     }
 
-    /// Between two steps nothing changes, so what is sampled until the next one is what is there now.
+    /// Nothing changes between steps, so the current state supplies all samples up to the next step.
     fn sample(&mut self, world: &World, until: Time) {
         if let Some(meter) = &mut self.meter {
             meter.sample(world, until);
         }
     }
 
-    /// The world's fresh events were taken.
+    /// Call after taking the world's fresh events.
     pub fn on_taken(&mut self) {
         self.seen = 0;
     }
 
-    /// Begins to measure.
-    pub fn begin_to_measure(&mut self, world: &World) {
+    pub fn start_measuring(&mut self, world: &World) {
         self.meter = Some(Meter::new(world, world.now()));
     }
 
-    /// What was measured until now.
     pub fn metrics(&self, world: &World) -> Metrics {
         let meter = self.meter.as_ref();
         meter.map_or_else(

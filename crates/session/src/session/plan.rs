@@ -1,4 +1,4 @@
-//! What became of a scenario's plan and of its chaos.
+//! Notices about a scenario's plan, initial files and chaos.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use replicarium_scenario::command_text;
 
 use super::{Session, command_label};
 
-/// A command as a scenario writes it, cut if it is long.
+/// A command in scenario syntax, truncated if it is long.
 pub(super) fn text_of(command: &Command) -> String {
     command_text(command).map_or_else(|| command_label(command), |text| shortened(&text).to_string())
 }

@@ -14,7 +14,7 @@ use crate::session::Session;
 pub struct ConsistencyPromise {
     /// Whether the history must be linearizable.
     pub is_linearizable: bool,
-    /// That it must, or why it need not, as a sentence.
+    /// A sentence that states the promise, or explains why there is none.
     pub sentence: String,
 }
 

@@ -1,4 +1,4 @@
-//! Which write a read returned, where the version number doesn't say. A failover can give a number out again.
+//! Tracks which write a read returned when the version number is ambiguous. A failover can reuse a version number.
 
 use std::sync::Arc;
 

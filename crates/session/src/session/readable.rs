@@ -1,4 +1,4 @@
-//! What the ledger calls safe can be read: by a client, through the protocol, not from a disk.
+//! Checks that files the ledger calls safe can really be read by a client through the protocol.
 
 use std::collections::BTreeMap;
 
@@ -9,26 +9,26 @@ use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::{Command, ReadFrom, World};
 
 use super::Session;
-use super::patience::{patience, patience_limit};
+use super::patience::{client_timeout, client_timeout_limit};
 
-/// How often a read that failed is tried again.
+/// The maximum number of attempts per read.
 const ATTEMPTS: usize = 3;
-/// How many reads are asked for at once.
-const AT_ONCE: usize = 20;
+/// The number of concurrent reads.
+const BATCH_SIZE: usize = 20;
 
-/// A file, what the ledger says of it, and the state of it that was acknowledged: one, or several of which a reader gets any.
+/// A file's ledger row and its acknowledged revisions. If there are several, a read may return any of them.
 struct Claim {
     row: LedgerRow,
     acknowledged: Vec<Revision>,
 }
 
-/// What a read of an acknowledged file brought.
+/// The result of reading an acknowledged file.
 enum ReadFinding {
-    /// The acknowledged version or one that came after it; of a deleted file, nothing.
+    /// The acknowledged version or a descendant of it. For a deleted file, nothing.
     Current,
     /// There is no such file.
     Nothing,
-    /// An earlier version, or one that came after an earlier version by another way.
+    /// An earlier version, or one from a diverged history.
     Other,
     /// Corrupt bytes.
     Corrupt,
@@ -36,16 +36,15 @@ enum ReadFinding {
     NoAnswer,
 }
 
-/// Reads every file of a copy of the session's world whose last change was acknowledged and is not lost, and tells which
-/// of them the ledger is wrong about. Only meant for a time at which faults have stopped and everything was healed for
-/// a while.
+/// Reads every acknowledged file that is not lost in a copy of the world, and reports those the ledger is wrong about.
+/// Only meaningful once the cluster has been free of faults for a while.
 pub(super) fn check_readable(session: &Session) -> Vec<Violation> {
     let mut world = session.world.clone();
     let at = world.now();
     let is_claimed = |row: &LedgerRow| {
         matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable | Verdict::Deleted)
     };
-    // Where stale copies stay, a read may meet only those.
+    // If stale copies can remain, a read may reach only those.
     let converges = |row: &LedgerRow| {
         world.group_of(row.file).is_none_or(|group| world.promises(group).reads_anywhere != ReadsAnywhere::MayStayStale)
     };
@@ -53,8 +52,8 @@ pub(super) fn check_readable(session: &Session) -> Vec<Violation> {
     let claim = |row: LedgerRow| Claim { acknowledged: world.frontier(row.file).to_vec(), row };
     let claims: Vec<Claim> = rows.map(claim).filter(|claim| !claim.acknowledged.is_empty()).collect();
     let mut violations = Vec::new();
-    for some in claims.chunks(AT_ONCE) {
-        let mut asked: Vec<&Claim> = some.iter().collect();
+    for batch in claims.chunks(BATCH_SIZE) {
+        let mut asked: Vec<&Claim> = batch.iter().collect();
         let mut wrong = Vec::new();
         for _ in 0..ATTEMPTS {
             wrong = read(&mut world, &asked);
@@ -63,12 +62,12 @@ pub(super) fn check_readable(session: &Session) -> Vec<Violation> {
                 break;
             }
         }
-        violations.extend(wrong.into_iter().filter_map(|(claim, finding)| complaint(&claim.row, &finding, at)));
+        violations.extend(wrong.into_iter().filter_map(|(claim, finding)| violation(&claim.row, &finding, at)));
     }
     violations
 }
 
-fn complaint(row: &LedgerRow, finding: &ReadFinding, at: Time) -> Option<Violation> {
+fn violation(row: &LedgerRow, finding: &ReadFinding, at: Time) -> Option<Violation> {
     let is_safe = row.verdict == Verdict::Safe;
     let is_deleted = row.verdict == Verdict::Deleted;
     let name = &row.name;
@@ -87,7 +86,7 @@ fn complaint(row: &LedgerRow, finding: &ReadFinding, at: Time) -> Option<Violati
     Some(Violation { invariant: Invariant::SafeCanBeRead, at, event: None, sentence })
 }
 
-/// Reads each of the files, and returns those that a client does not find as they were acknowledged.
+/// Reads each file, and returns those for which the client does not get the acknowledged state.
 fn read<'a>(world: &mut World, claims: &[&'a Claim]) -> Vec<(&'a Claim, ReadFinding)> {
     let mut open: BTreeMap<OperationId, &Claim> = BTreeMap::new();
     let mut wrong = Vec::new();
@@ -98,7 +97,7 @@ fn read<'a>(world: &mut World, claims: &[&'a Claim]) -> Vec<(&'a Claim, ReadFind
             Err(_) => wrong.push((*claim, ReadFinding::NoAnswer)),
         }
     }
-    let until = world.now() + patience(world.settings().clients.first()).min(patience_limit(world));
+    let until = world.now() + client_timeout(world.settings().clients.first()).min(client_timeout_limit(world));
     while !open.is_empty() && world.now() <= until && world.next_at().is_some() {
         world.step();
         world.drop_events();
@@ -120,7 +119,8 @@ fn finding(world: &World, operation: OperationId, outcome: &Outcome, claim: &Cla
     let Some((copy, content)) = copy.as_ref().and_then(|copy| Some((copy, copy.content.as_ref()?))) else {
         return if claim.row.verdict == Verdict::Deleted { ReadFinding::Current } else { ReadFinding::Nothing };
     };
-    // A tombstone can be the successor of an acknowledged value. But a file that is called deleted must show no old value.
+    // A tombstone can be the successor of an acknowledged value. But a file that is called deleted must show no old
+    // value.
     let tombstones = if claim.row.verdict == Verdict::Deleted { &[] } else { world.tombstones(operation) };
     let mut siblings = world.siblings(operation).iter().chain(tombstones);
     let is_current =

@@ -35,7 +35,7 @@ impl RecordedBy {
     }
 }
 
-/// What a session knows of the link or saved run that it was opened from.
+/// What a session knows about the link or saved run that it was opened from.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recording {
     pub engine: RecordedBy,

@@ -1,4 +1,4 @@
-//! Other commands for the same run: what two logs of commands have in common is not run again.
+//! Replaces a run's command log without replaying the prefix that both logs share.
 
 use replicarium_engine::sim::Time;
 use replicarium_scenario::TimedCommand;
@@ -6,65 +6,65 @@ use replicarium_scenario::TimedCommand;
 use super::Session;
 
 impl Session {
-    /// Puts other commands in the place of the run's own and goes to `now`; `end` is the furthest time that was reached
-    /// with them. Each of the commands was carried out before in a run of this scenario and seed.
+    /// Replaces the run's commands and seeks to `now`. `end` is the furthest time reached with the new commands. They
+    /// must have been applied successfully before, with the same scenario and seed.
     pub fn retrace(&mut self, commands: &[TimedCommand], now: Time, end: Time) {
-        self.part(commands, now, end);
+        self.replace_commands(commands, now, end);
         self.seek(now);
     }
 
-    /// Whether [`Self::retrace`] would only go to what was met before or was saved: that is quickly done.
+    /// Whether [`Self::retrace`] would be fast, because it stays within the part that has already been simulated.
     #[must_use]
     pub fn has_met(&self, commands: &[TimedCommand], now: Time) -> bool {
-        let is_met = self.parting(commands).is_none_or(|(_, parting)| now <= parting);
-        is_met && now <= self.end
+        let is_shared = self.divergence(commands).is_none_or(|(_, divergence)| now <= divergence);
+        is_shared && now <= self.end
     }
 
-    /// How many commands this run and another log have in common, and when the first that differs is given, if one does.
-    fn parting(&self, commands: &[TimedCommand]) -> Option<(usize, Time)> {
+    /// The length of the common prefix of the two logs, and the time of the first differing command; none if they are
+    /// equal.
+    fn divergence(&self, commands: &[TimedCommand]) -> Option<(usize, Time)> {
         let common = self.commands.iter().zip(commands).take_while(|(own, other)| own == other).count();
         let next = [self.commands.get(common), commands.get(common)];
         next.into_iter().flatten().map(|timed| timed.at).min().map(|at| (common, at))
     }
 
-    /// Puts other commands in the place of the run's own, and goes back to where both are the same, or to `now` if that is
-    /// before.
-    pub(super) fn part(&mut self, commands: &[TimedCommand], now: Time, end: Time) {
-        let parted = self.parting(commands);
-        let common = parted.map_or(commands.len(), |(common, _)| common);
-        let parting = parted.map(|(_, at)| at);
+    /// Replaces the run's commands. If the session is past the divergence, it goes back to a saved world no later than
+    /// the divergence or `now`.
+    pub(super) fn replace_commands(&mut self, commands: &[TimedCommand], now: Time, end: Time) {
+        let difference = self.divergence(commands);
+        let common = difference.map_or(commands.len(), |(common, _)| common);
+        let divergence = difference.map(|(_, at)| at);
         self.commands = commands.to_vec();
         self.end = self.start.max(end);
-        if let Some(parting) = parting {
-            // A world that was saved at the very moment of the first command that differs is from before it.
-            self.saved.retain(|at, saved| at <= parting && saved.commands <= common);
+        if let Some(divergence) = divergence {
+            // A world saved at exactly the time of the divergence is valid only if it precedes the differing command.
+            self.saved.retain(|at, saved| at <= divergence && saved.commands <= common);
         }
-        let has_parted = self.given > common || parting.is_some_and(|parting| self.now() > parting);
-        if has_parted {
-            self.go_to_saved(parting.map_or(now, |parting| parting.min(now)));
+        let has_diverged = self.given > common || divergence.is_some_and(|divergence| self.now() > divergence);
+        if has_diverged {
+            self.go_to_saved(divergence.map_or(now, |divergence| divergence.min(now)));
         }
-        if parting.is_some() {
+        if divergence.is_some() {
             self.events.forget_future();
             let past = self.events().len();
             self.saved.retain(|_, saved| saved.events <= past);
         }
     }
 
-    /// How many of the commands are before now.
+    /// The number of commands that have been applied.
     #[must_use]
     pub fn given(&self) -> usize {
         self.given
     }
 
-    /// Gives those of the recorded commands that are due at this very moment, if fewer than `given` are before it: a seek
-    /// stops before them.
+    /// Applies the commands due at the current time if fewer than `given` have been applied. A seek stops before them.
     pub(super) fn catch_up(&mut self, given: usize) {
         if self.given < given {
             self.advance_without_saving(self.now());
         }
     }
 
-    /// Whether commands were recorded that are yet to come: there is a future that a new command would replace.
+    /// Whether there are recorded commands still to come, which a new command would discard.
     #[must_use]
     pub fn is_followed_by_commands(&self) -> bool {
         self.given < self.commands.len()

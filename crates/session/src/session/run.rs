@@ -1,4 +1,4 @@
-//! What a run follows from: from these few things the engine makes all of it again.
+//! The inputs from which the engine can reproduce a run.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -9,22 +9,22 @@ use replicarium_scenario::{Scenario, TimedCommand};
 use super::recording::RecordedBy;
 use super::{LinkError, Session};
 
-/// What a run follows from, and how far it was watched.
+/// The inputs of a run, and how far it was played.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// Its scenario, with what was set over it.
+    /// Its scenario, including overrides.
     pub scenario: Arc<Scenario>,
     /// Its seed.
     pub seed: u64,
-    /// The commands that were given to it, in the order of their times.
+    /// Its commands, sorted by time.
     pub commands: Vec<TimedCommand>,
-    /// The moment at which one left it, and how many of the commands were before it.
+    /// The time at which the user left it.
     pub now: Time,
     pub(crate) given: usize,
-    /// The furthest moment that was reached.
+    /// The furthest time that it reached.
     pub end: Time,
-    /// Whether its commands are known to be carried out: those of a run that was stored may be from another version.
-    pub(crate) is_sound: bool,
+    /// Whether its commands are known to succeed. A stored run may come from another version.
+    pub(crate) is_validated: bool,
     pub(in crate::session) engine: RecordedBy,
 }
 
@@ -37,26 +37,25 @@ impl Run {
             now: session.now(),
             given: session.given(),
             end: session.end(),
-            is_sound: true,
+            is_validated: true,
             engine: RecordedBy::ThisEngine,
         })
     }
 
-    /// Whether the commands are known to be carried out.
-    pub(crate) fn is_sound(&self) -> bool {
-        self.is_sound
+    pub(crate) fn is_validated(&self) -> bool {
+        self.is_validated
     }
 
-    /// How many of the commands were before the moment at which one left it.
+    /// The number of commands that had been applied when the user left it.
     pub(crate) fn given(&self) -> usize {
         self.given
     }
 
-    /// Whether a session stands where one left this run.
-    pub(crate) fn is_at_hand_in(&self, session: &Session) -> bool {
-        let is_alike = self.scenario == *session.scenario() && self.seed == session.seed();
+    /// Whether a session has this run's inputs and has applied the same number of commands.
+    pub(crate) fn is_open_in(&self, session: &Session) -> bool {
+        let has_same_inputs = self.scenario == *session.scenario() && self.seed == session.seed();
         let run = self.as_replayed_in(session);
-        is_alike && run.commands == session.commands() && run.given == session.given()
+        has_same_inputs && run.commands == session.commands() && run.given == session.given()
     }
 
     /// The run without the commands that were skipped when `session` was opened from it.
@@ -74,21 +73,21 @@ impl Run {
     }
 }
 
-/// Why stored runs can't be taken up again.
+/// Why stored runs can't be restored.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StoredError {
-    /// They are from another version, or damaged.
+    /// The data is damaged or from another version.
     #[error("the saved data is damaged or from another version")]
     Damaged,
-    /// A scenario of them can't be read.
+    /// A stored scenario can't be parsed.
     #[error("a saved run can't be opened: {0}")]
     Scenario(#[from] LinkError),
-    /// A command of the run can't be carried out.
+    /// A command of the run can't be applied.
     #[error("command {number} of the saved run can't be applied: {reason}")]
     Command {
-        /// Its number, from 1.
+        /// Its number, starting at 1.
         number: usize,
-        /// Why.
+        /// The reason.
         reason: String,
     },
 }

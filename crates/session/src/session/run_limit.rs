@@ -1,14 +1,15 @@
-//! How much a run may have, so that none of them takes all the memory there is.
+//! Size limits that keep a run from exhausting memory.
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::CONTENTS_LIMIT_BYTES;
 
 use super::Session;
 
-/// The most events of one run, give or take those of a second: its history has to fit into the memory of a page.
+/// The maximum number of events in a run, so that it fits into a browser tab's memory. A run can overshoot by up to a
+/// second's worth of events.
 pub const EVENTS_LIMIT: usize = 2_000_000;
 
-/// A run has as much as one may have.
+/// A run has reached a size limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RunIsFull {
     /// It has [`EVENTS_LIMIT`] events.
@@ -17,30 +18,30 @@ pub enum RunIsFull {
         Time::ZERO + *room_for
     )]
     Events {
-        /// How much time from its opening it has room for, in whole milliseconds: a run of this length is not full.
+        /// The longest duration, in whole milliseconds from the start, that stays within the limit.
         room_for: Span,
     },
-    /// It had that many before the learner could enter.
+    /// It reached the event limit before the learner could enter.
     #[error(
         "the run reached its limit of {EVENTS_LIMIT} events before its initial files were written; reduce the workload"
     )]
     EventsOfOpening,
-    /// It has made contents of [`CONTENTS_LIMIT_BYTES`] bytes.
+    /// It has written [`CONTENTS_LIMIT_BYTES`] bytes of file contents.
     #[error(
         "the run reached its limit of {CONTENTS_LIMIT_BYTES} written bytes after {}; stop it by then or write less",
         Time::ZERO + *room_for
     )]
     Contents {
-        /// How much time from its opening it has room for, in whole milliseconds: a run of this length is not full.
+        /// The longest duration, in whole milliseconds from the start, that stays within the limit.
         room_for: Span,
     },
-    /// It had made that many by the moment at which the learner enters.
+    /// It reached the byte limit before the learner could enter.
     #[error("the run reached its limit of {CONTENTS_LIMIT_BYTES} written bytes during setup; write less")]
     ContentsOfOpening,
 }
 
 impl RunIsFull {
-    /// How much time from its opening the run has room for; none if its opening filled it.
+    /// The longest duration that stays within the limit; none if the limit was reached during the opening.
     #[must_use]
     pub fn room_for(self) -> Option<Span> {
         match self {
@@ -51,11 +52,12 @@ impl RunIsFull {
 }
 
 impl Session {
-    /// Whether the run may go on.
+    /// Checks whether the run may continue.
     ///
     /// # Errors
-    /// If it has [`EVENTS_LIMIT`] events already, or something could not be written since it has contents of
-    /// [`CONTENTS_LIMIT_BYTES`] bytes: then [`Self::advance`] lets no more time pass.
+    ///
+    /// If it has [`EVENTS_LIMIT`] events, or a write failed because it has [`CONTENTS_LIMIT_BYTES`] bytes of file
+    /// contents. [`Self::advance`] does nothing after that.
     pub fn check_room(&self) -> Result<(), RunIsFull> {
         if let Some(at) = self.world.out_of_room_at() {
             let room_for = self.room_before(at);
@@ -70,7 +72,7 @@ impl Session {
         }
     }
 
-    /// The whole milliseconds from the opening to the last moment before `full`; none if that is in the opening.
+    /// The whole milliseconds from the start to just before `full`; none if that falls in the opening.
     fn room_before(&self, full: Time) -> Option<Span> {
         let last = full - Span::from_micros(1);
         (last >= self.start && self.now() > self.start).then(|| {

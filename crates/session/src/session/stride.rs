@@ -1,15 +1,14 @@
-//! How much virtual time passes in one piece: as much as brings a few events.
+//! An adaptive step size in virtual time, chosen so that each step has a modest number of events.
 
 use replicarium_engine::sim::{Span, Time};
 
-/// The events of one piece: below the first number it is made longer, above the second shorter.
+/// The target range of events per step. The stride grows below it and shrinks above it.
 const EVENTS: (usize, usize) = (50, 200);
-/// The shortest and the longest piece.
+/// The bounds of the stride.
 const SHORTEST: Span = Span::from_micros(20);
 const LONGEST: Span = Span::from_millis(20);
 
-/// The length of the next piece. What happens does not depend on it, only how long it takes until something else can be
-/// done between two pieces.
+/// The length of the next step. It affects only responsiveness, never the events of the run.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Stride(Span);
 
@@ -20,13 +19,13 @@ impl Default for Stride {
 }
 
 impl Stride {
-    /// The end of a piece that begins now and goes no further than `until`.
-    pub fn from(self, now: Time, until: Time) -> Time {
+    /// The end of a step that starts at `now`, capped at `until`.
+    pub fn next_stop(self, now: Time, until: Time) -> Time {
         (now + self.0).min(until)
     }
 
-    /// The last piece had so many events.
-    pub fn was(&mut self, events: usize) {
+    /// Adjusts the stride to the number of events in the last step.
+    pub fn adapt(&mut self, events: usize) {
         let micros = self.0.as_micros();
         let next = match events {
             few if few < EVENTS.0 => micros * 2,

@@ -1,4 +1,4 @@
-//! A look at another moment of a run, without going there.
+//! Views a run at another time without moving the session.
 
 use std::sync::Arc;
 
@@ -10,23 +10,23 @@ use super::events::Events;
 use super::saved::{Saved, SavedWorlds};
 use super::stride::Stride;
 
-/// The way of a copy of a run to another moment. The run itself stays where it is.
+/// An incremental seek in a copy of a run. The original session does not move.
 #[derive(Debug)]
 pub struct Visit {
-    there: Session,
+    copy: Session,
     to: Time,
     stride: Stride,
 }
 
 impl Session {
-    /// Sets out for a moment between start and end.
+    /// Starts a visit to a time between start and end.
     #[must_use]
     pub fn visit(&self, to: Time) -> Visit {
         let to = to.max(self.start).min(self.end);
         let nearest = self.saved.last_until(to).filter(|_| to != self.now());
-        let from = nearest.map_or_else(|| self.to_save(), |(_, saved)| saved.clone());
+        let from = nearest.map_or_else(|| self.snapshot(), |(_, saved)| saved.clone());
         let Saved { world, observer, live_chaos, commands, planned, refused, events: _ } = from;
-        let there = Self {
+        let copy = Self {
             recording: self.recording.clone(),
             scenario: Arc::clone(&self.scenario),
             seed: self.seed,
@@ -44,31 +44,31 @@ impl Session {
             opening_events: self.opening_events,
             end: self.end,
         };
-        Visit { there, to, stride: Stride::default() }
+        Visit { copy, to, stride: Stride::default() }
     }
 }
 
 impl Visit {
-    /// Goes on by some events; whether it is there.
+    /// Advances by one stride, and returns whether the target time has been reached.
     pub fn step(&mut self) -> bool {
-        let (now, events) = (self.there.now(), self.there.events().len());
+        let (now, events) = (self.copy.now(), self.copy.events().len());
         if now < self.to {
-            self.there.advance_without_saving(self.stride.from(now, self.to));
-            self.stride.was(self.there.events().len() - events);
+            self.copy.advance_without_saving(self.stride.next_stop(now, self.to));
+            self.stride.adapt(self.copy.events().len() - events);
         }
         self.is_there()
     }
 
-    /// Whether it has got to the moment.
+    /// Whether the target time has been reached.
     #[must_use]
     pub fn is_there(&self) -> bool {
-        self.there.now() >= self.to
+        self.copy.now() >= self.to
     }
 
-    /// A picture of where it has got.
+    /// The view at the time reached so far.
     #[must_use]
     pub fn view(&self) -> View {
-        self.there.view()
+        self.copy.view()
     }
 }
 
@@ -81,11 +81,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_seen_from_afar_is_what_is_seen_there() {
-        let mut session = Session::new(Scenario::by_slug("at-work").expect("it is built in"), 61);
+    fn a_visit_shows_the_same_view_as_a_seek() {
+        let mut session = Session::new(Scenario::by_slug("at-work").expect("the scenario is built in"), 61);
         let after = |milliseconds| Span::from_millis(milliseconds);
         session.advance(session.start() + after(700));
-        session.apply(Command::Kill { server: ServerId(1) }).expect("it runs");
+        session.apply(Command::Kill { server: ServerId(1) }).expect("the server is running");
         session.advance(session.now() + after(1_800));
         let (now, hash) = (session.now(), session.trace_hash());
         for milliseconds in [0, 320, 700, 701, 1_900, 2_500, 9_000] {
@@ -93,9 +93,9 @@ mod tests {
             let mut visit = session.visit(at);
             while !visit.step() {}
             assert_eq!((session.now(), session.trace_hash()), (now, hash.clone()));
-            let mut there = session.clone();
-            there.seek(at);
-            assert!(visit.view() == there.view(), "{milliseconds} ms");
+            let mut copy = session.clone();
+            copy.seek(at);
+            assert!(visit.view() == copy.view(), "{milliseconds} ms");
         }
     }
 }

@@ -1,37 +1,35 @@
-//! Who asks the cluster after a fault: one client for all, and for itself each client that has a link cut.
+//! Chooses the clients that probe the cluster after a fault: one representative, plus each client with a cut link.
 
 use replicarium_engine::client::ClientSettings;
 use replicarium_engine::sim::{ClientId, NodeId};
 use replicarium_engine::world::World;
 
-/// The most clients with cut links that ask for themselves in one case.
+/// The maximum number of clients with cut links that are tested in one case.
 pub(super) const CUT_OFF_LIMIT: usize = 10;
 
-/// A client that asks.
+/// A client that probes the cluster.
 #[derive(Clone, Debug)]
-pub(crate) struct Asker {
+pub(crate) struct ProbeClient {
     pub(super) client: ClientId,
-    /// Whether what it finds holds for this client alone, since one of its links is cut.
-    pub(super) is_alone: bool,
+    /// Whether one of its links is cut, so that its results apply to no other client.
+    pub(super) has_cut_link: bool,
 }
 
-impl Asker {
+impl ProbeClient {
     pub(crate) fn new(world: &World, client: ClientId) -> Self {
-        let is_alone = world.cuts_of(NodeId::Client(client)) > 0;
-        Self { client, is_alone }
+        let has_cut_link = world.cuts_of(NodeId::Client(client)) > 0;
+        Self { client, has_cut_link }
     }
 
-    /// What the client is like.
     pub(super) fn settings<'a>(&self, world: &'a World) -> Option<&'a ClientSettings> {
         world.settings().clients.get(usize::from(self.client.0).checked_sub(1)?)
     }
 }
 
-/// Those who ask: the first client whose links are whole, and the clients with cut links, first those that a fault
-/// has hit.
-pub(super) fn askers(world: &World, hit: &[ClientId]) -> Vec<Asker> {
-    let (mut cut_off, whole): (Vec<Asker>, Vec<Asker>) =
-        world.clients().map(|client| Asker::new(world, client)).partition(|asker| asker.is_alone);
+/// The first client with no cut links, then the clients with cut links, starting with those that a fault hit.
+pub(super) fn probe_clients(world: &World, hit: &[ClientId]) -> Vec<ProbeClient> {
+    let (mut cut_off, whole): (Vec<ProbeClient>, Vec<ProbeClient>) =
+        world.clients().map(|client| ProbeClient::new(world, client)).partition(|asker| asker.has_cut_link);
     cut_off.sort_by_key(|asker| !hit.contains(&asker.client));
     cut_off.truncate(CUT_OFF_LIMIT);
     whole.into_iter().take(1).chain(cut_off).collect()

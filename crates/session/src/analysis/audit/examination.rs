@@ -1,4 +1,4 @@
-//! What a client finds in a settled world: it tries to read, to write and to call services, a little at a time.
+//! Probes a settled world incrementally: a client tries to read, write and call services.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,70 +7,69 @@ use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::sim::{Content, GroupId, OperationId, Span, Time};
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
-use super::asker::Asker;
-use super::probe::{Aftermath, STEPS_AT_ONCE, Subject, Subjects, losses};
+use super::asker::ProbeClient;
+use super::probe::{Aftermath, STEPS_PER_SLICE, Subject, Subjects, losses};
 use super::reason;
-use crate::session::patience::{patience, patience_limit};
+use crate::session::patience::{client_timeout, client_timeout_limit};
 
-/// How many reads are asked for at once.
-const AT_ONCE: usize = 20;
-/// How much longer than a client's patience its answers are waited for.
+/// The number of concurrent reads.
+const BATCH_SIZE: usize = 20;
+/// How long to wait for answers beyond the client's timeout.
 const GRACE: Span = Span::from_millis(200);
-/// How often a client that got no answer tries again, unless it does so by itself.
+/// The number of attempts for a client that does not retry by itself.
 const ATTEMPTS: usize = 3;
-/// How often a client must have the time to ask for something again, so that it finds who serves it: it asks the server it
-/// knows, and then each of three nodes of the coordinator.
+/// The number of attempts that must fit into a client's timeout for it to find the right server: one to the server it
+/// knows, and one to each of three coordinator nodes.
 const ROUNDS: u64 = 4;
-/// The name of the file that is written where there is none to write.
+/// The file to write if the world has none.
 const NEW_FILE: &str = "a new file";
 
-/// What is asked for next.
+/// The next batch of requests.
 #[derive(Clone, Copy, Debug)]
 enum Next {
-    /// The reads from this place on among the files that can be read.
+    /// The reads, starting at this index in `readable`.
     Read(usize),
     Write,
     Call,
     Nothing,
 }
 
-/// A settled world that is being judged: what of the subjects is lost, and what of the others one client can't read or
-/// write, or gets no answer from.
+/// Finds out which files of a settled world are lost, and which files and services one client can't use.
 #[derive(Clone, Debug)]
 pub(crate) struct Examination {
-    asker: Asker,
+    asker: ProbeClient,
     subjects: Arc<Subjects>,
     /// The files that are not lost.
     readable: Vec<Subject>,
-    /// The files of each group, of which one is written.
+    /// The files of each group. One per group is written.
     groups: BTreeMap<GroupId, Vec<Subject>>,
     next: Next,
-    /// What is being asked for, and what that was.
-    asking: Option<(Next, Asking)>,
+    /// The batch in progress, and its kind.
+    batch: Option<(Next, Batch)>,
     outcome: Aftermath,
 }
 
 impl Examination {
-    pub(crate) fn new(world: &World, subjects: &Arc<Subjects>, asker: Asker) -> Self {
+    pub(crate) fn new(world: &World, subjects: &Arc<Subjects>, asker: ProbeClient) -> Self {
         let outcome = Aftermath { lost: losses(world), ..Aftermath::default() };
         let is_left = |subject: &&Subject| !outcome.lost.contains_key(&subject.name);
         let readable = subjects.files.iter().filter(is_left).cloned().collect();
         let subjects = Arc::clone(subjects);
-        Self { asker, subjects, readable, groups: BTreeMap::new(), next: Next::Read(0), asking: None, outcome }
+        Self { asker, subjects, readable, groups: BTreeMap::new(), next: Next::Read(0), batch: None, outcome }
     }
 
-    /// Goes on by as little as can be done at once; what was found, once all was tried.
+    /// Does one small unit of work. Returns the result once everything has been tried.
     pub(crate) fn step(&mut self, world: &mut World) -> Option<Aftermath> {
-        if let Some((what, asking)) = &mut self.asking {
-            let (what, failed) = (*what, asking.step(world, &self.asker)?);
-            self.asking = None;
+        if let Some((what, batch)) = &mut self.batch {
+            let (what, failed) = (*what, batch.step(world, &self.asker)?);
+            self.batch = None;
             self.take(world, what, failed);
             return None;
         }
         let what = self.next;
-        let (asked, attempts) = match what {
+        let (requests, attempts) = match what {
             Next::Read(from) if from < self.readable.len() => {
-                let until = self.readable.len().min(from + AT_ONCE);
+                let until = self.readable.len().min(from + BATCH_SIZE);
                 self.next = Next::Read(until);
                 (self.reads(world, from..until), self.attempts_to_read(world))
             }
@@ -89,7 +88,7 @@ impl Examination {
             }
             Next::Nothing => return Some(std::mem::take(&mut self.outcome)),
         };
-        self.asking = Some((what, Asking { asked, attempts, round: None, failed: Vec::new() }));
+        self.batch = Some((what, Batch { requests, attempts, round: None, failed: Vec::new() }));
         None
     }
 
@@ -103,16 +102,16 @@ impl Examination {
         self.readable[range].iter().map(command).collect()
     }
 
-    /// How often reads and calls are asked for. A client repeats them until its time is out, so that once is enough where it
-    /// has time to; if it gets no answer all the same, it stays with a node or a server that is gone.
+    /// The number of attempts for reads and calls. A client retries them until it times out, so one is enough if its
+    /// timeout is long enough. If it still gets no answer, it is stuck on a node that is gone.
     fn attempts_to_read(&self, world: &World) -> usize {
         let client: ClientSettings = self.asker.settings(world).cloned().unwrap_or_default();
         let needed_us = client.attempt_time_out.as_micros().saturating_mul(ROUNDS);
         if client.time_out.as_micros() >= needed_us { 1 } else { ATTEMPTS }
     }
 
-    /// One write to each group: what holds for one of its files holds for all, since they share a primary. Where there is
-    /// nothing at all to ask for, a new file is written.
+    /// One write per group, since a group's files share a primary. If there are no files or services, it writes a new
+    /// file.
     fn writes(&mut self, world: &World) -> Vec<(String, Command)> {
         for subject in &self.subjects.files {
             let group = world.group_of(subject.file).unwrap_or(MAIN_GROUP);
@@ -128,7 +127,7 @@ impl Examination {
         self.groups.values().map(|files| (first(files).to_owned(), write(first(files)))).collect()
     }
 
-    /// Takes in what failed of that which was asked for.
+    /// Records the failures of a batch.
     fn take(&mut self, world: &World, what: Next, failed: Vec<(String, String)>) {
         match what {
             Next::Read(_) => {
@@ -160,23 +159,23 @@ impl Examination {
     }
 }
 
-/// The name of the file that is written for all of a group.
+/// The name of the file that represents its group.
 fn first(files: &[Subject]) -> &str {
     files.first().map_or(NEW_FILE, |subject| &subject.name)
 }
 
-/// Something that a client asks for all at once, and again for what failed.
+/// A batch of concurrent requests. Failed ones are retried.
 #[derive(Clone, Debug)]
-struct Asking {
-    asked: Vec<(String, Command)>,
-    /// How often it may still ask.
+struct Batch {
+    requests: Vec<(String, Command)>,
+    /// The remaining attempts.
     attempts: usize,
     round: Option<Round>,
-    /// What failed in every round so far, each with its first reason.
+    /// The requests that failed in every round so far, each with its first reason.
     failed: Vec<(String, String)>,
 }
 
-/// What was asked for once, and has not ended yet.
+/// One attempt at a batch that is still in progress.
 #[derive(Clone, Debug)]
 struct Round {
     open: BTreeMap<OperationId, String>,
@@ -184,35 +183,35 @@ struct Round {
     until: Time,
 }
 
-impl Asking {
-    /// Goes on by as little as can be done at once; what failed each time, once it is known.
-    fn step(&mut self, world: &mut World, asker: &Asker) -> Option<Vec<(String, String)>> {
+impl Batch {
+    /// Does one small unit of work. When finished, returns the requests that failed in every round.
+    fn step(&mut self, world: &mut World, asker: &ProbeClient) -> Option<Vec<(String, String)>> {
         let Some(round) = &mut self.round else {
-            if self.attempts == 0 || self.asked.is_empty() {
+            if self.attempts == 0 || self.requests.is_empty() {
                 return Some(std::mem::take(&mut self.failed));
             }
             self.attempts -= 1;
-            self.round = Some(Round::begin(world, &self.asked, asker));
+            self.round = Some(Round::begin(world, &self.requests, asker));
             return None;
         };
         if round.step(world)
             && let Some(round) = self.round.take()
         {
-            // The first failure is the cause of the later ones, after which the client has forgotten whom to ask.
+            // Keep the first reason. Later failures follow from it, since the client forgets which server to ask.
             let first = |(name, reason): (String, String)| {
                 self.failed.iter().find(|(other, _)| *other == name).cloned().unwrap_or((name, reason))
             };
             self.failed = round.end().into_iter().map(first).collect();
-            self.asked.retain(|(name, _)| self.failed.iter().any(|(other, _)| other == name));
+            self.requests.retain(|(name, _)| self.failed.iter().any(|(other, _)| other == name));
         }
         None
     }
 }
 
 impl Round {
-    fn begin(world: &mut World, asked: &[(String, Command)], asker: &Asker) -> Self {
+    fn begin(world: &mut World, requests: &[(String, Command)], asker: &ProbeClient) -> Self {
         let (mut open, mut failed) = (BTreeMap::new(), Vec::new());
-        for (name, command) in asked {
+        for (name, command) in requests {
             match world.apply_as(asker.client, command.clone()) {
                 Ok(operation) => open.extend(operation.map(|operation| (operation, name.clone()))),
                 Err(_) => failed.push((name.clone(), reason::NO_SUCH_FILE.to_owned())),
@@ -220,13 +219,13 @@ impl Round {
         }
         world.drop_events();
         let grace = world.settings().timing().stretch(GRACE);
-        let until = world.now() + patience(asker.settings(world)).min(patience_limit(world)) + grace;
+        let until = world.now() + client_timeout(asker.settings(world)).min(client_timeout_limit(world)) + grace;
         Self { open, failed, until }
     }
 
-    /// Lets a little happen; whether all has ended, or is no longer waited for.
+    /// Advances a little. Returns whether all requests have ended or timed out.
     fn step(&mut self, world: &mut World) -> bool {
-        for _ in 0..STEPS_AT_ONCE {
+        for _ in 0..STEPS_PER_SLICE {
             if world.now() >= self.until || self.open.is_empty() || world.next_at().is_none() {
                 return true;
             }
@@ -241,7 +240,7 @@ impl Round {
         false
     }
 
-    /// What failed; what has not ended did.
+    /// The failed requests, including those that are still pending.
     fn end(self) -> Vec<(String, String)> {
         let mut failed = self.failed;
         failed.extend(self.open.into_values().map(|name| (name, reason::NO_ANSWER.to_owned())));

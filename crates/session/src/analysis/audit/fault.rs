@@ -1,4 +1,4 @@
-//! The single faults that an audit tries, and which of them do all that another does.
+//! The single faults that an audit tries, and which of them subsume others.
 
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{Command, View, World};
@@ -10,59 +10,59 @@ use crate::session::Session;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum Fault {
-    /// A server stops for good and its disk is lost.
+    /// A server stops permanently and loses its disk.
     Kill {
         /// The server.
         server: ServerId,
     },
-    /// A server stops for good; its disk is kept.
+    /// A server stops permanently but keeps its disk.
     Crash {
         /// The server.
         server: ServerId,
     },
-    /// All servers of a zone stop for good, and their disks are lost.
+    /// All servers of a zone stop permanently and lose their disks.
     ZoneLoss {
         /// The zone.
         zone: ZoneId,
     },
-    /// All servers of a zone stop for good; their disks are kept.
+    /// All servers of a zone stop permanently but keep their disks.
     ZoneOutage {
         /// The zone.
         zone: ZoneId,
     },
-    /// A node of the coordinator stops for good.
+    /// A coordinator node stops permanently.
     CoordinatorCrash {
         /// The node.
         node: CoordinatorId,
     },
-    /// A link is cut in both directions for good.
+    /// A link is cut permanently in both directions.
     LinkCut {
         /// One end.
         first: NodeId,
         /// The other end.
         second: NodeId,
     },
-    /// The disk of a server is emptied; the server starts again at once.
+    /// A server's disk is erased, and the server restarts immediately.
     Wipe {
         /// The server.
         server: ServerId,
     },
-    /// A server does nothing any more, and keeps its memory.
+    /// A server freezes but keeps its memory.
     Pause {
         /// The server.
         server: ServerId,
     },
 }
 
-/// The servers with their zones, the coordinator's nodes and the clients: all that a fault must know of its world.
+/// The nodes that faults can target: the servers with their zones, the coordinator nodes and the clients.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Place {
+pub(super) struct Topology {
     pub(super) servers: Vec<(ServerId, ZoneId)>,
     pub(super) coordinators: Vec<CoordinatorId>,
     pub(super) clients: Vec<ClientId>,
 }
 
-impl Place {
+impl Topology {
     pub(super) fn of(view: &View, world: &World) -> Self {
         Self {
             servers: view.servers.iter().map(|server| (server.id, server.zone)).collect(),
@@ -75,7 +75,7 @@ impl Place {
         self.servers.iter().filter(|(_, of)| *of == zone).map(|(server, _)| *server).collect()
     }
 
-    /// The zones of more than one server; the fault of any other zone is that of its only server.
+    /// The zones with more than one server. For any other zone, a zone fault equals a fault of its only server.
     pub(super) fn shared_zones(&self) -> Vec<ZoneId> {
         let mut zones: Vec<ZoneId> = self.servers.iter().map(|(_, zone)| *zone).collect();
         zones.sort_unstable();
@@ -86,18 +86,19 @@ impl Place {
 }
 
 impl Fault {
-    /// The commands that bring the fault about in this session now.
+    /// The commands that inject the fault into this session now.
     #[must_use]
     pub fn commands_in(self, session: &Session) -> Vec<Command> {
-        self.commands(&Place::of(&session.world.view(), &session.world))
+        self.commands(&Topology::of(&session.world.view(), &session.world))
     }
 
-    /// The commands that bring the fault about.
-    pub(super) fn commands(self, place: &Place) -> Vec<Command> {
+    pub(super) fn commands(self, topology: &Topology) -> Vec<Command> {
         match self {
             Self::Kill { server } => vec![Command::Kill { server }],
             Self::Crash { server } => vec![Command::Crash { server }],
-            Self::ZoneLoss { zone } => place.in_zone(zone).into_iter().map(|server| Command::Kill { server }).collect(),
+            Self::ZoneLoss { zone } => {
+                topology.in_zone(zone).into_iter().map(|server| Command::Kill { server }).collect()
+            }
             Self::ZoneOutage { zone } => vec![Command::ZoneOutage { zone }],
             Self::CoordinatorCrash { node } => vec![Command::CrashCoordinator { node }],
             Self::LinkCut { first, second } => vec![Command::CutLink { first, second }],
@@ -106,33 +107,35 @@ impl Fault {
         }
     }
 
-    /// The servers that the fault itself stops or empties.
-    pub(super) fn servers(self, place: &Place) -> Vec<ServerId> {
+    /// The servers that the fault stops or wipes.
+    pub(super) fn servers(self, topology: &Topology) -> Vec<ServerId> {
         match self {
             Self::Kill { server } | Self::Crash { server } | Self::Wipe { server } | Self::Pause { server } => {
                 vec![server]
             }
-            Self::ZoneLoss { zone } | Self::ZoneOutage { zone } => place.in_zone(zone),
+            Self::ZoneLoss { zone } | Self::ZoneOutage { zone } => topology.in_zone(zone),
             Self::CoordinatorCrash { .. } | Self::LinkCut { .. } => Vec::new(),
         }
     }
 
-    /// The clients one of whose links the fault cuts.
+    /// The clients whose link the fault cuts.
     pub(super) fn clients(self) -> Vec<ClientId> {
         let Self::LinkCut { first, second } = self else { return Vec::new() };
         let client = |node| if let NodeId::Client(client) = node { Some(client) } else { None };
         [first, second].into_iter().filter_map(client).collect()
     }
 
-    /// The faults in whose place this one need not be listed: what they do already is no news of this one.
-    /// A crash stands for a pause, and the loss of a server for that of its disk.
-    pub(super) fn stand_ins(self, place: &Place) -> Vec<Self> {
+    /// The faults that cover this one: a harm that they cause is not reported again for it. For example, a crash covers
+    /// a pause, and a kill covers a wipe.
+    pub(super) fn covering_faults(self, topology: &Topology) -> Vec<Self> {
         match self {
             Self::Kill { server } | Self::Pause { server } => vec![Self::Crash { server }],
             Self::Wipe { server } => vec![Self::Kill { server }, Self::Crash { server }],
-            Self::ZoneOutage { zone } => place.in_zone(zone).into_iter().map(|server| Self::Crash { server }).collect(),
+            Self::ZoneOutage { zone } => {
+                topology.in_zone(zone).into_iter().map(|server| Self::Crash { server }).collect()
+            }
             Self::ZoneLoss { zone } => {
-                let servers = place.in_zone(zone);
+                let servers = topology.in_zone(zone);
                 let kills = servers.iter().map(|server| Self::Kill { server: *server });
                 let crashes = servers.iter().map(|server| Self::Crash { server: *server });
                 kills.chain(crashes).chain([Self::ZoneOutage { zone }]).collect()
@@ -141,19 +144,19 @@ impl Fault {
         }
     }
 
-    /// Whether giving both is the same as giving one of them, or a third.
-    pub(super) fn overlaps(self, other: Self, place: &Place) -> bool {
+    /// Whether the pair is equivalent to a single fault.
+    pub(super) fn overlaps(self, other: Self, topology: &Topology) -> bool {
         let loses_one_disk = |fault| matches!(fault, Self::Kill { .. } | Self::Wipe { .. });
         let is_outage = |fault| matches!(fault, Self::ZoneOutage { .. });
         if (loses_one_disk(self) && is_outage(other)) || (loses_one_disk(other) && is_outage(self)) {
-            // One disk lost and the other servers of its zone without power: no single fault does both.
+            // No single fault both loses one disk and cuts the power to the rest of its zone.
             return false;
         }
-        let own = self.servers(place);
-        other.servers(place).iter().any(|server| own.contains(server))
+        let own = self.servers(topology);
+        other.servers(topology).iter().any(|server| own.contains(server))
     }
 
-    /// The fault as the subject of a sentence, with a small first letter.
+    /// The fault as the subject of a sentence, starting in lower case.
     #[must_use]
     pub fn describe(self) -> String {
         match self {

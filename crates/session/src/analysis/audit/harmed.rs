@@ -1,4 +1,4 @@
-//! What one case harms, and what of it is news.
+//! The harms of one case, and which of them are new.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use super::report::{Harm, HarmDone};
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Harmed {
     pub(super) harm: Harm,
-    /// The only client that it is done to; none if it is done to all.
+    /// The only client affected; none if all are.
     pub(super) client: Option<ClientId>,
     pub(super) name: String,
 }
@@ -24,14 +24,14 @@ impl Harmed {
         Self { harm, client, name: name.to_owned() }
     }
 
-    /// Whether the same harm is among the known ones, to this client or to all. What is lost can't be read either.
+    /// Whether the harm is already known, for this client or for all. A lost file is also known to be unreadable.
     pub(super) fn is_known(&self, known: &BTreeSet<Self>) -> bool {
         let to_all = |harm| known.contains(&Self::new(harm, None, &self.name));
         known.contains(self) || to_all(self.harm) || (self.harm == Harm::StopsReads && to_all(Harm::LosesData))
     }
 }
 
-/// What one client, or one for all, could no longer do.
+/// The operations that failed for one client, or for all if `client` is none.
 pub(super) fn stopped(outcome: &Aftermath, client: Option<ClientId>) -> impl Iterator<Item = (Harmed, String)> + '_ {
     let kinds = [
         (Harm::StopsReads, &outcome.unreadable),
@@ -43,7 +43,7 @@ pub(super) fn stopped(outcome: &Aftermath, client: Option<ClientId>) -> impl Ite
     })
 }
 
-/// The same harms, those of one kind that have one reason together.
+/// Groups the harms by kind, client and reason.
 pub(super) fn by_reason(harms: &Harms) -> Vec<HarmDone> {
     let mut done: Vec<HarmDone> = Vec::new();
     for (Harmed { harm, client, name }, reason) in harms {

@@ -3,20 +3,20 @@
 use replicarium_engine::sim::{NodeId, ServerId};
 
 use super::Case;
-use super::fault::{Fault, Place};
+use super::fault::{Fault, Topology};
 
-/// All single faults, the gravest kinds first, at most `limit`.
-pub(super) fn singles(place: &Place, limit: usize, notes: &mut Vec<String>) -> Vec<Fault> {
-    let servers: Vec<ServerId> = place.servers.iter().map(|(server, _)| *server).collect();
+/// Up to `limit` single faults, the most severe kinds first.
+pub(super) fn singles(topology: &Topology, limit: usize, notes: &mut Vec<String>) -> Vec<Fault> {
+    let servers: Vec<ServerId> = topology.servers.iter().map(|(server, _)| *server).collect();
     let each = |fault: fn(ServerId) -> Fault| servers.iter().copied().map(fault);
-    let zones = place.shared_zones();
+    let zones = topology.shared_zones();
     let server_nodes: Vec<NodeId> = servers.iter().copied().map(NodeId::Server).collect();
-    let coordinator_nodes: Vec<NodeId> = place.coordinators.iter().copied().map(NodeId::Coordinator).collect();
-    let client_nodes: Vec<NodeId> = place.clients.iter().copied().map(NodeId::Client).collect();
+    let coordinator_nodes: Vec<NodeId> = topology.coordinators.iter().copied().map(NodeId::Coordinator).collect();
+    let client_nodes: Vec<NodeId> = topology.clients.iter().copied().map(NodeId::Client).collect();
     let all_nodes: Vec<NodeId> = server_nodes.iter().chain(&coordinator_nodes).copied().collect();
     let stops = each(|server| Fault::Kill { server })
         .chain(each(|server| Fault::Crash { server }))
-        .chain(place.coordinators.iter().map(|node| Fault::CoordinatorCrash { node: *node }))
+        .chain(topology.coordinators.iter().map(|node| Fault::CoordinatorCrash { node: *node }))
         .chain(zones.iter().map(|zone| Fault::ZoneLoss { zone: *zone }))
         .chain(zones.iter().map(|zone| Fault::ZoneOutage { zone: *zone }));
     let cuts_of_coordinator = links(&server_nodes, &coordinator_nodes).chain(links_among(&coordinator_nodes));
@@ -27,7 +27,7 @@ pub(super) fn singles(place: &Place, limit: usize, notes: &mut Vec<String>) -> V
     let pairs_of = |count: usize| count * count.saturating_sub(1) / 2;
     let total = 4 * servers.len()
         + 2 * zones.len()
-        + place.coordinators.len()
+        + topology.coordinators.len()
         + pairs_of(all_nodes.len())
         + client_nodes.len() * all_nodes.len();
     if total > faults.len() {
@@ -38,10 +38,10 @@ pub(super) fn singles(place: &Place, limit: usize, notes: &mut Vec<String>) -> V
     faults
 }
 
-/// The pairs of faults that are more than one of them, at most `limit`: those of the gravest kinds first.
-pub(super) fn pairs(faults: &[Fault], place: &Place, limit: usize, notes: &mut Vec<String>) -> Vec<Case> {
+/// Up to `limit` pairs that are not equivalent to a single fault, the most severe kinds first.
+pub(super) fn pairs(faults: &[Fault], topology: &Topology, limit: usize, notes: &mut Vec<String>) -> Vec<Case> {
     let pairs = (0..faults.len()).flat_map(|second| (0..second).map(move |first| (first, second)));
-    let differ = pairs.filter(|(first, second)| !faults[*first].overlaps(faults[*second], place));
+    let differ = pairs.filter(|(first, second)| !faults[*first].overlaps(faults[*second], topology));
     let count = faults.len() * faults.len().saturating_sub(1) / 2;
     let taken: Vec<Case> = differ.take(limit).map(|(first, second)| (first, Some(second))).collect();
     if taken.len() == limit && count > limit {

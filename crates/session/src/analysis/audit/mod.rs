@@ -1,11 +1,10 @@
-//! The audit for single points of failure: from the present state every single fault is tried, then every
-//! pair, each on a copy of the world and to its outcome.
+//! The audit for single points of failure. It tries every single fault from the current state, then every pair, each in
+//! a copy of the world that runs until it settles.
 //!
-//! What was acknowledged when the audit began is what it judges, and the services that there are: clients are silent
-//! from then on, and an answer that was still under way is not heard. When a case has had its outcome, a client whose
-//! links are whole tries to read, to write and to call the services, for all clients; and each client that has a link
-//! cut tries it for itself. Both faults of a pair happen at the same moment unless
-//! [`AuditSettings::second_after`] says otherwise.
+//! It checks the services and the files that were acknowledged when it began. Clients are silenced from then on, and
+//! responses still in flight are ignored. Once a case has settled, one client with no cut links tries to read, write
+//! and call the services on behalf of all clients. Each client with a cut link tries separately. The faults of a pair
+//! happen at the same time unless [`AuditSettings::second_after`] says otherwise.
 
 pub(super) mod asker;
 pub(super) mod examination;
@@ -26,83 +25,83 @@ use serde::Serialize;
 
 use self::asker::CUT_OFF_LIMIT;
 pub use self::fault::Fault;
-use self::fault::Place;
+use self::fault::Topology;
 use self::harmed::{Harmed, Harms, by_reason};
 use self::probe::{Subjects, settling_limit, settling_time};
 use self::report::sentence;
 pub use self::report::{AuditFindings, Finding, Harm, HarmDone};
-use self::trial::{Before, Outlook, Trial};
+use self::trial::{InitialState, Trial, TrialStatus};
 use crate::session::Session;
-use crate::session::patience::{patience, patience_limit};
+use crate::session::patience::{client_timeout, client_timeout_limit};
 
-/// How far an audit goes.
+/// The scope of an audit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AuditSettings {
     /// Whether pairs of faults are tried after the single ones.
     pub pairs: bool,
-    /// The most single faults that are tried: beyond, links of clients are left out first, then those between servers.
+    /// The maximum number of single faults. Client links are skipped first, then links between servers.
     pub singles_limit: usize,
-    /// The most pairs that are tried: beyond, pairs with links of clients are left out first, then those with links
-    /// between servers, pauses and wiped disks.
+    /// The maximum number of pairs. Pairs with client links are skipped first, then those with links between servers,
+    /// pauses and wiped disks.
     pub pairs_limit: usize,
-    /// The most files that clients try to read and write in each case; all are judged for loss.
+    /// The maximum number of files that clients try to access in each case. All files are checked for loss.
     pub files_limit: usize,
     /// How long after the first fault of a pair the second one happens.
     pub second_after: Span,
 }
 
 impl Default for AuditSettings {
-    /// All pairs, at the same moment, up to 5,000 single faults, 3,000 pairs and 100 files.
+    /// Simultaneous pairs, with up to 5,000 single faults, 3,000 pairs and 100 files.
     fn default() -> Self {
         Self { pairs: true, singles_limit: 5_000, pairs_limit: 3_000, files_limit: 100, second_after: Span::ZERO }
     }
 }
 
-/// How far an audit is.
+/// The progress of an analysis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Progress {
-    /// How many cases were tried.
+    /// The amount of work done. For an audit, it counts cases.
     pub done: usize,
-    /// How many there are.
+    /// The total amount of work.
     pub total: usize,
 }
 
-/// One or two faults, by their numbers.
+/// The indices of one or two faults.
 type Case = (usize, Option<usize>);
 
-/// An audit under way. Each [`Audit::step`] tries one case, [`Audit::go_on`] a part of one; it can be dropped, or finished
-/// early, at any time.
+/// An audit in progress. Each [`Audit::step`] tries one case, and [`Audit::go_on`] part of one. It can be dropped or
+/// finished early at any time.
 #[derive(Clone, Debug)]
 pub struct Audit {
     settings: AuditSettings,
     world: World,
-    before: Before,
+    initial: InitialState,
     faults: Vec<Fault>,
-    /// The cases still to be tried, the next one last.
+    /// The remaining cases. The next one is last.
     waiting: Vec<Case>,
-    /// The one that is being tried: the last of those, or the world without any fault.
+    /// The case in progress: the last of `waiting`, or the baseline without any fault.
     trial: Option<Box<Trial>>,
     total: usize,
-    /// What is harmed without any fault; known after the first step.
+    /// The harms of the baseline; known after the first step.
     already: Option<Harms>,
-    /// What each case that could be tried does beyond that.
+    /// The additional harms of each case that could be tried.
     tried: BTreeMap<Case, Harms>,
     notes: Vec<String>,
 }
 
 impl Audit {
-    /// An audit of the present state of a session, which is not changed.
+    /// Starts an audit of a session's current state, without changing the session.
     #[must_use]
     pub fn new(session: &Session, settings: AuditSettings) -> Self {
         let mut world = session.world.clone();
         world.drop_events();
         world.silence_clients();
         let mut notes = Vec::new();
-        let place = Place::of(&session.view(), &world);
-        let faults = list::singles(&place, settings.singles_limit, &mut notes);
+        let topology = Topology::of(&session.view(), &world);
+        let faults = list::singles(&topology, settings.singles_limit, &mut notes);
         let mut waiting: Vec<Case> = (0..faults.len()).map(|index| (index, None)).collect();
         if settings.pairs {
-            waiting.extend(list::pairs(&faults, &place, settings.pairs_limit, &mut notes));
+            waiting.extend(list::pairs(&faults, &topology, settings.pairs_limit, &mut notes));
         }
         waiting.reverse();
         let subjects = Subjects::of(&world, settings.files_limit);
@@ -115,18 +114,18 @@ impl Audit {
         notes.extend(shortcuts(&world));
         let rows = world.ledger().rows;
         let total = waiting.len() + 1;
-        let before = Before { place, subjects: Arc::new(subjects), rows };
+        let initial = InitialState { topology, subjects: Arc::new(subjects), rows };
         let (trial, already, tried) = (None, None, BTreeMap::new());
-        Self { settings, world, before, faults, waiting, trial, total, already, tried, notes }
+        Self { settings, world, initial, faults, waiting, trial, total, already, tried, notes }
     }
 
-    /// Tries the next case, and says how far the audit is; none once all were tried.
+    /// Tries the next case and returns the progress; none once all have been tried.
     pub fn step(&mut self) -> Option<Progress> {
         self.go_on(|| true)
     }
 
-    /// Tries the next case for as long as there is time, by at least a little and no more than one; none once all were
-    /// tried.
+    /// Works on the next case while `has_time` returns true. It always makes some progress, and stops at the end of the
+    /// case. Returns none once all have been tried.
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
         let mut trial = match self.trial.take() {
             Some(trial) => trial,
@@ -134,20 +133,20 @@ impl Audit {
             None => Box::new(Trial::new(&self.world, self.faults_of(*self.waiting.last()?))),
         };
         loop {
-            match trial.step(&self.before, self.settings.second_after) {
-                Outlook::Open if has_time() => {}
-                Outlook::Open => {
+            match trial.step(&self.initial, self.settings.second_after) {
+                TrialStatus::Open if has_time() => {}
+                TrialStatus::Open => {
                     self.trial = Some(trial);
                     break;
                 }
-                Outlook::Needless => break self.take(None),
-                Outlook::Harmed(harms) => break self.take(Some(harms)),
+                TrialStatus::Inapplicable => break self.take(None),
+                TrialStatus::Harmed(harms) => break self.take(Some(harms)),
             }
         }
         Some(self.progress())
     }
 
-    /// Takes in what the next case does; none if it could not be tried.
+    /// Records the harms of the current case, which are none if it could not be tried.
     fn take(&mut self, harms: Option<Harms>) {
         let Some(already) = &self.already else {
             self.already = Some(harms.unwrap_or_default());
@@ -160,14 +159,14 @@ impl Audit {
         }
     }
 
-    /// How far the audit is.
+    /// The audit's progress.
     #[must_use]
     pub fn progress(&self) -> Progress {
         let begun = usize::from(self.already.is_some());
         Progress { done: self.total - 1 - self.waiting.len() + begun, total: self.total }
     }
 
-    /// What was found in the cases that were tried.
+    /// The findings of the cases tried so far.
     #[must_use]
     pub fn finish(&self) -> AuditFindings {
         let singles: Vec<&Case> = self.tried.keys().filter(|(_, second)| second.is_none()).collect();
@@ -199,7 +198,7 @@ impl Audit {
         core::iter::once(first).chain(second).map(|index| self.faults[index]).collect()
     }
 
-    /// What a case does that no smaller or weaker one does.
+    /// The harms of a case that no smaller or weaker case causes.
     fn finding(&self, case: Case, harms: &Harms) -> Option<Finding> {
         let covered = self.covered(case);
         let own = harms.iter().filter(|(harmed, _)| !harmed.is_known(&covered));
@@ -212,10 +211,10 @@ impl Audit {
         Some(Finding { faults, harms, sentence })
     }
 
-    /// The harms that smaller or weaker cases do.
+    /// The harms that smaller or weaker cases cause.
     fn covered(&self, (first, second): Case) -> BTreeSet<Harmed> {
-        let firsts = self.with_stand_ins(first);
-        let seconds = second.map(|second| self.with_stand_ins(second)).unwrap_or_default();
+        let firsts = self.with_covering_faults(first);
+        let seconds = second.map(|second| self.with_covering_faults(second)).unwrap_or_default();
         let singles = firsts.iter().chain(&seconds).map(|index| (*index, None));
         let pair = |one: usize, other: usize| (one.min(other), Some(one.max(other)));
         let pairs = firsts.iter().flat_map(|one| seconds.iter().map(move |other| pair(*one, *other)));
@@ -223,15 +222,15 @@ impl Audit {
         weaker.filter_map(|case| self.tried.get(&case)).flat_map(BTreeMap::keys).cloned().collect()
     }
 
-    fn with_stand_ins(&self, index: usize) -> Vec<usize> {
+    fn with_covering_faults(&self, index: usize) -> Vec<usize> {
         let fault = self.faults[index];
-        let stand_ins = fault.stand_ins(&self.before.place);
-        let others = self.faults.iter().enumerate().filter(|(_, other)| stand_ins.contains(other));
+        let covering_faults = fault.covering_faults(&self.initial.topology);
+        let others = self.faults.iter().enumerate().filter(|(_, other)| covering_faults.contains(other));
         core::iter::once(index).chain(others.map(|(other, _)| other)).collect()
     }
 }
 
-/// What an audit cuts short for the sake of time, as sentences.
+/// Notes on the shortcuts that the audit takes to save time.
 fn shortcuts(world: &World) -> Vec<String> {
     let mut notes = Vec::new();
     let needed = settling_time(world);
@@ -242,9 +241,9 @@ fn shortcuts(world: &World) -> Vec<String> {
             seconds(needed)
         ));
     }
-    let longest = world.settings().clients.iter().map(|client| patience(Some(client))).max();
-    if let Some(longest) = longest.filter(|longest| *longest > patience_limit(world)) {
-        let (limit, longest) = (seconds(patience_limit(world)), seconds(longest));
+    let longest = world.settings().clients.iter().map(|client| client_timeout(Some(client))).max();
+    if let Some(longest) = longest.filter(|longest| *longest > client_timeout_limit(world)) {
+        let (limit, longest) = (seconds(client_timeout_limit(world)), seconds(longest));
         notes.push(format!("During the audit, clients time out after {limit} instead of the configured {longest}."));
     }
     let cut_off = world.clients().filter(|client| world.cuts_of(NodeId::Client(*client)) > 0).count();

@@ -1,5 +1,4 @@
-//! What became of a world: it is left to itself until it has settled, and then a client tries what it can still do
-//! ([`Examination`](super::examination::Examination)).
+//! Lets a world settle, before a client probes it with an [`Examination`](super::examination::Examination).
 //!
 //! *Why* lets its reruns settle in the same way.
 
@@ -11,21 +10,21 @@ use replicarium_engine::replication::{ControlPolicy, Detector};
 use replicarium_engine::sim::{FileId, Span, Time};
 use replicarium_engine::world::World;
 
-/// What elections take beside the waits that the policy names: the coordinator's own among its nodes, the
-/// promises, and a few messages. Like the other waits here, it is stretched for a cluster that is slower than the default.
+/// The time for elections beyond the policy's timeouts: the coordinator's own election, the promises, and a few
+/// messages. Like the other durations here, it is scaled for clusters slower than the default.
 const ELECTIONS: Span = Span::from_millis(1_000);
-/// The longest that a world is let go on until it is judged: an audit has many cases. A world whose policy waits for longer
-/// is judged before it has come to rest.
+/// The maximum settling time, because an audit has many cases. A world with longer timeouts is checked before it has
+/// settled.
 const SETTLING_LIMIT: Span = Span::from_millis(60_000);
-/// How much more time is given at once, and how often, while a server is still being brought up to date.
+/// The length and maximum number of extensions while a server is still catching up.
 const EXTENSION: Span = Span::from_millis(200);
 const EXTENSIONS: usize = 20;
-/// How many more extensions cover the coordinator's longest wait for a replica.
+/// The number of further extensions that cover the coordinator's longest wait for a replica.
 const FAILOVER_EXTENSIONS: usize = 50;
-/// The most scrubs of a server that a world is left to settle for. It bounds the work where heartbeats are far rarer.
+/// The maximum number of scrubs per server while settling. It bounds the work if heartbeats are far rarer.
 const SCRUBS_LIMIT: u64 = 60_000;
-/// How many things happen in a world between two moments at which something else can be done.
-pub(super) const STEPS_AT_ONCE: usize = 100;
+/// The number of world steps between chances to yield.
+pub(super) const STEPS_PER_SLICE: usize = 100;
 
 /// A file that is examined.
 #[derive(Clone, Debug)]
@@ -34,18 +33,17 @@ pub(crate) struct Subject {
     pub(crate) name: String,
 }
 
-/// What is tried on a settled world.
+/// The files and services to probe in a settled world.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Subjects {
-    /// The files that were acknowledged, and are not lost already.
+    /// The acknowledged files that have not been deleted.
     pub(crate) files: Vec<Subject>,
-    /// How many more of them are not read, since there are too many.
+    /// The number of files that are skipped because of the limit.
     pub(crate) left_out: usize,
-    /// The services.
     pub(crate) services: Vec<String>,
 }
 
-/// What became of the files and services: for each that was harmed the reason, as the end of a sentence.
+/// The harmed files and services by name, each with the reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Aftermath {
     pub(crate) lost: BTreeMap<String, String>,
@@ -55,7 +53,7 @@ pub(crate) struct Aftermath {
 }
 
 impl Subjects {
-    /// The files of a world that were acknowledged, at most `limit` of them, and its services.
+    /// Up to `limit` acknowledged files of a world, and its services.
     pub(crate) fn of(world: &World, limit: usize) -> Self {
         let rows = world.ledger().rows.into_iter();
         let mut files: Vec<Subject> = rows
@@ -69,8 +67,8 @@ impl Subjects {
     }
 }
 
-/// The time after which a world has done all that it does by itself about a fault: it has suspected, elected
-/// or given up, dropped silent replicas, and begun to repair.
+/// The time that a world needs to react to a fault: to detect it, elect a leader or give up, drop unresponsive
+/// replicas, and start repairs.
 pub(crate) fn settling_time(world: &World) -> Span {
     let policy = &world.settings().policy;
     let ControlPolicy { heartbeat_every, detector, read_lease, repair_after, .. } = policy.control;
@@ -86,7 +84,7 @@ pub(crate) fn settling_time(world: &World) -> Span {
     detection + elections + read_lease.unwrap_or(Span::ZERO) + world.settings().patience() + repair
 }
 
-/// The longest that this world is left to settle.
+/// The maximum settling time for this world.
 pub(crate) fn settling_limit(world: &World) -> Span {
     let limit = world.settings().timing().stretch(SETTLING_LIMIT);
     let scrub_every = world.settings().policy.control.scrub_every;
@@ -97,12 +95,12 @@ fn times(span: Span, factor: u64) -> Span {
     Span::from_micros(span.as_micros().saturating_mul(factor))
 }
 
-/// A world that is left to itself until it has settled, and longer while copies are being made anew, but no longer than
-/// [`settling_limit`].
+/// Runs a world for its settling time, capped at [`settling_limit`], and a little longer if a failover or repair is
+/// still in progress.
 #[derive(Clone, Debug)]
 pub(crate) struct Settling {
     until: Time,
-    /// How often it may be given more time.
+    /// The remaining extensions.
     extensions: usize,
     failover_extensions: usize,
 }
@@ -114,9 +112,9 @@ impl Settling {
         Self { until: world.now() + needed.min(limit), extensions, failover_extensions }
     }
 
-    /// Goes on by as little as can be done at once; whether the world has settled.
+    /// Does one small unit of work, and returns whether the world has settled.
     pub(crate) fn step(&mut self, world: &mut World) -> bool {
-        for _ in 0..STEPS_AT_ONCE {
+        for _ in 0..STEPS_PER_SLICE {
             if world.next_at().is_none_or(|at| at > self.until) {
                 world.advance(self.until);
                 break;
@@ -139,7 +137,7 @@ impl Settling {
     }
 }
 
-/// The files of a world that are lost, and why.
+/// The lost files of a world, each with the reason.
 pub(crate) fn losses(world: &World) -> BTreeMap<String, String> {
     let rows = world.ledger().rows.into_iter().filter(|row| row.verdict == Verdict::LostAcknowledged);
     rows.map(|row| (row.name, row.reason)).collect()

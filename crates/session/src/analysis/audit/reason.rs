@@ -1,4 +1,4 @@
-//! Why a client could not read, write or call, as the end of a sentence.
+//! Why a read, write or call failed, as a clause.
 
 use replicarium_engine::check::{Claim, Oracle as _, Verdict};
 use replicarium_engine::sim::{FileId, OperationId};
@@ -22,7 +22,7 @@ pub(super) fn of_ending(world: &World, kind: &EventKind) -> Option<(OperationId,
     Some((*operation, Some(reason)))
 }
 
-/// The ledger's reason, if no running server has the file. How a request fared is then beside the point.
+/// The ledger's reason, if no running server has the file. The request's own error is then irrelevant.
 pub(super) fn of_offline_file(world: &World, file: FileId) -> Option<String> {
     let (verdict, reason) = world.ledger_reason(file);
     let is_offline =
@@ -33,7 +33,7 @@ pub(super) fn of_offline_file(world: &World, file: FileId) -> Option<String> {
 pub(super) const NO_SUCH_FILE: &str = "the responding server does not have the file";
 pub(super) const NO_ANSWER: &str = "the client gets no answer while the audit waits";
 
-/// Why a service can't answer, if none of its instances runs.
+/// Why a service can't answer, if all its instances are down.
 pub(super) fn of_stopped_service(world: &World, name: &str) -> Option<String> {
     let servers = world.fixed_servers(world.group_named(name)?)?;
     let reason = if servers.len() == 1 { "its only instance is down" } else { "all its instances are down" };

@@ -1,18 +1,18 @@
-//! What an audit has found, in a form for people and for programs.
+//! An audit's findings, as text and as data.
 
 use replicarium_engine::sim::{ClientId, Time};
 use serde::Serialize;
 
 use super::fault::Fault;
 
-/// How many harms of a finding its sentence tells in full; the list of its harms has them all.
+/// The maximum number of harms that a finding's sentence spells out. Its `harms` list has them all.
 const CLAUSES_LIMIT: usize = 4;
 
 /// What faults can do to clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Harm {
-    /// What a client was told is kept is gone.
+    /// Acknowledged data is lost.
     LosesData,
     /// A file can't be read, though it may not be lost.
     StopsReads,
@@ -23,7 +23,7 @@ pub enum Harm {
 }
 
 impl Harm {
-    /// What the faults do, up to the names of what they do it to.
+    /// The verb phrase that precedes the names of the files or services.
     fn clause(self) -> &'static str {
         match self {
             Self::LosesData => "loses",
@@ -34,24 +34,24 @@ impl Harm {
     }
 }
 
-/// One harm, and the files or services that it is done to for one reason.
+/// One harm, with the files or services that suffer it for the same reason.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct HarmDone {
     /// The harm.
     pub harm: Harm,
-    /// The names of the files, or of the services where they are what stops, in alphabetical order.
+    /// The names of the affected files or services, in alphabetical order.
     pub files: Vec<String>,
-    /// The only client that it is done to, by its own cut link; none where it is done to all clients.
+    /// The only client affected, because of its own cut link; none if all clients are.
     pub client: Option<ClientId>,
-    /// Why, as the end of a sentence: it is the same for all of them.
+    /// The reason, as a clause.
     pub reason: String,
 }
 
-/// The one reason for which a harmed read still gets an answer.
+/// The only reason for which a harmed read still gets an answer.
 pub(super) const CORRUPT: &str = "a server returns a corrupt copy without noticing";
 
 impl HarmDone {
-    /// The harm as the rest of a sentence, as in `blocks reads of a.txt for C1 because …`.
+    /// The harm as a predicate, as in `blocks reads of a.txt for C1 because …`.
     #[must_use]
     pub fn describe(&self) -> String {
         self.clause(self.harm.clause())
@@ -66,63 +66,63 @@ impl HarmDone {
     }
 }
 
-/// A minimal set of faults and what it does: no smaller set, and no weaker fault in the place of one of
-/// these, does the same.
+/// A minimal set of faults and its harms. No subset causes the same harms, nor does replacing a fault with a weaker
+/// one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Finding {
     /// One fault, or two that happen together.
     pub faults: Vec<Fault>,
-    /// What they do, the worst first.
+    /// The harms, worst first.
     pub harms: Vec<HarmDone>,
-    /// All of it in one sentence.
+    /// The finding as text.
     pub sentence: String,
 }
 
-/// The answer of an audit.
+/// The result of an audit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct AuditFindings {
-    /// The moment from which every fault was tried, in microseconds of virtual time.
+    /// The time from which every fault was tried, in microseconds of virtual time.
     pub at: Time,
     /// The minimal sets of faults that lose acknowledged data or stop reads, writes or services: single faults first.
     pub findings: Vec<Finding>,
-    /// What is harmed already, without any further fault.
+    /// The harms that exist without any further fault.
     pub already: Vec<HarmDone>,
-    /// The single faults that harm nothing: they cost redundancy at most.
+    /// The single faults that cause no harm. At most they reduce redundancy.
     pub survived: Vec<Fault>,
-    /// The single faults that had harmed nothing when the time for settling ran out, so that it is open whether they
-    /// are survived; then none of `survived` is known.
+    /// The single faults that had caused no harm when the settling time ran out, so their outcome is unknown. If there
+    /// are any, `survived` is empty.
     pub unsettled: Vec<Fault>,
     /// How many single faults were tried.
     pub singles_tried: usize,
     /// How many pairs were tried.
     pub pairs_tried: usize,
-    /// Whether all that was planned was tried; not so when the audit was stopped before its end.
+    /// False if the audit was stopped before it had tried all planned cases.
     pub is_complete: bool,
-    /// What was left out, and why, in sentences.
+    /// Sentences about what was skipped, and why.
     pub notes: Vec<String>,
 }
 
 impl AuditFindings {
-    /// The single faults that do this harm: the single points of failure.
+    /// The single faults that cause this harm: the single points of failure.
     pub fn single_points(&self, harm: Harm) -> impl Iterator<Item = &Finding> + '_ {
         let does = move |finding: &&Finding| finding.harms.iter().any(|done| done.harm == harm);
         self.findings.iter().filter(|finding| finding.faults.len() == 1).filter(does)
     }
 
-    /// What is harmed already, each harm in one sentence.
+    /// One sentence for each harm that exists without any further fault.
     #[must_use]
     pub fn already_sentences(&self) -> Vec<String> {
         clauses(&self.already).into_iter().map(|clause| format!("{}.", capital(&clause))).collect()
     }
 }
 
-/// A finding as one sentence: the first few harms in full, and of the others how many there are.
+/// Describes a finding. It spells out the first few harms and counts the rest.
 pub(super) fn sentence(faults: &[Fault], harms: &[HarmDone]) -> String {
     let subject = faults.iter().map(|fault| fault.describe()).collect::<Vec<_>>().join(" together with ");
     let mut clauses = clauses(harms);
-    let untold = clauses.len().saturating_sub(CLAUSES_LIMIT);
+    let omitted = clauses.len().saturating_sub(CLAUSES_LIMIT);
     clauses.truncate(CLAUSES_LIMIT);
-    match untold {
+    match omitted {
         0 => {}
         1 => clauses.push("causes one more problem".to_owned()),
         count => clauses.push(format!("causes {count} more problems")),
@@ -130,7 +130,7 @@ pub(super) fn sentence(faults: &[Fault], harms: &[HarmDone]) -> String {
     format!("{} {}.", capital(&subject), clauses.join(". It also "))
 }
 
-/// Each harm as the rest of a sentence; who can neither read nor write for one reason is told of once.
+/// Each harm as a predicate. Reads and writes that are blocked for the same reason share one.
 fn clauses(harms: &[HarmDone]) -> Vec<String> {
     let like = |one: &HarmDone, other: &HarmDone| {
         (&one.files, one.client, &one.reason) == (&other.files, other.client, &other.reason)
@@ -159,7 +159,7 @@ pub(super) fn list<T: ToString>(items: &[T]) -> String {
     }
 }
 
-/// A sentence as a clause: without its full stop, and with a small letter where no name begins it.
+/// Turns a sentence into a clause. It drops the full stop, and lowercases the first letter unless it starts a name.
 pub(crate) fn as_clause(sentence: &str) -> String {
     let clause = sentence.trim_end_matches('.');
     let mut characters = clause.chars();

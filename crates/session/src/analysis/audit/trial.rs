@@ -1,4 +1,4 @@
-//! One case of an audit: its faults happen on a copy of the world, which settles, and then clients try what they still can.
+//! One case of an audit: inject the faults into a copy of the world, let it settle, and probe it with clients.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -7,22 +7,22 @@ use replicarium_engine::check::{CopyHealth, LedgerRow};
 use replicarium_engine::sim::{ClientId, ServerId, Span};
 use replicarium_engine::world::World;
 
-use super::asker::{Asker, askers};
+use super::asker::{ProbeClient, probe_clients};
 use super::examination::Examination;
-use super::fault::{Fault, Place};
+use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms, stopped};
 use super::probe::{self, Settling, Subjects};
 use super::report::{self, Harm};
 
-/// What all cases begin with.
+/// The initial state that all cases share.
 #[derive(Clone, Debug)]
-pub(super) struct Before {
-    pub place: Place,
+pub(super) struct InitialState {
+    pub topology: Topology,
     pub subjects: Arc<Subjects>,
     pub rows: Vec<LedgerRow>,
 }
 
-/// A case that is being tried.
+/// A case in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Trial {
     world: World,
@@ -32,20 +32,18 @@ pub(super) struct Trial {
 
 #[derive(Clone, Debug)]
 enum Stage {
-    /// This one of the faults is next.
+    /// The index of the next fault to inject.
     Faults(usize),
     Settling(Settling),
-    /// These clients are still to ask, the first one on a world of its own; this is harmed by now.
-    Asking(VecDeque<Asker>, Option<Box<(World, Examination)>>, Harms),
+    /// The remaining clients, the first one's examination in its own copy of the world, and the harms so far.
+    Probing(VecDeque<ProbeClient>, Option<Box<(World, Examination)>>, Harms),
 }
 
-/// What a case has come to.
 #[derive(Debug)]
-pub(super) enum Outlook {
-    /// There is more to try.
+pub(super) enum TrialStatus {
     Open,
-    /// One of its faults changes nothing here.
-    Needless,
+    /// One of the faults can't be applied in this world.
+    Inapplicable,
     Harmed(Harms),
 }
 
@@ -54,61 +52,61 @@ impl Trial {
         Self { world: world.clone(), faults, stage: Stage::Faults(0) }
     }
 
-    /// Goes on by as little as can be done at once.
-    pub fn step(&mut self, before: &Before, second_after: Span) -> Outlook {
+    /// Does one small unit of work.
+    pub fn step(&mut self, initial: &InitialState, second_after: Span) -> TrialStatus {
         match &mut self.stage {
             Stage::Faults(next) => {
                 let Some(fault) = self.faults.get(*next) else {
                     self.stage = Stage::Settling(Settling::new(&self.world));
-                    return Outlook::Open;
+                    return TrialStatus::Open;
                 };
                 if *next > 0 && second_after > Span::ZERO {
                     self.world.advance(self.world.now() + second_after);
                 }
-                let commands = fault.commands(&before.place).into_iter();
+                let commands = fault.commands(&initial.topology).into_iter();
                 if commands.filter(|command| self.world.apply(command.clone()).is_ok()).count() == 0 {
-                    return Outlook::Needless;
+                    return TrialStatus::Inapplicable;
                 }
                 *next += 1;
             }
             Stage::Settling(settling) => {
                 if settling.step(&mut self.world) {
                     let hit: Vec<ClientId> = self.faults.iter().flat_map(|fault| fault.clients()).collect();
-                    let harms = losses(&self.world, &self.faults, before);
-                    self.stage = Stage::Asking(askers(&self.world, &hit).into(), None, harms);
+                    let harms = losses(&self.world, &self.faults, initial);
+                    self.stage = Stage::Probing(probe_clients(&self.world, &hit).into(), None, harms);
                 }
             }
-            Stage::Asking(askers, asking, harms) => {
-                let Some((world, examination)) = asking.as_deref_mut() else {
-                    let Some(asker) = askers.front() else { return Outlook::Harmed(std::mem::take(harms)) };
-                    let examination = Examination::new(&self.world, &before.subjects, asker.clone());
-                    *asking = Some(Box::new((self.world.clone(), examination)));
-                    return Outlook::Open;
+            Stage::Probing(probe_clients, current, harms) => {
+                let Some((world, examination)) = current.as_deref_mut() else {
+                    let Some(asker) = probe_clients.front() else { return TrialStatus::Harmed(std::mem::take(harms)) };
+                    let examination = Examination::new(&self.world, &initial.subjects, asker.clone());
+                    *current = Some(Box::new((self.world.clone(), examination)));
+                    return TrialStatus::Open;
                 };
-                if let (Some(outcome), Some(asker)) = (examination.step(world), askers.front()) {
+                if let (Some(outcome), Some(asker)) = (examination.step(world), probe_clients.front()) {
                     let known: BTreeSet<Harmed> = harms.keys().cloned().collect();
-                    let stopped = stopped(&outcome, asker.is_alone.then_some(asker.client));
+                    let stopped = stopped(&outcome, asker.has_cut_link.then_some(asker.client));
                     harms.extend(stopped.filter(|(harmed, _)| !harmed.is_known(&known)));
-                    askers.pop_front();
-                    *asking = None;
+                    probe_clients.pop_front();
+                    *current = None;
                 }
             }
         }
-        Outlook::Open
+        TrialStatus::Open
     }
 }
 
-/// The files that are lost, and why.
-fn losses(world: &World, faults: &[Fault], before: &Before) -> Harms {
-    let hit: BTreeSet<ServerId> = faults.iter().flat_map(|fault| fault.servers(&before.place)).collect();
+/// The lost files, each with the reason.
+fn losses(world: &World, faults: &[Fault], initial: &InitialState) -> Harms {
+    let hit: BTreeSet<ServerId> = faults.iter().flat_map(|fault| fault.servers(&initial.topology)).collect();
     let losses = probe::losses(world).into_iter().map(|(file, reason)| {
-        let own = before.rows.iter().find(|row| row.name == file).and_then(|row| reason_of_loss(row, &hit));
+        let own = initial.rows.iter().find(|row| row.name == file).and_then(|row| reason_of_loss(row, &hit));
         (Harmed::new(Harm::LosesData, None, &file), own.unwrap_or_else(|| report::as_clause(&reason)))
     });
     losses.collect()
 }
 
-/// Why a file is lost, if it is because all servers that had it were hit.
+/// Why a file is lost, if the faults hit every server with a fresh copy.
 fn reason_of_loss(row: &LedgerRow, hit: &BTreeSet<ServerId>) -> Option<String> {
     let having = |health: CopyHealth| {
         let servers = row.copies.iter().filter(move |(_, found)| *found == health).map(|(server, _)| *server);

@@ -1,4 +1,4 @@
-//! What comes after now, as far as it is recorded: found by running a copy of the world on, without touching the session.
+//! Looks ahead into the recorded future by running a copy of the world, without changing the session.
 
 use std::sync::Arc;
 
@@ -9,10 +9,10 @@ use replicarium_scenario::TimedCommand;
 use crate::session::events::Events;
 use crate::session::{EventList, Session};
 
-/// A copy of a session's world that runs ahead of it, with the commands that are recorded.
+/// A copy of a session's world that runs ahead with the recorded commands.
 #[derive(Clone)]
 pub(super) struct Ahead {
-    /// Where it began.
+    /// The time at which it was copied.
     pub began: Time,
     pub world: World,
     events: Events,
@@ -35,7 +35,7 @@ impl Ahead {
         }
     }
 
-    /// Runs on to `until`, or until there are so many events more; returns whether `until` is reached.
+    /// Advances to `until`, or until there are `most` new events. Returns whether `until` was reached.
     pub fn run(&mut self, until: Time, most: usize) -> bool {
         let enough = self.events().len() + most;
         while self.events().len() < enough {
@@ -50,12 +50,12 @@ impl Ahead {
                     return true;
                 }
             }
-            self.events.happen(self.world.take_events());
+            self.events.append(self.world.take_events());
         }
         false
     }
 
-    /// What it has seen happen.
+    /// The events since it was copied.
     pub fn events(&self) -> EventList<'_> {
         self.events.past()
     }
@@ -70,8 +70,7 @@ impl Ahead {
         }
     }
 
-    /// Gives the next command, in the order in which the session gives them: a planned one that it refuses is refused
-    /// here as well.
+    /// Applies the next command, in the same order as the session, so that the same planned commands are refused.
     fn give(&mut self) {
         let (planned, given) = (self.plan.get(self.planned), self.commands.get(self.given));
         let is_planned = match (planned, given) {
@@ -85,7 +84,7 @@ impl Ahead {
             self.given += 1;
         }
         if let Some(command) = command {
-            // What is refused changes nothing, and is no event.
+            // A refused command changes nothing and produces no event here.
             let _ = self.world.apply(command);
         }
     }

@@ -1,4 +1,4 @@
-//! The chain that led to an event: each link is the cause of the next.
+//! The causal chain of an event: each link is the cause of the next.
 
 use replicarium_engine::sim::{EventId, NodeId, Time};
 use replicarium_engine::world::{Event, EventKind, Importance};
@@ -6,23 +6,23 @@ use replicarium_engine::world::{Event, EventKind, Importance};
 use super::known::Known;
 use super::place::{Leaders, place};
 
-/// How many events of a chain are told, beginning with the last.
-pub(super) const LINKS_TOLD: usize = 12;
+/// The maximum number of links that are shown, counted from the end.
+pub(super) const LINKS_SHOWN: usize = 12;
 
-/// One link of a chain as it is told.
+/// One link of a chain, for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Link {
     /// The event.
     pub event: EventId,
     /// When it happened.
     pub at: Time,
-    /// On which line.
+    /// The lane that it is on.
     pub place: Option<NodeId>,
     /// What happened.
     pub sentence: String,
 }
 
-/// The events of the chain by their causes, the root first, the event itself last.
+/// The chain of causes, from the root to the event itself.
 pub(super) fn causes(known: Known<'_>, event: EventId) -> Vec<EventId> {
     let mut chain = vec![event];
     let mut cause = known.find(event).and_then(|found| found.cause);
@@ -34,11 +34,11 @@ pub(super) fn causes(known: Known<'_>, event: EventId) -> Vec<EventId> {
     chain
 }
 
-/// The events that tell the chain: at each line that it runs through, what was done there on the way, rather than that a
-/// message came and went.
-pub(super) fn told(known: Known<'_>, leaders: &Leaders, chain: &[EventId]) -> Vec<Event> {
+/// The events that describe a chain. For each lane that it passes through, it prefers what the node did to the sending
+/// and receiving of messages.
+pub(super) fn shown_events(known: Known<'_>, leaders: &Leaders, chain: &[EventId]) -> Vec<Event> {
     let events: Vec<Event> = chain.iter().filter_map(|id| known.find(*id)).collect();
-    let mut told: Vec<Event> = Vec::new();
+    let mut shown: Vec<Event> = Vec::new();
     let mut index = 0;
     while index < events.len() {
         let here = place(known, leaders, &events[index]);
@@ -49,23 +49,23 @@ pub(super) fn told(known: Known<'_>, leaders: &Leaders, chain: &[EventId]) -> Ve
             (stay.iter().any(|link| link.id == event.id)
                 || event.cause.is_some_and(|cause| stay.iter().any(|link| link.id == cause)))
                 && place(known, leaders, event) == here
-                && is_telling(event)
+                && is_informative(event)
         };
-        let before = told.len();
-        told.extend(known.from(first).take_while(|event| event.id <= last).take(2_000).filter(is_done_here));
-        if told.len() == before {
-            told.push(stay[0].clone());
+        let before = shown.len();
+        shown.extend(known.from(first).take_while(|event| event.id <= last).take(2_000).filter(is_done_here));
+        if shown.len() == before {
+            shown.push(stay[0].clone());
         }
         index += visit;
     }
-    if let Some(last) = events.last().filter(|last| told.last().map(|told| told.id) != Some(last.id)) {
-        told.push(last.clone());
+    if let Some(last) = events.last().filter(|last| shown.last().map(|shown| shown.id) != Some(last.id)) {
+        shown.push(last.clone());
     }
-    told
+    shown
 }
 
-/// Whether an event says what was done: more than that a message came or went.
-fn is_telling(event: &Event) -> bool {
+/// Whether an event says more than that a message was sent, received or lost.
+fn is_informative(event: &Event) -> bool {
     matches!(event.kind, EventKind::UpdateAnswered { .. })
         || (event.importance() != Importance::Routine && !matches!(event.kind, EventKind::MessageLost { .. }))
 }

@@ -1,6 +1,6 @@
-//! What happened before an event, and what after it, in the sense of what can have influenced what.
+//! The causal past and future of an event.
 //!
-//! The past of an event is found by one sweep backwards, which ends as soon as every line is reached.
+//! The past is found in a single backward sweep.
 
 use std::collections::BTreeSet;
 
@@ -8,18 +8,18 @@ use replicarium_engine::sim::{EventId, NodeId};
 use replicarium_engine::world::{Event, EventKind, MessageKind};
 
 use super::known::Known;
-use super::place::{Leaders, forgets_everything, place};
+use super::place::{Leaders, erases_state, place};
 
 /// Whether heartbeats count as messages that can carry knowledge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Heartbeats {
-    /// They do, as any message does.
+    /// They count like any other message.
     Counted,
-    /// They are left out: what remains is what the messages of the protocol can have told.
+    /// They are ignored, so only protocol messages carry knowledge.
     LeftOut,
 }
 
-/// The events that are in the causal past of an event, or in its future, as far as they were asked for.
+/// The events in the causal past or future of an event, within the requested range.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cone {
     events: BTreeSet<EventId>,
@@ -27,19 +27,19 @@ pub struct Cone {
 }
 
 impl Cone {
-    /// Whether an event is in it.
+    /// Whether it contains an event.
     #[must_use]
     pub fn contains(&self, event: EventId) -> bool {
         self.events.contains(&event)
     }
 
-    /// Its events, in the order in which they happened.
+    /// Its events, in chronological order.
     #[must_use]
     pub fn events(&self) -> impl DoubleEndedIterator<Item = EventId> + '_ {
         self.events.iter().copied()
     }
 
-    /// The lines on which it has events.
+    /// The lanes on which it has events.
     pub fn lanes(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.lanes.iter().copied()
     }
@@ -55,7 +55,7 @@ fn is_heartbeat(event: &Event) -> bool {
     matches!(&event.kind, EventKind::MessageReceived { cargo, .. } if cargo.kind == MessageKind::Heartbeat)
 }
 
-/// What happened before `event`, back to `down_to`.
+/// The causal past of `event`, back to `down_to`.
 pub(super) fn past(
     known: Known<'_>,
     leaders: &Leaders,
@@ -70,7 +70,7 @@ pub(super) fn past(
         let lane = place(known, leaders, &found);
         let by_message = pending.remove(&found.id);
         let by_lane = lane.is_some_and(|lane| reached.contains(&lane));
-        if by_lane && !by_message && forgets_everything(&found) {
+        if by_lane && !by_message && erases_state(&found) {
             lane.map(|lane| reached.remove(&lane));
             continue;
         }
@@ -88,7 +88,7 @@ pub(super) fn past(
     cone
 }
 
-/// What happened after `event`, up to `up_to`.
+/// The causal future of `event`, up to `up_to`.
 pub(super) fn future(known: Known<'_>, leaders: &Leaders, event: EventId, up_to: EventId) -> Cone {
     let mut cone = Cone::default();
     let mut reached: BTreeSet<NodeId> = BTreeSet::new();
@@ -103,7 +103,7 @@ pub(super) fn future(known: Known<'_>, leaders: &Leaders, event: EventId, up_to:
         if found.id != event {
             cone.take(found.id, lane);
         }
-        if let Some(lane) = lane.filter(|_| forgets_everything(&found)) {
+        if let Some(lane) = lane.filter(|_| erases_state(&found)) {
             reached.remove(&lane);
         }
     }

@@ -1,4 +1,4 @@
-//! The diagram of a window of time: lines, points on them, and messages between them.
+//! The space-time diagram of a time window: lanes, events on them, and messages between them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,120 +14,120 @@ use super::place::place;
 use crate::session::Session;
 use crate::session::events::traits::{Sort, Traits};
 
-/// How many events after the window are looked at for the ends of messages that were sent in it.
+/// How many events after the window are searched for the ends of messages sent in it.
 const EVENTS_BEYOND: usize = 4_000;
 
-/// What came of a message.
+/// What happened to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
     /// It arrived.
     Delivered,
     /// It was lost, for this reason.
     Lost(LossReason),
-    /// As far as is known it is under way.
+    /// It is still in flight, as far as is known.
     UnderWay,
 }
 
-/// A message from one line to another.
+/// A message from one lane to another.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrow {
     /// The message.
     pub message: MessageId,
-    /// The event of its sending.
+    /// The send event.
     pub sent: EventId,
     /// When it was sent.
     pub sent_at: Time,
-    /// Who sent it.
+    /// The sender.
     pub from: NodeId,
-    /// To whom.
+    /// The recipient.
     pub to: NodeId,
     /// The event of its arrival or its loss, if one is known.
     pub ended: Option<EventId>,
-    /// When it ended; for one under way, the last moment that is known.
+    /// When it ended. For a message in flight, the last known time.
     pub ended_at: Time,
-    /// What came of it.
+    /// What happened to it.
     pub fate: Fate,
     /// What it carries.
     pub cargo: Cargo,
-    /// Whether the network made it, as the double of another.
+    /// Whether it is a duplicate that the network made.
     pub is_duplicate: bool,
-    /// What it carries in a word or two, if that is worth a word.
+    /// A word or two about its contents; may be empty.
     pub label: String,
 }
 
-/// An event on a line, or beside all lines.
+/// An event on a lane, or outside all lanes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Point {
     /// The event.
     pub event: EventId,
     /// When it happened.
     pub at: Time,
-    /// On which line; none if it befell the network or a zone.
+    /// Its lane; none if it affects the network or a zone.
     pub place: Option<NodeId>,
     /// The event that caused it.
     pub cause: Option<EventId>,
-    /// What sort of event it is: each has its own shape.
+    /// Its category, which determines its shape.
     pub sort: Sort,
     /// How much it matters.
     pub importance: Importance,
-    /// Whether it is only the sending or the arrival of a heartbeat.
+    /// Whether it is the sending or arrival of a heartbeat.
     pub is_heartbeat: bool,
-    /// What happened in a few words, if that is worth words.
+    /// A few words about what happened; may be empty.
     pub label: String,
 }
 
-/// Something waits at a node.
+/// An interval in which an update waits at a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wait {
-    /// The event with which the wait began.
+    /// The event that started the wait.
     pub event: EventId,
-    /// Where.
+    /// The node.
     pub node: NodeId,
-    /// Since when.
+    /// The start time.
     pub from: Time,
-    /// Until when, as far as is known.
+    /// The end time, as far as it is known.
     pub to: Time,
-    /// What waits and for what, in a few words.
+    /// A few words about what it is waiting for.
     pub label: String,
 }
 
-/// A stretch of time with nothing but heartbeats.
+/// An interval with nothing but heartbeats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Quiet {
-    /// Since when.
+    /// The start time.
     pub from: Time,
-    /// Until when.
+    /// The end time.
     pub to: Time,
 }
 
-/// A space-time diagram of a window of time.
+/// A space-time diagram of a time window.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Diagram {
-    /// Where the window begins.
+    /// The start of the window.
     pub from: Time,
-    /// Where it ends.
+    /// The end of the window.
     pub to: Time,
-    /// Whether the window that was asked for has more events than are taken, so that this one is shorter.
+    /// Whether the requested window was shortened because it had too many events.
     pub is_cut: bool,
-    /// Up to when events are known.
+    /// The time up to which events are known.
     pub known_to: Time,
-    /// The lines: clients, servers, nodes of the coordinator.
+    /// The lanes: clients, then servers, then coordinator nodes.
     pub lanes: Vec<NodeId>,
-    /// The events, in their order.
+    /// The events, in chronological order.
     pub points: Vec<Point>,
     /// The messages, in the order in which they were sent.
     pub arrows: Vec<Arrow>,
-    /// What waits.
+    /// The intervals in which updates wait.
     pub waits: Vec<Wait>,
-    /// The outages that reach into the window.
+    /// The outages that overlap the window.
     pub outages: Vec<Outage>,
-    /// Who was the primary of the group, and when, up to the end of the window.
+    /// The group's primaries and their tenures, up to the end of the window.
     pub primacies: Vec<Primacy>,
-    /// The group whose epochs these are.
+    /// The group whose epochs are shown.
     pub group: Option<GroupId>,
-    /// Who learned of which epoch before the end of the window.
+    /// When each node learned of each epoch, up to the end of the window.
     pub learned: Vec<Learned>,
-    /// Where nothing happens but heartbeats.
+    /// The intervals with nothing but heartbeats.
     pub quiet: Vec<Quiet>,
 }
 
@@ -138,7 +138,7 @@ impl Diagram {
         self.points.binary_search_by_key(&event, |point| point.event).ok().map(|index| &self.points[index])
     }
 
-    /// The epoch that somebody begins to know first, with the moment, from the second epoch on.
+    /// Each new highest epoch, with the time at which a node first learned of it.
     #[must_use]
     pub fn epochs(&self) -> Vec<(Time, Epoch)> {
         let mut epochs: Vec<(Time, Epoch)> = Vec::new();
@@ -204,7 +204,7 @@ impl Diagram {
     }
 }
 
-/// The place of a line among the others: clients first, then servers, then the nodes of the coordinator.
+/// The sort key of a lane: clients first, then servers, then coordinator nodes.
 pub(super) fn lane_order(node: NodeId) -> (u8, NodeId) {
     let rank = match node {
         NodeId::Client(_) => 0,
@@ -214,7 +214,7 @@ pub(super) fn lane_order(node: NodeId) -> (u8, NodeId) {
     (rank, node)
 }
 
-/// The part of a window around the anchor that has at most so many events.
+/// Shrinks a window around the anchor until it has at most `most` events.
 fn narrowed(known: Known<'_>, from: Time, to: Time, anchor: Time, most: usize) -> (Time, Time) {
     let (mut from, mut to) = (from, to);
     let anchor = anchor.max(from).min(to);
@@ -230,7 +230,6 @@ fn narrowed(known: Known<'_>, from: Time, to: Time, anchor: Time, most: usize) -
     (from, to)
 }
 
-/// Clients first, then servers, then the nodes of the coordinator.
 fn lanes(session: &Session, diagram: &Diagram) -> Vec<NodeId> {
     let ends = diagram.arrows.iter().flat_map(|arrow| [arrow.from, arrow.to]);
     let on = diagram.points.iter().filter_map(|point| point.place);
@@ -240,11 +239,12 @@ fn lanes(session: &Session, diagram: &Diagram) -> Vec<NodeId> {
     lanes
 }
 
-/// The gaps between all that happens but heartbeats.
+/// The intervals with nothing but heartbeats.
 fn quiet(points: &[Point], arrows: &[Arrow], from: Time, to: Time) -> Vec<Quiet> {
-    let loud = |cargo: &Cargo| cargo.kind != MessageKind::Heartbeat;
+    let is_not_heartbeat = |cargo: &Cargo| cargo.kind != MessageKind::Heartbeat;
     let on_points = points.iter().filter(|point| !point.is_heartbeat).map(|point| (point.at, point.at));
-    let on_arrows = arrows.iter().filter(|arrow| loud(&arrow.cargo)).map(|arrow| (arrow.sent_at, arrow.ended_at));
+    let on_arrows =
+        arrows.iter().filter(|arrow| is_not_heartbeat(&arrow.cargo)).map(|arrow| (arrow.sent_at, arrow.ended_at));
     let mut busy: Vec<(Time, Time)> = on_points.chain(on_arrows).collect();
     busy.sort();
     let mut quiet = Vec::new();
@@ -258,7 +258,7 @@ fn quiet(points: &[Point], arrows: &[Arrow], from: Time, to: Time) -> Vec<Quiet>
     quiet
 }
 
-/// What waits: from when a primary says that an update has to wait to when it sends the next one, or stops.
+/// A wait lasts from when a primary reports that an update must wait until it sends the next update or stops.
 fn waits_of(known: Known<'_>, diagram: &Diagram) -> Vec<Wait> {
     let wait = |event: Event| {
         let EventKind::Protocol { server, fact, .. } = &event.kind else { return None };
@@ -302,7 +302,7 @@ impl Builder<'_> {
             EventKind::MessageReceived { message, from, to, cargo } => {
                 self.end(event, *message, (*from, *to), *cargo, Fate::Delivered);
             }
-            // An arrow ends where its message was lost; what a full disk refuses has arrived before.
+            // An arrow ends where its message was lost. A message that a full disk rejects has already arrived.
             EventKind::MessageLost { message, from, to, cargo, reason } => {
                 if *reason != LossReason::DiskFull {
                     self.end(event, *message, (*from, *to), *cargo, Fate::Lost(*reason));
@@ -321,7 +321,7 @@ impl Builder<'_> {
             sort: Traits::of(&event.kind).sort,
             importance: event.importance(),
             is_heartbeat: is_heartbeat(&event.kind),
-            label: if is_seen(&event.kind) { String::new() } else { label(&event.kind, &names) },
+            label: if is_shown_by_arrows(&event.kind) { String::new() } else { label(&event.kind, &names) },
         });
     }
 
@@ -355,7 +355,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Looks beyond the window for what came of the messages that were sent in it.
+    /// Searches beyond the window for the ends of messages sent in it.
     fn follow(&mut self, to: Time) {
         let Some(last) = self.known.within(Time::ZERO, to).next_back().map(|event| event.id) else { return };
         let mut open = self.arrows.values().filter(|arrow| arrow.fate == Fate::UnderWay).count();
@@ -376,8 +376,8 @@ impl Builder<'_> {
     }
 }
 
-/// Whether the messages around a point say what it is: each step of an update on its way.
-fn is_seen(kind: &EventKind) -> bool {
+/// Whether the surrounding arrows already explain a point, as they do for each step of replicating an update.
+fn is_shown_by_arrows(kind: &EventKind) -> bool {
     match kind {
         EventKind::Protocol { fact, .. } => fact.topic() == Topic::Traffic,
         EventKind::UpdateOnDisk { .. }

@@ -1,4 +1,4 @@
-//! What the past of an event shows, in sentences that are computed from it.
+//! Conclusions drawn from the causal past of an event, as sentences.
 
 use std::collections::BTreeSet;
 
@@ -14,19 +14,18 @@ use super::known::Known;
 use crate::session::Session;
 use crate::session::events::traits::{Sort, Traits};
 
-/// How many events are looked at for one finding; where that is too few, less is said.
-const MOST_EVENTS: u64 = 60_000;
+/// The maximum number of events searched for one finding. Conclusions that need more are omitted.
+const SEARCH_LIMIT_EVENTS: u64 = 60_000;
 
-/// What the past of an event shows.
+/// What the causal past of an event shows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Conclusion {
-    /// Where its past is, in one sentence.
+    /// One sentence about which nodes could have influenced the event.
     pub headline: String,
-    /// What follows from that, in sentences.
+    /// Further conclusions, as sentences.
     pub details: Vec<String>,
 }
 
-/// Looks for what can be said of an event.
 pub(super) fn finding(causality: &Causality, session: &Session, id: EventId) -> Conclusion {
     let search = Search { causality, session, known: causality.known(session) };
     let Some(event) = search.known.find(id) else { return Conclusion::default() };
@@ -34,12 +33,12 @@ pub(super) fn finding(causality: &Causality, session: &Session, id: EventId) -> 
     let mut details = Vec::new();
     match &event.kind {
         EventKind::OperationDone { operation, client, kind: OperationKind::Write, version, .. } => {
-            details.extend(search.who_had_it(&event, root, *operation, *client, *version));
+            details.extend(search.explain_ack(&event, root, *operation, *client, *version));
         }
         EventKind::OperationFound { file, version, corrupt: false, .. } => {
-            details.extend(search.what_was_newer(&event, root, *file, *version));
+            details.extend(search.explain_stale_read(&event, root, *file, *version));
         }
-        EventKind::Promoted { group, server, .. } => details.extend(search.what_was_unknown(&event, *group, *server)),
+        EventKind::Promoted { group, server, .. } => details.extend(search.explain_promotion(&event, *group, *server)),
         _ => {}
     }
     details.extend(search.losses(&event));
@@ -53,13 +52,13 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// The event with which it began: the first of the chain of causes.
+    /// The first event in the chain of causes.
     fn root(&self, event: &Event) -> EventId {
         causes(self.known, event.id).first().copied().unwrap_or(event.id)
     }
 
     fn past(&self, event: &Event, down_to: EventId, heartbeats: Heartbeats) -> Option<Cone> {
-        let in_reach = event.id.0.saturating_sub(down_to.0) <= MOST_EVENTS;
+        let in_reach = event.id.0.saturating_sub(down_to.0) <= SEARCH_LIMIT_EVENTS;
         in_reach.then(|| past(self.known, &self.causality.landmarks.leaders, event.id, down_to, heartbeats))
     }
 
@@ -101,8 +100,8 @@ impl Search<'_> {
             && lanes.iter().any(|lane| matches!(lane, NodeId::Client(_)))
     }
 
-    /// Of a write that a client was told is done: which replicas had it, and whether that is in the past of the answer.
-    fn who_had_it(
+    /// For an acknowledged write: which replicas had it, and whether that is in the causal past of the ack.
+    fn explain_ack(
         &self,
         event: &Event,
         root: EventId,
@@ -128,7 +127,7 @@ impl Search<'_> {
                     MessageKind::Update if (cargo.file, cargo.version) == (file, Some(version)) => {
                         memories.push((*server, cone.contains(found.id)));
                     }
-                    // A batch or a full copy may have it among others.
+                    // A batch or a full copy may contain the write.
                     MessageKind::Update => unclear |= cargo.count > 1,
                     MessageKind::FullCopy => unclear = true,
                     _ => {}
@@ -166,20 +165,20 @@ impl Search<'_> {
         }
     }
 
-    /// Of a read: whether something newer was acknowledged before it was asked for, and whether that is in its past.
-    fn what_was_newer(&self, event: &Event, root: EventId, file: FileId, found: Option<Version>) -> Option<String> {
+    /// For a read: whether a newer write was acknowledged before it began, and whether that ack is in its causal past.
+    fn explain_stale_read(&self, event: &Event, root: EventId, file: FileId, found: Option<Version>) -> Option<String> {
         let newer = |earlier: &Event| match &earlier.kind {
             EventKind::OperationDone { file: of, kind: OperationKind::Write, version, .. } => {
                 *of == file && found.is_none_or(|found| *version > found)
             }
             _ => false,
         };
-        let most = usize::try_from(MOST_EVENTS).unwrap_or(usize::MAX);
-        let told = self.known.back_from(root).take(most).find(newer)?;
-        let EventKind::OperationDone { client, version, .. } = &told.kind else { return None };
+        let most = usize::try_from(SEARCH_LIMIT_EVENTS).unwrap_or(usize::MAX);
+        let acknowledged = self.known.back_from(root).take(most).find(newer)?;
+        let EventKind::OperationDone { client, version, .. } = &acknowledged.kind else { return None };
         let EventKind::OperationFound { client: reader, .. } = &event.kind else { return None };
-        let earlier = self.known.find(root)?.at.since(told.at);
-        let in_past = self.past(event, told.id, Heartbeats::Counted)?.contains(told.id);
+        let earlier = self.known.find(root)?.at.since(acknowledged.at);
+        let in_past = self.past(event, acknowledged.id, Heartbeats::Counted)?.contains(acknowledged.id);
         let had = format!(
             "This read is stale. {client} received the ack for {version} {} before the read began.",
             span(earlier)
@@ -195,19 +194,19 @@ impl Search<'_> {
         })
     }
 
-    /// Of a promotion: acknowledged writes of which nothing is in its past.
-    fn what_was_unknown(&self, event: &Event, group: GroupId, server: ServerId) -> Option<String> {
-        let lowest = EventId(event.id.0.saturating_sub(MOST_EVENTS).max(1));
+    /// For a promotion: the acknowledged writes that are not in its causal past.
+    fn explain_promotion(&self, event: &Event, group: GroupId, server: ServerId) -> Option<String> {
+        let lowest = EventId(event.id.0.saturating_sub(SEARCH_LIMIT_EVENTS).max(1));
         let cone = self.past(event, lowest, Heartbeats::Counted)?;
-        let mut told: Vec<(OperationId, Event)> = Vec::new();
+        let mut acknowledged: Vec<(OperationId, Event)> = Vec::new();
         let mut unknown: Vec<(Event, Event)> = Vec::new();
         for found in self.known.back_from(event.id).take_while(|found| found.id >= lowest) {
             match &found.kind {
                 EventKind::OperationDone { operation, kind: OperationKind::Write, .. } => {
-                    told.push((*operation, found.clone()));
+                    acknowledged.push((*operation, found.clone()));
                 }
                 EventKind::UpdateLogged { operation, group: of, .. } if *of == group => {
-                    let done = told.iter().find(|(done, _)| done == operation).map(|(_, done)| done);
+                    let done = acknowledged.iter().find(|(done, _)| done == operation).map(|(_, done)| done);
                     let done = done.filter(|_| !cone.contains(found.id));
                     unknown.extend(done.map(|done| (found.clone(), done.clone())));
                 }
@@ -229,15 +228,15 @@ impl Search<'_> {
         ))
     }
 
-    /// What the event has to do with writes that were lost.
+    /// How the event relates to lost writes.
     fn losses(&self, event: &Event) -> Vec<String> {
-        let mut said = Vec::new();
+        let mut sentences = Vec::new();
         for loss in self.causality.losses() {
             let what = format!("{} {}", self.causality.file_name(self.session, loss.file), loss.version);
             let Some(certain) = self.known.find(loss.certain) else { continue };
             if loss.done == Some(event.id) {
                 let sentence = self.causality.sentence(self.session, &certain);
-                said.push(if certain.at >= event.at {
+                sentences.push(if certain.at >= event.at {
                     format!(
                         "The loss of {what} became unavoidable {} later. {sentence}",
                         span(certain.at.since(event.at))
@@ -250,21 +249,20 @@ impl Search<'_> {
                 });
             }
             if loss.certain == event.id && loss.carried_out == event.id {
-                said.push(format!("This is when {what} was lost."));
+                sentences.push(format!("This is when {what} was lost."));
             } else if loss.certain == event.id {
-                said.push(format!("This is when the loss of {what} became unavoidable."));
+                sentences.push(format!("This is when the loss of {what} became unavoidable."));
             } else if loss.carried_out == event.id {
-                said.push(format!(
+                sentences.push(format!(
                     "This is when {what} was lost. The loss had become unavoidable {} earlier.",
                     span(event.at.since(certain.at))
                 ));
             }
         }
-        said
+        sentences
     }
 }
 
-/// Some nodes in words.
 fn list<'n>(nodes: impl Iterator<Item = &'n NodeId>) -> String {
     let mut nodes: Vec<&NodeId> = nodes.collect();
     nodes.sort_by_key(|node| lane_order(**node));
@@ -276,7 +274,7 @@ fn list<'n>(nodes: impl Iterator<Item = &'n NodeId>) -> String {
     }
 }
 
-/// A span in milliseconds, or in seconds from one on.
+/// A duration in milliseconds, or in seconds if it is at least one second.
 fn span(span: Span) -> String {
     match span.as_micros() {
         0..1_000 => "less than 1 ms".to_owned(),

@@ -1,11 +1,11 @@
-//! The events that are known of a run: those up to now, and those after now that were looked at in advance.
+//! The known events of a run: those up to now, and those found by looking ahead.
 
 use replicarium_engine::sim::{EventId, Time};
 use replicarium_engine::world::Event;
 
 use crate::session::EventList;
 
-/// The known events, in the order of their ids.
+/// The known events, sorted by ID.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Known<'a> {
     now: EventList<'a>,
@@ -13,7 +13,7 @@ pub(super) struct Known<'a> {
 }
 
 impl<'a> Known<'a> {
-    /// Joins both; what both have counts once.
+    /// Joins the two lists without duplicates.
     pub fn new(now: EventList<'a>, ahead: Option<EventList<'a>>) -> Self {
         let last = now.last_id();
         let fresh = ahead.map(|ahead| last.map_or(ahead, |last| ahead.after(last)));
@@ -32,25 +32,24 @@ impl<'a> Known<'a> {
         self.ahead.and_then(|ahead| ahead.last_id()).or_else(|| self.now.last_id())
     }
 
-    /// The events from this one on, itself included.
+    /// This event and the ones after it.
     pub fn from(&self, id: EventId) -> impl Iterator<Item = Event> + use<'a> {
         let ahead = self.ahead.map(|ahead| ahead.from(id));
         self.now.from(id).into_iter().chain(ahead.into_iter().flatten())
     }
 
-    /// The events back from this one, itself included.
+    /// This event and the ones before it, newest first.
     pub fn back_from(&self, id: EventId) -> impl Iterator<Item = Event> + use<'a> {
         let ahead = self.ahead.map(|ahead| ahead.up_to(id).into_iter().rev());
         ahead.into_iter().flatten().chain(self.now.up_to(id).into_iter().rev())
     }
 
-    /// The events that happened in a window of time, both ends included.
+    /// The events in a time window, including both ends.
     pub fn within(&self, from: Time, to: Time) -> impl DoubleEndedIterator<Item = Event> + use<'a> {
         let ahead = self.ahead.map(|ahead| ahead.within(from, to));
         self.now.within(from, to).into_iter().chain(ahead.into_iter().flatten())
     }
 
-    /// How many events happened in a window of time.
     pub fn count_within(&self, from: Time, to: Time) -> usize {
         self.now.within(from, to).len() + self.ahead.map_or(0, |ahead| ahead.within(from, to).len())
     }

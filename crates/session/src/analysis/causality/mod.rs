@@ -1,25 +1,23 @@
-//! What can have influenced what: a session's events as Lamport's space-time diagram.
+//! Causality: a session's events as Lamport's space-time diagram.
 //!
-//! The nodes of a cluster share no clock, so that "earlier" says little about what one of them can have known. What counts
-//! is whether knowledge can have got from one event to another. Lamport (*Time, Clocks, and the Ordering of Events in a
-//! Distributed System*, Communications of the ACM 21(7), 1978) calls that *happened before*; in the words of this module:
+//! The nodes of a cluster share no clock, so "earlier" says little about what a node could have known. What matters is
+//! whether information could flow from one event to another. Lamport (*Time, Clocks, and the Ordering of Events in a
+//! Distributed System*, Communications of the ACM 21(7), 1978) calls this relation *happened before*:
 //!
-//! - Of two events on the same line the earlier happened before the later: a node remembers.
-//! - The sending of a message happened before its arrival: a message tells. What was lost tells nothing.
-//! - What happened before something that happened before a third event happened before that one as well: what was told
-//!   can be passed on.
+//! - Of two events on the same lane, the earlier happened before the later.
+//! - The sending of a message happened before its arrival. A lost message conveys nothing.
+//! - The relation is transitive.
 //!
-//! Nothing else did. It is a partial order: no event happened before itself, and of two events it may be that neither
-//! happened before the other, however far apart the wall clock saw them. Then neither can have known of the other, and no
-//! protocol, however clever, could have made use of it. That is why the *past* of an event is worth drawing: an ok in whose
-//! past no replica has the update is an ok that no replica stands for.
+//! This is a partial order. Two events can be concurrent however far apart they are in real time. Then neither could
+//! have known of the other, under any protocol. That is why the causal *past* of an event is worth drawing: if no
+//! replica has the update in the past of an ack, no replica backs that ack.
 //!
-//! Two things are added to the definition, both on the side of saying less. A server that loses its disk remembers nothing,
-//! so its line begins anew there. And a command of whoever watches is no event of a node; it is in the past of what it
-//! caused, and has no past of its own beyond its line.
+//! This module restricts the definition in two ways. A server that loses its disk remembers nothing, so its lane starts
+//! afresh. And a user's command is not an event of any node. It is in the past of its effects, but has no past of its
+//! own beyond its lane.
 //!
-//! Beside the past stands the *chain*: the cause of the event, the cause of that, and so on to a beginning. It is a path
-//! within the past, and mostly a narrow one.
+//! The *chain* of an event is its cause, that event's cause, and so on back to a root. It is a single path through the
+//! causal past, and usually a small part of it.
 
 mod ahead;
 mod chain;
@@ -49,34 +47,34 @@ use crate::analysis::why::Loss;
 use crate::session::Session;
 pub use crate::session::events::traits::Sort;
 
-/// How many events may lie between an event and one that it is shown to have caused. What caused nothing is not to be held
-/// against all that a long run has after it.
-const MOST_BEFORE_EFFECT: usize = 8_000;
+/// How many later events are searched for the effects of an event. Without a limit, an event with no effects would scan
+/// the rest of a long run.
+const EFFECT_SEARCH_EVENTS: usize = 8_000;
 
-/// What is known of the events of one run, kept up to date as it goes on, so that any part of it can be drawn.
+/// An index of one run's events, updated as the run advances, from which any part of it can be drawn.
 #[derive(Clone, Default)]
 pub struct Causality {
     landmarks: Landmarks,
     ahead: Option<Ahead>,
     losses: Vec<Loss>,
-    /// How many events there were when the losses were looked for.
+    /// The number of events when `losses` was computed.
     losses_at: usize,
-    /// What the run is made of, by which another one is told from it.
+    /// The run's inputs, used to detect a different run.
     scenario: Option<Arc<Scenario>>,
     seed: u64,
     commands: Vec<TimedCommand>,
-    /// Up to when it was taken note of.
+    /// The time up to which events have been processed.
     noted_to: Time,
 }
 
 impl Causality {
-    /// Takes in what happened in the session since the last time. Another run, or one that was given another command in
-    /// its past, is read from its beginning; then this returns `true`.
+    /// Processes the session's new events. If it is a different run, or its past has changed, this starts over and
+    /// returns `true`.
     pub fn refresh(&mut self, session: &Session) -> bool {
         self.refresh_some(session, usize::MAX)
     }
 
-    /// The same for so many events at most: a long run is read a piece at a time, until it is no longer
+    /// Like [`Self::refresh`], but processes at most `most` events. Call it until it is no longer
     /// [behind](Self::is_behind).
     pub fn refresh_some(&mut self, session: &Session, most: usize) -> bool {
         let is_same = self.scenario.as_ref().is_some_and(|scenario| Arc::ptr_eq(scenario, &session.scenario))
@@ -95,7 +93,7 @@ impl Causality {
         self.ahead = self.ahead.take().filter(|ahead| ahead.began <= now && now <= ahead.world.now());
         self.landmarks.note_some(session.events(), most);
         self.noted_to = self.noted_to.max(now);
-        // What is told of losses is told from the furthest moment.
+        // Compute the losses only at the end of the run.
         if now >= session.end() && session.events().len() != self.losses_at {
             self.losses = session.losses();
             self.losses_at = session.events().len();
@@ -103,15 +101,14 @@ impl Causality {
         !is_same
     }
 
-    /// Whether there is more to take in. Until then it knows who was down and which epochs there were only in part, so that
-    /// nothing is to be drawn yet.
+    /// Whether there are unprocessed events. If so, outages and epochs are incomplete and nothing should be drawn yet.
     #[must_use]
     pub fn is_behind(&self, session: &Session) -> bool {
         self.landmarks.is_behind(session.events())
     }
 
-    /// Looks at what comes after now, up to `until` or the end of what is recorded, by running a copy of the world. It
-    /// looks at about so many events at a time, and returns whether there is more to look at.
+    /// Runs a copy of the world ahead, up to `until` or the end of the recording. Each call simulates about `most`
+    /// events, and returns whether there is more to do.
     pub fn look_ahead(&mut self, session: &Session, until: Time, most: usize) -> bool {
         let until = until.min(session.end());
         if until <= session.now().max(self.looked_to()) {
@@ -124,8 +121,7 @@ impl Causality {
         !is_done
     }
 
-    /// The diagram of a window of time, of at most `most` events; if there are more, it is a shorter window around the
-    /// anchor.
+    /// The diagram of a time window. If the window has more than `most` events, it is shortened around the anchor.
     #[must_use]
     pub fn diagram(&self, session: &Session, from: Time, to: Time, anchor: Time, most: usize) -> Diagram {
         Diagram::of(self, session, from, to, anchor, most)
@@ -137,7 +133,7 @@ impl Causality {
         cone::past(self.known(session), &self.landmarks.leaders, event, down_to, heartbeats)
     }
 
-    /// The events before which this one happened, up to `up_to`.
+    /// The events that this one happened before, up to `up_to`.
     #[must_use]
     pub fn future(&self, session: &Session, event: EventId, up_to: EventId) -> Cone {
         cone::future(self.known(session), &self.landmarks.leaders, event, up_to)
@@ -149,41 +145,41 @@ impl Causality {
         chain::causes(self.known(session), event)
     }
 
-    /// The events that an event caused directly, as far as they are known and not very far away.
+    /// The direct effects of an event, among the known events shortly after it.
     pub fn effects<'a>(&'a self, session: &'a Session, event: EventId) -> impl Iterator<Item = EventId> + use<'a> {
-        let later = self.known(session).from(event).skip(1).take(MOST_BEFORE_EFFECT);
+        let later = self.known(session).from(event).skip(1).take(EFFECT_SEARCH_EVENTS);
         later.filter(move |found| found.cause == Some(event)).map(|found| found.id)
     }
 
-    /// The chain as it is told: what was done at each line that it runs through, and how many links before are left out.
+    /// The chain for display: what happened on each lane it passes through, and the number of earlier links omitted.
     #[must_use]
     pub fn told(&self, session: &Session, event: EventId) -> (Vec<Link>, usize) {
         let known = self.known(session);
-        let told = chain::told(known, &self.landmarks.leaders, &chain::causes(known, event));
-        let left_out = told.len().saturating_sub(chain::LINKS_TOLD);
-        let links = told[left_out..].iter().map(|event| self.link(session, event)).collect();
+        let shown = chain::shown_events(known, &self.landmarks.leaders, &chain::causes(known, event));
+        let left_out = shown.len().saturating_sub(chain::LINKS_SHOWN);
+        let links = shown[left_out..].iter().map(|event| self.link(session, event)).collect();
         (links, left_out)
     }
 
-    /// One event as it is told.
+    /// One event, for display.
     #[must_use]
     pub fn event(&self, session: &Session, event: EventId) -> Option<Link> {
         self.known(session).find(event).map(|event| self.link(session, &event))
     }
 
-    /// What the past of an event shows.
+    /// What the causal past of an event shows.
     #[must_use]
     pub fn finding(&self, session: &Session, event: EventId) -> Conclusion {
         finding::finding(self, session, event)
     }
 
-    /// The acknowledged writes that are lost, as far as the run has got.
+    /// The acknowledged writes that are lost by the end of the run so far.
     #[must_use]
     pub fn losses(&self) -> &[Loss] {
         &self.losses
     }
 
-    /// The file that an event is about, as far as its loss can be explained: one of whose acknowledged writes is lost.
+    /// The name of the file and its loss, if the event is the ack of a lost write or one of the two marks of its loss.
     #[must_use]
     pub fn lost_file(&self, session: &Session, event: EventId) -> Option<(String, &Loss)> {
         let of = |loss: &&Loss| [Some(loss.certain), Some(loss.carried_out), loss.done].contains(&Some(event));
@@ -191,7 +187,7 @@ impl Causality {
         Some((self.file_name(session, loss.file).to_owned(), loss))
     }
 
-    /// A moment on the clock that people see: it shows 0 when the learner enters.
+    /// Formats a time as on the visible clock, which shows 0 when the learner enters.
     #[must_use]
     pub fn clock(&self, session: &Session, at: Time) -> String {
         let start = session.start();
@@ -211,13 +207,13 @@ impl Causality {
         Known::new(session.events(), self.ahead.as_ref().map(Ahead::events))
     }
 
-    /// Up to when events are known.
+    /// The time up to which events are known.
     #[must_use]
     pub fn known_to(&self, session: &Session) -> Time {
         self.looked_to().max(session.now())
     }
 
-    /// The last event that is known.
+    /// The last known event.
     #[must_use]
     pub fn last(&self, session: &Session) -> Option<EventId> {
         self.known(session).last_id()
@@ -227,7 +223,7 @@ impl Causality {
         self.ahead.as_ref().map_or(Time::ZERO, |ahead| ahead.world.now())
     }
 
-    /// The sentence of an event; what is to come may be about a file that is not known yet.
+    /// Uses the furthest world, since a future event may mention a file that the session doesn't know yet.
     fn sentence(&self, session: &Session, event: &Event) -> String {
         self.furthest(session).sentence(event)
     }

@@ -1,4 +1,4 @@
-//! Where an event happens: on the line of a server, of a client or of a node of the coordinator.
+//! Assigns each event to the lane of a server, a client or a coordinator node.
 
 use replicarium_engine::sim::{CoordinatorId, EventId, NodeId};
 use replicarium_engine::world::{Event, EventKind};
@@ -6,11 +6,10 @@ use replicarium_engine::world::{Event, EventKind};
 use super::known::Known;
 use crate::session::events::traits::{Place, Traits};
 
-/// Who led the coordinator's nodes from which event on.
+/// The coordinator's leaders, each with the event that elected it.
 pub(super) type Leaders = [(EventId, CoordinatorId)];
 
-/// The line of a node on which an event happens; none for what befalls the network, a message or a whole zone, which
-/// are no events of a process.
+/// The lane of an event; none if it affects the network, a message or a whole zone instead of a process.
 pub(super) fn place(known: Known<'_>, leaders: &Leaders, event: &Event) -> Option<NodeId> {
     match Traits::of(&event.kind).place {
         Place::At(node) => Some(node),
@@ -19,15 +18,15 @@ pub(super) fn place(known: Known<'_>, leaders: &Leaders, event: &Event) -> Optio
     }
 }
 
-/// Whether with this event all that its server knew is gone.
+/// Whether the event erases all of its server's state.
 ///
-/// A server that has lost its disk starts as another process: nothing that happened to it before can reach what it does
-/// afterwards along its own line, only by messages of others. A crashed server has its disk, and goes on as the same.
-pub(super) fn forgets_everything(event: &Event) -> bool {
+/// A server that lost its disk restarts as a new process. Its earlier events can influence its later ones only through
+/// messages from other nodes. A crashed server keeps its disk and remains the same process.
+pub(super) fn erases_state(event: &Event) -> bool {
     matches!(event.kind, EventKind::ServerKilled { .. } | EventKind::DiskWiped { .. } | EventKind::ServerRemoved { .. })
 }
 
-/// The node of the coordinator that decided something: the one at which its cause was, or else the one that led.
+/// The coordinator node that made a decision: the node where its cause happened, or else the leader.
 fn deciding_node(known: Known<'_>, leaders: &Leaders, event: &Event) -> NodeId {
     let mut cause = event.cause;
     while let Some(found) = cause.and_then(|cause| known.find(cause)) {

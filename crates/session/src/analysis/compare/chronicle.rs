@@ -1,4 +1,4 @@
-//! The chronicles of two worlds: what is told of each, when it had no primary, and when acknowledged writes were lost.
+//! The timelines of the two compared runs: their notable events, their intervals without a primary, and their losses.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,41 +9,41 @@ use replicarium_engine::world::{Event, EventKind, Importance};
 
 use super::contender::{Contender, Side};
 use super::identity::Names;
-use super::told::{Happening, Landmark, TOLD_LIMIT, is_told, landmark};
+use super::told::{Happening, Landmark, TOLD_LIMIT, is_notable, landmark};
 use crate::session::Session;
 
-/// What is told of one world.
+/// The timeline of one run.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Chronicle {
+pub(super) struct Timeline {
     pub told: Vec<Happening>,
-    /// Whether more happened than is told.
+    /// Whether events were dropped because of the limit.
     pub is_cut: bool,
-    /// The epochs, each with its beginning.
+    /// The epochs, each with its start time.
     pub epochs: Vec<(Span, u64)>,
-    /// The stretches without a primary: from when, of which group, and until when.
+    /// The intervals without a primary: start, group and end.
     pub vacancies: Vec<(Span, GroupId, Option<Span>)>,
     primaries: BTreeMap<GroupId, ServerId>,
-    /// The files whose loss is told.
+    /// The files whose loss has been recorded.
     lost: BTreeSet<String>,
-    /// How many of the session's events were read.
+    /// The number of the session's events that have been read.
     read: usize,
-    /// By the number of a deed, where it is told.
-    places: BTreeMap<u32, Vec<usize>>,
+    /// For each signature, the indices of its occurrences in `told`.
+    occurrences: BTreeMap<u32, Vec<usize>>,
 }
 
-/// The numbers of deeds: the same for what is alike in both worlds.
+/// Numbers the distinct event signatures, so that equivalent events in both runs get the same number.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Deeds(BTreeMap<Vec<u8>, u32>);
+pub(super) struct Signatures(BTreeMap<Vec<u8>, u32>);
 
-impl Deeds {
-    fn number(&mut self, deed: &EventKind) -> u32 {
-        // An event has nothing that postcard could fail to encode.
-        let key = postcard::to_allocvec(deed).unwrap_or_default();
+impl Signatures {
+    fn number(&mut self, signature: &EventKind) -> u32 {
+        // Postcard can encode every event.
+        let key = postcard::to_allocvec(signature).unwrap_or_default();
         let next = u32::try_from(self.0.len()).unwrap_or(u32::MAX);
         *self.0.entry(key).or_insert(next)
     }
 
-    /// The number of the loss of a file.
+    /// The signature of the loss of a file.
     fn loss(&mut self, file: &str) -> u32 {
         let mut key = vec![u8::MAX];
         key.extend_from_slice(file.as_bytes());
@@ -52,8 +52,8 @@ impl Deeds {
     }
 }
 
-impl Chronicle {
-    /// Begins when the learner enters.
+impl Timeline {
+    /// Starts at the start of the run.
     pub fn new(session: &Session) -> Self {
         let view = session.view();
         let primaries = view.coordinator.groups.iter().filter_map(|group| Some((group.id, group.primary?))).collect();
@@ -67,8 +67,8 @@ impl Chronicle {
         }
     }
 
-    /// Reads what happened since the last time.
-    pub fn read(&mut self, world: &mut Contender, names: &mut Names, deeds: &mut Deeds) {
+    /// Reads the events since the last call.
+    pub fn read(&mut self, world: &mut Contender, names: &mut Names, signatures: &mut Signatures) {
         let session = world.session();
         let mut suspects: BTreeSet<Span> = BTreeSet::new();
         let mut found = Vec::new();
@@ -78,26 +78,26 @@ impl Chronicle {
             if can_lose(&event) {
                 suspects.insert(at);
             }
-            if is_told(&event) {
-                let deed = deeds.number(&names.deed(session, &event));
-                found.push((at, session.sentence(&event), event.importance(), landmark(&event), deed));
+            if is_notable(&event) {
+                let signature = signatures.number(&names.signature(session, &event));
+                found.push((at, session.sentence(&event), event.importance(), landmark(&event), signature));
             }
         }
         self.read = session.events().len();
-        found.extend(self.losses(world, &suspects, deeds));
+        found.extend(self.losses(world, &suspects, signatures));
         found.sort_by_key(|(at, ..)| *at);
-        for (at, sentence, importance, landmark, deed) in found {
-            self.tell(Happening { at, sentence, importance, landmark, deed, before: 0 });
+        for (at, sentence, importance, landmark, signature) in found {
+            self.record(Happening { at, sentence, importance, landmark, signature, occurrence: 0 });
         }
     }
 
-    /// The place of what is alike in the other world: the same deed, as often before.
-    pub fn like(&self, happening: &Happening) -> Option<usize> {
-        let places = self.places.get(&happening.deed)?;
-        places.get(usize::try_from(happening.before).unwrap_or(usize::MAX)).copied()
+    /// The index of the counterpart of an event from the other run: the same occurrence of the same signature.
+    pub fn counterpart(&self, happening: &Happening) -> Option<usize> {
+        let occurrences = self.occurrences.get(&happening.signature)?;
+        occurrences.get(usize::try_from(happening.occurrence).unwrap_or(usize::MAX)).copied()
     }
 
-    /// How long there was no primary until then, over all groups; what overlaps counts once.
+    /// The total time without a primary up to `until`, over all groups. Overlaps count once.
     pub fn without_primary(&self, until: Span) -> Span {
         let mut total = 0;
         let mut covered = 0;
@@ -115,15 +115,15 @@ impl Chronicle {
         Span::from_micros(total)
     }
 
-    fn tell(&mut self, happening: Happening) {
+    fn record(&mut self, happening: Happening) {
         if self.told.len() >= TOLD_LIMIT {
             self.is_cut = true;
             return;
         }
-        let places = self.places.entry(happening.deed).or_default();
-        let before = u32::try_from(places.len()).unwrap_or(u32::MAX);
-        places.push(self.told.len());
-        self.told.push(Happening { before, ..happening });
+        let occurrences = self.occurrences.entry(happening.signature).or_default();
+        let occurrence = u32::try_from(occurrences.len()).unwrap_or(u32::MAX);
+        occurrences.push(self.told.len());
+        self.told.push(Happening { occurrence, ..happening });
     }
 
     fn follow(&mut self, at: Span, event: &Event) {
@@ -148,8 +148,8 @@ impl Chronicle {
                 self.vacate(at, *group);
             }
             EventKind::ServerResumed { server } => {
-                let goes_on = |group: &GroupId| self.primaries.get(group) == Some(server);
-                let groups: Vec<GroupId> = self.primaries.keys().filter(|group| goes_on(group)).copied().collect();
+                let is_leader = |group: &GroupId| self.primaries.get(group) == Some(server);
+                let groups: Vec<GroupId> = self.primaries.keys().filter(|group| is_leader(group)).copied().collect();
                 for group in groups {
                     self.fill(at, group);
                 }
@@ -182,12 +182,12 @@ impl Chronicle {
         }
     }
 
-    /// The losses of acknowledged writes since the last time, each at the event that made it certain.
+    /// The new losses of acknowledged writes, each at the time when the ledger first shows it.
     fn losses(
         &mut self,
         world: &mut Contender,
         suspects: &BTreeSet<Span>,
-        deeds: &mut Deeds,
+        signatures: &mut Signatures,
     ) -> Vec<(Span, String, Importance, Option<Landmark>, u32)> {
         let now = world.clock();
         let mut found = Vec::new();
@@ -197,9 +197,9 @@ impl Chronicle {
         for at in suspects {
             world.seek(*at);
             for (file, reason) in self.new_losses(world.session()) {
-                let deed = deeds.loss(&file);
+                let signature = signatures.loss(&file);
                 let sentence = format!("{file} was lost after it was acknowledged. {reason}");
-                found.push((*at, sentence, Importance::Loss, Some(Landmark::Loss), deed));
+                found.push((*at, sentence, Importance::Loss, Some(Landmark::Loss), signature));
                 self.lost.insert(file);
             }
         }
@@ -215,7 +215,7 @@ impl Chronicle {
     }
 }
 
-/// Whether an acknowledged write can be lost by an event.
+/// Whether an event can cause the loss of an acknowledged write.
 fn can_lose(event: &Event) -> bool {
     if let EventKind::Protocol { fact, .. } = &event.kind {
         return fact.forgets_deletion();
@@ -234,28 +234,27 @@ fn can_lose(event: &Event) -> bool {
     )
 }
 
-/// Both chronicles.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Chronicles {
-    pub of: [Chronicle; 2],
+pub(super) struct Timelines {
+    pub of: [Timeline; 2],
 }
 
-/// Below this the visible clock shows no difference.
+/// The resolution of the visible clock.
 const RESOLUTION: Span = Span::from_millis(1);
 
-impl Chronicles {
-    pub fn side(&self, side: Side) -> &Chronicle {
+impl Timelines {
+    pub fn side(&self, side: Side) -> &Timeline {
         match side {
             Side::A => &self.of[0],
             Side::B => &self.of[1],
         }
     }
 
-    /// Whether the other world has the like of a happening at the same time, as far as the clock shows it.
+    /// Whether the event has a counterpart in the other run at the same time, within the clock's resolution.
     pub fn is_shared(&self, side: Side, happening: &Happening) -> bool {
         let other = self.side(side.other());
-        other.like(happening).and_then(|place| other.told.get(place)).is_some_and(|like| {
-            let (one, two) = (Time::ZERO + like.at, Time::ZERO + happening.at);
+        other.counterpart(happening).and_then(|index| other.told.get(index)).is_some_and(|counterpart| {
+            let (one, two) = (Time::ZERO + counterpart.at, Time::ZERO + happening.at);
             one.since(two).max(two.since(one)) < RESOLUTION
         })
     }

@@ -1,5 +1,4 @@
-//! When two events of two worlds are the same: what happened, to whom and with what, but not the numbers under which
-//! a world counts its events, messages and operations, and not those under which it keeps the names of its files.
+//! Normalizes events for comparison across runs, by removing the IDs of messages and operations and renumbering files.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +8,7 @@ use replicarium_engine::world::{Event, EventKind};
 use crate::session::Session;
 use crate::session::events::traits::Numbers;
 
-/// Gives the files of two worlds numbers by their names, so that the same name has the same number in both.
+/// Numbers files by name, so that a file has the same ID in both runs.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Names(BTreeMap<String, u32>);
 
@@ -23,8 +22,8 @@ impl Names {
         FileId(number)
     }
 
-    /// What happened, without what is only a number of its world.
-    pub fn deed(&mut self, session: &Session, event: &Event) -> EventKind {
+    /// The event's content without the IDs that are specific to its run.
+    pub fn signature(&mut self, session: &Session, event: &Event) -> EventKind {
         let mut kind = event.kind.clone();
         let Numbers { operation, message, file } = Numbers::of(&mut kind);
         if let Some(operation) = operation {

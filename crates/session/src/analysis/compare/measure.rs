@@ -1,28 +1,28 @@
-//! A number of an outcome, how two of them differ, and which is better.
+//! Outcome measurements, and how to compare two of them.
 
 use core::cmp::Ordering;
 
 use replicarium_engine::sim::Span;
 
-/// Percentiles are within 1 % of the truth, so two of them that are less than 2 % apart may be the same.
+/// Percentiles are accurate to 1 %, so two that differ by less than 2 % may be equal.
 const PERCENTILE_NOISE_PER_MILLE: u64 = 20;
-/// Where bytes differ by less than 1 %, the difference is of no account.
+/// Byte counts that differ by less than 1 % count as equal.
 const BYTES_NOISE_PER_MILLE: u64 = 10;
-/// Below this the visible clock shows no difference.
+/// The resolution of the visible clock.
 const SPAN_NOISE_US: u64 = 1_000;
 
-/// A number of an outcome.
+/// One measurement of a run's outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Measure {
-    /// How many.
+    /// A count.
     Count(u64),
-    /// How many of how many.
+    /// A part and its total.
     Of(u64, u64),
-    /// How long.
+    /// A duration.
     Span(Span),
-    /// How long, as a percentile, which is within 1 %.
+    /// A percentile of durations, accurate to 1 %.
     Percentile(Span),
-    /// How many bytes.
+    /// A number of bytes.
     Bytes(u64),
     /// It never happened, though it should have.
     Never,
@@ -30,7 +30,7 @@ pub enum Measure {
     Missing,
 }
 
-/// What is better: more of it or less.
+/// Whether more or less is better.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Favours {
     /// More is better.
@@ -48,7 +48,7 @@ pub enum Judgement {
     Better,
     /// B is worse.
     Worse,
-    /// They are the same, or differ by less than is known, or in what favours neither.
+    /// They are equal within the measurement's noise, or neither direction is better.
     Same,
     /// They can't be compared: one of them has nothing to measure.
     Neither,
@@ -67,7 +67,7 @@ impl Judgement {
 }
 
 impl Measure {
-    /// Its size, for what has one.
+    /// The numeric value, if there is one.
     fn size(self) -> Option<u64> {
         match self {
             Self::Count(count) | Self::Of(count, _) | Self::Bytes(count) => Some(count),
@@ -76,7 +76,7 @@ impl Measure {
         }
     }
 
-    /// How much less than this has to be no difference.
+    /// Differences smaller than this are ignored.
     fn noise(self, other: u64) -> u64 {
         match self {
             Self::Count(_) | Self::Of(..) | Self::Never | Self::Missing => 0,
@@ -86,7 +86,7 @@ impl Measure {
         }
     }
 
-    /// The difference of `other` from this one as a number of the same kind: none where there is nothing to subtract.
+    /// `other` minus `self`, in microseconds for durations; none if either has no value.
     #[must_use]
     pub fn delta(self, other: Self) -> Option<i64> {
         let (one, two) = (self.size()?, other.size()?);
@@ -101,7 +101,7 @@ impl Measure {
             (Self::Never, Self::Never) | (Self::Missing, Self::Missing) | (Self::Of(_, 0), Self::Of(_, 0)) => {
                 Ordering::Equal
             }
-            // Where there was nothing to do, it can't have gone well or badly.
+            // With nothing to measure, there is no better or worse.
             (Self::Missing | Self::Of(_, 0), _) | (_, Self::Missing | Self::Of(_, 0)) => return Judgement::Neither,
             (Self::Never, _) => Ordering::Less,
             (_, Self::Never) => Ordering::Greater,
@@ -114,12 +114,12 @@ impl Measure {
         }
     }
 
-    /// Whether the other one is more, less, or the same as far as can be said.
+    /// How `other` is ordered relative to `self`, ignoring noise.
     fn order(self, other: Self) -> Ordering {
         if let (Self::Of(part, whole), Self::Of(other_part, other_whole)) = (self, other)
             && whole != other_whole
         {
-            // Of unequal wholes the shares count.
+            // If the totals differ, compare the ratios.
             let (one, two) = (u128::from(part) * u128::from(other_whole), u128::from(other_part) * u128::from(whole));
             return two.cmp(&one);
         }
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn less_of_what_is_bad_is_better_and_what_favours_neither_is_the_same() {
+    fn the_judgement_follows_the_favoured_direction() {
         let judge = |one, two, favours| Measure::Count(one).judge(Measure::Count(two), favours);
         assert_eq!(judge(1, 0, Favours::Less), Judgement::Better);
         assert_eq!(judge(0, 1, Favours::Less), Judgement::Worse);
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_within_the_noise_is_the_same() {
+    fn differences_within_the_noise_are_ignored() {
         let percentile = |one, two| Measure::Percentile(ms(one)).judge(Measure::Percentile(ms(two)), Favours::Less);
         assert_eq!(percentile(1_000, 1_019), Judgement::Same);
         assert_eq!(percentile(1_000, 1_021), Judgement::Worse);
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn never_is_worse_than_any_time_and_nothing_can_be_said_of_what_was_not_measured() {
+    fn never_is_worse_than_any_time_and_missing_values_are_not_comparable() {
         let late = Measure::Span(ms(900_000));
         assert_eq!(late.judge(Measure::Never, Favours::Less), Judgement::Worse);
         assert_eq!(Measure::Never.judge(late, Favours::Less), Judgement::Better);
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn of_unequal_wholes_the_shares_count() {
+    fn parts_of_different_totals_are_compared_as_ratios() {
         assert_eq!(Measure::Of(18, 20).judge(Measure::Of(36, 40), Favours::More), Judgement::Same);
         assert_eq!(Measure::Of(18, 20).judge(Measure::Of(30, 40), Favours::More), Judgement::Worse);
         assert_eq!(Measure::Of(18, 20).judge(Measure::Of(16, 20), Favours::More), Judgement::Worse);

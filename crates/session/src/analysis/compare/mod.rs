@@ -1,7 +1,8 @@
-//! Two worlds side by side: the same seed, faults and operations, one clock, the first difference, and what came of it.
+//! Compares two runs side by side on one clock, with the same seed, faults and operations. It finds their first
+//! difference and compares their outcomes.
 //!
-//! Each link, disk and workload draws from a stream of its own, so that two designs meet the same faults and the same
-//! latencies, and what differs is what the designs do.
+//! Each link, disk and workload has its own random stream. Two designs therefore get the same faults and latencies, and
+//! any difference comes from the designs.
 
 mod chronicle;
 mod contender;
@@ -26,14 +27,14 @@ pub use situation::{Mood, Situation};
 pub use table::OutcomeRow;
 pub use told::{Happening, Landmark, TOLD_LIMIT};
 
-use self::chronicle::{Chronicle, Chronicles, Deeds};
+use self::chronicle::{Signatures, Timeline, Timelines};
 use self::first::FirstSearch;
 use self::identity::Names;
 use self::outcome::RunOutcome;
 use crate::analysis::Progress;
 use crate::session::{RunIsFull, Session};
 
-/// How much virtual time passes in one step.
+/// The virtual time per step.
 const SLICE: Span = Span::from_millis(20);
 
 /// Two runs, compared from when the learner enters to a common end.
@@ -42,54 +43,54 @@ pub struct Comparison {
     worlds: [Contender; 2],
     setup: Setup,
     length: Span,
-    /// How far both have come.
+    /// The time that both runs have reached.
     reached: Span,
-    /// Why they end before, if they do.
+    /// The run that reached a size limit, if one did.
     full: Option<(Side, RunIsFull)>,
     names: Names,
-    deeds: Deeds,
+    signatures: Signatures,
     first: FirstSearch,
-    chronicles: Chronicles,
-    /// What each came to at the end; none before it.
+    timelines: Timelines,
+    /// The final outcomes; none until the comparison has finished.
     end: Option<[RunOutcome; 2]>,
     ends: Option<[Situation; 2]>,
 }
 
 impl Comparison {
-    /// Begins to compare two runs over this length, counted from when the learner enters.
+    /// Starts to compare two runs over `length`, counted from when the learner enters.
     #[must_use]
     pub fn new(a: Contender, b: Contender, length: Span) -> Self {
         let worlds = [a, b];
         let mut comparison = Self {
             setup: Setup::of(&worlds),
             first: FirstSearch::new(&worlds),
-            chronicles: Chronicles { of: [Chronicle::new(worlds[0].session()), Chronicle::new(worlds[1].session())] },
+            timelines: Timelines { of: [Timeline::new(worlds[0].session()), Timeline::new(worlds[1].session())] },
             worlds,
             length,
             reached: Span::ZERO,
             full: None,
             names: Names::default(),
-            deeds: Deeds::default(),
+            signatures: Signatures::default(),
             end: None,
             ends: None,
         };
-        comparison.read_on();
+        comparison.read_new_events();
         comparison
     }
 
-    /// How long two runs are compared where nobody says it: as long as either lasts by itself, or was watched.
+    /// The default length of a comparison: the longest of both scenarios' durations and both runs' recorded lengths.
     #[must_use]
     pub fn usual_length(a: &Session, b: &Session) -> Span {
         let of = |session: &Session| session.scenario().until.max(session.end().since(session.start()));
         of(a).max(of(b))
     }
 
-    /// Lets both go on a little; none at the end.
+    /// Advances both runs by one step; none once the comparison has finished.
     pub fn step(&mut self) -> Option<Progress> {
         if self.end.is_some() {
             return None;
         }
-        // What came of both is found out in a step of its own.
+        // Computing the outcomes takes a step of its own.
         if self.full.is_some() || self.reached >= self.length {
             self.finish();
             return None;
@@ -99,25 +100,25 @@ impl Comparison {
             world.advance(until);
         }
         self.check_room();
-        self.reached = if self.full.is_some() { self.least_clock() } else { until };
-        self.read_on();
+        self.reached = if self.full.is_some() { self.earliest_clock() } else { until };
+        self.read_new_events();
         Some(self.progress())
     }
 
-    /// How far it is, in milliseconds of virtual time.
+    /// The progress, in milliseconds of virtual time.
     #[must_use]
     pub fn progress(&self) -> Progress {
         let milliseconds = |span: Span| usize::try_from(span.as_micros() / 1_000).unwrap_or(usize::MAX);
         Progress { done: milliseconds(self.reached), total: milliseconds(self.length) }
     }
 
-    /// Whether both have come to the end.
+    /// Whether the comparison has finished.
     #[must_use]
     pub fn is_complete(&self) -> bool {
         self.end.is_some()
     }
 
-    /// Ends it here, with what has happened so far.
+    /// Finishes the comparison at the time reached so far.
     pub fn finish(&mut self) {
         if self.end.is_some() {
             return;
@@ -129,7 +130,7 @@ impl Comparison {
         self.ends = Some(self.situations());
     }
 
-    /// Why they could not come to the end that was asked for, and which of them could not.
+    /// The run that ended the comparison early by reaching a size limit, if one did.
     #[must_use]
     pub fn full(&self) -> Option<(Side, RunIsFull)> {
         self.full
@@ -141,33 +142,33 @@ impl Comparison {
         self.length
     }
 
-    /// How far both have come.
+    /// The furthest time that both runs have reached.
     #[must_use]
     pub fn reached(&self) -> Span {
         self.reached
     }
 
-    /// The moment at which both are.
+    /// The current time of both runs.
     #[must_use]
     pub fn now(&self) -> Span {
-        self.least_clock()
+        self.earliest_clock()
     }
 
-    /// Brings both to a moment between the beginning and what was reached.
+    /// Seeks both runs to a time between the start and the time reached.
     pub fn seek(&mut self, to: Span) {
         for side in Side::BOTH {
             self.seek_one(side, to);
         }
     }
 
-    /// Brings one of them there; the other is to follow.
+    /// Seeks one run. The caller must then seek the other to the same time.
     pub fn seek_one(&mut self, side: Side, to: Span) {
         let [a, b] = &mut self.worlds;
         let world = if side == Side::A { a } else { b };
         world.seek(to.min(self.reached));
     }
 
-    /// One of the two.
+    /// One of the two runs.
     #[must_use]
     pub fn world(&self, side: Side) -> &Contender {
         match side {
@@ -176,56 +177,55 @@ impl Comparison {
         }
     }
 
-    /// What is the same and what differs.
+    /// What the runs' inputs have in common, and how they differ.
     #[must_use]
     pub fn setup(&self) -> &Setup {
         &self.setup
     }
 
-    /// The first difference of what happened, if there is one by now.
+    /// The first difference between the runs' events, if there is one so far.
     #[must_use]
     pub fn first_difference(&self) -> Option<&FirstDifference> {
         self.first.found()
     }
 
-    /// What is told of a world, in the order of its times.
+    /// A run's notable events, in chronological order.
     #[must_use]
     pub fn told(&self, side: Side) -> &[Happening] {
-        &self.chronicles.side(side).told
+        &self.timelines.side(side).told
     }
 
-    /// Whether more happened in a world than is told of it.
+    /// Whether a run has more notable events than [`TOLD_LIMIT`].
     #[must_use]
     pub fn is_cut(&self, side: Side) -> bool {
-        self.chronicles.side(side).is_cut
+        self.timelines.side(side).is_cut
     }
 
-    /// The epochs of a world, each with its beginning.
+    /// A run's epochs, each with its start time.
     #[must_use]
     pub fn epochs(&self, side: Side) -> &[(Span, u64)] {
-        &self.chronicles.side(side).epochs
+        &self.timelines.side(side).epochs
     }
 
-    /// The like of a happening in the other world: the same but for its time, as often before.
+    /// The counterpart of an event in the other run: the same occurrence of the same event, at any time.
     #[must_use]
     pub fn like(&self, side: Side, happening: &Happening) -> Option<&Happening> {
         self.told(side.other()).get(self.place_of_like(side, happening)?)
     }
 
-    /// The place of the like of a happening among what is told of the other world.
+    /// The index of an event's counterpart among the other run's notable events.
     #[must_use]
     pub fn place_of_like(&self, side: Side, happening: &Happening) -> Option<usize> {
-        self.chronicles.side(side.other()).like(happening)
+        self.timelines.side(side.other()).counterpart(happening)
     }
 
-    /// Whether a happening is a difference: the other world has not the same at the same time, to the millisecond that
-    /// the visible clock shows.
+    /// Whether the event has no counterpart in the other run within a millisecond.
     #[must_use]
     pub fn is_difference(&self, side: Side, happening: &Happening) -> bool {
-        !self.chronicles.is_shared(side, happening)
+        !self.timelines.is_shared(side, happening)
     }
 
-    /// The next moment after `after` at which what is told of the worlds differs, or at which they part at first.
+    /// The next time after `after` at which the notable events differ or the runs first diverge.
     #[must_use]
     pub fn next_difference(&self, after: Span) -> Option<Span> {
         let told = Side::BOTH.into_iter().filter_map(|side| {
@@ -237,7 +237,7 @@ impl Comparison {
         told.chain(first).min()
     }
 
-    /// The last moment before `before` at which what is told of the worlds differs, or at which they part at first.
+    /// The last time before `before` at which the notable events differ or the runs first diverge.
     #[must_use]
     pub fn previous_difference(&self, before: Span) -> Option<Span> {
         let told = Side::BOTH.into_iter().filter_map(|side| {
@@ -252,13 +252,13 @@ impl Comparison {
         told.chain(first).max()
     }
 
-    /// What is true of a world at the moment at which both are.
+    /// A run's situation at the current time.
     #[must_use]
     pub fn situation(&self, side: Side) -> Situation {
         situation::situation(self.world(side).session())
     }
 
-    /// What was true of a world at the end; none before it was reached.
+    /// A run's situation at the end; none until the comparison has finished.
     #[must_use]
     pub fn situation_at_end(&self, side: Side) -> Option<&Situation> {
         self.ends.as_ref().map(|[a, b]| match side {
@@ -267,34 +267,34 @@ impl Comparison {
         })
     }
 
-    /// The outcomes of both at the moment at which both are.
+    /// The outcomes of both runs at the current time.
     #[must_use]
     pub fn outcome_now(&self) -> Vec<OutcomeRow> {
         let [a, b] = self.outcomes();
         table::rows(&a, &b)
     }
 
-    /// The outcomes of both at the end; empty before it was reached.
+    /// The outcomes of both runs at the end; empty until the comparison has finished.
     #[must_use]
     pub fn outcome_at_end(&self) -> Vec<OutcomeRow> {
         self.end.as_ref().map_or_else(Vec::new, |[a, b]| table::rows(a, b))
     }
 
-    /// What came of it, in one or two sentences.
+    /// A summary of the outcomes, in one or two sentences.
     #[must_use]
     pub fn summary(&self) -> String {
         table::summary(&self.outcome_at_end())
     }
 
     fn outcomes(&self) -> [RunOutcome; 2] {
-        Side::BOTH.map(|side| RunOutcome::of(self.world(side), self.chronicles.side(side)))
+        Side::BOTH.map(|side| RunOutcome::of(self.world(side), self.timelines.side(side)))
     }
 
     fn situations(&self) -> [Situation; 2] {
         Side::BOTH.map(|side| self.situation(side))
     }
 
-    fn least_clock(&self) -> Span {
+    fn earliest_clock(&self) -> Span {
         self.worlds[0].clock().min(self.worlds[1].clock())
     }
 
@@ -308,17 +308,17 @@ impl Comparison {
         }
     }
 
-    /// Reads what has happened in both until the time to which both have come.
-    fn read_on(&mut self) {
+    /// Reads the new events of both runs, up to the time that both have reached.
+    fn read_new_events(&mut self) {
         if self.full.is_some() {
-            // Beyond what both have reached nothing is compared.
+            // One run may be ahead, but only the common part is compared.
             let reached = self.reached;
             self.seek(reached);
         }
         self.first.read(&self.worlds, &mut self.names);
-        let Self { worlds, chronicles, names, deeds, .. } = self;
-        for (world, chronicle) in worlds.iter_mut().zip(&mut chronicles.of) {
-            chronicle.read(world, names, deeds);
+        let Self { worlds, timelines, names, signatures, .. } = self;
+        for (world, timeline) in worlds.iter_mut().zip(&mut timelines.of) {
+            timeline.read(world, names, signatures);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What a run came to, in numbers.
+//! The outcome of a run, in numbers.
 
 use std::collections::BTreeSet;
 
@@ -6,44 +6,44 @@ use replicarium_engine::check::{CopyHealth, Ledger, Metrics, Verdict};
 use replicarium_engine::replication::Description;
 use replicarium_engine::sim::{GroupId, Span};
 
-use super::chronicle::Chronicle;
+use super::chronicle::Timeline;
 use super::contender::Contender;
 use super::told::Landmark;
 use crate::session::Session;
 
-/// How long it took from a fault until a client was told ok again.
+/// The time from a fault to the next acknowledged write or answered call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Recovery {
-    /// There was no fault, or nobody asked for anything after it.
+    /// There was no fault, or no write or call ended after it.
     None,
-    /// So long; after the fault for which it took longest.
+    /// The longest such time over all faults.
     After(Span),
-    /// Clients asked, and none was told ok again.
+    /// Requests failed after a fault, and none succeeded again.
     Never,
 }
 
-/// What a run came to until some moment.
+/// The outcome of a run up to some time.
 #[derive(Clone, Debug)]
 pub(super) struct RunOutcome {
     pub metrics: Metrics,
-    /// The files of which an acknowledged write is lost.
+    /// The number of files with a lost acknowledged write.
     pub lost: usize,
-    /// How many fresh copies there are of what was acknowledged, and how many there should be.
+    /// The actual and the intended number of fresh copies of acknowledged files.
     pub fresh: (usize, usize),
-    /// How many files were ever acknowledged, and not deleted since.
+    /// The names of the acknowledged files that have not been deleted.
     pub files: Vec<String>,
-    /// How long there was no primary; none where nothing needs one.
+    /// The time without a primary; none if nothing needs one.
     pub without_primary: Option<Span>,
     pub recovery: Recovery,
-    /// How the protocols of its files describe themselves.
+    /// The descriptions of its files' protocols.
     pub protocols: Vec<Description>,
     pub repair_bytes: u64,
-    /// How many more disks can be lost.
+    /// The number of further disk losses that it can survive.
     pub losses_survived: Option<usize>,
 }
 
 impl RunOutcome {
-    pub fn of(world: &Contender, chronicle: &Chronicle) -> Self {
+    pub fn of(world: &Contender, timeline: &Timeline) -> Self {
         let session: &Session = world.session();
         let Ledger { rows } = session.ledger();
         let clock = world.clock();
@@ -51,7 +51,7 @@ impl RunOutcome {
         let kept = rows.iter().filter(|row| row.acknowledged.is_some() && row.verdict != Verdict::Deleted);
         let (mut fresh, mut files) = ((0, 0), Vec::new());
         for row in kept {
-            // A lost file whose place another write took has copies, but not of what was acknowledged and lost.
+            // If another write replaced a lost one, the file has copies, but not of the lost write.
             fresh.0 += row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();
             fresh.1 += row.copies.len();
             files.push(row.name.clone());
@@ -61,8 +61,8 @@ impl RunOutcome {
             lost,
             fresh,
             files,
-            without_primary: needs_primary(session).then(|| chronicle.without_primary(clock)),
-            recovery: recovery(chronicle, clock),
+            without_primary: needs_primary(session).then(|| timeline.without_primary(clock)),
+            recovery: recovery(timeline, clock),
             protocols: protocols(session),
             repair_bytes: session.world.repair_bytes(),
             losses_survived: session.world.losses_survived(),
@@ -75,19 +75,19 @@ fn protocols(session: &Session) -> Vec<Description> {
     groups.into_iter().map(|group| session.world.description(group)).collect()
 }
 
-/// Whether there is a file with a primary, or a service of which one instance serves.
+/// Whether there is a file with a primary, or a service with a single active instance.
 fn needs_primary(session: &Session) -> bool {
     let services = &session.scenario().settings.services;
     protocols(session).iter().any(|protocol| protocol.quorums().is_none())
         || services.iter().any(|service| !service.protocol.all_answer())
 }
 
-/// The longest time from a fault to the next ok; faults that follow each other before it count from the first one.
-fn recovery(chronicle: &Chronicle, until: Span) -> Recovery {
+/// The longest time from a fault to the next ack. Several faults before one ack count from the first.
+fn recovery(timeline: &Timeline, until: Span) -> Recovery {
     let mut longest = Recovery::None;
     let mut fault: Option<Span> = None;
     let mut has_failed = false;
-    for happening in chronicle.told.iter().filter(|happening| happening.at <= until) {
+    for happening in timeline.told.iter().filter(|happening| happening.at <= until) {
         match happening.landmark {
             Some(Landmark::Fault) => {
                 fault.get_or_insert(happening.at);

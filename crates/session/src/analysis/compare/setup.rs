@@ -1,4 +1,4 @@
-//! What two runs have in common before anything happens, and in what they differ.
+//! What the inputs of two runs have in common, and how they differ.
 
 use replicarium_engine::sim::Time;
 use replicarium_engine::text::shortened;
@@ -7,30 +7,30 @@ use replicarium_scenario::{Scenario, TimedCommand};
 use super::contender::Contender;
 use crate::session::{Session, command_label};
 
-/// In how many things runs may differ before the rest is only counted.
-const DIFFERENCES_TOLD: usize = 3;
+/// The maximum number of differences that are named. The rest are only counted.
+const DIFFERENCES_SHOWN: usize = 3;
 
-/// Something in which two runs are the same.
+/// An input that two runs share.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shared {
     /// What it is, such as `seed 61` or `faults and plan`.
     pub what: String,
-    /// More about it, or nothing.
+    /// Further detail; may be empty.
     pub detail: String,
 }
 
-/// Something in which two runs differ.
+/// An input in which two runs differ.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Contrast {
     /// What it is: the key of a setting such as `protocol.acks`, or `seed`, `plan`, `random faults` or `commands`.
     pub key: String,
-    /// What it is in A.
+    /// Its value in A.
     pub a: String,
-    /// What it is in B.
+    /// Its value in B.
     pub b: String,
 }
 
-/// What two runs have in common, and in what they differ.
+/// What the inputs of two runs have in common, and how they differ.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Setup {
     /// What is the same.
@@ -71,16 +71,16 @@ impl Setup {
         setup
     }
 
-    fn add(&mut self, key: &str, a: String, b: String, told: impl Fn(&str) -> (String, String)) {
+    fn add(&mut self, key: &str, a: String, b: String, describe: impl Fn(&str) -> (String, String)) {
         if a == b {
-            let (what, detail) = told(&a);
+            let (what, detail) = describe(&a);
             self.same.push(Shared { what, detail });
         } else {
             self.different.push(Contrast { key: key.to_owned(), a, b });
         }
     }
 
-    /// Adds some steps, unless neither has any.
+    /// Adds a list of steps by their counts, unless neither run has any.
     fn add_steps(&mut self, key: &str, is_same: bool, [a, b]: [usize; 2], detail: impl Fn() -> String) {
         if is_same && a > 0 {
             self.same.push(Shared { what: key.to_owned(), detail: detail() });
@@ -96,10 +96,10 @@ impl Setup {
         let mut keys: Vec<String> = self
             .different
             .iter()
-            .take(DIFFERENCES_TOLD)
+            .take(DIFFERENCES_SHOWN)
             .map(|contrast| shortened(&contrast.key).into_owned())
             .collect();
-        let more = self.different.len().saturating_sub(DIFFERENCES_TOLD);
+        let more = self.different.len().saturating_sub(DIFFERENCES_SHOWN);
         if more > 0 {
             keys.push(format!("{more} more"));
         }
@@ -110,7 +110,7 @@ impl Setup {
         }
     }
 
-    /// What each of the worlds is called where one setting is all that differs, as in `acks = none`.
+    /// A label for each run, as in `acks = none`, if they differ in exactly one setting.
     #[must_use]
     pub fn labels(&self) -> Option<[String; 2]> {
         let [only] = self.different.as_slice() else { return None };
@@ -122,17 +122,17 @@ impl Setup {
     }
 }
 
-/// The commands of a run, at the times of the visible clock; those that it is yet to be given among them.
+/// A run's commands, including pending ones, with times on the visible clock.
 fn commands(world: &Contender) -> Vec<TimedCommand> {
     let session = world.session();
     let timed = |timed: &TimedCommand| TimedCommand {
         at: Time::ZERO + timed.at.since(session.start()),
         command: timed.command.clone(),
     };
-    session.commands().iter().map(timed).chain(world.to_come().cloned()).collect()
+    session.commands().iter().map(timed).chain(world.pending().cloned()).collect()
 }
 
-/// The plan in short.
+/// A short description of the plan.
 fn plan(session: &Session) -> String {
     match session.scenario().plan.as_slice() {
         [] => String::new(),
@@ -143,7 +143,7 @@ fn plan(session: &Session) -> String {
     }
 }
 
-/// What is planned in one run and not in the other, in short.
+/// A short description of the steps that only `plan` has.
 fn only_in(plan: &[TimedCommand], other: &[TimedCommand]) -> String {
     let own: Vec<&TimedCommand> = plan.iter().filter(|step| !other.contains(step)).collect();
     match own.as_slice() {
@@ -153,8 +153,7 @@ fn only_in(plan: &[TimedCommand], other: &[TimedCommand]) -> String {
     }
 }
 
-/// The settings in which two scenarios differ in effect: one that is named in one of them only, with its usual value, is
-/// no difference.
+/// The settings whose effective values differ. Setting a key to its default in one scenario is not a difference.
 fn different_settings(a: &Scenario, b: &Scenario) -> Vec<Contrast> {
     let (named_a, named_b) = (a.named_settings(), b.named_settings());
     let value = |named: &[(String, String)], key: &str| {
@@ -172,13 +171,13 @@ fn different_settings(a: &Scenario, b: &Scenario) -> Vec<Contrast> {
             (None, None) => true,
         };
         if !is_same {
-            let told = |value: Option<String>, scenario: &Scenario| {
-                // An entry of a list that is not there has no usual value.
+            let describe = |value: Option<String>, scenario: &Scenario| {
+                // A missing list entry has no default.
                 let usual = if key.contains('[') { "none" } else { "default" };
-                let told = value.or_else(|| scenario.rule(key)).unwrap_or_else(|| usual.to_owned());
-                told.replace("\\n", " ").trim().to_owned()
+                let text = value.or_else(|| scenario.rule(key)).unwrap_or_else(|| usual.to_owned());
+                text.replace("\\n", " ").trim().to_owned()
             };
-            different.push(Contrast { key: key.to_owned(), a: told(of_a, a), b: told(of_b, b) });
+            different.push(Contrast { key: key.to_owned(), a: describe(of_a, a), b: describe(of_b, b) });
         }
     }
     different

@@ -1,4 +1,4 @@
-//! The situation of a world at a moment, in one sentence and one more: the worst first.
+//! Summarizes the state of a run in a few sentences, starting with the worst problem.
 
 use replicarium_engine::check::{LedgerRow, Operations, Verdict};
 use replicarium_engine::replication::Roles;
@@ -8,34 +8,33 @@ use replicarium_scenario::VerdictLabel;
 
 use crate::session::{Session, Subject};
 
-/// How many versions or files are named before the rest is only counted.
+/// The maximum number of waiting clients that are named.
 const NAMED: usize = 3;
 
-/// How good it is, what is true of a world.
+/// How good a run's situation is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Mood {
-    /// What was acknowledged is lost.
+    /// Acknowledged data is lost.
     Bad,
-    /// Somebody waits, doesn't know, or can't reach something; or one more failure can lose something.
+    /// A client is waiting or doesn't know an outcome, or a file is unavailable or at risk.
     Waiting,
     /// All is well.
     Good,
 }
 
-/// What is true of a world.
+/// A summary of a run's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Situation {
     /// How good it is.
     pub mood: Mood,
     /// The verdict in two or three words, as in `notes.txt lost`.
     pub verdict: String,
-    /// What is true, in one or two sentences.
+    /// The state, in one or two sentences.
     pub sentence: String,
-    /// Why, or what else.
+    /// The reason, or further detail.
     pub detail: String,
 }
 
-/// What is true of the world now.
 pub(super) fn situation(session: &Session) -> Situation {
     let ledger = session.ledger();
     let worst = |verdict: Verdict| ledger.rows.iter().find(|row| row.verdict == verdict);
@@ -58,10 +57,10 @@ pub(super) fn situation(session: &Session) -> Situation {
         return Situation { mood: Mood::Waiting, verdict, sentence, detail: row.reason.clone() };
     }
     let calls = &session.metrics().calls;
-    if ledger.rows.is_empty() && calls.started > 0 { served(calls) } else { well(session, &ledger.rows, verdict) }
+    if ledger.rows.is_empty() && calls.started > 0 { served(calls) } else { healthy(session, &ledger.rows, verdict) }
 }
 
-/// The worst that can be said of the files, in two or three words.
+/// The worst verdict of any file, in two or three words.
 fn verdict(rows: &[LedgerRow]) -> String {
     let worst_first = [
         (Verdict::LostAcknowledged, "lost"),
@@ -70,7 +69,7 @@ fn verdict(rows: &[LedgerRow]) -> String {
         (Verdict::Safe, VerdictLabel::Safe.as_str()),
         (Verdict::Pending, VerdictLabel::Pending.as_str()),
     ];
-    let told = worst_first.into_iter().find_map(|(verdict, word)| {
+    let worst = worst_first.into_iter().find_map(|(verdict, word)| {
         let names: Vec<&str> = rows.iter().filter(|row| row.verdict == verdict).map(|row| row.name.as_str()).collect();
         match names.as_slice() {
             [] => None,
@@ -78,10 +77,10 @@ fn verdict(rows: &[LedgerRow]) -> String {
             more => Some(format!("{} files {word}", more.len())),
         }
     });
-    told.unwrap_or_else(|| "no files".to_owned())
+    worst.unwrap_or_else(|| "no files".to_owned())
 }
 
-/// An acknowledged write is lost: who was told ok and when, and what came then.
+/// Describes a lost write: which client received the ack and when, and what happened next.
 fn lost(session: &Session, row: &LedgerRow) -> Situation {
     let verdict = verdict(core::slice::from_ref(row));
     let detail = row.reason.clone();
@@ -94,19 +93,19 @@ fn lost(session: &Session, row: &LedgerRow) -> Situation {
         };
     };
     let events: Vec<Event> = explanation.steps.iter().filter_map(|step| session.events().find(step.event)).collect();
-    let told = events.iter().find(|event| matches!(event.kind, EventKind::OperationDone { .. }));
-    let Some((told, EventKind::OperationDone { client, version, .. })) = told.map(|event| (event, &event.kind)) else {
+    let ack = events.iter().find(|event| matches!(event.kind, EventKind::OperationDone { .. }));
+    let Some((ack, EventKind::OperationDone { client, version, .. })) = ack.map(|event| (event, &event.kind)) else {
         return Situation { mood: Mood::Bad, verdict, sentence: explanation.summary, detail };
     };
-    // What is there at first was written before the clock began.
-    let is_from_the_start = told.at < session.start();
-    let when = if is_from_the_start { "at the start".to_owned() } else { format!("at {}", clock(session, told.at)) };
+    // The initial files were written before the visible clock started.
+    let is_from_the_start = ack.at < session.start();
+    let when = if is_from_the_start { "at the start".to_owned() } else { format!("at {}", clock(session, ack.at)) };
     let mut sentence = format!("{client} received the ack for {version} {when}.");
     let is_cause = |event: &&Event| {
-        event.at >= told.at && matches!(event.importance(), Importance::Fault | Importance::Failover | Importance::Loss)
+        event.at >= ack.at && matches!(event.importance(), Importance::Fault | Importance::Failover | Importance::Loss)
     };
     if let Some(fault) = events.iter().find(is_cause) {
-        let later = fault.at.since(told.at);
+        let later = fault.at.since(ack.at);
         let first = first_sentence(&session.sentence(fault));
         let first = crate::analysis::audit::report::as_clause(&first);
         let when = if later == Span::ZERO {
@@ -118,7 +117,7 @@ fn lost(session: &Session, row: &LedgerRow) -> Situation {
         };
         sentence = format!("{sentence} {when} {first}.");
     }
-    let detail = match waited_for(session, told) {
+    let detail = match waited_for(session, ack) {
         _ if session.describe(row.file).is_some_and(|file| file.protocol.quorums().is_some()) => detail,
         Some(0) => format!("The write was acknowledged without waiting for a replica. {detail}"),
         Some(1) => format!("The write was acknowledged after waiting for 1 replica. {detail}"),
@@ -128,17 +127,17 @@ fn lost(session: &Session, row: &LedgerRow) -> Situation {
     Situation { mood: Mood::Bad, verdict, sentence, detail }
 }
 
-/// How many replicas had acknowledged a write when its ok was sent.
-fn waited_for(session: &Session, told: &Event) -> Option<usize> {
-    let EventKind::OperationDone { operation: wanted, .. } = &told.kind else { return None };
-    let mut until = session.events().up_to(told.id).about(Subject::Operation(*wanted)).rev();
+/// The number of replicas that had acknowledged a write when the ack to its client was sent.
+fn waited_for(session: &Session, ack: &Event) -> Option<usize> {
+    let EventKind::OperationDone { operation: wanted, .. } = &ack.kind else { return None };
+    let mut until = session.events().up_to(ack.id).about(Subject::Operation(*wanted)).rev();
     until.find_map(|event| match &event.kind {
         EventKind::UpdateAnswered { operation, acks, .. } if operation == wanted => Some(*acks),
         _ => None,
     })
 }
 
-/// Clients wait for the ok of writes, and the primary waits for acks, or there is none.
+/// Describes pending writes, if the primary is waiting for acks or there is no primary.
 fn waiting(session: &Session, verdict: &str) -> Option<Situation> {
     let view = session.view();
     let pending: Vec<&OperationView> = view
@@ -191,7 +190,7 @@ fn waiting(session: &Session, verdict: &str) -> Option<Situation> {
     Some(Situation { mood: Mood::Waiting, verdict: verdict.to_owned(), sentence, detail })
 }
 
-/// Clients gave up on writes and don't know whether they were done.
+/// Describes writes whose clients gave up without learning the outcome.
 fn unknown(session: &Session, verdict: &str) -> Option<Situation> {
     let metrics = session.metrics();
     let count = metrics.writes.unknown;
@@ -220,7 +219,7 @@ fn unknown(session: &Session, verdict: &str) -> Option<Situation> {
     Some(Situation { mood: Mood::Waiting, verdict: verdict.to_owned(), sentence, detail })
 }
 
-fn well(session: &Session, rows: &[LedgerRow], verdict: String) -> Situation {
+fn healthy(session: &Session, rows: &[LedgerRow], verdict: String) -> Situation {
     let metrics = session.metrics();
     let detail = match rows.iter().filter(|row| row.verdict == Verdict::Safe).collect::<Vec<_>>().as_slice() {
         [] => String::new(),
@@ -239,7 +238,7 @@ fn well(session: &Session, rows: &[LedgerRow], verdict: String) -> Situation {
     Situation { mood: Mood::Good, verdict, sentence, detail }
 }
 
-/// What became of the calls, where nobody keeps a file.
+/// Describes the service calls of a run without files.
 fn served(calls: &Operations) -> Situation {
     let failed = calls.refused + calls.unknown;
     let (mood, verdict) = match failed {
@@ -269,7 +268,6 @@ fn clock(session: &Session, at: Time) -> Time {
     Time::ZERO + at.since(session.start())
 }
 
-/// The first of several sentences.
 fn first_sentence(sentences: &str) -> String {
     sentences.split_once(". ").map_or_else(|| sentences.to_owned(), |(first, _)| format!("{first}."))
 }

@@ -1,4 +1,4 @@
-//! The table of two outcomes: each number in A and in B, the difference, and what is better.
+//! The outcome table: each measurement for A and B, the difference, and which is better.
 
 use replicarium_engine::check::{Operations, Times};
 use replicarium_engine::replication::{Description, Roles};
@@ -7,32 +7,31 @@ use replicarium_engine::sim::Span;
 use super::measure::{Favours, Judgement, Measure};
 use super::outcome::{Recovery, RunOutcome};
 
-/// A share of the operations that is worth a sentence: more than one in so many.
-const MUCH_ONE_IN: u64 = 20;
-/// So much longer without a primary is worth a sentence.
+/// The summary mentions a difference of more than one in this many operations.
+const SIGNIFICANT_ONE_IN: u64 = 20;
+/// The summary mentions a difference of at least this much time without a primary.
 const LONG: Span = Span::from_millis(500);
 
 const WITHOUT: &str = "Time without a ";
 
-/// Tells a difference that is worth a sentence.
-type Told = fn(&OutcomeRow) -> Option<String>;
+/// Describes a row's difference, if it is worth a sentence.
+type Describe = fn(&OutcomeRow) -> Option<String>;
 
-/// One line of the table.
+/// One row of the table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OutcomeRow {
-    /// A short name that stays the same, such as `lost`.
+    /// A stable identifier, such as `lost`.
     pub key: &'static str,
-    /// What is measured, for people.
+    /// A human-readable name of the measurement.
     pub label: String,
-    /// In A.
+    /// The value in A.
     pub a: Measure,
-    /// In B.
+    /// The value in B.
     pub b: Measure,
     /// How B compares with A.
     pub judgement: Judgement,
 }
 
-/// Builds the lines.
 struct Rows<'a> {
     worlds: [&'a RunOutcome; 2],
     rows: Vec<OutcomeRow>,
@@ -44,16 +43,16 @@ impl Rows<'_> {
         self.rows.push(OutcomeRow { key, label: label.to_owned(), a, b, judgement: a.judge(b, favours) });
     }
 
-    fn any(&self, is_so: impl Fn(&RunOutcome) -> bool) -> bool {
-        self.worlds.iter().any(|world| is_so(world))
+    fn any(&self, predicate: impl Fn(&RunOutcome) -> bool) -> bool {
+        self.worlds.iter().any(|world| predicate(world))
     }
 
-    fn any_protocol(&self, is_so: impl Fn(Description) -> bool) -> bool {
-        self.any(|world| world.protocols.iter().any(|protocol| is_so(*protocol)))
+    fn any_protocol(&self, predicate: impl Fn(Description) -> bool) -> bool {
+        self.any(|world| world.protocols.iter().any(|protocol| predicate(*protocol)))
     }
 }
 
-/// What came of two runs. What neither of them has is left out: calls where there is no service, reads where nobody reads.
+/// The rows for two outcomes. It omits rows that apply to neither run, such as calls if there is no service.
 pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     let mut rows = Rows { worlds: [a, b], rows: Vec::new() };
     let count = |count: usize| Measure::Count(u64::try_from(count).unwrap_or(u64::MAX));
@@ -100,7 +99,7 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     rows.add("sentBytes", "Network traffic", Favours::Less, |world| Measure::Bytes(world.metrics.sent_bytes));
     rows.add("writtenBytes", "Written to disk", Favours::Less, |world| Measure::Bytes(world.metrics.written_bytes));
     rows.add("storedBytes", "Stored on disk", Favours::Less, |world| Measure::Bytes(world.metrics.stored_bytes));
-    // Quorums and shards are chosen for these, so they are shown beside either.
+    // These measurements are the reason to choose quorums or shards, so show them if either run uses those.
     if rows.any_protocol(|protocol| protocol.quorums().is_some()) {
         if rows.any(|world| world.metrics.reads.started > 0) {
             rows.add("readP50", "Read latency, p50", Favours::Less, |world| {
@@ -124,8 +123,8 @@ fn leader(a: &RunOutcome, b: &RunOutcome) -> &'static str {
 
 fn add_operations(rows: &mut Rows<'_>) {
     if rows.any(|world| world.metrics.writes.started > 0) {
-        let told = |operations: &Operations| Measure::Of(operations.ok, operations.started);
-        rows.add("writesOk", "Writes acknowledged", Favours::More, |world| told(&world.metrics.writes));
+        let succeeded = |operations: &Operations| Measure::Of(operations.ok, operations.started);
+        rows.add("writesOk", "Writes acknowledged", Favours::More, |world| succeeded(&world.metrics.writes));
         rows.add("writesUnknown", "Writes with unknown outcome", Favours::Less, |world| {
             Measure::Count(world.metrics.writes.unknown)
         });
@@ -160,7 +159,7 @@ fn percentile(times: &Times, of: impl Fn(&Times) -> Span) -> Measure {
     if times.count == 0 { Measure::Missing } else { Measure::Percentile(of(times)) }
 }
 
-/// What came of it, in one or two sentences.
+/// Summarizes the table in one or two sentences.
 pub(super) fn summary(rows: &[OutcomeRow]) -> String {
     let find = |key: &str| rows.iter().find(|row| row.key == key);
     let mut sentences = Vec::new();
@@ -180,7 +179,7 @@ pub(super) fn summary(rows: &[OutcomeRow]) -> String {
             sentences.push(format!("B loses {}, and A loses {}.", plural(*b, "acknowledged file"), files(*a)));
         }
     }
-    let differences: [(&str, Told); 8] = [
+    let differences: [(&str, Describe); 8] = [
         ("staleReads", |row| counted(row, "stale read")),
         ("corruptReads", |row| counted(row, "corrupt read")),
         ("writesOk", |row| answered(row, "writes are acknowledged")),
@@ -190,7 +189,7 @@ pub(super) fn summary(rows: &[OutcomeRow]) -> String {
         ("faultToOk", |row| sooner(row, "After a fault, B recovers")),
         ("timeToOkP50", |row| sooner(row, "At the median, B acknowledges a write")),
     ];
-    let greatest = differences.iter().find_map(|(key, told)| told(find(key)?));
+    let greatest = differences.iter().find_map(|(key, describe)| describe(find(key)?));
     sentences.extend(greatest);
     if sentences.is_empty() {
         let differs = rows.iter().any(|row| row.judgement != Judgement::Same);
@@ -202,22 +201,22 @@ pub(super) fn summary(rows: &[OutcomeRow]) -> String {
     sentences.join(" ")
 }
 
-/// Something bad of which the worlds have different numbers.
+/// Describes a difference in the count of something bad.
 fn counted(row: &OutcomeRow, noun: &str) -> Option<String> {
     let (Measure::Count(a), Measure::Count(b)) = (row.a, row.b) else { return None };
     (a != b).then(|| format!("A has {}, and B has {b}.", plural(a, noun)))
 }
 
-/// How many operations were answered, if one world leaves far more of them without an answer: what is under way at the
-/// end is no difference.
+/// Describes the answered operations, if one run leaves far more unanswered. A few that are still pending at the end
+/// don't count as a difference.
 fn answered(row: &OutcomeRow, what: &str) -> Option<String> {
     let (Measure::Of(a, all_a), Measure::Of(b, all_b)) = (row.a, row.b) else { return None };
     let (open_a, open_b) = (all_a.saturating_sub(a), all_b.saturating_sub(b));
-    let is_much = open_a.abs_diff(open_b) * MUCH_ONE_IN > all_a.max(all_b);
-    is_much.then(|| format!("In A, {a} of {all_a} {what}, compared with {b} of {all_b} in B."))
+    let is_significant = open_a.abs_diff(open_b) * SIGNIFICANT_ONE_IN > all_a.max(all_b);
+    is_significant.then(|| format!("In A, {a} of {all_a} {what}, compared with {b} of {all_b} in B."))
 }
 
-/// How long there was no primary, if that is a matter of more than a moment.
+/// Describes the time without a primary, if it differs significantly.
 fn without_primary(row: &OutcomeRow) -> Option<String> {
     let (Measure::Span(a), Measure::Span(b)) = (row.a, row.b) else { return None };
     let is_long = a.as_micros().abs_diff(b.as_micros()) >= LONG.as_micros();
@@ -225,7 +224,7 @@ fn without_primary(row: &OutcomeRow) -> Option<String> {
     is_long.then(|| format!("A has no {leader} for {}, compared with {} for B.", shown_span(a), shown_span(b)))
 }
 
-/// How much sooner or later something comes in B.
+/// Describes how much sooner or later something happens in B.
 fn sooner(row: &OutcomeRow, what: &str) -> Option<String> {
     match (row.a, row.b) {
         (Measure::Never, Measure::Span(_)) => {
@@ -266,7 +265,7 @@ fn shown_bytes(bytes: u64) -> String {
 }
 
 impl Measure {
-    /// For people, as in `18 of 20`, `56.8 ms` or `–`.
+    /// The value as text, as in `18 of 20`, `56.8 ms` or `–`.
     #[must_use]
     pub fn shown(self) -> String {
         match self {
@@ -281,7 +280,7 @@ impl Measure {
 }
 
 impl OutcomeRow {
-    /// The difference of B from A for people, as in `+34.9 ms`, `−1` or `0`.
+    /// B minus A as text, as in `+34.9 ms`, `−1` or `0`.
     #[must_use]
     pub fn delta_shown(&self) -> String {
         let Some(delta) = self.a.delta(self.b) else { return "–".to_owned() };

@@ -1,4 +1,4 @@
-//! Runs whose difference is known by reasoning.
+//! Comparisons whose results can be worked out in advance.
 
 use std::sync::Arc;
 
@@ -8,8 +8,8 @@ use replicarium_scenario::Scenario;
 
 use super::*;
 
-/// Two writes in a row. With a window of 1 the second waits for what the first needs; without acks that is the primary's
-/// own disk, so its client is told ok before any replica has heard of it. Then the primary is killed.
+/// Two writes in a row, and then the primary is killed. With a window of 1, the second write waits for the first.
+/// Without acks, the first needs only the primary's disk, so the second is acknowledged before any replica has it.
 const TWO_WRITES_AND_A_KILL: &str = r#"
 version = 1
 title = "Two writes and a kill"
@@ -64,16 +64,16 @@ fn row(rows: &[OutcomeRow], key: &str) -> OutcomeRow {
 }
 
 #[test]
-fn the_ok_that_waits_for_nobody_loses_a_write_and_the_one_that_waits_loses_none() {
+fn asynchronous_replication_loses_a_write_and_synchronous_does_not() {
     let comparison = none_and_all();
     let rows = comparison.outcome_at_end();
     let lost = row(&rows, "lost");
     assert_eq!((lost.a, lost.b, lost.judgement), (Measure::Count(1), Measure::Count(0), Judgement::Better));
     assert_eq!(lost.delta_shown(), "−1");
-    let told = row(&rows, "writesOk");
-    assert_eq!(told.a, Measure::Of(2, 2), "without acks both writes are told ok");
-    assert_ne!(told.b, Measure::Of(2, 2), "with acks the second one is still under way when S1 is killed");
-    assert_eq!(told.judgement, Judgement::Worse);
+    let writes = row(&rows, "writesOk");
+    assert_eq!(writes.a, Measure::Of(2, 2), "without acks both writes are acknowledged");
+    assert_ne!(writes.b, Measure::Of(2, 2), "with acks the second one is still pending when S1 is killed");
+    assert_eq!(writes.judgement, Judgement::Worse);
     let fresh = row(&rows, "freshCopies");
     assert_eq!((fresh.a, fresh.label.as_str()), (Measure::Of(0, 3), "Fresh copies of notes.txt"));
     assert_eq!((fresh.b, fresh.judgement), (Measure::Of(3, 3), Judgement::Better));
@@ -82,17 +82,17 @@ fn the_ok_that_waits_for_nobody_loses_a_write_and_the_one_that_waits_loses_none(
         "{}",
         comparison.summary()
     );
-    // Both have the same failover: the seed, and with it all latencies, are the same.
+    // Both runs have the same failover, since the same seed gives the same latencies.
     assert_eq!(row(&rows, "promotions").judgement, Judgement::Same);
     assert_eq!(comparison.epochs(Side::A).len(), 2);
 }
 
 #[test]
-fn each_world_says_its_situation_with_times_of_the_visible_clock() {
+fn situations_use_the_times_of_the_visible_clock() {
     let mut comparison = none_and_all();
     let Situation { mood, verdict, sentence, detail } = comparison.situation_at_end(Side::A).unwrap().clone();
     assert_eq!((mood, verdict.as_str()), (Mood::Bad, "notes.txt lost"));
-    let told_at = comparison
+    let acknowledged_at = comparison
         .told(Side::A)
         .iter()
         .filter(|happening| happening.landmark == Some(Landmark::ToldOk))
@@ -100,9 +100,12 @@ fn each_world_says_its_situation_with_times_of_the_visible_clock() {
         .max()
         .unwrap();
     let killed = Span::from_millis(130);
-    assert!(told_at < killed, "{told_at:?}");
-    assert!(sentence.starts_with(&format!("C1 received the ack for v3 at {}. ", Time::ZERO + told_at)), "{sentence}");
-    let later = table::shown_span(Span::from_micros(killed.as_micros() - told_at.as_micros()));
+    assert!(acknowledged_at < killed, "{acknowledged_at:?}");
+    assert!(
+        sentence.starts_with(&format!("C1 received the ack for v3 at {}. ", Time::ZERO + acknowledged_at)),
+        "{sentence}"
+    );
+    let later = table::shown_span(Span::from_micros(killed.as_micros() - acknowledged_at.as_micros()));
     assert!(sentence.ends_with(&format!("{later} later, S1 was killed.")), "{sentence}");
     assert!(detail.starts_with("The write was acknowledged without waiting for a replica."), "{detail}");
     comparison.seek(Span::from_millis(135));
@@ -121,14 +124,14 @@ fn each_world_says_its_situation_with_times_of_the_visible_clock() {
 }
 
 #[test]
-fn the_first_difference_is_where_the_second_write_waits_for_acks_that_the_first_one_needs() {
+fn the_runs_diverge_when_the_second_write_waits_for_the_acks_of_the_first() {
     let comparison = none_and_all();
     let first = comparison.first_difference().unwrap();
-    // Until a write is at the primary nothing depends on acks.
+    // Nothing depends on acks until a write reaches the primary.
     assert!(first.at > Span::from_millis(100) && first.at < Span::from_millis(130), "{first:?}");
     assert!(first.a.as_ref().unwrap().sentence.contains("has not finished"), "{first:?}");
     assert!(first.b.as_ref().unwrap().sentence.contains("needs 2 more acks"), "{first:?}");
-    // What the scenario has planned is in both at the same time.
+    // Planned commands happen at the same time in both runs.
     let kill =
         comparison.told(Side::A).iter().find(|happening| happening.sentence.starts_with("S1 was killed")).unwrap();
     assert!(!comparison.is_difference(Side::A, kill));
@@ -140,7 +143,7 @@ fn the_first_difference_is_where_the_second_write_waits_for_acks_that_the_first_
 }
 
 #[test]
-fn one_can_go_from_difference_to_difference_and_back() {
+fn differences_can_be_traversed_in_both_directions() {
     let comparison = none_and_all();
     let first = comparison.first_difference().unwrap().at;
     assert_eq!(comparison.next_difference(Span::ZERO), Some(first));
@@ -159,7 +162,7 @@ fn one_can_go_from_difference_to_difference_and_back() {
 }
 
 #[test]
-fn a_comparison_with_itself_has_no_difference_and_all_is_the_same() {
+fn a_run_compared_with_itself_has_no_differences() {
     for settings in [&[][..], &[("protocol.acks", "all")]] {
         let comparison = compared(run(settings, 7), run(settings, 7));
         assert_eq!(comparison.first_difference(), None);
@@ -189,7 +192,7 @@ fn swapped_worlds_mirror_every_judgement() {
 }
 
 #[test]
-fn only_what_has_an_effect_differs() {
+fn only_settings_with_an_effect_count_as_differences() {
     let setup = |settings: &[(&str, &str)], seed| compared(run(&[], 61), run(settings, seed)).setup().clone();
     let acks = setup(&[("protocol.acks", "all")], 61);
     let contrast = Contrast { key: "protocol.acks".to_owned(), a: "none".to_owned(), b: "all".to_owned() };
@@ -197,7 +200,7 @@ fn only_what_has_an_effect_differs() {
     assert_eq!(acks.labels(), Some(["acks = none".to_owned(), "acks = all".to_owned()]));
     assert_eq!(acks.same[0].what, "seed 61");
     assert!(acks.same.iter().any(|same| same.what == "plan" && same.detail.starts_with("4 steps")), "{acks:?}");
-    // The usual value changes nothing, whether it is named or not.
+    // Setting a key to its default changes nothing.
     assert_eq!(setup(&[("protocol.window", "1")], 61).different, []);
     let window = setup(&[("protocol.window", "4")], 61);
     assert_eq!((window.different[0].a.as_str(), window.different[0].b.as_str()), ("1", "4"));
@@ -220,14 +223,14 @@ fn a_variation_gets_the_commands_of_the_run_at_the_same_times() {
         let kill = comparison.told(side).iter().find(is_kill).unwrap();
         assert_eq!(kill.at, Span::from_millis(300));
     }
-    // In a cluster that has no S2 the command is left out, and that is told.
+    // In a cluster without S2, the command is skipped and counted.
     let small = Arc::new(scenario(&[]).set("cluster.zones", "[\"A\"]").unwrap());
     let comparison = compared(Contender::new("run", session.clone()), Contender::like("small", &small, 61, &session));
     assert_eq!(comparison.world(Side::B).skipped(), 1);
 }
 
 #[test]
-fn an_end_before_its_time_tells_what_was_reached() {
+fn finishing_early_reports_the_outcome_so_far() {
     let mut comparison = Comparison::new(run(&[], 61), run(&[("protocol.acks", "all")], 61), Span::from_millis(2_000));
     for _ in 0..5 {
         assert!(comparison.step().is_some());
@@ -250,7 +253,7 @@ fn the_time_without_a_primary_is_from_the_kill_to_the_new_primary() {
 }
 
 #[test]
-fn where_nobody_wrote_there_is_no_wait_to_compare() {
+fn a_run_without_writes_has_no_latency_to_compare() {
     let (without_writes, _) = TWO_WRITES_AND_A_KILL.split_once("[[at]]").unwrap();
     let quiet = Arc::new(Scenario::parse("quiet.toml", without_writes).unwrap());
     let comparison = compared(Contender::new("quiet", Session::new(&quiet, 61)), run(&[], 61));

@@ -1,50 +1,49 @@
-//! What is worth telling of a world, with its time on the visible clock, and its like in the other world.
+//! The notable events of a compared run, with their times on the visible clock.
 
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::{Event, EventKind, Importance};
 
-/// How many of them are kept of each world; a run that has more is told up to there.
+/// The maximum number of notable events kept per run. Later ones are dropped.
 pub const TOLD_LIMIT: usize = 20_000;
 
-/// What a moment is marked for on the track of a world.
+/// The kind of marker on a run's timeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Landmark {
-    /// A client was told ok.
+    /// A write was acknowledged, or a call was answered.
     ToldOk,
-    /// A client was told no.
+    /// A request was refused.
     Refused,
-    /// A client will never know.
+    /// A request ended with an unknown outcome.
     Unknown,
-    /// Something broke.
+    /// A fault occurred.
     Fault,
     /// An acknowledged write is lost.
     Loss,
     /// A group has a new primary.
     NewPrimary,
-    /// Something that was broken works again.
+    /// A fault ended.
     Restart,
 }
 
-/// Something that happened in one of the worlds.
+/// A notable event in one of the runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Happening {
-    /// When, on the visible clock.
+    /// The time on the visible clock.
     pub at: Span,
-    /// As a sentence.
+    /// What happened, as a sentence.
     pub sentence: String,
     /// How much it matters.
     pub importance: Importance,
-    /// What it is marked for on the track; none for what is only told.
+    /// Its marker on the timeline, if it has one.
     pub landmark: Option<Landmark>,
-    /// The number of what happened: the same in both worlds for what is alike but for its time.
-    pub(super) deed: u32,
-    /// How often the same had happened before in this world.
-    pub(super) before: u32,
+    /// Identifies the event's content. Events that differ only in time have the same signature in both runs.
+    pub(super) signature: u32,
+    /// The number of earlier events in this run with the same signature.
+    pub(super) occurrence: u32,
 }
 
-/// Whether an event is told: all that is more than routine, but for the single steps of an update on its way, which
-/// would drown the rest.
-pub(super) fn is_told(event: &Event) -> bool {
+/// Excludes routine events, and the individual steps of replicating an update, which would drown out the rest.
+pub(super) fn is_notable(event: &Event) -> bool {
     let is_step = matches!(
         event.kind,
         EventKind::UpdateLogged { .. } | EventKind::UpdateOnDisk { .. } | EventKind::AckCounted { .. }
@@ -52,7 +51,6 @@ pub(super) fn is_told(event: &Event) -> bool {
     event.importance() != Importance::Routine && !is_step
 }
 
-/// What an event is marked for.
 pub(super) fn landmark(event: &Event) -> Option<Landmark> {
     match &event.kind {
         EventKind::OperationDone { .. } | EventKind::OperationServed { .. } => Some(Landmark::ToldOk),
@@ -65,7 +63,7 @@ pub(super) fn landmark(event: &Event) -> Option<Landmark> {
         | EventKind::LinkHealed { .. }
         | EventKind::AllHealed
         | EventKind::CoordinatorRestarted { .. } => Some(Landmark::Restart),
-        // What somebody notices of a fault is none itself.
+        // Detecting a fault is not itself a fault.
         EventKind::Suspected { .. } | EventKind::RotFound { .. } => None,
         _ => (event.importance() == Importance::Fault).then_some(Landmark::Fault),
     }

@@ -1,4 +1,4 @@
-//! Why the clients' history of a file is not linearizable, although the file is in order now.
+//! Explains why a file's history is not linearizable, although the file is healthy now.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use super::builder::Steps;
 use super::symptom::ended;
 use crate::session::{Session, Subject};
 
-/// The most reports of the protocol that are listed for one write.
+/// The maximum number of protocol reports that are listed for one write.
 const REPORTS_LIMIT: usize = 2;
 
 /// Lists the operations that the judge blames.
@@ -38,7 +38,7 @@ pub(super) fn explain(steps: &mut Steps<'_>, session: &Session, file: &str) -> O
     Some(say!["The history of ", Statement::quote(file), " is not linearizable. ", proof, " ", promise])
 }
 
-/// Lists how a write fared, or which server answered a read.
+/// Lists what happened to a write, or which server answered a read.
 fn list_operation(steps: &mut Steps<'_>, session: &Session, operation: &Operation) -> Option<()> {
     let events = session.events();
     let EventKind::OperationStarted { operation: id, file, .. } = events.find(EventId(operation.reference?))?.kind

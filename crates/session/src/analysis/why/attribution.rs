@@ -1,17 +1,17 @@
-//! Which faults a trouble is attributed to.
+//! Which faults a problem is attributed to.
 
 use std::collections::BTreeSet;
 
 use replicarium_engine::sim::EventId;
 use serde::Serialize;
 
-/// The most faults that are listed when the search could not tell which of them are needed.
+/// The maximum number of faults to list if the search could not determine which of them are needed.
 const UNCONFIRMED_LIMIT: usize = 8;
 
 /// What repeating a run with fewer faults has shown.
 ///
-/// If the search is complete, `necessary` and `contributing` together are a minimal set: they produce the trouble on their
-/// own, and no longer do without any one of them.
+/// If the search is complete, `necessary` and `contributing` together are a minimal set: they produce the trouble on
+/// their own, and no longer do without any one of them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Causes {
     /// The faults without which the trouble does not happen. Each is a step of the explanation.
@@ -21,7 +21,7 @@ pub struct Causes {
     pub contributing: Vec<EventId>,
     /// How many faults occurred until then.
     pub faults: usize,
-    /// For how many of them it is known whether they are needed.
+    /// The number of faults that are known to be needed or not needed.
     pub tested: usize,
     /// False if the search stopped at its limit.
     pub is_complete: bool,
@@ -39,14 +39,14 @@ pub(super) enum SearchEnd {
     NotReproduced,
 }
 
-/// The faults of a run by their part in a trouble.
+/// The faults of a run, by their role in a problem.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Attribution {
-    /// The fewest faults that are known to produce it.
+    /// The smallest set of faults that is known to produce it.
     pub sufficient: BTreeSet<EventId>,
-    /// Those of them that other faults can replace.
+    /// The faults in `sufficient` that other faults can replace.
     pub replaceable: BTreeSet<EventId>,
-    /// The faults that it happens without.
+    /// The faults that are not needed to produce it.
     pub irrelevant: BTreeSet<EventId>,
     pub faults: usize,
     pub tested: usize,

@@ -1,4 +1,4 @@
-//! Builds an explanation out of the events that matter, each with its sentence, in the order in which they happened.
+//! Builds an explanation from the relevant events, each with its sentence, in chronological order.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The search for the faults that caused a trouble: the run is repeated with fewer and fewer of them.
+//! Searches for the faults that caused a problem, by repeating the run with fewer and fewer of them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,12 +18,12 @@ use super::{EVENTS_BUDGET, Explanation, WhyError, mechanism};
 use crate::analysis::Progress;
 use crate::session::{Opening, Session};
 
-/// For how many events after a loss a rerun still follows the original run.
+/// The number of events after a loss for which a rerun still follows the original run.
 const EVENTS_AFTER_LOSS: usize = 20_000;
-/// The most runs that are saved for reruns to start from.
+/// The maximum number of checkpoints that reruns can start from.
 const CHECKPOINTS: usize = 16;
 
-/// What [`Session::why`] does, a slice at a time. It can be dropped at any time.
+/// An incremental [`Session::why`]. It can be dropped at any time.
 #[derive(Clone, Debug)]
 pub struct CauseSearch {
     account: Account,
@@ -31,7 +31,7 @@ pub struct CauseSearch {
 }
 
 impl CauseSearch {
-    /// Begins to explain what is wrong with a file now.
+    /// Starts to explain what is wrong with a file now.
     ///
     /// # Errors
     /// If there is no such file, or nothing is wrong with it.
@@ -39,10 +39,11 @@ impl CauseSearch {
         Ok(Self::of(session, file, Symptom::of_file(session, file)?))
     }
 
-    /// Begins to explain why an operation failed, or why a read was stale or corrupt.
+    /// Starts to explain why an operation failed, or why a read was stale or corrupt.
     ///
     /// # Errors
-    /// If there is no such operation, or it went well or is still under way.
+    ///
+    /// If there is no such operation, or it succeeded or is still pending.
     pub fn of_operation(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
         let symptom = Symptom::of_operation(session, operation)?;
         let Symptom::Operation(ending) = &symptom else { return Err(WhyError::NoSuchOperation(operation)) };
@@ -58,7 +59,7 @@ impl CauseSearch {
         Self { account, search: Some(Box::new(search)) }
     }
 
-    /// The same search, which stops once its reruns have simulated this many events. The default is six million.
+    /// Stops the search once its reruns have simulated this many events. The default is six million.
     #[must_use]
     pub fn with_limit(mut self, events: u64) -> Self {
         if let Some(search) = &mut self.search {
@@ -67,7 +68,7 @@ impl CauseSearch {
         self
     }
 
-    /// Continues while there is time, by at least a little. Returns none once the search has ended.
+    /// Works while `has_time` returns true, and always makes some progress. Returns none once the search has ended.
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
         let search = self.search.as_mut()?;
         loop {
@@ -123,10 +124,10 @@ struct Search {
     session: Session,
     file: String,
     symptom: Symptom,
-    /// The events of the mechanism. Faults among them are kept where others would do as well.
+    /// The events of the mechanism. Faults among them are preferred to equivalent ones.
     steps: BTreeSet<EventId>,
     history: Vec<TimedCommand>,
-    /// When the trouble happened. Later faults are left out of all reruns, since they could cause it anew.
+    /// When the problem occurred. Reruns omit later faults, since those could cause it again.
     horizon: Time,
     end: Time,
     stage: Stage,
@@ -134,10 +135,10 @@ struct Search {
     initial: Option<Session>,
     /// The baseline just before some of its faults, in order.
     checkpoints: Vec<Rerun>,
-    /// How many fault commands there are until the horizon, refused ones included.
+    /// The number of fault commands up to the horizon, including refused ones.
     fault_commands: usize,
     faults: Vec<Fault>,
-    /// The indices of the fault commands that the baseline refused. They never happened, so no rerun gives them.
+    /// The indices of the fault commands that the baseline refused. They never happened, so every rerun omits them.
     refused: BTreeSet<usize>,
     results: Results,
     /// None until the baseline has shown the symptom.
@@ -184,7 +185,7 @@ impl Search {
         self.findings.as_ref().map_or(0, |found| self.faults.len() - found.sufficient.len() + found.needed.len())
     }
 
-    /// Does a little of the work. Returns how the search ended, once it has.
+    /// Does one small unit of work. Returns how the search ended, once it has.
     fn step(&mut self) -> Option<SearchEnd> {
         let is_baseline = matches!(self.stage, Stage::Baseline(_));
         let rerun = match &mut self.stage {
@@ -261,13 +262,13 @@ impl Search {
         }
         let faults = || self.faults.iter().enumerate();
         let suspected =
-            faults().filter(|(_, fault)| self.steps.contains(&fault.event)).map(|(place, _)| place).collect();
+            faults().filter(|(_, fault)| self.steps.contains(&fault.event)).map(|(index, _)| index).collect();
         let findings = minimal::search(self.faults.len(), &suspected, &self.results);
         let next = findings.next.clone();
         self.findings = Some(findings);
         let Some(kept) = next else { return Some(SearchEnd::Complete) };
         let omitted: BTreeSet<usize> =
-            faults().filter(|(place, _)| !kept.contains(place)).map(|(_, fault)| fault.command).collect();
+            faults().filter(|(index, _)| !kept.contains(index)).map(|(_, fault)| fault.command).collect();
         let first = omitted.first().copied().unwrap_or(0);
         let Some(checkpoint) = self.checkpoints.iter().rfind(|checkpoint| checkpoint.next_index() <= first) else {
             return Some(SearchEnd::NotReproduced);
@@ -277,7 +278,7 @@ impl Search {
     }
 
     fn explain(&self, end: SearchEnd) -> Account {
-        let events = |faults: &Faults| faults.iter().map(|place| self.faults[*place].event).collect::<BTreeSet<_>>();
+        let events = |faults: &Faults| faults.iter().map(|index| self.faults[*index].event).collect::<BTreeSet<_>>();
         let is_by_operator = |timed: &TimedCommand| {
             timed.at <= self.end && matches!(timed.command, Command::Promote { .. } | Command::SetPolicy { .. })
         };

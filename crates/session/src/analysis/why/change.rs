@@ -1,5 +1,5 @@
-//! Changes that may save a file, from the cheapest to the dearest: rules of the policy, each of which knows its price, and
-//! what else a scenario says.
+//! Changes that may save a file, ordered by cost: policy rules, which know their own price, and other scenario
+//! settings.
 
 use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::replication::{ControlRemedy, Policy, PolicyChange, PolicyRemedy, Price};
@@ -10,28 +10,28 @@ use replicarium_scenario::{Scenario, TimedCommand};
 use super::Trouble;
 use super::offers::SettingValue;
 
-/// The most pairs of changes that are tried.
+/// The maximum number of pairs of changes to try.
 const PAIRS_LIMIT: usize = 150;
 
 /// One change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RemedyChange {
-    /// A rule of the policy is another.
+    /// Change a rule of the policy.
     Rule(PolicyRemedy),
-    /// All reads go to the primary.
+    /// Send all reads to the primary.
     ReadFromPrimary,
-    /// The file has so many copies.
+    /// Change the number of copies of the file.
     Copies {
-        /// How many; as many as there are servers is a copy on every one.
+        /// The number of copies. If it equals the number of servers, every server has one.
         copies: u8,
     },
-    /// The coordinator has three nodes.
+    /// Run the coordinator on three nodes.
     ThreeCoordinators,
-    /// The cluster has one server more, in a zone of its own.
+    /// Add a server in a new zone.
     OneMoreServer,
-    /// A setting of the protocol has another of the values that it offers.
+    /// Set a protocol setting to another of its offered values.
     Setting(SettingValue),
-    /// No client gives up sooner than a client does by default.
+    /// Raise the clients' timeouts to at least their defaults.
     DefaultTimeouts,
 }
 
@@ -44,7 +44,7 @@ impl RemedyChange {
 }
 
 impl RemedyChange {
-    /// The changes that would alter a run in which these rules held, from the cheapest to the dearest.
+    /// The changes that would alter a run with this policy, cheapest first.
     pub(super) fn candidates(scenario: &Scenario, policy: &Policy, copies: FileCopies) -> Vec<Self> {
         let settings = &scenario.settings;
         let servers = settings.servers.len();
@@ -60,7 +60,13 @@ impl RemedyChange {
             found.push(Self::ThreeCoordinators);
         }
         found.push(Self::OneMoreServer);
-        found.extend(settings.clients.iter().any(|client| patient(client) != *client).then_some(Self::DefaultTimeouts));
+        found.extend(
+            settings
+                .clients
+                .iter()
+                .any(|client| with_default_timeouts(client) != *client)
+                .then_some(Self::DefaultTimeouts),
+        );
         // No protocol replicates a file with one copy, so its settings can't matter.
         if copies.now != Some(1) {
             found
@@ -81,7 +87,7 @@ impl RemedyChange {
             Self::ThreeCoordinators => (Price::Machines, 2),
             Self::Setting(setting) if setting.weakens() => (Price::Machines, u8::MAX),
             Self::Setting(setting) if setting.is_default() => (Price::Refusals, 1),
-            // Nobody recommends these, so their price is unknown.
+            // The protocol doesn't recommend these, so their price is unknown.
             Self::Setting(_) => (Price::Machines, 3),
         }
     }
@@ -101,7 +107,7 @@ impl RemedyChange {
         }
     }
 
-    /// Whether nobody recommends it, so that it may help only by shifting the timing of one run.
+    /// Whether the protocol doesn't recommend it, so that it may help only by shifting the timing of one run.
     pub(super) const fn is_speculative(self) -> bool {
         matches!(self, Self::Setting(_))
     }
@@ -116,14 +122,14 @@ impl RemedyChange {
     }
 
     /// Whether both change the same setting.
-    fn is_like(self, other: Self) -> bool {
+    fn changes_same_setting(self, other: Self) -> bool {
         match (self, other) {
             (Self::Rule(one), Self::Rule(other)) => one.name() == other.name(),
             _ => core::mem::discriminant(&self) == core::mem::discriminant(&other),
         }
     }
 
-    /// Makes the change in a scenario; `file` is the name of the file that it is about.
+    /// Applies the change to a scenario. `file` is the name of the file to save.
     pub(super) fn apply(self, scenario: &mut Scenario, file: &str) {
         let settings = &mut scenario.settings;
         match self {
@@ -143,7 +149,7 @@ impl RemedyChange {
                 }
             }
             Self::ThreeCoordinators => settings.coordinators = 3,
-            Self::DefaultTimeouts => settings.clients = settings.clients.iter().map(patient).collect(),
+            Self::DefaultTimeouts => settings.clients = settings.clients.iter().map(with_default_timeouts).collect(),
             Self::OneMoreServer => {
                 let used = |zone: &ZoneId| settings.servers.contains(zone);
                 let zone = (0..26).map(ZoneId).find(|zone| !used(zone)).unwrap_or(ZoneId(0));
@@ -162,7 +168,7 @@ impl RemedyChange {
             || scenario.plan.iter().chain(commands).any(is_changed)
     }
 
-    /// The command as it is given in the changed run; none if it has no place there.
+    /// The equivalent command in the changed run; none if it should be dropped.
     pub(super) fn translate(self, command: Command, file: &str, scenario: &Scenario) -> Option<Command> {
         match (self, command) {
             (Self::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover)), Command::Promote { .. }) => None,
@@ -183,13 +189,13 @@ impl RemedyChange {
                 let placement = placement_of(copies, &scenario.settings);
                 Some(Command::ByClient { client, via, request: FileRequest::Write { file: name, content, placement } })
             }
-            // The placement of a file that is there already is no longer the write's to choose.
+            // A write can choose the placement only of a file that doesn't exist yet.
             (Self::Copies { copies }, Command::Write { file: name, content, .. })
                 if name == file && !scenario.files.iter().any(|(opening, ..)| opening == file) =>
             {
                 Some(Command::Write { file: name, content, placement: placement_of(copies, &scenario.settings) })
             }
-            // The rule is as it is to be from the beginning, whatever an operator made of it.
+            // The changed rule holds for the whole run, so drop the operator's changes to it.
             (Self::Rule(_) | Self::Setting(_), Command::SetPolicy { changes }) => {
                 let changes: Vec<PolicyChange> =
                     changes.into_iter().filter(|other| Some(other.name()) != self.rule()).collect();
@@ -214,7 +220,7 @@ impl RemedyChange {
         }
     }
 
-    /// What it is, as an order with a small first letter.
+    /// The change as an imperative, starting in lower case.
     #[must_use]
     pub fn describe(self) -> String {
         match self {
@@ -230,7 +236,7 @@ impl RemedyChange {
 }
 
 /// The same client with timeouts no shorter than the defaults.
-pub(super) fn patient(client: &ClientSettings) -> ClientSettings {
+pub(super) fn with_default_timeouts(client: &ClientSettings) -> ClientSettings {
     let default = ClientSettings::default();
     ClientSettings {
         time_out: client.time_out.max(default.time_out),
@@ -239,13 +245,15 @@ pub(super) fn patient(client: &ClientSettings) -> ClientSettings {
     }
 }
 
-/// Each of these changes alone and the pairs of the recommended ones, the cheapest first. `singles` are in the order of their prices.
+/// The single changes and the pairs of recommended ones, cheapest first. `singles` must be sorted by price.
 ///
-/// A pair costs what its dearer change costs, and a little more: two settings are cheaper than a machine.
+/// A pair costs slightly more than its more expensive change, so two settings are cheaper than a machine.
 pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
     let pairs = (0..singles.len()).flat_map(|second| (0..second).map(move |first| [singles[first], singles[second]]));
     let pairs = pairs
-        .filter(|[first, second]| !first.is_like(*second) && !first.is_speculative() && !second.is_speculative())
+        .filter(|[first, second]| {
+            !first.changes_same_setting(*second) && !first.is_speculative() && !second.is_speculative()
+        })
         .take(PAIRS_LIMIT)
         .map(Vec::from);
     let mut sets: Vec<Vec<RemedyChange>> = singles.iter().map(|change| vec![*change]).chain(pairs).collect();
@@ -253,17 +261,16 @@ pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
     sets
 }
 
-/// What a search for a remedy must know of the file and the run.
+/// What a search for a remedy needs to know about the file and the run.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FileCopies {
     /// How many copies the file has by its placement, unless it is on every server.
     pub(super) now: Option<u8>,
-    /// Whether somebody promoted a server by hand.
+    /// Whether an operator promoted a server manually.
     pub(super) promoted_by_hand: bool,
 }
 
 impl FileCopies {
-    /// What the scenario and the commands say of a file.
     pub(super) fn of<'a>(scenario: &Scenario, commands: impl Iterator<Item = &'a Command> + Clone, file: &str) -> Self {
         let opening = scenario.files.iter().find(|(name, _, _)| name == file).map(|(_, _, placement)| *placement);
         let written = |command: &Command| match &*command.plain() {

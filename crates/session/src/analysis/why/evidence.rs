@@ -1,4 +1,4 @@
-//! What a changed run looks like: what became of the file, what clients were told, and whether that is better.
+//! Evaluates a changed run: the state of the file, the responses to clients, and whether the result is better.
 
 use replicarium_engine::check::{LedgerRow, Verdict};
 use replicarium_engine::replication::Version;
@@ -12,29 +12,28 @@ use crate::session::{Session, Subject};
 /// What the same run looks like with a change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Evidence {
-    /// What became of the file at the same moment, in one or two sentences.
+    /// The state of the file at the same time, in one or two sentences.
     pub sentence: String,
-    /// What clients were told about it, in the run as it was.
+    /// The responses to clients in the original run.
     pub before: Told,
-    /// What they are told with the change.
+    /// The responses to clients with the change.
     pub with: Told,
-    /// How many of the commands could not be carried out in the changed run.
+    /// The number of commands that could not be applied in the changed run.
     pub commands_skipped: usize,
 }
 
-/// What clients were told about a file in one run.
+/// The responses that clients received for a file in one run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Told {
-    /// How many writes and deletions of it were acknowledged.
+    /// The number of acknowledged writes and deletions.
     pub acknowledged: usize,
-    /// The last version that was.
+    /// The last acknowledged version.
     pub version: Option<Version>,
-    /// How many reads of it were refused or got no answer.
+    /// The number of its reads that were refused or got no answer.
     pub failed_reads: usize,
 }
 
 impl Told {
-    /// What clients were told about the file of this name.
     pub(super) fn of(session: &Session, name: &str) -> Self {
         let row = row_of(&session.world, name);
         let is_failed_read = |event: &Event| match &event.kind {
@@ -51,7 +50,7 @@ impl Told {
         }
     }
 
-    /// What clients are no longer told, or not answered, with a change; none if they lose nothing by it.
+    /// A sentence about the acks or read results that clients lose with a change; none if they lose nothing.
     pub(super) fn price(before: Self, with: Self) -> Option<String> {
         match before.acknowledged.saturating_sub(with.acknowledged) {
             0 => {}
@@ -80,7 +79,7 @@ impl Goal {
         self.symptom.trouble()
     }
 
-    /// What became of the file in a changed run, if it is free of the trouble. `is_lasting` is false if it does not stay so.
+    /// Describes the file in a changed run, if the problem is gone. `is_lasting` is false if it comes back later.
     pub(super) fn saved(&self, session: &Session, is_lasting: bool, before: Told) -> Option<String> {
         let row = row_of(&session.world, &self.file);
         if self.trouble() == Trouble::Lost && row.as_ref().is_none_or(|row| row.acknowledged.is_none()) {
@@ -101,8 +100,8 @@ impl Goal {
         Some(format!("With this change, {} is {}. {}", row.name, state(&row), row.reason))
     }
 
-    /// Whether the trouble comes back in a variation of the run. Under another seed, a workload may write the file later
-    /// or never.
+    /// Whether the trouble comes back in a variation of the run. Under another seed, a workload may write the file
+    /// later or never.
     pub(super) fn recurs(&self, session: &Session, is_lasting: bool) -> bool {
         let world = &session.world;
         match row_of(world, &self.file) {
@@ -140,7 +139,7 @@ impl Goal {
     }
 }
 
-/// Whether the last change that a client was told of deleted the file.
+/// Whether the last acknowledged change deleted the file.
 fn ends_with_deletion(session: &Session, row: &LedgerRow) -> bool {
     let last = session.events().about(Subject::Acknowledged(row.file)).next_back();
     last.is_some_and(|event| matches!(event.kind, EventKind::OperationDone { kind: OperationKind::Delete, .. }))

@@ -1,4 +1,4 @@
-//! How a write was lost: who had it, and what took it from each of them.
+//! Explains a lost write: which servers had it, and how each of them lost it.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ use super::policy::policy_at;
 use super::trace::{Medium, Trace, quorum_of};
 use crate::session::{Session, Subject};
 
-/// How many events of one kind are listed, where there are more.
+/// The maximum number of events of one kind that are listed.
 const LISTED: usize = 3;
 
 /// How an acknowledged write was lost.
@@ -49,7 +49,7 @@ pub(super) fn explain(
     Some(say![headline, acknowledgement, end, list_survivors(steps, session, &trace, &reason)])
 }
 
-/// How a write was lost that was never acknowledged.
+/// How an unacknowledged write was lost.
 pub(super) fn explain_unacknowledged(
     steps: &mut Steps<'_>,
     session: &Session,
@@ -183,7 +183,7 @@ impl Cause {
     }
 }
 
-/// Lists what took the write from all who had it, and returns it as a clause; none if the events don't show it.
+/// Lists how each holder lost the write, and returns that as a clause; none if the events don't show it.
 fn list_end(steps: &mut Steps<'_>, session: &Session, trace: &Trace, attribution: &Attribution) -> Option<Statement> {
     let events = session.events();
     let mut losses: Vec<(ServerId, EventId)> = trace.taken.iter().map(|(server, event)| (*server, *event)).collect();
@@ -227,7 +227,7 @@ fn list_promotion(steps: &mut Steps<'_>, session: &Session, trace: &Trace, promo
     Some(say![lacks, " was promoted manually without it"])
 }
 
-/// Lists where the value came from that has undone a deletion, unless a new leader brought it, and returns it as sentences.
+/// Lists the source of the value that undid a deletion, and describes it. Returns none if a new leader brought it.
 fn list_survivors(steps: &mut Steps<'_>, session: &Session, deletion: &Trace, reason: &Statement) -> Option<Statement> {
     let version =
         reason.claims().find_map(|claim| if let Claim::Has { version, .. } = claim { Some(*version) } else { None })?;

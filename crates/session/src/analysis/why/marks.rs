@@ -1,4 +1,4 @@
-//! The two marks of a loss: when it was certain, and when it was carried out.
+//! The two marks of a loss: when it became unavoidable, and when it was complete.
 
 use replicarium_engine::check::{LostWrite, Verdict};
 use replicarium_engine::replication::Version;
@@ -7,11 +7,11 @@ use replicarium_engine::sim::{EventId, FileId, OperationId};
 use super::trace::Trace;
 use crate::session::Session;
 
-/// An acknowledged write that is lost, and the two events that mark its loss.
+/// A lost acknowledged write, and the two events that mark its loss.
 ///
-/// A write is lost when nobody has it any more and when the cluster goes on without it. Whichever comes first makes the
-/// other only a matter of time: a copy that a killed server took with it is missed later, and a copy on a server that
-/// another has replaced is cut off when it returns.
+/// A write is lost when no server has it and the cluster continues without it. Either condition makes the other only a
+/// matter of time. A write that died with its server is missed later, and a write on a replaced primary is truncated
+/// when that server returns.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Loss {
     /// The file.
@@ -20,17 +20,16 @@ pub struct Loss {
     pub version: Version,
     /// The write.
     pub operation: OperationId,
-    /// The event with which its client was told ok.
+    /// The event at which its client received the ack.
     pub done: Option<EventId>,
-    /// The event with which it became certain: the last copy was gone, or a server without it became primary.
+    /// The event that made the loss unavoidable: the last copy was lost, or a server without it became primary.
     pub certain: EventId,
-    /// The event with which it was carried out: by then no server had it, and a server without it was primary, as far as
-    /// either has come.
+    /// The event that completed the loss: the later of those two, as far as they have happened.
     pub carried_out: EventId,
 }
 
 impl Session {
-    /// The acknowledged writes that are lost now, in the order of the ledger, each with its two marks.
+    /// The acknowledged writes that are lost now, in ledger order.
     #[must_use]
     pub fn losses(&self) -> Vec<Loss> {
         let rows = self.world.ledger().rows.into_iter().filter(|row| row.verdict == Verdict::LostAcknowledged);
@@ -44,7 +43,7 @@ fn marks(session: &Session, file: FileId, lost: LostWrite) -> Option<Loss> {
     // A write with an earlier timestamp is lost as soon as it is acknowledged and a server has compared the two.
     let outranked = lost.outranked_by.and(trace.discarded.first().copied().max(trace.done));
     let marks = [outranked.or(trace.emptied), trace.promoted].into_iter().flatten();
-    // What was written to a primary that had been replaced was lost from the beginning.
+    // A write to a primary that had already been replaced was doomed from the start.
     let certain = marks.clone().min().or(trace.taken.values().copied().max()).or(trace.done)?.max(trace.logged);
     let carried_out = marks.fold(certain, EventId::max);
     Some(Loss { file, version: trace.version, operation: lost.operation, done: trace.done, certain, carried_out })

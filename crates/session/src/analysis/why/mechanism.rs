@@ -32,7 +32,7 @@ pub(super) fn explain(session: &Session, name: &str, symptom: &Symptom, attribut
         Symptom::Operation(ending) => copies::explain_read(&mut steps, session, ending),
         Symptom::Anomaly => anomaly::explain(&mut steps, session, name),
     };
-    // Where the events show no more, the ledger's reason still holds.
+    // If the events don't explain it, fall back to the ledger's reason.
     let reason = || Some(say![Statement::quote(name), ": ", session.ledger_reason(file()?).1]);
     steps.attribute(attribution);
     steps.finish(name, symptom.trouble(), &summary.or_else(reason).unwrap_or_default())

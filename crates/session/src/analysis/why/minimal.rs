@@ -1,10 +1,10 @@
-//! Delta debugging (Zeller and Hildebrandt 2002): which faults are enough for a trouble, with none to spare.
+//! Delta debugging (Zeller and Hildebrandt 2002): finds a minimal set of faults that produces a problem.
 //!
 //! The search is a pure function of the reruns made so far. It either ends, or names the next rerun.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Some of a run's faults, by their places among all.
+/// A set of indices into a run's faults.
 pub(super) type Faults = BTreeSet<usize>;
 
 /// For each set of faults that was tried, whether it produced the trouble.
@@ -15,15 +15,16 @@ pub(super) type Results = BTreeMap<Faults, bool>;
 pub(super) struct Findings {
     /// The smallest set that is known to produce the trouble.
     pub sufficient: Faults,
-    /// Those of them without which the others don't.
+    /// The faults in `sufficient` that are known to be necessary in it.
     pub needed: Faults,
-    /// Those of them that other faults of the run can replace.
+    /// The faults in `sufficient` that other faults of the run can replace.
     pub replaceable: Faults,
-    /// The rerun that would tell more; none once the search has ended.
+    /// The next set to try; none once the search has ended.
     pub next: Option<Faults>,
 }
 
-/// `count` faults produce the trouble. Of two faults with the same effect, it keeps a `suspected` one, or else the earlier.
+/// `count` faults produce the trouble. Of two faults with the same effect, it keeps a `suspected` one, or else the
+/// earlier.
 pub(super) fn search(count: usize, suspected: &Faults, results: &Results) -> Findings {
     let mut search = Search { results, findings: Findings { sufficient: (0..count).collect(), ..Findings::default() } };
     search.findings.next = search.run(count, suspected).err();
@@ -43,7 +44,7 @@ impl Search<'_> {
             return Ok(());
         }
         self.reduce(&others)?;
-        // Removing one fault can make another one needless, so this goes on until a whole pass removes none.
+        // Removing one fault can make another unnecessary, so repeat until a whole pass removes none.
         loop {
             let before = self.findings.sufficient.len();
             for fault in order.iter().rev() {
@@ -61,7 +62,7 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// Removes what it can of these faults, by halves.
+    /// Removes as many of these faults as it can, by bisection.
     fn reduce(&mut self, faults: &[usize]) -> Result<(), Faults> {
         if !self.remove(faults)? && faults.len() > 1 {
             let (earlier, later) = faults.split_at(faults.len() / 2);
@@ -109,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trouble_that_needs_no_fault_takes_one_rerun() {
+    fn a_problem_that_needs_no_fault_takes_one_rerun() {
         assert_eq!(searched(50, &[3], |_| true), (Findings::default(), 1));
     }
 

@@ -1,8 +1,8 @@
 //! Why something went wrong, by one method for every trouble and every protocol.
 //!
-//! The `symptom` says what is wrong, in a form that can be looked for in another run. The `mechanism` is what the events
-//! and the servers' own accounts show. The `causes` are a minimal set of faults that produces the symptom in a rerun, and
-//! the `remedies` are changes of settings that prevent it, also when the failure is varied.
+//! The `symptom` says what is wrong, in a form that can be looked for in another run. The `mechanism` is what the
+//! events and the servers' own accounts show. The `causes` are a minimal set of faults that produces the symptom in a
+//! rerun, and the `remedies` are changes of settings that prevent it, also when the failure is varied.
 
 mod anomaly;
 mod attribution;
@@ -44,26 +44,26 @@ pub use self::remedies::{Remedies, RemediesFound, Remedy};
 use self::symptom::Symptom;
 use crate::session::{EVENTS_LIMIT, Session};
 
-/// How many events the reruns of one search may simulate: three times the longest run.
+/// The number of events that the reruns of one search may simulate: three times the longest run.
 const EVENTS_BUDGET: u64 = 3 * EVENTS_LIMIT as u64;
 
 /// What is wrong with a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Trouble {
-    /// What a client was told is kept is gone.
+    /// An acknowledged write is lost.
     Lost,
-    /// It is gone, and no client was ever told ok.
+    /// It is lost, but was never acknowledged.
     LostUnacknowledged,
-    /// It exists, and no client can read it, or no leader takes its writes.
+    /// It exists, but no client can read it, or no leader accepts its writes.
     Unavailable,
     /// A read, or a copy, is older than what was acknowledged.
     Stale,
-    /// A read gave corrupt bytes, or a copy is corrupt.
+    /// A read returned corrupt bytes, or a copy is corrupt.
     Corrupt,
     /// A client was refused, or got no answer.
     Failed,
-    /// The file is in order now, but its history is not linearizable.
+    /// The file is healthy now, but its history is not linearizable.
     Inconsistent,
 }
 
@@ -77,7 +77,7 @@ impl Trouble {
     }
 }
 
-/// One event of the run that matters.
+/// One relevant event of the run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Step {
     /// The event.
@@ -97,14 +97,14 @@ pub struct Explanation {
     pub trouble: Trouble,
     /// The events that led to it, in the order in which they happened.
     pub steps: Vec<Step>,
-    /// All of it in one sentence.
+    /// A summary of the explanation.
     pub summary: String,
     /// Which faults caused it; none until the search for them has ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub causes: Option<Causes>,
 }
 
-/// Why nothing is explained.
+/// Why there is nothing to explain.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum WhyError {
     /// There is no such file.
@@ -119,10 +119,10 @@ pub enum WhyError {
 }
 
 impl Session {
-    /// Explains what is wrong with a file now: the worst first, and of operations that failed the last.
+    /// Explains the worst current problem of a file. Of its operations, only the last counts.
     ///
-    /// It repeats the run with fewer faults to find the causes, up to a limit. [`CauseSearch`] does the same a slice at a
-    /// time.
+    /// It repeats the run with fewer faults to find the causes, up to a limit. [`CauseSearch`] does the same
+    /// incrementally.
     ///
     /// # Errors
     /// If there is no such file, or nothing is wrong with it.
@@ -130,10 +130,11 @@ impl Session {
         CauseSearch::new(self, file).map(CauseSearch::finish)
     }
 
-    /// Explains in the same way why an operation failed, or why a read was stale or corrupt.
+    /// Like [`Self::why`], but explains why an operation failed, or why a read was stale or corrupt.
     ///
     /// # Errors
-    /// If there is no such operation, or it went well or is still under way.
+    ///
+    /// If there is no such operation, or it succeeded or is still pending.
     pub fn why_operation(&self, operation: OperationId) -> Result<Explanation, WhyError> {
         CauseSearch::of_operation(self, operation).map(CauseSearch::finish)
     }

@@ -9,14 +9,15 @@ use replicarium_scenario::with_setting;
 pub struct SettingValue {
     protocol: ProtocolKind,
     setting: &'static Offered,
-    /// As a scenario writes it, and as people call it.
+    /// The value in scenario syntax, and its human-readable label.
     value: (&'static str, &'static str),
     weakens: bool,
     is_default: bool,
 }
 
 impl SettingValue {
-    /// Other values for every setting of the files' protocol: all of a short list, or the neighbours and ends of a range.
+    /// Other values for every setting of the files' protocol: all of a short list, or the neighbours and ends of a
+    /// range.
     pub(super) fn all(policy: &Policy, copies: Option<usize>, servers: usize) -> Vec<Self> {
         let protocol = policy.files;
         let recommended: Vec<Policy> = policy
@@ -48,7 +49,7 @@ impl SettingValue {
         found
     }
 
-    /// The setting's name, as a scenario calls it.
+    /// The setting's name in a scenario.
     #[must_use]
     pub const fn name(self) -> &'static str {
         self.setting.name
@@ -68,7 +69,7 @@ impl SettingValue {
         self.protocol
     }
 
-    /// What the setting trades, in a sentence or two.
+    /// The setting's trade-off, in a sentence or two.
     pub(super) const fn trade_off(self) -> &'static str {
         self.setting.says
     }
@@ -94,11 +95,11 @@ fn values_to_try(policy: &Policy, setting: &Offered) -> Vec<(&'static str, &'sta
     let is_current = |value: &(&str, &str)| with_setting(policy, policy.files, setting.name, value.0) == Some(*policy);
     let (middle, last) =
         (values.iter().position(is_current).unwrap_or(values.len() / 2), values.len().saturating_sub(1));
-    let mut places = Vec::new();
-    for place in [middle, middle + 1, middle.saturating_sub(1), last, 0] {
-        if !places.contains(&place) {
-            places.push(place);
+    let mut indices = Vec::new();
+    for index in [middle, middle + 1, middle.saturating_sub(1), last, 0] {
+        if !indices.contains(&index) {
+            indices.push(index);
         }
     }
-    places.into_iter().filter_map(|place| values.get(place).copied()).collect()
+    indices.into_iter().filter_map(|index| values.get(index).copied()).collect()
 }

@@ -1,4 +1,4 @@
-//! The policy that held at a moment of a run: an operator may have changed it since.
+//! The policy in force at a point in a run. An operator may have changed it since.
 
 use replicarium_engine::replication::Policy;
 use replicarium_engine::sim::{EventId, FileId};
@@ -6,12 +6,12 @@ use replicarium_engine::world::EventKind;
 
 use crate::session::Session;
 
-/// The policy that held for a file just after an event.
+/// The policy in force for a file just after an event.
 pub(super) fn policy_at(session: &Session, file: FileId, at: EventId) -> Policy {
     policy_of(session, session.world.file_name(file), at)
 }
 
-/// The same for the file of this name. What is asked of the files' protocol is asked of that which this file runs.
+/// Like `policy_at`, but by name. The result's `files` is the protocol that this file uses.
 fn policy_of(session: &Session, file: &str, at: EventId) -> Policy {
     let settings = &session.scenario.settings;
     let mut policy = settings.policy;
@@ -26,8 +26,8 @@ fn policy_of(session: &Session, file: &str, at: EventId) -> Policy {
     policy
 }
 
-/// The weakest of each rule that held for the file of this name from an event until now: what went wrong since may be due to any
-/// of them.
+/// The weakest value of each rule that applied to a file from an event until now. Any of them may have caused the
+/// problem.
 pub(super) fn weakest_since(session: &Session, file: &str, since: EventId) -> Policy {
     let mut now = policy_of(session, file, since);
     let mut weakest = now;
@@ -55,11 +55,11 @@ mod tests {
     const FILE: &str = "notes.txt";
 
     #[test]
-    fn the_weakest_rules_are_those_that_held_since() {
-        let mut session = Session::new(Scenario::by_slug("three-copies").expect("it is built in"), 61);
+    fn the_weakest_policy_covers_only_rules_in_force_since_the_event() {
+        let mut session = Session::new(Scenario::by_slug("three-copies").expect("the scenario is built in"), 61);
         let mut set = |change: PolicyChange| {
             session.advance(session.now() + Span::from_millis(10));
-            session.apply(Command::SetPolicy { changes: vec![change] }).expect("it changes something");
+            session.apply(Command::SetPolicy { changes: vec![change] }).expect("the policy changes");
             session.events().last_id().expect("there are events")
         };
         let beginning = EventId(1);

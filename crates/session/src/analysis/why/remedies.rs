@@ -24,31 +24,31 @@ use crate::session::{Opening, Session};
 pub struct Remedy {
     /// One change, or two.
     pub changes: Vec<RemedyChange>,
-    /// The settings over the scenario's text that make the changes; none if settings alone don't.
+    /// The overrides that make the changes; empty if overrides alone can't.
     pub settings: Vec<Override>,
-    /// What to change, and what it costs, in two sentences; in a third one that clients are then told less.
+    /// What to change and what it costs, and whether clients then get fewer acks or answers.
     pub sentence: String,
-    /// Whether clients are then not told ok of all that they were told ok of, or not answered where they were:
-    /// better a no than a false yes, but only where nothing else helps.
+    /// Whether clients lose some of the acks or answers that they got in the original run. A refusal is better than a
+    /// false ack, but such a remedy is chosen only if nothing else helps.
     pub withholds: bool,
-    /// What the same run looks like with it.
+    /// The result of the same run with the changes.
     pub evidence: Evidence,
     /// Which other runs it was confirmed in: other seeds, and faults that hit what it adds.
     pub confirmation: String,
 }
 
-/// The answer of a search for a remedy.
+/// The result of a search for a remedy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RemediesFound {
-    /// The cheapest remedy, if one was found; one that withholds an ok only if there is no other.
+    /// The cheapest remedy, if one was found. It withholds acks only if there is no other.
     pub remedy: Option<Remedy>,
-    /// A cheaper one that withholds an ok, if one was found before the remedy.
+    /// A cheaper remedy that withholds acks, if one was found first.
     pub alternative: Option<Remedy>,
     /// How many runs were made.
     pub runs: usize,
-    /// Whether the search came to its end: it found a remedy or tried all.
+    /// Whether the search found a remedy or tried all candidates.
     pub is_complete: bool,
-    /// The answer in one sentence.
+    /// The result as text.
     pub sentence: String,
 }
 
@@ -71,32 +71,32 @@ struct Confirming {
     variations: Vec<Variation>,
 }
 
-/// A search under way. Each [`Remedies::step`] makes one run, [`Remedies::go_on`] a part of one; it can be dropped, or
-/// finished early, at any time.
+/// A search for a remedy. Each [`Remedies::step`] makes one run, and [`Remedies::go_on`] part of one. It can be dropped
+/// or finished early at any time.
 #[derive(Clone, Debug)]
 pub struct Remedies {
     scenario: Arc<Scenario>,
     seed: u64,
-    /// A person's commands until the moment of the search. Times count from the start, since a changed run may need
-    /// longer for its opening.
+    /// The user's commands so far. Times count from the start, since a changed run may need longer for its opening.
     commands: Vec<TimedCommand>,
     until: Span,
     goal: Goal,
     failure: Failure,
-    /// What clients were told about the file.
-    told: Told,
+    /// The responses that clients received for the file in the original run.
+    responses: Told,
     /// The sets of changes still to be tried, the next one last.
     waiting: Vec<Vec<RemedyChange>>,
     current: Option<(Box<Candidate>, Trial)>,
     total: usize,
     runs: usize,
     events_left: u64,
-    /// Whether the trouble is known to come back under another seed. Only then can other seeds confirm a speculative change.
+    /// Whether the trouble is known to come back under another seed. Only then can other seeds confirm a speculative
+    /// change.
     is_reproducible: bool,
     /// How many sets of changes saved the file in the original run, but not in a variation of it.
     lucky: usize,
     remedy: Option<Remedy>,
-    /// The cheapest remedy under which clients are told less. It is the remedy where there is no other.
+    /// The cheapest remedy that withholds acks or answers. It is used if there is no other.
     withholding: Option<Remedy>,
 }
 
@@ -123,7 +123,7 @@ impl Remedies {
             until: session.now().since(session.start()),
             goal: Goal { file: file.to_owned(), symptom: Symptom::of_file(session, file)? },
             failure: Failure::of(session, &explanation, copies.now),
-            told: Told::of(session, file),
+            responses: Told::of(session, file),
             scenario,
             commands,
             total: waiting.len(),
@@ -138,7 +138,7 @@ impl Remedies {
         })
     }
 
-    /// The same search, which stops once its runs have simulated this many events. The default is six million.
+    /// Stops the search once its runs have simulated this many events. The default is six million.
     #[must_use]
     pub fn with_limit(self, events: u64) -> Self {
         Self { events_left: events, ..self }
@@ -149,7 +149,7 @@ impl Remedies {
         self.go_on(|| true)
     }
 
-    /// Continues the next run for as long as there is time, but makes no more than one; none once the search has
+    /// Works on the next run while `has_time` returns true, and stops at its end. Returns none once the search has
     /// ended.
     pub fn go_on(&mut self, has_time: impl FnMut() -> bool) -> Option<Progress> {
         if self.remedy.is_some() || self.events_left == 0 {
@@ -178,7 +178,7 @@ impl Remedies {
         Some(self.progress())
     }
 
-    /// Takes in a run of the candidate. Returns whether it can still become a remedy.
+    /// Evaluates a run of the candidate. Returns whether it can still become a remedy.
     fn judge(&mut self, candidate: &mut Candidate, outcome: &Outcome) -> bool {
         if let Some(confirming) = &mut candidate.confirming {
             if !self.survives_variation(confirming, outcome) {
@@ -187,8 +187,8 @@ impl Remedies {
         } else {
             candidate.confirming = self.propose(candidate, outcome);
         }
-        // A client that could not reach the file is not helped by fewer acknowledgements. And any setting that happens to
-        // block a write keeps every copy up to date.
+        // A client that could not reach the file is not helped by fewer acknowledgements. And any setting that happens
+        // to block a write keeps every copy up to date.
         let is_accident = matches!(self.goal.symptom, Symptom::Copy(..))
             && candidate.changes.iter().any(|change| change.is_speculative());
         let may_withhold = self.withholding.is_none()
@@ -200,14 +200,14 @@ impl Remedies {
     /// The remedy and the variations to test it in, if the changes saved the file in the original run.
     fn propose(&self, candidate: &Candidate, outcome: &Outcome) -> Option<Confirming> {
         let Candidate { changes, tried, .. } = candidate;
-        let sentence = self.goal.saved(&outcome.session, outcome.is_lasting, self.told)?;
+        let sentence = self.goal.saved(&outcome.session, outcome.is_lasting, self.responses)?;
         let with = Told::of(&outcome.session, &self.goal.file);
         let dropped = self.commands.iter().filter(|timed| self.translate(changes, timed.command.clone()).is_none());
         let commands_skipped = outcome.skipped + dropped.count();
         let protocol =
             outcome.session.world.group_named(&self.goal.file).map(|group| outcome.session.world.description(group));
         let leader = protocol.and_then(Description::roles).unwrap_or(Roles::PRIMARY).leader;
-        let price = Told::price(self.told, with);
+        let price = Told::price(self.responses, with);
         let layout = self.failure.layout(changes, &outcome.session, &self.goal.file);
         let remedy = Remedy {
             changes: changes.clone(),
@@ -218,7 +218,7 @@ impl Remedies {
                 .chain(price)
                 .collect::<Vec<_>>()
                 .join(" "),
-            evidence: Evidence { sentence, before: self.told, with, commands_skipped },
+            evidence: Evidence { sentence, before: self.responses, with, commands_skipped },
             confirmation: self.failure.confirmation(&layout),
         };
         let mut variations = self.failure.variations(&layout);
@@ -233,30 +233,30 @@ impl Remedies {
 
     fn survives_variation(&mut self, confirming: &mut Confirming, outcome: &Outcome) -> bool {
         let Some(variation) = confirming.variations.pop() else { return true };
-        let told = || Told::of(&outcome.session, &self.goal.file);
+        let responses = || Told::of(&outcome.session, &self.goal.file);
         if !variation.has_change {
             self.is_reproducible = self.goal.recurs(&outcome.session, outcome.is_lasting);
             confirming.variations.retain(|other| other.has_change || !self.is_reproducible);
-            let has_hope = self.is_reproducible || confirming.variations.iter().any(|other| !other.has_change);
-            if !has_hope {
-                // The candidate itself is the last of those that wait.
+            let is_viable = self.is_reproducible || confirming.variations.iter().any(|other| !other.has_change);
+            if !is_viable {
+                // The candidate itself is the last entry in `waiting`.
                 let current = self.waiting.pop();
                 self.waiting.retain(|changes| !changes.iter().any(|change| change.is_speculative()));
                 self.waiting.extend(current);
                 self.lucky += 1;
             }
-            return has_hope;
+            return is_viable;
         }
         if !variation.has_faults {
-            return told().acknowledged > 0;
+            return responses().acknowledged > 0;
         }
         if self.goal.recurs(&outcome.session, outcome.is_lasting) {
             self.lucky += 1;
             return false;
         }
-        // Under another seed a workload asks for other things, so the numbers can't be compared.
+        // Another seed gives the workload other requests, so its counts can't be compared.
         let remedy = &mut confirming.remedy;
-        if !remedy.withholds && variation.seed == self.seed && Told::price(self.told, told()).is_some() {
+        if !remedy.withholds && variation.seed == self.seed && Told::price(self.responses, responses()).is_some() {
             remedy.withholds = true;
             remedy.sentence.push_str(" Some requests fail when the faults also hit the added servers or copies.");
         }
@@ -268,7 +268,8 @@ impl Remedies {
         let Some(Confirming { remedy, layout, variations }) = &candidate.confirming else { return };
         let Some(variation) = variations.last() else {
             self.waiting.pop();
-            // A change that the protocol recommends removes the cause, while any other may only narrow the window for it.
+            // A change that the protocol recommends removes the cause, while any other may only narrow the window for
+            // it.
             self.waiting.retain(|changes| !changes.iter().any(|change| change.is_speculative()));
             *(if remedy.withholds { &mut self.withholding } else { &mut self.remedy }) = Some(remedy.clone());
             return;
@@ -282,13 +283,13 @@ impl Remedies {
         self.current = Some((candidate, Trial::Running(Box::new(opening))));
     }
 
-    /// How far the search is, in sets of changes. It ends sooner where a remedy is found.
+    /// The progress, in sets of changes. The search ends early if it finds a remedy.
     #[must_use]
     pub fn progress(&self) -> Progress {
         Progress { done: self.total - self.waiting.len(), total: self.total }
     }
 
-    /// What was found until now.
+    /// The result so far.
     #[must_use]
     pub fn finish(&self) -> RemediesFound {
         let is_complete = self.remedy.is_some() || self.waiting.is_empty();
@@ -311,7 +312,7 @@ impl Remedies {
         RemediesFound { remedy: self.remedy.clone(), alternative, runs: self.runs, is_complete, sentence }
     }
 
-    /// A command as it is given in the changed run; none if it has no place there.
+    /// The equivalent command in the changed run; none if it should be dropped.
     fn translate(&self, changes: &[RemedyChange], command: Command) -> Option<Command> {
         changes.iter().try_fold(command, |command, change| change.translate(command, &self.goal.file, &self.scenario))
     }
@@ -323,7 +324,7 @@ impl Remedies {
         commands.iter().filter_map(translate).collect()
     }
 
-    /// Begins the original run anew with some changes.
+    /// Restarts the original run with some changes.
     fn begin(&self, changes: Vec<RemedyChange>) -> (Box<Candidate>, Trial) {
         let plan = self.translate_all(&changes, &self.scenario.plan);
         let mut scenario = Scenario { plan, ..Scenario::clone(&self.scenario) };
@@ -336,8 +337,8 @@ impl Remedies {
         (Box::new(Candidate { changes, tried, confirming: None }), Trial::Running(Box::new(opening)))
     }
 
-    /// The settings that make the changes; none if a command that a person gave has to be another one too. Rules that were
-    /// set in the running cluster give way to a setting of the same rule.
+    /// The overrides that make the changes; empty if one of the user's commands would have to change too. An override
+    /// takes precedence over a `SetPolicy` command for the same rule.
     fn settings(&self, changes: &[RemedyChange], tried: &Scenario) -> Vec<Override> {
         let is_kept = |timed: &TimedCommand| {
             matches!(timed.command, Command::SetPolicy { .. })

@@ -55,12 +55,12 @@ impl Rerun {
         self.session.world.event_count()
     }
 
-    /// The command that the next step gives, if it gives one.
+    /// The command that the next step applies, if any.
     pub(super) fn due(&self) -> Option<&TimedCommand> {
         self.commands.get(self.next).filter(|timed| timed.at <= self.session.now())
     }
 
-    /// Does a little of the work.
+    /// Does one small unit of work.
     pub(super) fn step(&mut self, symptom: &Symptom, file: &str) -> Advance {
         if let Some(settling) = &mut self.settling {
             let world = &mut self.session.world;
@@ -100,8 +100,8 @@ impl Rerun {
             return Advance::Full;
         }
         let before = self.session.events().len();
-        self.session.advance(self.stride.from(self.session.now(), until));
-        self.stride.was(self.session.events().len() - before);
+        self.session.advance(self.stride.next_stop(self.session.now(), until));
+        self.stride.adapt(self.session.events().len() - before);
         Advance::TimePassed
     }
 }

@@ -1,4 +1,4 @@
-//! A change as lines of settings, which anybody can set over the text of the scenario.
+//! Expresses a change as overrides that anyone can apply to the scenario's text.
 
 use replicarium_engine::client::ReadTarget;
 use replicarium_engine::replication::{Policy, ProtocolKind};
@@ -6,15 +6,13 @@ use replicarium_engine::sim::ZoneId;
 use replicarium_engine::world::{Command, Placement, ReadFrom};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
-use super::change::{RemedyChange, patient, placement_of};
+use super::change::{RemedyChange, placement_of, with_default_timeouts};
 
-/// The settings that make of the text of a scenario the one that was tried; none if no settings do, as where a
-/// planned command is left out.
-///
-/// They are told only if the text with them reads as exactly what was tried.
+/// The overrides that turn a scenario's text into exactly the scenario that was tried. Empty if there are none, for
+/// example because a planned command was dropped.
 pub(super) fn settings_for(changes: &[RemedyChange], before: &Scenario, tried: &Scenario, file: &str) -> Vec<Override> {
     let settings: Vec<Override> = changes.iter().flat_map(|change| change.settings(before, file)).collect();
-    // Where the text names the number of servers, that number has to grow too.
+    // If the text specifies the number of servers, that number has to grow too.
     let servers = set("cluster.servers", tried.settings.servers.len().to_string());
     let with_servers = settings.iter().cloned().chain([servers]).collect();
     let attempts =
@@ -22,7 +20,7 @@ pub(super) fn settings_for(changes: &[RemedyChange], before: &Scenario, tried: &
     attempts.into_iter().find(|settings| is_tried(before, settings, tried)).unwrap_or_default()
 }
 
-/// Whether the text of a scenario with more settings is the scenario that was tried.
+/// Whether the scenario's text with these additional overrides parses to the scenario that was tried.
 fn is_tried(before: &Scenario, settings: &[Override], tried: &Scenario) -> bool {
     let all: Vec<Override> = before.overrides.iter().chain(settings).cloned().collect();
     Scenario::parse_with(&before.file_name(), &before.source, &all).is_ok_and(|read| {
@@ -32,7 +30,7 @@ fn is_tried(before: &Scenario, settings: &[Override], tried: &Scenario) -> bool 
 }
 
 impl RemedyChange {
-    /// The settings that make the change in the text of a scenario; `file` is the name of the file that it is about.
+    /// The overrides that make the change. `file` is the name of the file to save.
     fn settings(self, scenario: &Scenario, file: &str) -> Vec<Override> {
         match self {
             Self::Rule(remedy) => {
@@ -80,7 +78,7 @@ fn zones(servers: &[ZoneId]) -> String {
 fn default_timeouts(scenario: &Scenario) -> Vec<Override> {
     let mut settings = Vec::new();
     for (number, client) in (1..).zip(&scenario.settings.clients) {
-        let changed = patient(client);
+        let changed = with_default_timeouts(client);
         for (key, old, new) in [
             ("time_out", client.time_out, changed.time_out),
             ("attempt_time_out", client.attempt_time_out, changed.attempt_time_out),
@@ -105,7 +103,7 @@ fn reads_from_primary(scenario: &Scenario) -> Vec<Override> {
     of_clients.chain(planned).collect()
 }
 
-/// The placement of a file that is there at first, or else of each planned write of it.
+/// Overrides the placement of an initial file, or else of each planned write of the file.
 fn copies_of(scenario: &Scenario, file: &str, placement: Placement) -> Vec<Override> {
     let value = match placement {
         Placement::EveryServer => "\"every server\"".to_owned(),
@@ -185,7 +183,7 @@ write = { file = "b", text = "x", copies = 1 }
     }
 
     fn scenario(text: &str) -> Scenario {
-        Scenario::parse("t.toml", text).expect("the scenario is sound")
+        Scenario::parse("t.toml", text).expect("the scenario is valid")
     }
 
     /// The scenario as a search for a remedy changes it.
@@ -201,7 +199,7 @@ write = { file = "b", text = "x", copies = 1 }
     }
 
     #[test]
-    fn every_kind_of_change_has_settings_that_make_it() {
+    fn every_kind_of_change_can_be_expressed_as_overrides() {
         for text in [TEXT.to_owned(), TEXT.replace("[policy]", "[cluster]\nservers = 4\n[policy]")] {
             let before = scenario(&text);
             for (change, file) in every_kind().into_iter().flat_map(|change| [(change, "a"), (change, "b")]) {
@@ -218,7 +216,7 @@ write = { file = "b", text = "x", copies = 1 }
     }
 
     #[test]
-    fn a_scenario_that_is_not_its_text_has_no_settings() {
+    fn a_scenario_that_differs_from_its_text_gets_no_overrides() {
         let mut before = scenario(TEXT);
         before.settings.policy.primary_replica.window = 7;
         let fencing = RemedyChange::Rule(PolicyRemedy::PrimaryReplica(Remedy::Fencing));

@@ -15,7 +15,7 @@ pub(super) enum Symptom {
     Lost(Option<LostWrite>),
     LostUnacknowledged,
     Unavailable,
-    /// It can still be read, but no leader takes its writes.
+    /// It can still be read, but no leader accepts its writes.
     NoLeader,
     /// A server's copy is stale or corrupt.
     Copy(ServerId, CopyHealth),
@@ -24,7 +24,7 @@ pub(super) enum Symptom {
     Anomaly,
 }
 
-/// An operation that did not end well.
+/// An operation that failed, or returned stale or corrupt data.
 #[derive(Clone, Debug)]
 pub(super) struct Ending {
     pub operation: OperationId,
@@ -36,10 +36,10 @@ pub(super) struct Ending {
 }
 
 impl Symptom {
-    /// The worst that is wrong with a file now. Of its operations, only the last counts.
+    /// The worst current problem of a file. Of its operations, only the last counts.
     pub(super) fn of_file(session: &Session, name: &str) -> Result<Self, WhyError> {
         let Some(row) = row_of(&session.world, name) else {
-            // A file that no server has ever logged may still have been asked for.
+            // A client may have requested a file that no server ever logged.
             let mut failures = session.events().about(Subject::Failure).rev().filter_map(|event| ended(&event.kind));
             let last = failures.find(|(_, file)| session.file_name(*file) == name);
             let failed = last.and_then(|(operation, _)| Self::of_operation(session, operation).ok());
@@ -123,7 +123,7 @@ impl Symptom {
     pub(super) fn is_lost_in(&self, world: &World, name: &str) -> bool {
         row_of(world, name).is_some_and(|row| match row.verdict {
             Verdict::LostAcknowledged => match self {
-                // A write that loses to a timestamp is another trouble than one whose copies are gone.
+                // Losing to a later timestamp is a different problem from losing all copies.
                 Self::Lost(Some(original)) => world.lost_writes(row.file).iter().any(|lost| {
                     (lost.deletes, lost.outranked_by.is_some()) == (original.deletes, original.outranked_by.is_some())
                 }),

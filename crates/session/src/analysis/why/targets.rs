@@ -3,7 +3,7 @@
 use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{Command, ReadFrom};
 
-/// Whether a command is one fault. Chaos is not one, but each command that it gives can be.
+/// Whether a command is a single fault. Starting chaos is not, but each command that it generates can be.
 pub(super) fn is_fault(command: &Command) -> bool {
     match command {
         Command::BeginChaos { .. } | Command::SkewClock { offset_us: 0, drift_ppm: 0, .. } => false,
@@ -24,7 +24,7 @@ pub(super) fn is_about_links(command: &Command) -> bool {
     )
 }
 
-/// The command with other servers, link ends and zones in the place of those that it names.
+/// Maps the servers, link ends and zones that a command names to others.
 pub(super) fn retarget(
     command: &Command,
     mut node: impl FnMut(NodeId) -> NodeId,
@@ -87,8 +87,8 @@ pub(super) fn servers_hit(command: &Command, zones: &[ZoneId]) -> Vec<ServerId> 
     servers
 }
 
-/// What it takes for the node `added` to suffer and recover together with the node `model`: one or two commands in the
-/// place of this one. `zones` are those of the model and of the added node, if they are to fail together.
+/// Rewrites a command as one or two, so that the node `added` fails and recovers together with the node `model`.
+/// `zones` holds the zones of the model and the added node, if those should fail together.
 pub(super) fn mirror(command: Command, model: NodeId, added: NodeId, zones: Option<(ZoneId, ZoneId)>) -> Vec<Command> {
     match command {
         Command::Partition { mut side, direction } => {

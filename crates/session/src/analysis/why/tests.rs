@@ -1,4 +1,4 @@
-//! What is asked of a long run is answered without reading all of it.
+//! Queries about a long run don't read all its events.
 
 use std::sync::Arc;
 
@@ -10,8 +10,8 @@ use crate::session::Session;
 
 /// A run under load in which the only copy of a file was lost soon after the beginning.
 fn long_run() -> Session {
-    let scenario = Scenario::by_slug("three-copies").expect("it is built in");
-    let busy = scenario.set("clients[1].workload", "{ rate = 400, read_percent = 20 }").expect("it is sound");
+    let scenario = Scenario::by_slug("three-copies").expect("the scenario is built in");
+    let busy = scenario.set("clients[1].workload", "{ rate = 400, read_percent = 20 }").expect("the input is valid");
     let mut session = Session::new(&Arc::new(busy), 7);
     let server = ServerId(2);
     let write = Command::Write {
@@ -20,7 +20,7 @@ fn long_run() -> Session {
         placement: Placement::OneServer(server),
     };
     for command in [write, Command::Kill { server }, Command::Restart { server }] {
-        session.apply(command).expect("it can be done");
+        session.apply(command).expect("the command is valid");
         session.advance(session.now() + Span::from_millis(300));
     }
     session.advance(session.start() + Span::from_millis(14_000));
@@ -28,11 +28,11 @@ fn long_run() -> Session {
 }
 
 #[test]
-fn the_cause_of_an_early_loss_is_found_without_reading_all_that_came_since() {
+fn explaining_an_early_loss_skips_most_later_events() {
     let mut session = long_run();
-    let told = session.why("lone.txt").expect("it is lost");
+    let explanation = session.why("lone.txt").expect("the file is lost");
     let losses = session.losses();
-    assert!(losses.len() == 1 && told.steps.len() >= 3, "{told:?}");
+    assert!(losses.len() == 1 && explanation.steps.len() >= 3, "{explanation:?}");
     let blocks = session.events.pack_all();
     assert!(blocks >= 12, "{blocks}");
     let unpacked = |what: &mut dyn FnMut()| {
@@ -40,7 +40,7 @@ fn the_cause_of_an_early_loss_is_found_without_reading_all_that_came_since() {
         what();
         session.events.unpacked() - before
     };
-    let by_why = unpacked(&mut || assert_eq!(session.why("lone.txt").as_ref(), Ok(&told)));
+    let by_why = unpacked(&mut || assert_eq!(session.why("lone.txt").as_ref(), Ok(&explanation)));
     assert!(by_why < blocks / 2, "{by_why} of {blocks}");
     let by_losses = unpacked(&mut || assert_eq!(session.losses(), losses));
     assert!(by_losses < blocks / 2, "{by_losses} of {blocks}");

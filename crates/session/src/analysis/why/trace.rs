@@ -1,4 +1,4 @@
-//! The way of one write through a run: who had it when, and what took it from each of them.
+//! Traces one write through a run: which servers had it when, and how each of them lost it.
 
 use std::collections::BTreeMap;
 
@@ -10,14 +10,14 @@ use replicarium_engine::world::{Event, EventKind, MessageKind, OperationKind};
 
 use crate::session::{EventList, Session, Subject};
 
-/// How far a write has come at a server.
+/// Where a server holds a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Medium {
     Memory,
     Disk,
 }
 
-/// The way of one write through a run.
+/// The history of one write.
 pub(super) struct Trace {
     pub file: FileId,
     pub operation: OperationId,
@@ -34,27 +34,27 @@ pub(super) struct Trace {
     pub primary: ServerId,
     pub logged: EventId,
     pub holders: BTreeMap<ServerId, Medium>,
-    /// What took the write from each server that had it and has it no more.
+    /// For each server that lost the write, the event that caused it.
     pub taken: BTreeMap<ServerId, EventId>,
     /// The protocol's reports that a server has discarded it, whether or not it had stored it.
     pub discarded: Vec<EventId>,
-    /// What left too few servers with the write.
+    /// The event that left too few servers with the write.
     pub emptied: Option<EventId>,
     /// The promotion of a server that did not have it.
     pub promoted: Option<EventId>,
     /// The acknowledgement of another write in its place.
     pub replaced: Option<EventId>,
-    /// Who had it when its client was told ok.
+    /// The servers that had it when the ack was sent.
     pub at_answer: BTreeMap<ServerId, Medium>,
     pub answered: Option<EventId>,
-    /// The server that told its client ok.
+    /// The server that sent the ack.
     pub answering: Option<ServerId>,
     pub done: Option<EventId>,
 }
 
-/// Where an update stands in the log of its group.
+/// The position of an update in its group's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Place {
+struct LogPosition {
     version: Version,
     epoch: Epoch,
     index: u64,
@@ -63,18 +63,18 @@ struct Place {
 impl Trace {
     /// Follows a write to the end of `events`: the operation's attempt that was acknowledged, or else its first.
     pub fn of(session: &Session, events: EventList<'_>, file: FileId, operation: OperationId) -> Option<Self> {
-        let answered = answered_place(events, operation);
+        let answered = answered_position(events, operation);
         let logging = |event: Event| match &event.kind {
             EventKind::UpdateLogged { server, group, version, operation: found, epoch, index, .. }
                 if *found == operation =>
             {
-                let place = Place { version: *version, epoch: *epoch, index: *index };
-                answered.is_none_or(|answered| answered == place).then_some((event.id, *server, *group, place))
+                let position = LogPosition { version: *version, epoch: *epoch, index: *index };
+                answered.is_none_or(|answered| answered == position).then_some((event.id, *server, *group, position))
             }
             _ => None,
         };
-        let (logged, primary, group, place) = events.about(Subject::Operation(operation)).find_map(logging)?;
-        let Place { version, epoch, index } = place;
+        let (logged, primary, group, position) = events.about(Subject::Operation(operation)).find_map(logging)?;
+        let LogPosition { version, epoch, index } = position;
         let mut trace = Self {
             file,
             operation,
@@ -133,7 +133,7 @@ impl Trace {
             {
                 self.gain(*server, Medium::Memory);
             }
-            // Who refuses the message that brought it does not have it.
+            // A server that rejects the message with the write does not have the write.
             EventKind::Fenced { server, .. }
                 if self.holders.get(server) == Some(&Medium::Memory)
                     && event
@@ -211,7 +211,7 @@ impl Trace {
         taken.is_some_and(|event| matches!(event.kind, EventKind::CopyRotted { .. }))
     }
 
-    /// Whether a server that has the write passes it on to another one with this message, which has arrived.
+    /// Whether the event is the arrival of this write from a server that has it.
     fn is_brought_by(&self, event: &Event) -> bool {
         let EventKind::MessageReceived { from: NodeId::Server(from), cargo, .. } = &event.kind else { return false };
         cargo.kind == MessageKind::Update
@@ -226,7 +226,7 @@ impl Trace {
         events.after(self.promoted?).about(Subject::Acknowledged(self.file)).find(is_other).map(|event| event.id)
     }
 
-    /// The promotion of another primary that had happened when the write was logged by one that did not know it.
+    /// The promotion of a new primary that had already happened when the old primary logged the write.
     fn promoted_before(&self, events: EventList<'_>) -> Option<EventId> {
         let replaces = |event: &&Event| match &event.kind {
             EventKind::Promoted { server, group, epoch, .. } => {
@@ -308,14 +308,14 @@ pub(super) fn quorum_of(events: EventList<'_>, operation: OperationId) -> Option
     })
 }
 
-/// The place of the update for which the client of an operation was told ok. Who answers need not have logged it first, but has
-/// it from there: what it had last of this version is what it answered for.
-fn answered_place(events: EventList<'_>, operation: OperationId) -> Option<Place> {
+/// The log position of the update that was acknowledged to an operation's client. The server that sent the ack may not
+/// have logged it first, so this uses the last update of that version that the server had.
+fn answered_position(events: EventList<'_>, operation: OperationId) -> Option<LogPosition> {
     let acknowledged = events.about(Subject::Operation(operation)).find_map(|event| match event.kind {
         EventKind::OperationDone { version, .. } => Some(version),
         _ => None,
     });
-    let is_answer = |event: &Event| matches!(&event.kind, EventKind::UpdateAnswered { version, .. } if acknowledged.is_none_or(|told| told == *version));
+    let is_answer = |event: &Event| matches!(&event.kind, EventKind::UpdateAnswered { version, .. } if acknowledged.is_none_or(|acked| acked == *version));
     let answer = events.about(Subject::Operation(operation)).find(is_answer)?;
     let EventKind::UpdateAnswered { server: answering, version: answered, .. } = answer.kind else { return None };
     let had = |event: Event| match event.kind {
@@ -323,7 +323,7 @@ fn answered_place(events: EventList<'_>, operation: OperationId) -> Option<Place
         | EventKind::UpdateOnDisk { server, version, operation: found, epoch, index, .. }
             if (server, version, found) == (answering, answered, operation) =>
         {
-            Some(Place { version, epoch, index })
+            Some(LogPosition { version, epoch, index })
         }
         _ => None,
     };

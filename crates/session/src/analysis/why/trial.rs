@@ -1,4 +1,4 @@
-//! One run with changed settings, and what becomes of the file afterwards, a slice at a time.
+//! One incremental run with changed settings, and what happens to the file afterwards.
 
 use replicarium_engine::check::Verdict;
 use replicarium_engine::sim::{CoordinatorId, DiskCondition};
@@ -14,7 +14,7 @@ use crate::session::{Opening, Session};
 #[derive(Clone, Debug)]
 pub(super) struct Outcome {
     pub(super) session: Session,
-    /// How many of a person's commands could not be carried out in it.
+    /// The number of the user's commands that could not be applied.
     pub(super) skipped: usize,
     /// False if the file is lost or unreadable after all, once the cluster has settled.
     pub(super) is_lasting: bool,
@@ -29,7 +29,7 @@ pub(super) enum Trial {
 }
 
 impl Trial {
-    /// Continues while there is time, by at least a little, or until it has ended.
+    /// Works while `has_time` returns true or until the trial ends, and always makes some progress.
     pub(super) fn go_on(mut self, goal: &Goal, mut has_time: impl FnMut() -> bool) -> Self {
         loop {
             self = self.step(goal);
@@ -63,7 +63,7 @@ impl Trial {
     }
 }
 
-/// What will become of a file that a change has saved for the moment.
+/// Checks whether a file that a change has saved so far stays saved once the cluster settles.
 #[derive(Clone, Debug)]
 pub(super) struct Prospect {
     world: World,
@@ -81,7 +81,7 @@ impl Prospect {
         Some(Self { settling: Settling::new(&world), world, is_healed: false })
     }
 
-    /// Does a little of the work. Returns whether the file stays saved, once that is known.
+    /// Does one small unit of work. Returns whether the file stays saved, once that is known.
     fn step(&mut self, goal: &Goal) -> Option<bool> {
         if !self.settling.step(&mut self.world) {
             return None;
@@ -90,7 +90,7 @@ impl Prospect {
         if row.verdict != Verdict::Unavailable || !goal.trouble().is_loss() {
             return Some(row.verdict.is_intact() && row.verdict != Verdict::Unavailable);
         }
-        // Data that was kept may be out of reach while the faults last, but not for good.
+        // Surviving data may be unavailable while the faults last, but not permanently.
         if self.is_healed {
             return Some(self.world.group_of(row.file).is_some_and(|group| self.world.waits_for_operator(group)));
         }

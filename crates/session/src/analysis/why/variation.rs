@@ -42,8 +42,8 @@ pub(super) struct Variation {
 #[derive(Clone, Debug)]
 pub(super) struct Failure {
     seed: u64,
-    /// All commands, with times that count from the start. Chaos is replaced by its commands, because it would draw other
-    /// faults for another seed or cluster.
+    /// All commands, with times that count from the start. Chaos is replaced by its commands, because it would draw
+    /// other faults for another seed or cluster.
     commands: Vec<TimedCommand>,
     /// When the lost write was acknowledged.
     acknowledged: Option<Time>,
@@ -54,7 +54,7 @@ pub(super) struct Failure {
     zones: Vec<ZoneId>,
     /// How many faults hit each server that ever was in the cluster.
     hits: BTreeMap<ServerId, usize>,
-    /// The servers that held the file at first, unless it is on every server.
+    /// The servers that initially held the file, unless it is on every server.
     holders: Vec<ServerId>,
     trouble: Trouble,
 }
@@ -255,7 +255,7 @@ fn zone_of(zones: &[ZoneId], server: ServerId) -> Option<ZoneId> {
     zones.get(usize::from(server.0).checked_sub(1)?).copied()
 }
 
-/// A permutation that makes these moves. What it doesn't list stays in place.
+/// A permutation that makes these moves. Values that it doesn't list stay in place.
 fn permutation<T: Copy + Ord>(moves: impl Iterator<Item = (T, T)>) -> BTreeMap<T, T> {
     let mut images: BTreeMap<T, T> = BTreeMap::new();
     for (from, to) in moves {

@@ -3,14 +3,15 @@
 use replicarium_engine::sim::OperationId;
 use replicarium_engine::world::Command;
 
-use super::{Begun, BranchError, Branches, clean};
+use super::{Begun, BranchError, Branches, sanitize_name};
 
 impl Branches {
-    /// Gives commands as one action with this name, which one undo takes back. Commands that can't be carried out as
-    /// things stand are skipped. Returns what each of the others has begun; only the first can begin a branch.
+    /// Applies several commands as one named action, which a single undo reverts. Commands that are invalid in the
+    /// current state are skipped. Returns what each applied command started; only the first can start a branch.
     ///
     /// # Errors
-    /// If none of them can be carried out: why the first can't. Then nothing changes.
+    ///
+    /// If no command can be applied, returns the first command's error and changes nothing.
     pub fn apply_all(&mut self, commands: Vec<Command>, name: &str) -> Result<Vec<Begun>, BranchError> {
         let mut commands = commands.into_iter();
         let mut refusal = None;
@@ -20,7 +21,7 @@ impl Branches {
         let begun = |operation: Option<OperationId>| Begun { operation, branch: None };
         let rest = commands.filter_map(|command| self.session.apply(command).ok().map(begun));
         let all = [first].into_iter().chain(rest).collect();
-        let name = clean(name);
+        let name = sanitize_name(name);
         let unused = self.unused_name(&name);
         if let Some(branch) = self.list.iter_mut().find(|branch| Some(branch.id) == first.branch) {
             branch.name = unused;

@@ -1,4 +1,4 @@
-//! One branch: a name, where it began, and the run that it stands for.
+//! A branch: its name, its fork point and its run.
 
 use std::sync::Arc;
 
@@ -7,31 +7,31 @@ use serde::{Deserialize, Serialize};
 
 use crate::session::Run;
 
-/// Tells branches apart; none is used twice among the runs of one person.
+/// Identifies a branch. An ID is never reused within one set of branches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct BranchId(pub u32);
 
-/// Where a branch began.
+/// Where a branch forked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fork {
-    /// It is a beginning of its own.
+    /// It has no parent.
     Root,
-    /// Somebody acted in the past of another branch, at this moment.
+    /// It was created by an action in the past of another branch.
     At {
-        /// The other branch.
+        /// The parent branch.
         branch: BranchId,
-        /// The moment.
+        /// The time of the action.
         at: Time,
     },
-    /// It is the same story from its beginning, with another setting or seed.
+    /// It restarts the parent's scenario with another setting or seed.
     Anew {
-        /// The branch that it is the same story as.
+        /// The parent branch.
         branch: BranchId,
     },
 }
 
 impl Fork {
-    /// The branch on which it hangs.
+    /// The parent branch, if there is one.
     #[must_use]
     pub fn parent(self) -> Option<BranchId> {
         match self {
@@ -40,10 +40,10 @@ impl Fork {
         }
     }
 
-    /// Where a branch counts as begun that began on one that is gone: on what that one began on, or else on its heir, the
-    /// first of those that began on it.
-    pub(super) fn after_loss_of(self, gone: &Branch, heir: Option<BranchId>) -> Self {
-        match (self, gone.fork, heir) {
+    /// The new fork point after the parent was deleted. The branch moves to its grandparent or, if there is none, to
+    /// `successor`, the deleted branch's first child.
+    pub(super) fn reparented(self, deleted: &Branch, successor: Option<BranchId>) -> Self {
+        match (self, deleted.fork, successor) {
             (Self::Root, _, _) | (_, Self::Root, None) => Self::Root,
             (Self::At { at, .. }, Self::Root, Some(branch)) => Self::At { branch, at },
             (Self::At { at, .. }, Self::At { branch, at: earlier }, _) => Self::At { branch, at: at.min(earlier) },
@@ -57,12 +57,12 @@ impl Fork {
 /// A branch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Branch {
-    /// Its id.
+    /// Its ID.
     pub id: BranchId,
-    /// Its name: what was done when it began, or what somebody called it.
+    /// Its name: the action that created it, unless it was renamed.
     pub name: String,
-    /// Where it began.
+    /// Where it forked.
     pub fork: Fork,
-    /// What it stands for.
+    /// Its run.
     pub run: Arc<Run>,
 }

@@ -1,36 +1,36 @@
-//! What was done, and can be undone and done again: all branches as they were before each step.
+//! The undo and redo stacks. Each step holds a snapshot of all branches.
 
 use std::sync::Arc;
 
 use super::{Branch, BranchError, BranchId};
 use crate::session::Run;
 
-/// How many steps are remembered.
+/// The maximum number of undo steps.
 const STEPS_LIMIT: usize = 200;
 
-/// All branches at one moment. The runs in it are shared, so it takes little room.
+/// The state of all branches. It is small because the runs are shared.
 #[derive(Clone, Debug)]
-pub(super) struct Moment {
+pub(super) struct Snapshot {
     pub list: Vec<Branch>,
     pub current: BranchId,
 }
 
-impl Moment {
-    /// The run that was at hand.
+impl Snapshot {
+    /// The run of the current branch.
     pub fn run(&self) -> Result<&Arc<Run>, BranchError> {
         let current = self.list.iter().find(|branch| branch.id == self.current);
         current.map(|branch| &branch.run).ok_or(BranchError::Unknown)
     }
 }
 
-/// A step that was taken, or taken back, and all as it was before.
+/// An action or its undo, with the state before it.
 #[derive(Clone, Debug)]
 pub(super) struct Step {
     pub label: String,
-    pub before: Moment,
+    pub before: Snapshot,
 }
 
-/// The steps to undo, and those to do again, last to first.
+/// The undo stack and the redo stack. The top of each is its last element.
 #[derive(Clone, Debug, Default)]
 pub(super) struct History {
     done: Vec<Step>,
@@ -42,14 +42,14 @@ impl History {
         Self { done, undone }
     }
 
-    /// The last steps to undo, and the next to do again: at most so many of each.
+    /// The top `most` steps of each stack.
     pub fn last(&self, most: usize) -> (&[Step], &[Step]) {
         let newest = |steps: &'_ Vec<Step>| steps.len().saturating_sub(most);
         (&self.done[newest(&self.done)..], &self.undone[newest(&self.undone)..])
     }
 
-    /// A step was taken: what was undone can't be done again any more.
-    pub fn did(&mut self, label: String, before: Moment) {
+    /// Records an action and clears the redo stack.
+    pub fn record(&mut self, label: String, before: Snapshot) {
         self.undone.clear();
         if self.done.len() == STEPS_LIMIT {
             self.done.remove(0);
@@ -57,7 +57,6 @@ impl History {
         self.done.push(Step { label, before });
     }
 
-    /// Gives the last step another label.
     pub fn relabel(&mut self, label: String) {
         if let Some(step) = self.done.last_mut() {
             step.label = label;
@@ -80,15 +79,15 @@ impl History {
         self.undone.last().cloned()
     }
 
-    /// The last step was taken back, and before that all was as in `now`.
-    pub fn undone(&mut self, now: Moment) {
+    /// Moves the last step to the redo stack. `now` is the state before the undo.
+    pub fn undone(&mut self, now: Snapshot) {
         if let Some(step) = self.done.pop() {
             self.undone.push(Step { label: step.label, before: now });
         }
     }
 
-    /// The last step that was taken back was taken again, and before that all was as in `now`.
-    pub fn redone(&mut self, now: Moment) {
+    /// Moves the last undone step back to the undo stack. `now` is the state before the redo.
+    pub fn redone(&mut self, now: Snapshot) {
         if let Some(step) = self.undone.pop() {
             self.done.push(Step { label: step.label, before: now });
         }

@@ -1,9 +1,9 @@
-//! A few words for a command, as a branch is named by and a button says that it will undo.
+//! Short labels for commands, used in branch names and on the undo button.
 
 use replicarium_engine::sim::NodeId;
 use replicarium_engine::world::{Command, FileRequest, ReadFrom};
 
-/// What a command does, in a few words, without the time at which it is given.
+/// A short description of a command, without its time.
 #[must_use]
 pub fn label(command: &Command) -> String {
     match command {

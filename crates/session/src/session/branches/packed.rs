@@ -1,4 +1,4 @@
-//! The bytes in which branches are stored: what their runs share is in them once.
+//! The storage format of branches. Data that runs share is stored once.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use replicarium_engine::sim::Time;
 use replicarium_scenario::{Scenario, TimedCommand};
 use serde::{Deserialize, Serialize};
 
-use super::history::{Moment, Step};
+use super::history::{Snapshot, Step};
 use super::{BRANCHES_LIMIT, Branch, BranchId, Fork};
 use crate::session::link::PackedScenario;
 use crate::session::recording::RecordedBy;
@@ -14,16 +14,16 @@ use crate::session::{Run, StoredError};
 
 /// The version of the format.
 const VERSION: u8 = 3;
-/// Version 2 has the same content, but without the engines of the runs at its end.
+/// Version 2 is the same, but lacks the trailing list of engines.
 const VERSION_2: u8 = 2;
 
-/// Branches, with what was done to them.
+/// The branches and their undo history.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Packed {
     version: u8,
     scenarios: Vec<PackedScenario>,
     runs: Vec<PackedRun>,
-    present: PackedMoment,
+    present: PackedSnapshot,
     pub next: u32,
     done: Vec<PackedStep>,
     undone: Vec<PackedStep>,
@@ -34,12 +34,12 @@ pub(super) struct Packed {
 
 #[derive(Serialize, Deserialize)]
 struct PackedRun {
-    /// Its place among the scenarios.
+    /// An index into `scenarios`.
     scenario: u32,
     seed: u64,
-    /// How many commands it has in common with the run before it.
+    /// The length of the command prefix that it shares with the previous run.
     shared: u32,
-    /// The others.
+    /// The commands after that prefix.
     commands: Vec<TimedCommand>,
     now: Time,
     given: u32,
@@ -47,7 +47,7 @@ struct PackedRun {
 }
 
 #[derive(Serialize, Deserialize)]
-struct PackedMoment {
+struct PackedSnapshot {
     list: Vec<PackedBranch>,
     current: BranchId,
 }
@@ -57,44 +57,44 @@ struct PackedBranch {
     id: BranchId,
     name: String,
     fork: Fork,
-    /// The place of its run among the runs.
+    /// An index into `runs`.
     run: u32,
 }
 
 #[derive(Serialize, Deserialize)]
 struct PackedStep {
     label: String,
-    before: PackedMoment,
+    before: PackedSnapshot,
 }
 
-/// What is unpacked: all as it is, the first free id, and the steps to undo and to do again, last to first.
+/// The current state, the next free branch ID, and the undo and redo stacks.
 pub(super) struct Unpacked {
-    pub present: Moment,
+    pub present: Snapshot,
     pub next: u32,
     pub done: Vec<Step>,
     pub undone: Vec<Step>,
 }
 
-/// Gathers what is to be packed.
+/// Collects the distinct scenarios and runs.
 #[derive(Default)]
-struct Packing {
+struct Packer {
     scenarios: Vec<Arc<Scenario>>,
     runs: Vec<Arc<Run>>,
 }
 
-impl Packing {
-    fn moment(&mut self, moment: &Moment) -> PackedMoment {
-        let list = moment.list.iter().map(|branch| PackedBranch {
+impl Packer {
+    fn snapshot(&mut self, snapshot: &Snapshot) -> PackedSnapshot {
+        let list = snapshot.list.iter().map(|branch| PackedBranch {
             id: branch.id,
             name: branch.name.clone(),
             fork: branch.fork,
-            run: place(&mut self.runs, &branch.run),
+            run: intern(&mut self.runs, &branch.run),
         });
-        PackedMoment { list: list.collect(), current: moment.current }
+        PackedSnapshot { list: list.collect(), current: snapshot.current }
     }
 
     fn steps(&mut self, steps: &[Step]) -> Vec<PackedStep> {
-        let pack = |step: &Step| PackedStep { label: step.label.clone(), before: self.moment(&step.before) };
+        let pack = |step: &Step| PackedStep { label: step.label.clone(), before: self.snapshot(&step.before) };
         steps.iter().map(pack).collect()
     }
 
@@ -104,12 +104,12 @@ impl Packing {
         for run in &self.runs {
             let shared = before.iter().zip(&run.commands).take_while(|(one, other)| one == other).count();
             packed.push(PackedRun {
-                scenario: place(&mut self.scenarios, &run.scenario),
+                scenario: intern(&mut self.scenarios, &run.scenario),
                 seed: run.seed,
-                shared: short(shared),
+                shared: to_u32(shared),
                 commands: run.commands[shared..].to_vec(),
                 now: run.now,
-                given: short(run.given),
+                given: to_u32(run.given),
                 end: run.end,
             });
             before = &run.commands;
@@ -118,29 +118,29 @@ impl Packing {
     }
 }
 
-/// The place of something in a list, to which it is added if it is not there.
-fn place<T: Eq>(list: &mut Vec<Arc<T>>, wanted: &Arc<T>) -> u32 {
-    // What was done last is like what was done before it.
+/// Returns the index of a value in the list, appending it if it is missing.
+fn intern<T: Eq>(list: &mut Vec<Arc<T>>, wanted: &Arc<T>) -> u32 {
+    // Search from the end, since a recent entry is the likeliest match.
     let found = list.iter().rposition(|known| Arc::ptr_eq(known, wanted) || known == wanted);
-    short(found.unwrap_or_else(|| {
+    to_u32(found.unwrap_or_else(|| {
         list.push(Arc::clone(wanted));
         list.len() - 1
     }))
 }
 
-/// Nobody gives as many commands as this has numbers.
-fn short(count: usize) -> u32 {
+/// Saturates, which no real count does.
+fn to_u32(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
 
 impl Packed {
-    pub fn of(present: &Moment, next: u32, done: &[Step], undone: &[Step]) -> Self {
-        let mut packing = Packing::default();
-        let present = packing.moment(present);
-        let (done, undone) = (packing.steps(done), packing.steps(undone));
-        let runs = packing.runs();
-        let scenarios = packing.scenarios.iter().map(|scenario| PackedScenario::of(scenario)).collect();
-        let engines = packing.runs.iter().map(|run| run.engine.name().map(str::to_owned)).collect();
+    pub fn of(present: &Snapshot, next: u32, done: &[Step], undone: &[Step]) -> Self {
+        let mut packer = Packer::default();
+        let present = packer.snapshot(present);
+        let (done, undone) = (packer.steps(done), packer.steps(undone));
+        let runs = packer.runs();
+        let scenarios = packer.scenarios.iter().map(|scenario| PackedScenario::of(scenario)).collect();
+        let engines = packer.runs.iter().map(|run| run.engine.name().map(str::to_owned)).collect();
         Self { version: VERSION, scenarios, runs, present, next, done, undone, engines }
     }
 
@@ -157,7 +157,8 @@ impl Packed {
     }
 
     /// # Errors
-    /// If something does not fit together, or a scenario can't be read.
+    ///
+    /// If the data is inconsistent or a scenario can't be parsed.
     pub fn unpack(self) -> Result<Unpacked, StoredError> {
         let scenarios: Vec<Arc<Scenario>> =
             self.scenarios.into_iter().map(PackedScenario::open).collect::<Result<_, _>>()?;
@@ -177,17 +178,17 @@ impl Packed {
                 now: packed.now,
                 given,
                 end: packed.end,
-                is_sound: false,
+                is_validated: false,
                 engine: RecordedBy::from_name(engine),
             }));
         }
-        let moment = |packed: PackedMoment| packed.unpack(&runs, self.next);
+        let snapshot = |packed: PackedSnapshot| packed.unpack(&runs, self.next);
         let steps = |steps: Vec<PackedStep>| -> Result<Vec<Step>, StoredError> {
-            let unpack = |step: PackedStep| Ok(Step { label: step.label, before: moment(step.before)? });
+            let unpack = |step: PackedStep| Ok(Step { label: step.label, before: snapshot(step.before)? });
             steps.into_iter().map(unpack).collect()
         };
         Ok(Unpacked {
-            present: moment(self.present)?,
+            present: snapshot(self.present)?,
             next: self.next,
             done: steps(self.done)?,
             undone: steps(self.undone)?,
@@ -195,22 +196,22 @@ impl Packed {
     }
 }
 
-impl PackedMoment {
-    /// Its branches, if each is there once, hangs on one that is older, and no new one will get an id that is in use.
-    fn unpack(self, runs: &[Arc<Run>], next: u32) -> Result<Moment, StoredError> {
+impl PackedSnapshot {
+    /// Checks that IDs are unique and below `next`, and that each parent precedes its children.
+    fn unpack(self, runs: &[Arc<Run>], next: u32) -> Result<Snapshot, StoredError> {
         let mut list: Vec<Branch> = Vec::new();
         for packed in self.list {
             let is_known = |id: BranchId| list.iter().any(|branch| branch.id == id);
-            let hangs = packed.fork.parent().is_none_or(is_known);
-            if !hangs || is_known(packed.id) || packed.id.0 >= next {
+            let has_valid_parent = packed.fork.parent().is_none_or(is_known);
+            if !has_valid_parent || is_known(packed.id) || packed.id.0 >= next {
                 return Err(StoredError::Damaged);
             }
             let run = Arc::clone(runs.get(packed.run as usize).ok_or(StoredError::Damaged)?);
-            list.push(Branch { id: packed.id, name: super::clean(&packed.name), fork: packed.fork, run });
+            list.push(Branch { id: packed.id, name: super::sanitize_name(&packed.name), fork: packed.fork, run });
         }
         let has_current = list.iter().any(|branch| branch.id == self.current);
         if has_current && list.len() <= BRANCHES_LIMIT {
-            Ok(Moment { list, current: self.current })
+            Ok(Snapshot { list, current: self.current })
         } else {
             Err(StoredError::Damaged)
         }

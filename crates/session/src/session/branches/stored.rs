@@ -1,30 +1,30 @@
-//! All branches as bytes that a browser keeps, so that a reload goes on where one was.
+//! Serializes all branches for browser storage, so that a reload resumes where the user left off.
 //!
-//! The format is postcard with a CRC-32, deflated unless it is big. Stored runs may come from another version, so they
-//! are replayed command by command.
+//! The format is postcard with a CRC-32, deflated unless it is large. Stored runs may come from another version, so
+//! they are replayed command by command.
 
 use std::sync::Arc;
 
 use super::Branches;
-use super::history::{History, Moment};
+use super::history::{History, Snapshot};
 use super::packed::{Packed, Unpacked};
 use crate::session::{Opening, Run, Session, StoredError};
 
-/// How many steps can still be undone after a reload, and as many done again.
+/// The number of undo steps, and of redo steps, that survive a reload.
 const STEPS_STORED: usize = 50;
-/// The most bytes that it may unpack to: each of a hundred runs with some large files.
+/// The maximum decompressed size: enough for a hundred runs with a few large files each.
 const UNPACKED_LIMIT_BYTES: usize = 256 * 1024 * 1024;
 
-/// More bytes than these, as big files are, are stored as they are: to compress them would hold up the page.
+/// Larger data is stored uncompressed, because compressing it would block the page.
 const COMPRESSED_UP_TO_BYTES: usize = 128 * 1024;
 
 impl Branches {
-    /// All branches, with the last steps that can be undone or done again; compressed unless they are big.
+    /// Serializes all branches and the most recent undo and redo steps. The result is compressed unless it is large.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         let (done, undone) = self.history.last(STEPS_STORED);
-        let packed = Packed::of(&self.moment(), self.next, done, undone);
-        // Nothing in a run is beyond what postcard can encode.
+        let packed = Packed::of(&self.snapshot(), self.next, done, undone);
+        // Postcard can encode everything in a run.
         let bytes = postcard::to_allocvec(&packed).unwrap_or_default();
         debug_assert!(!bytes.is_empty(), "branches have an encoding");
         let mut checked = crc32fast::hash(&bytes).to_le_bytes().to_vec();
@@ -33,10 +33,11 @@ impl Branches {
         checked
     }
 
-    /// Takes stored branches up again, at the moment at which they were stored.
+    /// Restores stored branches, at the time at which they were stored.
     ///
     /// # Errors
-    /// If the bytes are damaged or from another version, or a command of the current run can't be carried out.
+    ///
+    /// If the bytes are damaged or from another version, or a command of the current run can't be applied.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, StoredError> {
         let stored = StoredBranches::read(bytes)?;
         let opened = stored.opening().finish::<StoredError>()?;
@@ -44,18 +45,18 @@ impl Branches {
     }
 }
 
-/// Branches as they were stored, of which the current run is yet to be opened.
+/// Decoded branches whose current run has not been opened yet.
 #[derive(Clone, Debug)]
 pub struct StoredBranches {
-    present: Moment,
+    present: Snapshot,
     next: u32,
     history: History,
-    /// The run of the current one.
+    /// The run of the current branch.
     run: Arc<Run>,
 }
 
 impl StoredBranches {
-    /// Reads them.
+    /// Decodes stored branches.
     ///
     /// # Errors
     /// If the bytes are damaged or from another version.
@@ -65,16 +66,16 @@ impl StoredBranches {
         Ok(Self { present, next, history: History::of(done, undone), run })
     }
 
-    /// What opens the current run, at the moment at which it was stored.
+    /// The opening that replays the current run up to the time at which it was stored.
     #[must_use]
     pub fn opening(&self) -> Opening {
         Opening::of_run(&self.run, Some(self.run.now))
     }
 
-    /// The branches, with the current run opened.
+    /// Combines the branches with the opened session of the current run.
     #[must_use]
     pub fn with(self, session: Session) -> Branches {
-        let Self { present: Moment { list, current }, next, history, .. } = self;
+        let Self { present: Snapshot { list, current }, next, history, .. } = self;
         Branches { session, list, current, next, history }
     }
 }

@@ -5,7 +5,7 @@ use replicarium_scenario::Scenario;
 use super::*;
 
 fn begin() -> Branches {
-    let scenario = Scenario::by_slug("three-copies").expect("it is built in");
+    let scenario = Scenario::by_slug("three-copies").expect("the scenario is built in");
     Branches::new(Session::new(scenario, 61), "as it was")
 }
 
@@ -17,36 +17,36 @@ fn kill(server: u16) -> Command {
     Command::Kill { server: ServerId(server) }
 }
 
-fn run_on(branches: &mut Branches, milliseconds: u64) {
+fn advance_by(branches: &mut Branches, milliseconds: u64) {
     let session = branches.session_mut();
     session.advance(session.now() + Span::from_millis(milliseconds));
 }
 
-/// Kill, write a file, back to the start, add a server.
+/// Kills a server, writes a file, seeks back to the start and adds a server.
 fn act_in_the_past() -> (Branches, String) {
     let mut branches = begin();
-    run_on(&mut branches, 300);
+    advance_by(&mut branches, 300);
     assert_eq!(branches.apply(kill(1)), Ok(Begun { operation: None, branch: None }));
-    run_on(&mut branches, 1_500);
-    let written = branches.apply(write("late.txt")).expect("it can be written");
+    advance_by(&mut branches, 1_500);
+    let written = branches.apply(write("late.txt")).expect("the write is valid");
     assert!(written.operation.is_some() && written.branch.is_none());
-    run_on(&mut branches, 500);
+    advance_by(&mut branches, 500);
     let future = branches.session().trace_hash();
     let session = branches.session_mut();
     session.seek(session.start());
-    let forked = branches.apply(Command::AddServer { zone: None }).expect("it can be added");
+    let forked = branches.apply(Command::AddServer { zone: None }).expect("a server can be added");
     assert_eq!(forked.branch, Some(BranchId(1)));
     (branches, future)
 }
 
 #[test]
-fn an_action_in_the_past_keeps_the_future_that_it_leaves() {
+fn an_action_in_the_past_keeps_the_original_future() {
     let (mut branches, future) = act_in_the_past();
     assert_eq!(branches.session().view().servers.len(), 4);
     let named: Vec<String> = branches.family().into_iter().map(|branch| branch.name).collect();
     assert_eq!(named, ["as it was", "add a server"]);
 
-    branches.switch(BranchId(0)).expect("it is there");
+    branches.switch(BranchId(0)).expect("the branch exists");
     let end = branches.session().end();
     branches.session_mut().seek(end);
     assert_eq!(branches.session().trace_hash(), future);
@@ -54,27 +54,27 @@ fn an_action_in_the_past_keeps_the_future_that_it_leaves() {
 }
 
 #[test]
-fn what_is_tried_aside_leaves_the_run_as_it_is() {
+fn apply_aside_leaves_the_original_run_unchanged() {
     let mut branches = begin();
-    run_on(&mut branches, 300);
+    advance_by(&mut branches, 300);
     let (hash, now) = (branches.session().trace_hash(), branches.session().now());
     assert_eq!(branches.apply_aside(kill(1)).map(|begun| begun.branch), Ok(Some(BranchId(1))));
-    run_on(&mut branches, 300);
-    branches.switch(BranchId(0)).expect("it is there");
+    advance_by(&mut branches, 300);
+    branches.switch(BranchId(0)).expect("the branch exists");
     assert_eq!((branches.session().trace_hash(), branches.session().now()), (hash, now));
     assert!(branches.session().commands().is_empty());
 }
 
 #[test]
-fn each_run_is_what_a_fresh_run_with_its_commands_is() {
+fn each_branch_equals_a_fresh_replay_of_its_commands() {
     let (mut branches, _) = act_in_the_past();
-    run_on(&mut branches, 700);
+    advance_by(&mut branches, 700);
     for id in [BranchId(0), BranchId(1), BranchId(0)] {
-        branches.switch(id).expect("it is there");
+        branches.switch(id).expect("the branch exists");
         let end = branches.session().end();
         branches.session_mut().seek(end);
-        let run = branches.run(id).expect("it is there");
-        let mut fresh = run.open().expect("its commands were carried out");
+        let run = branches.run(id).expect("the branch exists");
+        let mut fresh = run.open().expect("the commands are valid");
         fresh.seek(end);
         assert_eq!(fresh.trace_hash(), branches.session().trace_hash());
         assert_eq!(fresh.view(), branches.session().view());
@@ -82,12 +82,12 @@ fn each_run_is_what_a_fresh_run_with_its_commands_is() {
 }
 
 #[test]
-fn what_was_undone_is_as_before_and_can_be_done_again() {
+fn undo_and_redo_restore_the_exact_state() {
     let mut branches = begin();
-    run_on(&mut branches, 300);
+    advance_by(&mut branches, 300);
     let before = (branches.session().now(), branches.session().trace_hash());
-    branches.apply(kill(2)).expect("it can be killed");
-    run_on(&mut branches, 900);
+    branches.apply(kill(2)).expect("the server is running");
+    advance_by(&mut branches, 900);
     let after = (branches.session().now(), branches.session().trace_hash());
 
     assert_eq!(branches.undo_label(), Some("kill S2"));
@@ -100,60 +100,62 @@ fn what_was_undone_is_as_before_and_can_be_done_again() {
 }
 
 #[test]
-fn undo_takes_back_a_branch_and_another_scenario() {
+fn undo_reverts_a_fork_and_a_change_of_scenario() {
     let (mut branches, _) = act_in_the_past();
-    let other = Scenario::by_slug("one-copy").expect("it is built in");
-    branches.begin(Session::new(other, 5), "One copy").expect("there is room");
+    let other = Scenario::by_slug("one-copy").expect("the scenario is built in");
+    branches.begin(Session::new(other, 5), "One copy").expect("the branch limit is not reached");
     assert_eq!(branches.family().len(), 1);
-    branches.undo().expect("nothing was stored");
+    branches.undo().expect("an in-memory run always replays");
     assert_eq!((branches.current(), branches.family().len()), (BranchId(1), 2));
-    branches.undo().expect("nothing was stored");
+    branches.undo().expect("an in-memory run always replays");
     assert_eq!((branches.current(), branches.family().len()), (BranchId(0), 1));
     assert_eq!(branches.session().now(), branches.session().start());
-    branches.redo().expect("nothing was stored");
-    branches.redo().expect("nothing was stored");
+    branches.redo().expect("an in-memory run always replays");
+    branches.redo().expect("an in-memory run always replays");
     assert_eq!(branches.session().scenario().slug, "one-copy");
 }
 
 #[test]
-fn a_deleted_branch_leaves_its_children_where_it_began() {
+fn deleting_a_branch_reparents_its_children() {
     let (mut branches, _) = act_in_the_past();
-    run_on(&mut branches, 600);
+    advance_by(&mut branches, 600);
     let session = branches.session_mut();
     session.seek(session.start() + Span::from_millis(200));
     assert_eq!(branches.apply(kill(3)).map(|begun| begun.branch), Ok(Some(BranchId(2))));
     assert_eq!(branches.delete(BranchId(2)), Err(BranchError::Current));
-    branches.delete(BranchId(1)).expect("it is another one");
+    branches.delete(BranchId(1)).expect("the branch is not current");
     let start = branches.session().start();
     let forks: Vec<Fork> = branches.list().into_iter().map(|branch| branch.fork).collect();
     assert_eq!(forks, [Fork::Root, Fork::At { branch: BranchId(0), at: start }]);
-    branches.delete(BranchId(0)).expect("it is another one");
+    branches.delete(BranchId(0)).expect("the branch is not current");
     assert_eq!(branches.list().len(), 1);
     assert_eq!(branches.list()[0].fork, Fork::Root);
-    branches.undo().expect("nothing was stored");
+    branches.undo().expect("an in-memory run always replays");
     assert_eq!(branches.list().len(), 2);
 }
 
 #[test]
-fn what_is_stored_comes_back_at_the_same_moment() {
+fn stored_branches_are_restored_at_the_same_time() {
     let (mut branches, _) = act_in_the_past();
-    branches.rename(BranchId(0), "  the\u{202e} first \n one ").expect("it has letters");
-    run_on(&mut branches, 250);
-    let restored = Branches::from_bytes(&branches.to_bytes()).expect("it is whole");
+    branches.rename(BranchId(0), "  the\u{202e} first \n one ").expect("the name is not empty");
+    advance_by(&mut branches, 250);
+    let restored = Branches::from_bytes(&branches.to_bytes()).expect("the stored bytes are intact");
     assert_eq!(restored.session().trace_hash(), branches.session().trace_hash());
-    let told = |branches: &Branches| -> Vec<(String, Fork, Time)> {
+    let summary = |branches: &Branches| -> Vec<(String, Fork, Time)> {
         branches.list().into_iter().map(|branch| (branch.name, branch.fork, branch.run.end)).collect()
     };
-    assert_eq!(told(&restored), told(&branches));
-    assert_eq!(told(&restored)[0].0, "the first one");
+    assert_eq!(summary(&restored), summary(&branches));
+    assert_eq!(summary(&restored)[0].0, "the first one");
 }
 
 #[test]
-fn what_was_done_can_be_undone_after_it_was_stored() {
+fn the_undo_history_survives_storage() {
     let (mut branches, _) = act_in_the_past();
-    branches.begin(Session::new(Scenario::by_slug("one-copy").expect("it is built in"), 5), "One copy").expect("room");
-    branches.undo().expect("nothing was stored");
-    let mut restored = Branches::from_bytes(&branches.to_bytes()).expect("it is whole");
+    branches
+        .begin(Session::new(Scenario::by_slug("one-copy").expect("the scenario is built in"), 5), "One copy")
+        .expect("the branch limit is not reached");
+    branches.undo().expect("an in-memory run always replays");
+    let mut restored = Branches::from_bytes(&branches.to_bytes()).expect("the stored bytes are intact");
     for _ in 0..3 {
         assert_eq!(restored.undo_label(), branches.undo_label());
         assert_eq!(restored.undo(), branches.undo());
@@ -181,13 +183,13 @@ fn damaged_bytes_are_refused() {
 }
 
 #[test]
-fn a_name_is_used_once_and_never_empty() {
+fn branch_names_are_unique_and_not_empty() {
     let mut branches = begin();
     for _ in 0..2 {
-        run_on(&mut branches, 100);
+        advance_by(&mut branches, 100);
         let session = branches.session_mut();
         session.seek(session.start());
-        branches.apply(kill(1)).expect("it can be killed");
+        branches.apply(kill(1)).expect("the server is running");
     }
     let named: Vec<String> = branches.list().into_iter().map(|branch| branch.name).collect();
     assert_eq!(named, ["as it was", "kill S1", "kill S1 (2)"]);
@@ -195,14 +197,16 @@ fn a_name_is_used_once_and_never_empty() {
 }
 
 #[test]
-fn there_is_an_end_to_the_branches() {
+fn the_number_of_branches_is_limited() {
     let mut branches = begin();
-    run_on(&mut branches, 50);
+    advance_by(&mut branches, 50);
     let scenario = std::sync::Arc::clone(branches.session().scenario());
     while branches.list().len() < BRANCHES_LIMIT {
-        branches.begin(Session::new(&scenario, branches.list().len() as u64), "seed").expect("there is room");
+        branches
+            .begin(Session::new(&scenario, branches.list().len() as u64), "seed")
+            .expect("the branch limit is not reached");
     }
-    run_on(&mut branches, 50);
+    advance_by(&mut branches, 50);
     let session = branches.session_mut();
     session.seek(session.start());
     let before = branches.session().trace_hash();
@@ -211,16 +215,16 @@ fn there_is_an_end_to_the_branches() {
 }
 
 #[test]
-fn a_run_that_was_left_at_the_moment_of_a_command_has_it_when_it_is_taken_up() {
+fn switching_back_reapplies_a_command_at_the_current_time() {
     let (mut branches, _) = act_in_the_past();
     assert_eq!(branches.session().now(), branches.session().start());
-    branches.switch(BranchId(0)).expect("it is there");
+    branches.switch(BranchId(0)).expect("the branch exists");
     let end = branches.session().end();
     branches.session_mut().seek(end);
-    branches.undo().expect("nothing was stored");
+    branches.undo().expect("an in-memory run always replays");
     assert_eq!((branches.current(), branches.session().view().servers.len()), (BranchId(1), 4));
-    branches.switch(BranchId(0)).expect("it is there");
+    branches.switch(BranchId(0)).expect("the branch exists");
     assert_eq!(branches.session().view().servers.len(), 3);
-    branches.switch(BranchId(1)).expect("it is there");
+    branches.switch(BranchId(1)).expect("the branch exists");
     assert_eq!(branches.session().view().servers.len(), 4);
 }

@@ -1,40 +1,42 @@
-//! Turning to another run: at once where that is quickly done, else with a run that was opened for it a slice at a time.
+//! Switching to another run: immediately if that is cheap, or else with a session that was opened incrementally.
 
 use std::sync::Arc;
 
 use super::{BranchError, BranchId, Branches, Run};
 use crate::session::{Opening, Session};
 
-/// A way from the run at hand to one that was there before.
+/// A switch from the current run to an existing one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Turn {
-    /// To another branch, to where one was on it.
+    /// To another branch, at the time where the user left it.
     To(BranchId),
-    /// Back to where one was before the last thing that was done.
+    /// To the state before the last action.
     Undo,
-    /// To where one was before that was undone.
+    /// To the state before the last undo.
     Redo,
 }
 
 impl Branches {
-    /// What opens the run that it turns to; none if [`Self::turn`] has little to do without it.
+    /// The opening for the target run; none if [`Self::turn`] is fast enough without one.
     ///
     /// # Errors
     /// If there is no such branch.
     pub fn opening_for(&self, turn: Turn) -> Result<Option<Opening>, BranchError> {
         let Some(run) = self.target(turn)? else { return Ok(None) };
-        if !self.is_alike(&run) {
+        if !self.has_same_inputs(&run) {
             return Ok(Some(Opening::of_run(&run, Some(run.now))));
         }
         let is_near = self.session.has_met(&run.commands, run.now);
         Ok((!is_near).then(|| Opening::from_session(&self.session, &run)))
     }
 
-    /// Turns to a run, in one piece or with the session that was opened for it; tells what was undone or done again.
+    /// Switches runs, using `opened` if given and replaying synchronously otherwise. Returns the label of the action
+    /// that was undone or redone.
     ///
     /// # Errors
-    /// If there is no such branch, what was stored of it can't be run again, or another run was opened; then nothing
-    /// changes.
+    ///
+    /// If there is no such branch, its stored run can't be replayed, or `opened` is a different run. Nothing changes in
+    /// that case.
     pub fn turn(&mut self, turn: Turn, opened: Option<Session>) -> Result<Option<String>, BranchError> {
         match turn {
             Turn::To(branch) => self.switch_to(branch, opened).map(|()| None),
@@ -43,7 +45,7 @@ impl Branches {
         }
     }
 
-    /// The run that it turns to, if there is anything to turn to.
+    /// The run to switch to; none if there is nothing to undo or redo.
     fn target(&self, turn: Turn) -> Result<Option<Arc<Run>>, BranchError> {
         let step = match turn {
             Turn::To(branch) => return self.run(branch).map(Some),

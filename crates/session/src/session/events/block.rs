@@ -1,4 +1,4 @@
-//! Some of the events, one after the other: as they are, or packed.
+//! A block of consecutive events, either plain or packed.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use replicarium_engine::sim::{EventId, Time};
 use replicarium_engine::world::{Event, EventKind};
 use serde::Deserialize;
 
-/// How many events a full block has.
+/// The number of events in a full block.
 pub(super) const BLOCK: usize = 2_048;
 
 #[derive(Clone)]
@@ -16,12 +16,11 @@ pub(super) enum Block {
 }
 
 impl Block {
-    /// An empty one, with room for so many events.
-    pub fn with_room(count: usize) -> Self {
+    pub fn with_capacity(count: usize) -> Self {
         Self::Plain(Arc::new(Vec::with_capacity(count)))
     }
 
-    /// The events, to be added to.
+    /// The events for modification. Unpacks the block if necessary.
     pub fn open(&mut self) -> &mut Vec<Event> {
         loop {
             match self {
@@ -31,12 +30,11 @@ impl Block {
         }
     }
 
-    /// Keeps the first ones only.
     pub fn truncate(&mut self, count: usize) {
         self.open().truncate(count);
     }
 
-    /// Packs what is not packed yet.
+    /// Does nothing if the block is already packed.
     pub fn pack(&mut self) {
         if let Self::Plain(events) = self
             && let Some(packed) = Packed::of(events)
@@ -45,7 +43,6 @@ impl Block {
         }
     }
 
-    /// The id of its first event.
     pub fn first_id(&self) -> Option<EventId> {
         match self {
             Self::Plain(events) => events.first().map(|event| event.id),
@@ -53,7 +50,6 @@ impl Block {
         }
     }
 
-    /// When its first event happened.
     pub fn first_at(&self) -> Option<Time> {
         match self {
             Self::Plain(events) => events.first().map(|event| event.at),
@@ -62,8 +58,8 @@ impl Block {
     }
 }
 
-/// Events in few bytes: of each how much later than the one before it happened, how many events before it its cause was,
-/// and what happened. Its id follows from its place, since ids grow without holes.
+/// A compact encoding of events. Each has its time relative to the previous event, the distance back to its cause, and
+/// its kind. IDs are consecutive, so only the first is stored.
 #[derive(Clone)]
 pub(super) struct Packed {
     first_id: EventId,
@@ -71,11 +67,11 @@ pub(super) struct Packed {
     bytes: Arc<[u8]>,
 }
 
-/// An event as it is packed.
-type Short<Kind> = (u64, Option<u64>, Kind);
+/// The time delta, the distance to the cause, and the kind.
+type PackedEvent<Kind> = (u64, Option<u64>, Kind);
 
 impl Packed {
-    /// Packs events; none if there is nothing to pack.
+    /// Returns none if there are no events.
     fn of(events: &[Event]) -> Option<Self> {
         let first = events.first()?;
         let mut before = first.at.as_micros();
@@ -84,11 +80,11 @@ impl Packed {
         for event in events {
             let at = event.at.as_micros();
             let cause = event.cause.map(|cause| event.id.0.wrapping_sub(cause.0));
-            let short: Short<&EventKind> = (at.wrapping_sub(before), cause, &event.kind);
-            match postcard::to_slice(&short, &mut scratch) {
+            let encoded: PackedEvent<&EventKind> = (at.wrapping_sub(before), cause, &event.kind);
+            match postcard::to_slice(&encoded, &mut scratch) {
                 Ok(packed) => bytes.extend_from_slice(packed),
-                // It names very many servers.
-                Err(_) => bytes.extend(postcard::to_allocvec(&short).ok()?),
+                // An event that lists many servers overflows the scratch buffer.
+                Err(_) => bytes.extend(postcard::to_allocvec(&encoded).ok()?),
             }
             before = at;
         }
@@ -99,8 +95,8 @@ impl Packed {
         let mut events = Vec::with_capacity(BLOCK);
         let mut bytes = postcard::Deserializer::from_bytes(&self.bytes);
         let (mut id, mut at) = (self.first_id.0, self.first_at.as_micros());
-        while let Ok((later, cause, kind)) = Short::<EventKind>::deserialize(&mut bytes) {
-            at = at.wrapping_add(later);
+        while let Ok((delta, cause, kind)) = PackedEvent::<EventKind>::deserialize(&mut bytes) {
+            at = at.wrapping_add(delta);
             let cause = cause.map(|before| EventId(id.wrapping_sub(before)));
             events.push(Event { id: EventId(id), at: Time::from_micros(at), cause, kind });
             id += 1;

@@ -1,4 +1,4 @@
-//! The packed blocks that were read last, unpacked: who reads an event mostly reads its neighbours too.
+//! An LRU cache of unpacked blocks. A reader of one event usually reads its neighbours too.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -6,45 +6,43 @@ use replicarium_engine::world::Event;
 
 use super::block::Packed;
 
-/// How many blocks stay unpacked.
-const KEPT: usize = 8;
+const CAPACITY: usize = 8;
 
-/// A block and its place among the others.
+/// A block's index and its events.
 type Unpacked = (usize, Arc<Vec<Event>>);
 
-/// The last read is the last one.
+/// The most recently used block is last.
 #[derive(Default)]
 pub(super) struct Cache {
     unpacked: Mutex<Vec<Unpacked>>,
-    /// How many blocks were unpacked.
+    /// The number of cache misses.
     #[cfg(test)]
     pub count: core::sync::atomic::AtomicUsize,
 }
 
 impl Clone for Cache {
-    /// Another run's store reads elsewhere.
+    /// A clone starts empty, since it will read other blocks.
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
 impl Cache {
-    /// The events of the packed block at a place.
-    pub fn get_or_unpack(&self, place: usize, packed: &Packed) -> Arc<Vec<Event>> {
+    pub fn get_or_unpack(&self, block_index: usize, packed: &Packed) -> Arc<Vec<Event>> {
         let mut unpacked = self.unpacked.lock().unwrap_or_else(PoisonError::into_inner);
-        let found = unpacked.iter().position(|(at, _)| *at == place).map(|index| unpacked.remove(index).1);
+        let found = unpacked.iter().position(|(at, _)| *at == block_index).map(|index| unpacked.remove(index).1);
         #[cfg(test)]
         self.count.fetch_add(usize::from(found.is_none()), core::sync::atomic::Ordering::Relaxed);
         let events = found.unwrap_or_else(|| Arc::new(packed.unpack()));
-        if unpacked.len() >= KEPT {
+        if unpacked.len() >= CAPACITY {
             unpacked.remove(0);
         }
-        unpacked.push((place, Arc::clone(&events)));
+        unpacked.push((block_index, Arc::clone(&events)));
         events
     }
 
-    /// Forgets the blocks from a place on.
-    pub fn forget_from(&mut self, place: usize) {
-        self.unpacked.get_mut().unwrap_or_else(PoisonError::into_inner).retain(|(at, _)| *at < place);
+    /// Evicts the blocks from this index on.
+    pub fn forget_from(&mut self, block_index: usize) {
+        self.unpacked.get_mut().unwrap_or_else(PoisonError::into_inner).retain(|(at, _)| *at < block_index);
     }
 }

@@ -1,4 +1,4 @@
-//! A look at some of the events of a run, in the order in which they happened.
+//! A view of a range of a run's events, in chronological order.
 
 use std::iter::FusedIterator;
 use std::sync::Arc;
@@ -9,12 +9,12 @@ use replicarium_engine::world::Event;
 use super::block::{BLOCK, Block};
 use super::{Events, Subject};
 
-/// Some of a run's events, one after the other. They are read one by one, since most of a long run is packed.
+/// A range of a run's events. They are returned by value, since most of a long run is packed.
 #[derive(Clone, Copy)]
 pub struct EventList<'a> {
     events: &'a Events,
     from: usize,
-    /// Not before `from`.
+    /// Exclusive, and at least `from`.
     until: usize,
 }
 
@@ -23,148 +23,148 @@ impl<'a> EventList<'a> {
         Self { events, from, until: until.max(from) }
     }
 
-    /// How many there are.
+    /// The number of events.
     #[must_use]
     pub fn len(&self) -> usize {
         self.until - self.from
     }
 
-    /// Whether there is none.
+    /// Whether there are no events.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The one at a place, from 0.
+    /// The event at a zero-based index.
     #[must_use]
     pub fn get(&self, index: usize) -> Option<Event> {
-        let place = Some(self.from + index).filter(|place| *place < self.until)?;
-        self.events.block(place / BLOCK)?.get(place % BLOCK).cloned()
+        let position = Some(self.from + index).filter(|position| *position < self.until)?;
+        self.events.block(position / BLOCK)?.get(position % BLOCK).cloned()
     }
 
-    /// The last one.
+    /// The last event.
     #[must_use]
     pub fn last(&self) -> Option<Event> {
         self.len().checked_sub(1).and_then(|last| self.get(last))
     }
 
-    /// The id of the last one.
+    /// The ID of the last event.
     #[must_use]
     pub fn last_id(&self) -> Option<EventId> {
         let before = u64::try_from(self.until.checked_sub(1).filter(|last| *last >= self.from)?).ok()?;
         self.events.first_id().map(|first| EventId(first.0 + before))
     }
 
-    /// The one with this id.
+    /// The event with this ID.
     #[must_use]
     pub fn find(&self, id: EventId) -> Option<Event> {
-        let place = self.events.first_id().and_then(|first| id.0.checked_sub(first.0))?;
-        let place = usize::try_from(place).ok()?;
-        place.checked_sub(self.from).and_then(|index| self.get(index))
+        let position = self.events.first_id().and_then(|first| id.0.checked_sub(first.0))?;
+        let position = usize::try_from(position).ok()?;
+        position.checked_sub(self.from).and_then(|index| self.get(index))
     }
 
-    /// Those before an event.
+    /// The events before this one.
     #[must_use]
     pub fn before(&self, id: EventId) -> Self {
-        self.until_place(self.place_of(id))
+        self.until_position(self.position_of(id))
     }
 
-    /// Those up to an event, itself included.
+    /// The events up to and including this one.
     #[must_use]
     pub fn up_to(&self, id: EventId) -> Self {
-        self.until_place(self.place_of(EventId(id.0.saturating_add(1))))
+        self.until_position(self.position_of(EventId(id.0.saturating_add(1))))
     }
 
-    /// Those from an event on, itself included.
+    /// This event and the ones after it.
     #[must_use]
     pub fn from(&self, id: EventId) -> Self {
-        self.since_place(self.place_of(id))
+        self.since_position(self.position_of(id))
     }
 
-    /// Those after an event.
+    /// The events after this one.
     #[must_use]
     pub fn after(&self, id: EventId) -> Self {
-        self.since_place(self.place_of(EventId(id.0.saturating_add(1))))
+        self.since_position(self.position_of(EventId(id.0.saturating_add(1))))
     }
 
-    /// Those before a moment.
+    /// The events before a time.
     #[must_use]
     pub fn before_time(&self, at: Time) -> Self {
-        self.until_place(self.place_at(|event_at| event_at < at))
+        self.until_position(self.position_at(|event_at| event_at < at))
     }
 
-    /// Those that happened in a window of time, both ends included.
+    /// The events in a time window, including both ends.
     #[must_use]
     pub fn within(&self, from: Time, to: Time) -> Self {
-        let first = self.place_at(|at| at < from);
-        let end = self.place_at(|at| at <= to);
-        self.until_place(end).since_place(first)
+        let first = self.position_at(|at| at < from);
+        let end = self.position_at(|at| at <= to);
+        self.until_position(end).since_position(first)
     }
 
-    /// The first ones, so many at most.
+    /// The first `most` events, or all if there are fewer.
     #[must_use]
     pub fn first(&self, most: usize) -> Self {
-        self.until_place(self.from.saturating_add(most))
+        self.until_position(self.from.saturating_add(most))
     }
 
-    /// All but the first ones.
+    /// All but the first `count` events.
     #[must_use]
     pub fn skip(&self, count: usize) -> Self {
-        self.since_place(self.from.saturating_add(count))
+        self.since_position(self.from.saturating_add(count))
     }
 
-    /// The incidents among them: all that is more than the traffic of which a run has thousands in each second. It takes no
-    /// longer in a long run than in a short one.
+    /// The incidents, which are the events other than routine traffic. They have their own index, so this is fast even
+    /// in a long run.
     #[must_use]
     pub fn incidents(&self) -> &'a [Event] {
         let incidents = &self.events.incidents;
-        let before = |place: usize| incidents.partition_point(|event| self.place_of(event.id) < place);
+        let before = |position: usize| incidents.partition_point(|event| self.position_of(event.id) < position);
         &incidents[before(self.from)..before(self.until)]
     }
 
-    /// Those about a subject, one by one, from either end. Of a long run only the parts are read that can have any.
+    /// Iterates over the events about a subject. Blocks that can't contain any are skipped.
     #[must_use]
     pub fn about(&self, subject: Subject) -> impl DoubleEndedIterator<Item = Event> + use<'a> {
         let list = *self;
         let summaries = &self.events.summaries;
         (self.from / BLOCK..self.until.div_ceil(BLOCK))
-            .filter(move |block| summaries.get(*block).is_none_or(|summary| summary.can_have(subject)))
-            .flat_map(move |block| list.since_place(block * BLOCK).until_place((block + 1) * BLOCK))
-            .filter(move |event| subject.is_of(event))
+            .filter(move |block| summaries.get(*block).is_none_or(|summary| summary.may_contain(subject)))
+            .flat_map(move |block| list.since_position(block * BLOCK).until_position((block + 1) * BLOCK))
+            .filter(move |event| subject.matches_event(event))
     }
 
-    /// How often a client was told ok for a write or a deletion of this file.
+    /// The number of acknowledged writes and deletions of this file.
     #[must_use]
     pub fn acknowledged(&self, file: FileId) -> usize {
         let (first, end) = (self.from.div_ceil(BLOCK), self.until / BLOCK);
         let whole = self.events.summaries.get(first..end).unwrap_or_default();
-        let ends = [self.until_place(first * BLOCK), self.since_place(first.max(end) * BLOCK)];
+        let ends = [self.until_position(first * BLOCK), self.since_position(first.max(end) * BLOCK)];
         whole.iter().map(|summary| summary.acknowledged(file)).sum::<usize>()
             + ends.iter().map(|rest| rest.about(Subject::Acknowledged(file)).count()).sum::<usize>()
     }
 
-    /// One by one, from either end.
+    /// Iterates over the events.
     #[must_use]
     pub fn iter(&self) -> EventIter<'a> {
         EventIter { events: self.events, from: self.from, until: self.until, first: None, last: None }
     }
 
-    fn until_place(&self, place: usize) -> Self {
-        Self { until: place.max(self.from).min(self.until), ..*self }
+    fn until_position(&self, position: usize) -> Self {
+        Self { until: position.max(self.from).min(self.until), ..*self }
     }
 
-    fn since_place(&self, place: usize) -> Self {
-        Self { from: place.max(self.from).min(self.until), ..*self }
+    fn since_position(&self, position: usize) -> Self {
+        Self { from: position.max(self.from).min(self.until), ..*self }
     }
 
-    /// The place of the event with this id, among all of the run.
-    fn place_of(&self, id: EventId) -> usize {
+    /// The index of this event in the whole run.
+    fn position_of(&self, id: EventId) -> usize {
         let first = self.events.first_id().map_or(0, |first| first.0);
         usize::try_from(id.0.saturating_sub(first)).unwrap_or(usize::MAX)
     }
 
-    /// The first place among all of the run whose event is not `earlier` any more.
-    fn place_at(&self, earlier: impl Fn(Time) -> bool) -> usize {
+    /// The index, in the whole run, of the first event whose time is not `earlier`.
+    fn position_at(&self, earlier: impl Fn(Time) -> bool) -> usize {
         let blocks = &self.events.blocks;
         let begun = blocks.partition_point(|block| Block::first_at(block).is_some_and(&earlier));
         let Some(last) = begun.checked_sub(1) else { return 0 };
@@ -197,28 +197,28 @@ impl<'a> IntoIterator for &EventList<'a> {
     }
 }
 
-/// A block and its place among the others.
-type Reading = Option<(usize, Arc<Vec<Event>>)>;
+/// A block's index and its events.
+type CachedBlock = Option<(usize, Arc<Vec<Event>>)>;
 
-/// Events one by one, from either end.
+/// A double-ended iterator over events.
 #[derive(Clone)]
 pub struct EventIter<'a> {
     events: &'a Events,
     from: usize,
     until: usize,
-    /// The block that is read from the first end.
-    first: Reading,
-    /// The block that is read from the last end.
-    last: Reading,
+    /// The current block at the front.
+    first: CachedBlock,
+    /// The current block at the back.
+    last: CachedBlock,
 }
 
 impl EventIter<'_> {
-    fn read(events: &Events, reading: &mut Reading, place: usize) -> Option<Event> {
-        let wanted = place / BLOCK;
-        if reading.as_ref().is_none_or(|(index, _)| *index != wanted) {
-            *reading = Some((wanted, events.block(wanted)?));
+    fn read(events: &Events, cached: &mut CachedBlock, position: usize) -> Option<Event> {
+        let wanted = position / BLOCK;
+        if cached.as_ref().is_none_or(|(index, _)| *index != wanted) {
+            *cached = Some((wanted, events.block(wanted)?));
         }
-        reading.as_ref().and_then(|(_, block)| block.get(place % BLOCK)).cloned()
+        cached.as_ref().and_then(|(_, block)| block.get(position % BLOCK)).cloned()
     }
 }
 
@@ -226,9 +226,9 @@ impl Iterator for EventIter<'_> {
     type Item = Event;
 
     fn next(&mut self) -> Option<Event> {
-        let place = Some(self.from).filter(|from| *from < self.until)?;
+        let position = Some(self.from).filter(|from| *from < self.until)?;
         self.from += 1;
-        Self::read(self.events, &mut self.first, place)
+        Self::read(self.events, &mut self.first, position)
     }
 
     fn nth(&mut self, count: usize) -> Option<Event> {
@@ -248,9 +248,9 @@ impl Iterator for EventIter<'_> {
 
 impl DoubleEndedIterator for EventIter<'_> {
     fn next_back(&mut self) -> Option<Event> {
-        let place = self.until.checked_sub(1).filter(|place| *place >= self.from)?;
-        self.until = place;
-        Self::read(self.events, &mut self.last, place)
+        let position = self.until.checked_sub(1).filter(|position| *position >= self.from)?;
+        self.until = position;
+        Self::read(self.events, &mut self.last, position)
     }
 }
 

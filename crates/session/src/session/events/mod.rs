@@ -1,11 +1,11 @@
-//! The events of a run: those up to now, and those that were met before and come again.
+//! The event store of a run. After a seek backwards, it also holds the recorded future.
 //!
-//! A long run has millions of them, and all are kept. They lie in blocks: the newest as they are, since the page and the
-//! checks read them all the time, and the older ones packed into a quarter of their size or less. A packed block is
-//! unpacked where somebody reads it, and the last few that were read stay unpacked for a while.
+//! A long run has millions of events, and all are kept in blocks. The newest blocks stay plain, since the page and the
+//! checks read them constantly. Older blocks are packed to a quarter of their size or less. They are unpacked on
+//! demand, and the most recently read ones are cached.
 //!
-//! To read all of a long run takes long, and mostly there is no need to. Incidents are kept beside the blocks, as they are,
-//! and of each block it is known what it is about ([`Subject`]).
+//! Scanning a long run is slow and rarely necessary. Incidents are also kept in a separate plain list, and each block
+//! has a summary of its [`Subject`]s.
 
 mod block;
 mod cache;
@@ -26,44 +26,43 @@ pub use self::subject::{Subject, leads};
 use self::summary::Summary;
 use self::traits::Traits;
 
-/// How many of the newest blocks are kept as they are: those of half a million events.
+/// The number of newest blocks that stay plain: about half a million events.
 const PLAIN_BLOCKS: usize = 256;
 
-/// What a session remembers of what happened.
 #[derive(Clone, Default)]
 pub(crate) struct Events {
-    /// All but the last one are full.
+    /// All but the last are full.
     blocks: Vec<Block>,
-    /// How many events there are.
+    /// The number of events, including the recorded future.
     count: usize,
-    /// How many of them are before now.
+    /// The number of events up to now.
     past: usize,
-    /// What each full block is about.
+    /// One for each full block.
     summaries: Vec<Arc<Summary>>,
-    /// The incidents among all events.
+    /// All incidents, including those of the recorded future.
     incidents: Arc<Vec<Event>>,
     cache: Cache,
 }
 
 impl Events {
-    /// Those up to now.
+    /// The events up to now.
     pub fn past(&self) -> EventList<'_> {
         EventList::new(self, 0, self.past)
     }
 
-    /// What happens next. What was met before comes again just as it was.
-    pub fn happen(&mut self, fresh: Vec<Event>) {
-        let met = (self.count - self.past).min(fresh.len());
+    /// Adds the next events. Those that repeat the recorded future are identical to it, and are not stored again.
+    pub fn append(&mut self, fresh: Vec<Event>) {
+        let replayed = (self.count - self.past).min(fresh.len());
         debug_assert!(
-            EventList::new(self, self.past, self.past + met).iter().zip(&fresh).all(|(old, new)| old == *new),
-            "a run repeats itself"
+            EventList::new(self, self.past, self.past + replayed).iter().zip(&fresh).all(|(old, new)| old == *new),
+            "a replay produces the same events"
         );
         self.past += fresh.len();
-        let mut incidents = fresh[met..].iter().filter(|event| Traits::of(&event.kind).is_incident).peekable();
+        let mut incidents = fresh[replayed..].iter().filter(|event| Traits::of(&event.kind).is_incident).peekable();
         if incidents.peek().is_some() {
             Arc::make_mut(&mut self.incidents).extend(incidents.cloned());
         }
-        let mut new = fresh.into_iter().skip(met);
+        let mut new = fresh.into_iter().skip(replayed);
         while new.len() > 0 {
             let open = self.open_block();
             let before = open.len();
@@ -75,12 +74,12 @@ impl Events {
         }
     }
 
-    /// Goes to a moment before which there were so many.
+    /// Moves the present to just after the first `past` events.
     pub fn go_to(&mut self, past: usize) {
         self.past = past.min(self.count);
     }
 
-    /// What was to come is replaced by something else.
+    /// Discards the recorded future.
     pub fn forget_future(&mut self) {
         if self.past == self.count {
             return;
@@ -99,12 +98,12 @@ impl Events {
         }
     }
 
-    /// The block that has room for another event. Where a new one begins, one that is old by now is packed.
+    /// The block with room for another event. Starting a new block packs the oldest plain one if there are too many.
     fn open_block(&mut self) -> &mut Vec<Event> {
         if self.count == self.blocks.len() * BLOCK {
-            // A run that has filled a block fills the next one too; the first may stay small.
+            // Preallocate all blocks but the first, since a short run never fills one.
             let room = if self.blocks.is_empty() { 0 } else { BLOCK };
-            self.blocks.push(Block::with_room(room));
+            self.blocks.push(Block::with_capacity(room));
             let old = self.blocks.len().checked_sub(PLAIN_BLOCKS + 1);
             if let Some(old) = old.and_then(|old| self.blocks.get_mut(old)) {
                 old.pack();
@@ -114,7 +113,6 @@ impl Events {
         self.blocks[last].open()
     }
 
-    /// The events of a block.
     fn block(&self, index: usize) -> Option<Arc<Vec<Event>>> {
         Some(match self.blocks.get(index)? {
             Block::Plain(events) => Arc::clone(events),
@@ -122,7 +120,6 @@ impl Events {
         })
     }
 
-    /// The id of the first event of all.
     fn first_id(&self) -> Option<EventId> {
         self.blocks.first().and_then(Block::first_id)
     }
@@ -130,14 +127,14 @@ impl Events {
 
 #[cfg(test)]
 impl Events {
-    /// Packs all that can be, as in a long run, and returns how many blocks that are.
+    /// Packs all full blocks, as in a long run, and returns their number.
     pub fn pack_all(&mut self) -> usize {
         let full = self.summaries.len();
         self.blocks[..full].iter_mut().for_each(Block::pack);
         full
     }
 
-    /// How many blocks were unpacked until now.
+    /// The number of times that a block was unpacked.
     pub fn unpacked(&self) -> usize {
         self.cache.count.load(core::sync::atomic::Ordering::Relaxed)
     }
@@ -152,10 +149,11 @@ mod tests {
     use super::*;
     use crate::session::Session;
 
-    /// Events of a run, and the same as a plain list.
+    /// The events of a busy run.
     fn recorded() -> Vec<Event> {
-        let scenario = Scenario::by_slug("three-copies").expect("it is built in");
-        let busy = scenario.set("clients[1].workload", "{ rate = 400, read_percent = 50 }").expect("it is sound");
+        let scenario = Scenario::by_slug("three-copies").expect("the scenario is built in");
+        let busy =
+            scenario.set("clients[1].workload", "{ rate = 400, read_percent = 50 }").expect("the input is valid");
         let mut session = Session::new(&std::sync::Arc::new(busy), 7);
         session
             .apply(Command::Partition {
@@ -167,17 +165,17 @@ mod tests {
         session.events().iter().collect()
     }
 
-    /// A store whose first blocks are packed, however few there are.
+    /// A store with all blocks but the last packed.
     fn packed(all: &[Event]) -> Events {
         let mut events = Events::default();
-        events.happen(all.to_vec());
+        events.append(all.to_vec());
         let blocks = events.blocks.len();
         events.blocks[..blocks - 1].iter_mut().for_each(Block::pack);
         events
     }
 
     #[test]
-    fn what_is_read_back_is_what_was_recorded() {
+    fn packed_events_read_back_unchanged() {
         let all = recorded();
         assert!(all.len() > 3 * BLOCK, "{}", all.len());
         let events = packed(&all);
@@ -187,7 +185,7 @@ mod tests {
         assert!(list.iter().rev().eq(all.iter().rev().cloned()));
         assert_eq!((list.len(), list.last()), (all.len(), all.last().cloned()));
         let mut stream = Streams::new(5).stream(Purpose::Chaos, (0, 0));
-        let mut below = |limit: usize| usize::try_from(stream.below(limit as u64)).expect("it is small");
+        let mut below = |limit: usize| usize::try_from(stream.below(limit as u64)).expect("the index fits");
         for _ in 0..300 {
             let (one, other) = (below(all.len()), below(all.len()));
             let event = &all[one];
@@ -208,15 +206,15 @@ mod tests {
         }
         assert_eq!(list.get(all.len()), None);
         assert_eq!(list.find(EventId(0)), None);
-        assert_eq!(list.within(Time::ZERO, list.last().expect("there is one").at).len(), all.len());
+        assert_eq!(list.within(Time::ZERO, list.last().expect("there is such an event").at).len(), all.len());
     }
 
     #[test]
-    fn what_is_looked_for_is_found_without_reading_the_rest() {
+    fn a_search_by_subject_matches_a_full_scan() {
         let all = recorded();
         let events = packed(&all);
         let mut stream = Streams::new(6).stream(Purpose::Chaos, (0, 0));
-        let mut below = |limit: usize| usize::try_from(stream.below(limit as u64)).expect("it is small");
+        let mut below = |limit: usize| usize::try_from(stream.below(limit as u64)).expect("the index fits");
         for _ in 0..200 {
             let (one, other) = (below(all.len()), below(all.len()));
             let (from, until) = (one.min(other), one.max(other));
@@ -226,7 +224,7 @@ mod tests {
             let of_file = names.file.into_iter().flat_map(|file| [Subject::File(file), Subject::Acknowledged(file)]);
             let subjects = of_file.chain(copy).chain(names.operation.map(Subject::Operation));
             for subject in subjects.chain([Subject::Failure, Subject::LostMessage]) {
-                let expected: Vec<&Event> = plain.iter().filter(|event| subject.is_of(event)).collect();
+                let expected: Vec<&Event> = plain.iter().filter(|event| subject.matches_event(event)).collect();
                 assert!(list.about(subject).eq(expected.iter().copied().cloned()), "{subject:?} in {from}..{until}");
                 assert!(list.about(subject).rev().eq(expected.iter().rev().copied().cloned()), "{subject:?}");
                 if let Subject::Acknowledged(file) = subject {
@@ -240,12 +238,12 @@ mod tests {
     }
 
     #[test]
-    fn incidents_and_summaries_of_a_future_that_is_replaced_are_forgotten() {
+    fn discarding_the_future_drops_its_incidents_and_summaries() {
         let all = recorded();
         let mut events = packed(&all);
         events.go_to(BLOCK + 5);
         events.forget_future();
-        events.happen(all[BLOCK + 5..].to_vec());
+        events.append(all[BLOCK + 5..].to_vec());
         let fresh = packed(&all);
         assert_eq!((&events.incidents, &events.summaries), (&fresh.incidents, &fresh.summaries));
         assert_eq!(events.summaries.len(), all.len() / BLOCK);
@@ -267,10 +265,10 @@ mod tests {
     }
 
     #[test]
-    fn another_future_takes_the_place_of_a_packed_one() {
+    fn a_new_future_replaces_a_packed_one() {
         let all = recorded();
         let mut events = packed(&all);
-        // What was read before it is replaced is not read again.
+        // Cache a block that is about to be replaced.
         assert_eq!(events.past().get(BLOCK + 10).as_ref(), all.get(BLOCK + 10));
         events.go_to(BLOCK + 5);
         assert!(events.past().iter().eq(all[..BLOCK + 5].iter().cloned()));
@@ -279,18 +277,18 @@ mod tests {
             .iter()
             .map(|event| Event { at: event.at + Span::from_micros(1), ..event.clone() })
             .collect();
-        events.happen(other.clone());
+        events.append(other.clone());
         assert!(events.past().iter().eq(all[..BLOCK + 5].iter().chain(&other).cloned()));
     }
 
     #[test]
-    fn only_the_newest_blocks_are_kept_as_they_are() {
+    fn only_the_newest_blocks_stay_unpacked() {
         let all = recorded();
         let mut events = Events::default();
         let mut next = 0;
         let numbered = |number: u64| Event { id: EventId(number + 1), cause: None, ..all[0].clone() };
         while events.blocks.len() < PLAIN_BLOCKS + 3 {
-            events.happen((next..next + 1_000).map(numbered).collect());
+            events.append((next..next + 1_000).map(numbered).collect());
             next += 1_000;
         }
         let is_packed: Vec<bool> = events.blocks.iter().map(|block| matches!(block, Block::Packed(_))).collect();

@@ -1,22 +1,21 @@
-//! What the events of one block are about, all together: who looks for something reads only the blocks that can have it.
-//! Databases call that a block range index.
+//! A summary of each block, so that a search reads only the blocks that can match. Databases call this a block range
+//! index.
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, OperationId};
 use replicarium_engine::world::Event;
 
-use super::subject::{Subject, is_failure, is_lost_message, is_ok};
+use super::subject::{Subject, is_acknowledgement, is_failure, is_lost_message};
 use super::traits::Traits;
 
-/// The first and the last of some values; not all between them need be there. None if there is none.
+/// The minimum and maximum of a set of values; none if the set is empty.
 type Range<T> = Option<(T, T)>;
 
-/// What a block says of a file that it names.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct OfFile {
+struct FileSummary {
     file: FileId,
     versions: Range<Version>,
-    /// How often a client was told ok for a write or a deletion of it.
+    /// The number of acknowledged writes and deletions.
     acknowledged: usize,
 }
 
@@ -24,8 +23,8 @@ struct OfFile {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Summary {
     operations: Range<OperationId>,
-    /// In the order of their ids.
-    files: Box<[OfFile]>,
+    /// Sorted by file ID.
+    files: Box<[FileSummary]>,
     has_failure: bool,
     has_lost_message: bool,
 }
@@ -33,7 +32,7 @@ pub(super) struct Summary {
 impl Summary {
     pub fn of(events: &[Event]) -> Self {
         let mut summary = Self::default();
-        let mut files: Vec<OfFile> = Vec::new();
+        let mut files: Vec<FileSummary> = Vec::new();
         for event in events {
             let Traits { operation, file, version, .. } = Traits::of(&event.kind);
             if let Some(operation) = operation {
@@ -42,12 +41,12 @@ impl Summary {
             summary.has_failure |= is_failure(&event.kind);
             summary.has_lost_message |= is_lost_message(&event.kind);
             let Some(file) = file else { continue };
-            let place = files.binary_search_by_key(&file, |known| known.file).unwrap_or_else(|place| {
-                files.insert(place, OfFile { file, versions: None, acknowledged: 0 });
-                place
+            let index = files.binary_search_by_key(&file, |known| known.file).unwrap_or_else(|index| {
+                files.insert(index, FileSummary { file, versions: None, acknowledged: 0 });
+                index
             });
-            let known = &mut files[place];
-            known.acknowledged += usize::from(is_ok(&event.kind));
+            let known = &mut files[index];
+            known.acknowledged += usize::from(is_acknowledgement(&event.kind));
             if let Some(version) = version {
                 known.versions = Some(widened(known.versions, version));
             }
@@ -56,8 +55,8 @@ impl Summary {
         summary
     }
 
-    /// Whether the block can have an event about this; if not, it has none.
-    pub fn can_have(&self, subject: Subject) -> bool {
+    /// May give false positives, but no false negatives.
+    pub fn may_contain(&self, subject: Subject) -> bool {
         match subject {
             Subject::Operation(operation) => is_within(self.operations, operation),
             Subject::File(file) => self.file(file).is_some(),
@@ -68,17 +67,17 @@ impl Summary {
         }
     }
 
-    /// How often a client was told ok for a write or a deletion of this file.
+    /// The number of acknowledged writes and deletions of this file.
     pub fn acknowledged(&self, file: FileId) -> usize {
         self.file(file).map_or(0, |known| known.acknowledged)
     }
 
-    fn file(&self, file: FileId) -> Option<&OfFile> {
-        self.files.binary_search_by_key(&file, |known| known.file).ok().map(|place| &self.files[place])
+    fn file(&self, file: FileId) -> Option<&FileSummary> {
+        self.files.binary_search_by_key(&file, |known| known.file).ok().map(|index| &self.files[index])
     }
 }
 
-/// The range with one more value in it.
+/// Extends the range to include the value.
 fn widened<T: Copy + Ord>(range: Range<T>, value: T) -> (T, T) {
     range.map_or((value, value), |(first, last)| (first.min(value), last.max(value)))
 }

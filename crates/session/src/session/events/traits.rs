@@ -1,19 +1,19 @@
-//! The one table of all kinds of event: what sort each is, where it happens, and what it names.
+//! One table for all event kinds: their sort, where they happen, and what they refer to.
 
 use replicarium_engine::replication::{Describe as _, Topic, Version};
 use replicarium_engine::sim::{FileId, GroupId, MessageId, NodeId, OperationId};
 use replicarium_engine::world::EventKind;
 
-/// The sort of an event, by which a diagram gives it a shape.
+/// The category of an event, which determines its shape in a diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sort {
     /// A message was sent or arrived.
     Message,
-    /// A client asked or learned something.
+    /// A client sent a request or got a result.
     Client,
     /// Something was logged or is on disk.
     Data,
-    /// Something broke or was repaired from outside.
+    /// A fault was injected or repaired.
     Fault,
     /// A role or a membership changed.
     Decision,
@@ -23,13 +23,13 @@ pub enum Sort {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Place {
     At(NodeId),
-    /// At the node of the coordinator that decided it.
+    /// At the coordinator node that made the decision.
     Coordinator,
-    /// In the network or in a whole zone, and so in no process.
+    /// In the network or a whole zone, and not in any process.
     Nowhere,
 }
 
-/// What the session needs to know of an event.
+/// What the session needs to know about an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Traits {
     pub sort: Sort,
@@ -39,11 +39,11 @@ pub(crate) struct Traits {
     pub version: Option<Version>,
     /// The group whose leader or in-sync set it is about.
     pub led: Option<GroupId>,
-    /// Whether it is more than the traffic of which a run has thousands in each second.
+    /// False for routine traffic, of which a run has thousands of events per second.
     pub is_incident: bool,
 }
 
-/// The numbers in an event that differ between two runs in which the same happens.
+/// The IDs in an event that can differ between two otherwise identical runs.
 #[derive(Debug, Default)]
 pub(crate) struct Numbers<'a> {
     pub operation: Option<&'a mut OperationId>,
@@ -51,7 +51,8 @@ pub(crate) struct Numbers<'a> {
     pub file: Option<&'a mut FileId>,
 }
 
-/// Makes two functions of one table. A row has the kinds, their sort and place, and in brackets the fields that they name.
+/// Generates `Traits::of` and `Numbers::of` from one table. A row lists event kinds, their sort and place, and in
+/// brackets the fields to extract.
 macro_rules! table {
     ($($($kind:pat_param)|+ => $traits:expr, [$($field:ident)*];)+) => {
         impl Traits {

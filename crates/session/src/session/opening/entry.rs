@@ -1,4 +1,4 @@
-//! What happens before the learner enters: the files that are there at first are written and acknowledged.
+//! The setup before the learner enters: the initial files are written and acknowledged.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,45 +12,44 @@ use crate::session::observer::Observer;
 use crate::session::run_limit::EVENTS_LIMIT;
 use crate::session::stride::Stride;
 
-/// When the first of the opening files is written: the cluster has found itself by then.
+/// When the first initial file is written. The cluster has formed by then.
 const SETTLED: Time = Time::from_millis(60);
-/// The time that the opening files have to be written in before the learner enters.
+/// The earliest time at which the learner enters.
 const OPENING: Time = Time::from_millis(400);
-/// How many of them are written at once.
-const OPENING_AT_ONCE: usize = 8;
-/// How long they may take: a minute, or so many round trips if that is longer, and never longer than a run.
+/// The number of initial files that are written concurrently.
+const BATCH_SIZE: usize = 8;
+/// The timeout for the initial writes: a minute or `OPENING_ROUND_TRIPS`, whichever is longer, up to the run limit.
 const OPENING_LIMIT: Span = Span::from_millis(60_000);
 const OPENING_ROUND_TRIPS: u64 = 1_200;
-/// After so many units a primary has its first read lease, which takes the second heartbeat and the answer to it.
+/// The time units until a primary has its first read lease, which takes the second heartbeat and its reply.
 const FIRST_LEASE_UNITS: u64 = 3;
-/// How far apart the moments are at which it is looked whether they are acknowledged.
-const LOOK_EVERY: Span = Span::from_millis(20);
+/// The interval between checks of whether the initial writes are acknowledged.
+const POLL_INTERVAL: Span = Span::from_millis(20);
 
-/// What comes next.
 #[derive(Clone, Copy, Debug)]
 enum Next {
-    /// Time passes until the first file is written.
+    /// Wait until the first file can be written.
     Settle,
-    /// The next file is written, if there is one.
+    /// Write the next file, if there is one.
     Write,
-    /// Time passes until the files until now are acknowledged; the next look is at that time.
+    /// Wait for the acks of the writes so far. Holds the time of the next check.
     Await(Time),
-    /// Time passes until the learner may enter at the earliest.
-    Rest,
-    /// Time passes until all files are acknowledged; the next look is at that time.
+    /// Wait for the earliest time at which the learner may enter.
+    AwaitEarliestEntry,
+    /// Wait for the acks of all writes. Holds the time of the next check.
     AwaitAll(Time),
     Over,
 }
 
-/// A world into which the opening files are written, a few at a time, as long as there is room for more events and
-/// contents. What is big or slow takes its time, and what can't be written at all is given up.
+/// Writes the initial files in batches, as long as the run is within its size limits. It waits for slow writes, and
+/// gives up after a timeout.
 #[derive(Clone)]
 pub(super) struct Entry {
     scenario: Arc<Scenario>,
     seed: u64,
     world: World,
     observer: Observer,
-    /// How many of the files were given to a client.
+    /// The number of writes that have been submitted.
     written: usize,
     next: Next,
     stride: Stride,
@@ -69,7 +68,7 @@ impl Entry {
         }
     }
 
-    /// How many of the opening files were given to a client, and how many there are.
+    /// The number of submitted writes, and the total.
     pub fn progress(&self) -> (usize, usize) {
         (self.written, self.scenario.files.len())
     }
@@ -78,41 +77,41 @@ impl Entry {
         matches!(self.next, Next::Over)
     }
 
-    /// Goes on by as little as can be done at once.
+    /// Does one small unit of work.
     pub fn step(&mut self) {
         match self.next {
             Next::Settle => {
-                if self.has_come_to(SETTLED) {
+                if self.step_towards(SETTLED) {
                     self.next = Next::Write;
                 }
             }
             Next::Write => {
                 if self.written == self.scenario.files.len() {
-                    self.next = Next::Rest;
-                } else if self.written > 0 && self.written.is_multiple_of(OPENING_AT_ONCE) {
+                    self.next = Next::AwaitEarliestEntry;
+                } else if self.written > 0 && self.written.is_multiple_of(BATCH_SIZE) {
                     self.next = Next::Await(self.world.now());
                 } else {
                     self.write();
                 }
             }
-            Next::Await(look) => {
-                if self.has_come_to(look) {
+            Next::Await(poll_at) => {
+                if self.step_towards(poll_at) {
                     if self.is_worth_waiting() {
-                        self.next = Next::Await(self.world.now() + LOOK_EVERY);
+                        self.next = Next::Await(self.world.now() + POLL_INTERVAL);
                     } else {
                         self.next = Next::Write;
                         self.write();
                     }
                 }
             }
-            Next::Rest => {
-                if self.has_come_to(self.earliest_entry()) {
+            Next::AwaitEarliestEntry => {
+                if self.step_towards(self.earliest_entry()) {
                     self.next = Next::AwaitAll(self.world.now());
                 }
             }
-            Next::AwaitAll(look) => {
-                if self.has_come_to(look) {
-                    let again = Next::AwaitAll(self.world.now() + LOOK_EVERY);
+            Next::AwaitAll(poll_at) => {
+                if self.step_towards(poll_at) {
+                    let again = Next::AwaitAll(self.world.now() + POLL_INTERVAL);
                     self.next = if self.is_worth_waiting() { again } else { Next::Over };
                 }
             }
@@ -120,7 +119,7 @@ impl Entry {
         }
     }
 
-    /// The session in which the learner enters now.
+    /// Turns the prepared world into a session.
     pub fn enter(self) -> Session {
         Session::enter(self.scenario, self.seed, self.world, self.observer)
     }
@@ -132,19 +131,19 @@ impl Entry {
         }
         if let Some((file, content, placement)) = self.scenario.files.get(self.written).cloned() {
             let written = self.world.apply(Command::Write { file, content, placement });
-            debug_assert!(written.is_ok(), "a scenario is read only if its opening is sound");
+            debug_assert!(written.is_ok(), "the parser validates the initial files");
             self.observer.observe(&self.world);
         }
         self.written += 1;
     }
 
-    /// Lets some time pass, if it is not that time yet; whether it is.
-    fn has_come_to(&mut self, until: Time) -> bool {
+    /// Advances by one stride towards `until`, and returns whether it has been reached.
+    fn step_towards(&mut self, until: Time) -> bool {
         if self.world.now() < until {
             let events = self.world.fresh_events().len();
-            let next = self.stride.from(self.world.now(), until);
+            let next = self.stride.next_stop(self.world.now(), until);
             self.observer.advance(&mut self.world, next);
-            self.stride.was(self.world.fresh_events().len() - events);
+            self.stride.adapt(self.world.fresh_events().len() - events);
         }
         self.world.now() >= until
     }
@@ -161,7 +160,7 @@ impl Entry {
         if waits { OPENING.max(Time::ZERO + first_lease) } else { OPENING }
     }
 
-    /// Whether all files that were given to a client are acknowledged.
+    /// Whether all submitted writes are acknowledged.
     fn is_acknowledged(&self) -> bool {
         let names: BTreeSet<&str> =
             self.scenario.files.iter().take(self.written).map(|(name, ..)| name.as_str()).collect();

@@ -1,8 +1,7 @@
-//! Opening a run: from its beginning to where it is to be taken up, in one piece or a slice at a time.
+//! Opens a run by replaying it up to a target time, either all at once or incrementally.
 //!
-//! It advances in pieces of some tens of events and checks its budget between them. `Session::new`,
-//! `Session::from_link` and `Run::open` are the same code run to its end. It works on a session of its own, so it can
-//! be dropped at any time.
+//! It advances in steps of a few dozen events and checks its budget between them. `Session::new`, `Session::from_link`
+//! and `Run::open` run the same code to completion. It works on its own session, so it can be dropped at any time.
 
 mod entry;
 mod leg;
@@ -20,12 +19,12 @@ use self::replay::{Failure, Origin, Replay, Script, Then};
 use super::link::{PackedCommand, UnpackedLink};
 use super::{LinkError, Run, Session, StoredError};
 
-/// A run that is being opened. Each [`Opening::go_on`] does a slice of the work; it can be dropped at any time. The session
-/// is the same, event for event, however it is sliced.
+/// A run that is being opened. Each [`Opening::go_on`] does a slice of the work, and it can be dropped at any time. The
+/// resulting session does not depend on how the work was sliced.
 #[derive(Clone)]
 pub struct Opening {
     stage: Stage,
-    /// What is to be done once the learner may enter.
+    /// What to replay after the initial files are written.
     script: Script,
 }
 
@@ -33,64 +32,65 @@ pub struct Opening {
 enum Stage {
     Entering(Box<Entry>),
     Replaying(Box<Replay>),
-    /// The session was handed out, or it can't be opened.
+    /// The session has been returned, or opening it failed.
     Over,
 }
 
-/// A run that was opened.
+/// The result of opening a run.
 #[derive(Debug)]
 pub struct Opened {
-    /// The run, where it is to be taken up.
+    /// The session, at the target time.
     pub session: Session,
-    /// How many commands were given to it.
+    /// The number of commands that were applied.
     pub given: usize,
-    /// How many were left out since what they set was so already.
+    /// The number of commands that were skipped because they would have changed nothing.
     pub needless: usize,
-    /// How many were left out since they could not be carried out.
+    /// The number of commands that were skipped because they could not be applied.
     pub refused: usize,
 }
 
 /// Why a run can't be opened.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OpeningError {
-    /// It comes from a link.
+    /// An error in a link.
     #[error(transparent)]
     Link(#[from] LinkError),
-    /// It comes from what was stored.
+    /// An error in a stored run.
     #[error(transparent)]
     Stored(#[from] StoredError),
 }
 
-/// What is being done.
+/// The current phase of an [`Opening`], and its progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Doing {
-    /// The files that are there at first are written.
+    /// Writing the initial files.
     Files {
-        /// How many were given to a client.
+        /// The number of writes submitted.
         done: usize,
-        /// How many there are.
+        /// The number of initial files.
         total: usize,
     },
-    /// What was done in the run is done again.
+    /// Replaying the run.
     Replay {
-        /// How far it has come, on the visible clock.
+        /// The time reached, relative to the start of the run.
         done: Span,
-        /// How far it goes.
+        /// The target time.
         total: Span,
     },
 }
 
 impl Opening {
-    /// A new run, at its beginning.
+    /// Opens a new run at its start.
     #[must_use]
     pub fn new(scenario: &Arc<Scenario>, seed: u64) -> Self {
         Self { stage: Stage::Entering(Box::new(Entry::new(scenario, seed))), script: Script::empty() }
     }
 
-    /// The run of a link, at the moment at which the link was made.
+    /// Opens the run of a link, at the time at which the link was made.
     ///
     /// # Errors
-    /// If the link is damaged, names what doesn't exist, or exceeds a limit.
+    ///
+    /// If the link is damaged, refers to something unknown, or exceeds a limit.
     pub fn of_link(link: &str) -> Result<Self, LinkError> {
         let UnpackedLink { scenario, seed, now, commands, engine } = UnpackedLink::read(link)?;
         let script = Script {
@@ -104,8 +104,8 @@ impl Opening {
         Ok(Self { script, ..Self::new(&scenario, seed) })
     }
 
-    /// Another run of a scenario, in which these commands are given at their times, as far as they can be; the times
-    /// count from when the learner enters. It is set back to its beginning.
+    /// Opens a new run, applies the commands that are valid in it, and seeks back to the start. The commands' times are
+    /// relative to the start of the run.
     #[must_use]
     pub fn like(scenario: &Arc<Scenario>, seed: u64, commands: Vec<TimedCommand>) -> Self {
         Self {
@@ -114,48 +114,50 @@ impl Opening {
         }
     }
 
-    /// The same, but it runs on until a time after the learner enters.
+    /// Like [`Self::like`], but advances to `until` after the start instead of seeking back.
     #[must_use]
     pub fn like_until(scenario: &Arc<Scenario>, seed: u64, commands: Vec<TimedCommand>, until: Span) -> Self {
         let script = Script { until: Some(Time::ZERO + until), ..Script::of(commands, Origin::Other) };
         Self { script, ..Self::new(scenario, seed) }
     }
 
-    /// The same run for an experiment, which never seeks and checks no invariants.
+    /// Makes the run an experiment, which never seeks and checks no invariants.
     #[must_use]
     pub(crate) fn for_experiment(mut self) -> Self {
         self.script.saves_worlds = false;
         self
     }
 
-    /// A run that is known, with all that is yet to come: at its beginning, or at a moment until its end.
+    /// Opens a recorded run, including its future, at its start or at the time `at`.
     #[must_use]
     pub fn of_run(run: &Arc<Run>, at: Option<Time>) -> Self {
-        let commands = if run.is_sound() { Vec::new() } else { run.commands.clone() };
+        let commands = if run.is_validated() { Vec::new() } else { run.commands.clone() };
         let then = Then::Follow(Arc::clone(run), at);
         let script = Script { then, engine: run.engine.clone(), ..Script::of(commands, Origin::Stored) };
         Self { script, ..Self::new(&run.scenario, run.seed) }
     }
 
-    /// A run of the same scenario and seed as `session`, at the moment at which it was left; what both have in common is
-    /// not run again.
+    /// Opens a run with the same scenario and seed as `session`, at the time where it was left. The common prefix is
+    /// not replayed.
     #[must_use]
     pub(super) fn from_session(session: &Session, run: &Arc<Run>) -> Self {
         let script = Script { then: Then::Follow(Arc::clone(run), Some(run.now)), ..Script::empty() };
         Self { stage: Stage::Replaying(Box::new(Replay::new(session.clone(), script))), script: Script::empty() }
     }
 
-    /// A run that is open already, until its clock shows this time; nothing is done in it.
+    /// Advances an open session to `clock` after its start, without adding commands.
     #[must_use]
     pub fn further(session: Session, clock: Span) -> Self {
         let script = Script { until: Some(Time::ZERO + clock), ..Script::empty() };
         Self { stage: Stage::Replaying(Box::new(Replay::new(session, script))), script: Script::empty() }
     }
 
-    /// Goes on while there is time, by at least a little; the run, once it is open. After that there is nothing more.
+    /// Works while `has_time` returns true, and always makes some progress. Returns the run once it is open, and none
+    /// on all later calls.
     ///
     /// # Errors
-    /// If a command of a link or of a stored run can't be carried out, or a link asks for more than a run may have.
+    ///
+    /// If a command of a link or a stored run can't be applied, or a link exceeds the limits of a run.
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Result<Option<Opened>, OpeningError> {
         loop {
             match self.step() {
@@ -175,7 +177,7 @@ impl Opening {
         }
     }
 
-    /// What is being done; none once the run is open.
+    /// The current phase; none once the run is open.
     #[must_use]
     pub fn doing(&self) -> Option<Doing> {
         match &self.stage {
@@ -191,7 +193,7 @@ impl Opening {
         }
     }
 
-    /// Opens the run in one piece.
+    /// Runs the opening to completion.
     pub(super) fn finish<E: From<Failure>>(mut self) -> Result<Opened, E> {
         loop {
             if let Some(opened) = self.step()? {
@@ -231,8 +233,8 @@ impl Script {
 }
 
 impl Session {
-    /// Begins a run; its opening files are written and acknowledged when this returns, unless they can't be, or there
-    /// is too much else, as [`Self::check_room`] tells. [`Opening`] does the same a slice at a time.
+    /// Starts a run. The initial files are written and acknowledged when this returns, unless the writes fail or the
+    /// run reaches a size limit (see [`Self::check_room`]). [`Opening`] does the same incrementally.
     #[must_use]
     pub fn new(scenario: &Arc<Scenario>, seed: u64) -> Self {
         let mut entry = Entry::new(scenario, seed);
@@ -242,16 +244,17 @@ impl Session {
         entry.enter()
     }
 
-    /// Opens a link. [`Opening`] does the same a slice at a time.
+    /// Opens a link. [`Opening`] does the same incrementally.
     ///
     /// # Errors
-    /// If the link is damaged, names what doesn't exist, exceeds a limit, or has a command that can't be
-    /// carried out. In a link of another engine such a command is skipped instead: see [`Self::engine_notice`].
+    ///
+    /// If the link is damaged, refers to something unknown, exceeds a limit, or has a command that can't be applied. In
+    /// a link from another engine, such a command is skipped instead: see [`Self::engine_notice`].
     pub fn from_link(link: &str) -> Result<Self, LinkError> {
         Opening::of_link(link)?.finish::<LinkError>().map(|opened| opened.session)
     }
 
-    /// The commands that were given until now, with times that count from when the learner enters.
+    /// The commands applied so far, with times relative to the start of the run.
     #[must_use]
     pub fn commands_since_entry(&self) -> Vec<TimedCommand> {
         let since = |timed: &TimedCommand| TimedCommand {
@@ -263,10 +266,11 @@ impl Session {
 }
 
 impl Run {
-    /// The run at its beginning, with all that is yet to come; [`Opening::of_run`] does the same a slice at a time.
+    /// Opens the run at its start, including its recorded future. [`Opening::of_run`] does the same incrementally.
     ///
     /// # Errors
-    /// If it was stored, and a command of it can't be carried out.
+    ///
+    /// If it is a stored run and one of its commands can't be applied.
     pub fn open(&self) -> Result<Session, StoredError> {
         let run = Arc::new(self.clone());
         Opening::of_run(&run, None).finish::<StoredError>().map(|opened| opened.session)
@@ -274,7 +278,7 @@ impl Run {
 }
 
 impl core::fmt::Debug for Opening {
-    /// How far it is; its world would fill pages.
+    /// Omits the world, which would fill pages.
     fn fmt(&self, formatter: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         formatter.debug_struct("Opening").field("doing", &self.doing()).finish_non_exhaustive()
     }

@@ -1,4 +1,4 @@
-//! What is done in a run that is being opened, once the learner may enter.
+//! The second phase of opening a run: replaying its commands.
 
 use std::sync::Arc;
 use std::vec::IntoIter;
@@ -7,49 +7,47 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::CommandError;
 use replicarium_scenario::RUN_LIMIT;
 
-use super::leg::Leg;
+use super::leg::Advance;
 use super::{Opened, OpeningError};
-use crate::session::link::{PackedCommand, too_long, too_much};
+use crate::session::link::{PackedCommand, limit_exceeded, too_long};
 use crate::session::recording::{RecordedBy, Recording};
 use crate::session::{LinkError, Run, RunIsFull, Session, StoredError};
 
-/// Where the commands come from, and so what happens if one of them can't be carried out.
+/// Where the commands come from, which determines how a refused command is handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Origin {
-    /// From a link, whose run ends at this time: the link can't be opened.
+    /// A link whose run ends at this time. A refused command is an error.
     Link(Time),
-    /// From what was stored: it can't be opened.
+    /// A stored run. A refused command is an error.
     Stored,
-    /// From another run, whose times count from when the learner enters: it is left out, and counted.
+    /// Another run, with times relative to its start. A refused command is skipped and counted.
     Other,
 }
 
-/// Where the run goes after its commands.
+/// Where to seek after the commands.
 #[derive(Clone, Debug)]
 pub(super) enum Then {
-    /// It stays where it is.
     Stay,
-    /// Back to its beginning.
     Beginning,
-    /// It takes up what is known of this run, and goes to this moment of it.
+    /// Adopt this run's command log, and seek to this time or else to the start.
     Follow(Arc<Run>, Option<Time>),
 }
 
-/// What is to be done.
+/// What to replay.
 #[derive(Clone, Debug)]
 pub(super) struct Script {
     pub origin: Origin,
     pub commands: IntoIter<PackedCommand>,
-    /// How far it goes after the last command.
+    /// The time to advance to after the last command.
     pub until: Option<Time>,
     pub then: Then,
-    /// Another engine may have accepted a command that this one refuses. Such a command is skipped, whatever the origin.
+    /// Another engine may have accepted a command that this one refuses. Such a command is skipped, whatever the
+    /// origin.
     pub engine: RecordedBy,
     pub saves_worlds: bool,
 }
 
 impl Script {
-    /// Nothing is to be done.
     pub fn empty() -> Self {
         Self {
             origin: Origin::Other,
@@ -62,10 +60,10 @@ impl Script {
     }
 }
 
-/// Why it can't be done.
+/// Why a replay failed.
 #[derive(Clone, Debug)]
 pub(crate) struct Failure {
-    /// The number of the command that is to blame, from 1; none if it is the end that is not reached.
+    /// The number of the failed command, starting at 1; none if the run could not reach its end.
     number: Option<usize>,
     reason: Reason,
 }
@@ -81,7 +79,7 @@ impl From<Failure> for LinkError {
     fn from(failure: Failure) -> Self {
         match failure.reason {
             Reason::TooLong => too_long(),
-            Reason::Full(full) => too_much(full),
+            Reason::Full(full) => limit_exceeded(full),
             Reason::Command(reason) => Self::Command { number: failure.number.unwrap_or(0), reason },
         }
     }
@@ -98,23 +96,23 @@ impl From<Failure> for StoredError {
     }
 }
 
-/// A run in which the commands of a script are given, a piece at a time.
+/// Applies a script's commands to a session incrementally.
 #[derive(Clone)]
 pub(super) struct Replay {
     session: Session,
     script: Script,
-    /// The stretch of time that it goes through now, and the command at its end.
-    leg: Option<Leg>,
+    /// The advance in progress. `due` is the command to apply at its end.
+    leg: Option<Advance>,
     due: Option<PackedCommand>,
-    /// How many commands were taken from the script.
+    /// The number of commands taken from the script.
     taken: usize,
-    /// How many commands are before the moment to which it goes at the end, once it is on the way there.
+    /// Set during the final seek: the number of commands that must have been applied at its end.
     catches_up: Option<usize>,
     is_over: bool,
-    /// How far it goes, and how far it has come.
+    /// The target time.
     goal: Time,
     reached: Time,
-    /// How many commands were given, needless and refused.
+    /// The numbers of applied, redundant and refused commands.
     tally: (usize, usize, usize),
 }
 
@@ -150,7 +148,7 @@ impl Replay {
         self.is_over
     }
 
-    /// How far it has come, and how far it goes, from when the learner enters.
+    /// The time reached and the target time, both relative to the start of the run.
     pub fn progress(&self) -> (Span, Span) {
         let goal = self.session.since_entry(self.goal);
         (self.session.since_entry(self.reached).min(goal), goal)
@@ -168,7 +166,7 @@ impl Replay {
         }
     }
 
-    /// Goes on by as little as can be done at once.
+    /// Does one small unit of work.
     pub fn step(&mut self) -> Result<(), Failure> {
         if let Some(leg) = &mut self.leg {
             if leg.step(&mut self.session) {
@@ -192,12 +190,12 @@ impl Replay {
                 self.skip();
                 return Ok(());
             }
-            self.leg = Some(Leg::to(self.time_of(command.at)?));
+            self.leg = Some(Advance::to(self.time_of(command.at)?));
             self.due = Some(command);
             return Ok(());
         }
         if let Some(until) = self.script.until.take() {
-            self.leg = Some(Leg::to(self.absolute(until)));
+            self.leg = Some(Advance::to(self.absolute(until)));
             return Ok(());
         }
         if let Origin::Link(until) = self.script.origin
@@ -252,13 +250,13 @@ impl Replay {
         Ok(())
     }
 
-    /// Leaves out the command that was taken last.
+    /// Skips the command that was taken last.
     fn skip(&mut self) {
         self.session.recording.skipped.push(self.taken - 1);
         self.tally.2 += 1;
     }
 
-    /// All commands were given: goes where the script says.
+    /// Does the script's final seek, after all commands have been applied.
     fn end(&mut self) {
         if let Some(given) = self.catches_up {
             self.session.catch_up(given);
@@ -275,8 +273,8 @@ impl Replay {
                 let session = &mut self.session;
                 let run = run.as_replayed_in(session);
                 let at = to.unwrap_or(session.start);
-                session.part(&run.commands, at, run.end);
-                self.leg = Some(Leg::to(session.approach(at)));
+                session.replace_commands(&run.commands, at, run.end);
+                self.leg = Some(Advance::to(session.restore_nearest(at)));
                 self.catches_up = Some(if to.is_some() { run.given() } else { 0 });
             }
         }

@@ -4,7 +4,7 @@ use replicarium_engine::world::{Command, Placement, ServerStatus};
 use super::*;
 use crate::session::{Branches, Turn};
 
-/// How many pieces of work a slice has.
+/// The numbers of steps per slice.
 const BUDGETS: [usize; 4] = [1, 2, 7, 300];
 
 fn budget(pieces: usize) -> impl FnMut() -> bool {
@@ -15,23 +15,26 @@ fn budget(pieces: usize) -> impl FnMut() -> bool {
     }
 }
 
-/// Opens it in slices; the run, and how many slices there were.
+/// Opens a run incrementally. Returns it and the number of slices.
 fn sliced(mut opening: Opening, pieces: usize) -> (Opened, usize) {
     for slices in 1.. {
-        let before = opening.doing().expect("it is not open yet");
-        match opening.go_on(budget(pieces)).expect("it can be opened") {
+        let before = opening.doing().expect("the run is not open yet");
+        match opening.go_on(budget(pieces)).expect("the run opens") {
             Some(opened) => {
-                assert!(opening.doing().is_none() && matches!(opening.go_on(|| true), Ok(None)), "it is over");
+                assert!(
+                    opening.doing().is_none() && matches!(opening.go_on(|| true), Ok(None)),
+                    "the opening has ended"
+                );
                 return (opened, slices);
             }
-            None => check_went_on(before, opening.doing().expect("it is not open yet")),
+            None => assert_progress(before, opening.doing().expect("the run is not open yet")),
         }
     }
-    unreachable!("each slice does at least a little")
+    unreachable!("each slice makes progress")
 }
 
-/// What is told of the progress never goes back.
-fn check_went_on(before: Doing, after: Doing) {
+/// Reported progress never decreases.
+fn assert_progress(before: Doing, after: Doing) {
     match (before, after) {
         (Doing::Files { done: before, .. }, Doing::Files { done, total }) => assert!(before <= done && done <= total),
         (Doing::Replay { done: before, .. }, Doing::Replay { done, total }) => assert!(before <= done && done <= total),
@@ -49,25 +52,25 @@ fn assert_same(one: &Session, other: &Session, what: &str) {
 }
 
 fn busy() -> Arc<Scenario> {
-    let scenario = Scenario::by_slug("three-copies").expect("it is built in");
-    Arc::new(scenario.set("clients[1].workload", "{ rate = 300, read_percent = 20 }").expect("it is sound"))
+    let scenario = Scenario::by_slug("three-copies").expect("the scenario is built in");
+    Arc::new(scenario.set("clients[1].workload", "{ rate = 300, read_percent = 20 }").expect("the input is valid"))
 }
 
-/// A run with commands, one of which goes on for a while.
-fn acted(scenario: &Arc<Scenario>) -> Session {
+/// A run with two commands, one of which takes a while to complete.
+fn run_with_commands(scenario: &Arc<Scenario>) -> Session {
     let mut session = Session::new(scenario, 5);
     session.advance(session.now() + Span::from_millis(300));
-    session.apply(Command::Kill { server: ServerId(1) }).expect("it runs");
+    session.apply(Command::Kill { server: ServerId(1) }).expect("the server is running");
     session.advance(session.now() + Span::from_millis(1_234));
     let content = Content::new(&vec![7; 20_000]);
     let write = Command::Write { file: "big.bin".to_owned(), content, placement: Placement::EveryServer };
-    session.apply(write).expect("it can be written");
+    session.apply(write).expect("the write is valid");
     session.advance(session.now() + Span::from_millis(900));
     session
 }
 
 #[test]
-fn slices_begin_the_very_same_run_as_one_piece() {
+fn opening_a_new_run_in_slices_gives_the_same_session() {
     for scenario in Scenario::all() {
         let whole = Session::new(scenario, 61);
         for pieces in BUDGETS {
@@ -79,14 +82,14 @@ fn slices_begin_the_very_same_run_as_one_piece() {
 }
 
 #[test]
-fn slices_open_the_very_same_run_of_a_link_as_one_piece() {
-    for scenario in [busy(), Arc::clone(Scenario::by_slug("split-brain").expect("it is built in"))] {
-        let session = acted(&scenario);
+fn opening_a_link_in_slices_gives_the_same_session() {
+    for scenario in [busy(), Arc::clone(Scenario::by_slug("split-brain").expect("the scenario is built in"))] {
+        let session = run_with_commands(&scenario);
         let link = session.to_link();
-        let whole = Session::from_link(&link).expect("the link is sound");
+        let whole = Session::from_link(&link).expect("the link is valid");
         assert_eq!((whole.now(), whole.given()), (session.now(), 2));
         for pieces in BUDGETS {
-            let opening = Opening::of_link(&link).expect("the link is sound");
+            let opening = Opening::of_link(&link).expect("the link is valid");
             let (opened, slices) = sliced(opening, pieces);
             assert_same(&opened.session, &whole, &scenario.slug);
             assert_eq!(opened.given, 2);
@@ -96,7 +99,7 @@ fn slices_open_the_very_same_run_of_a_link_as_one_piece() {
 }
 
 #[test]
-fn a_stretch_of_any_length_is_gone_through_in_slices_as_in_one_piece() {
+fn advancing_in_slices_gives_the_same_session_for_any_duration() {
     let scenario = busy();
     for milliseconds in [1, 999, 1_000, 1_001, 2_500] {
         let mut whole = Session::new(&scenario, 3);
@@ -107,49 +110,53 @@ fn a_stretch_of_any_length_is_gone_through_in_slices_as_in_one_piece() {
 }
 
 #[test]
-fn a_known_run_is_taken_up_in_slices_where_it_was_left() {
-    let session = acted(&busy());
+fn a_recorded_run_opened_in_slices_resumes_where_it_was_left() {
+    let session = run_with_commands(&busy());
     let mut branches = Branches::new(session, "as it was");
     let end = branches.session().end();
     branches.session_mut().seek(end - Span::from_millis(500));
     let bytes = branches.to_bytes();
-    let whole = Branches::from_bytes(&bytes).expect("they are sound");
+    let whole = Branches::from_bytes(&bytes).expect("the stored bytes are valid");
     assert_same(whole.session(), branches.session(), "in one piece");
     for pieces in BUDGETS {
-        let stored = crate::session::StoredBranches::read(&bytes).expect("they are sound");
+        let stored = crate::session::StoredBranches::read(&bytes).expect("the stored bytes are valid");
         let (opened, _) = sliced(stored.opening(), pieces);
-        let taken_up = stored.with(opened.session);
-        assert_same(taken_up.session(), branches.session(), "stored");
-        let run = branches.run(branches.current()).expect("it is there");
+        let restored = stored.with(opened.session);
+        assert_same(restored.session(), branches.session(), "stored");
+        let run = branches.run(branches.current()).expect("the branch exists");
         assert_same(&sliced(Opening::of_run(&run, Some(run.now)), pieces).0.session, branches.session(), "known");
-        assert_same(&sliced(Opening::of_run(&run, None), pieces).0.session, &run.open().expect("it is sound"), "begun");
+        assert_same(
+            &sliced(Opening::of_run(&run, None), pieces).0.session,
+            &run.open().expect("the input is valid"),
+            "begun",
+        );
     }
 }
 
 #[test]
-fn a_turn_in_slices_leads_where_one_in_one_piece_leads_and_one_that_was_overtaken_changes_nothing() {
-    let mut branches = Branches::new(acted(&busy()), "as it was");
+fn a_sliced_switch_matches_a_direct_one_and_a_stale_one_changes_nothing() {
+    let mut branches = Branches::new(run_with_commands(&busy()), "as it was");
     let first = branches.current();
     let start = branches.session().start();
     branches.session_mut().seek(start + Span::from_millis(100));
-    let begun = branches.apply(Command::Crash { server: ServerId(2) }).expect("it runs");
-    let second = begun.branch.expect("a branch begins");
+    let begun = branches.apply(Command::Crash { server: ServerId(2) }).expect("the server is running");
+    let second = begun.branch.expect("the command forks a branch");
     branches.session_mut().advance(start + Span::from_millis(1_700));
-    // The first one was left where the other began, so that is near.
-    assert!(branches.opening_for(Turn::To(first)).expect("it is there").is_none());
-    branches.switch(first).expect("it is there");
+    // The first branch was left at the fork point, so switching to it is cheap.
+    assert!(branches.opening_for(Turn::To(first)).expect("the branch exists").is_none());
+    branches.switch(first).expect("the branch exists");
     let end = branches.session().end();
     branches.session_mut().seek(end);
 
     let mut whole = branches.clone();
-    whole.switch(second).expect("it is there");
+    whole.switch(second).expect("the branch exists");
     for turn in [Turn::To(second), Turn::Undo] {
-        let opening = branches.opening_for(turn).expect("it is there").expect("it is far");
+        let opening = branches.opening_for(turn).expect("the branch exists").expect("the switch needs an opening");
         let (opened, slices) = sliced(opening, 3);
         assert!(slices > 10, "{slices} slices");
         let mut overtaken = branches.clone();
-        overtaken.apply(Command::Kill { server: ServerId(3) }).expect("it runs");
-        overtaken.rename(first, "another name").expect("it is there");
+        overtaken.apply(Command::Kill { server: ServerId(3) }).expect("the server is running");
+        overtaken.rename(first, "another name").expect("the branch exists");
         if turn == Turn::Undo {
             let before = overtaken.session().trace_hash();
             let undone = overtaken.turn(turn, Some(opened.session.clone()));
@@ -157,37 +164,37 @@ fn a_turn_in_slices_leads_where_one_in_one_piece_leads_and_one_that_was_overtake
             assert_eq!(overtaken.session().trace_hash(), before);
         }
         let mut turned = branches.clone();
-        turned.turn(turn, Some(opened.session)).expect("it was opened for it");
+        turned.turn(turn, Some(opened.session)).expect("the session matches the target");
         assert_same(turned.session(), whole.session(), "turned");
         assert_eq!(turned.current(), second);
     }
 }
 
 #[test]
-fn an_opening_can_be_dropped_after_any_slice_and_begun_again() {
+fn an_opening_can_be_dropped_after_any_slice_and_restarted() {
     let scenario = busy();
-    let link = acted(&scenario).to_link();
-    let (whole, slices) = sliced(Opening::of_link(&link).expect("it is sound"), 40);
+    let link = run_with_commands(&scenario).to_link();
+    let (whole, slices) = sliced(Opening::of_link(&link).expect("the input is valid"), 40);
     for dropped_after in 0..slices.min(40) {
-        let mut opening = Opening::of_link(&link).expect("it is sound");
+        let mut opening = Opening::of_link(&link).expect("the input is valid");
         for _ in 0..dropped_after {
-            assert!(opening.go_on(budget(40)).expect("it can be opened").is_none());
+            assert!(opening.go_on(budget(40)).expect("the run opens").is_none());
         }
         drop(opening);
     }
-    let (again, _) = sliced(Opening::of_link(&link).expect("it is sound"), 40);
+    let (again, _) = sliced(Opening::of_link(&link).expect("the input is valid"), 40);
     assert_same(&again.session, &whole.session, "after all those that were dropped");
 }
 
 #[test]
-fn what_was_done_is_done_again_as_far_as_it_can_be() {
+fn a_replay_in_another_scenario_skips_invalid_commands() {
     let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
     let mut session = Session::new(scenario, 3);
     for server in [1, 3] {
         session.advance(session.now() + Span::from_millis(100));
-        session.apply(Command::Kill { server: ServerId(server) }).expect("it runs");
+        session.apply(Command::Kill { server: ServerId(server) }).expect("the server is running");
     }
-    let smaller = Arc::new(scenario.set("cluster.zones", "[\"A\", \"B\"]").expect("the setting is good"));
+    let smaller = Arc::new(scenario.set("cluster.zones", "[\"A\", \"B\"]").expect("the setting is valid"));
     let opening = Opening::like(&smaller, session.seed(), session.commands_since_entry());
     let (Opened { session: mut again, given, needless, refused }, _) = sliced(opening, 10);
     assert_eq!((given, needless, refused, again.now(), again.seed()), (1, 0, 1, again.start(), 3));
@@ -196,8 +203,8 @@ fn what_was_done_is_done_again_as_far_as_it_can_be() {
 }
 
 #[test]
-fn what_cannot_be_opened_says_why_in_slices_too() {
-    let session = acted(&busy());
+fn a_damaged_link_gives_the_same_error_when_opened_in_slices() {
+    let session = run_with_commands(&busy());
     let link = session.to_link();
     for bad in ["", "r2.", "r2.!!", &link[..link.len() - 9]] {
         let whole = Session::from_link(bad).expect_err("it is damaged");
