@@ -1,4 +1,4 @@
-//! Two worlds side by side.
+//! A comparison of two runs.
 
 use replicarium_session::analysis::{
     Comparison, Contrast, FirstDifference, Happening, Measure, OutcomeRow, Parting, Shared, Side, Situation,
@@ -7,8 +7,8 @@ use serde::Serialize;
 
 use super::{ImportanceLabel, JudgementLabel, LandmarkLabel, MoodLabel, span_milliseconds};
 
-/// How many later differences are told.
-const DIFFERENCES_TOLD: usize = 200;
+/// The maximum number of differences in a report.
+const DIFFERENCES_LIMIT: usize = 200;
 
 /// Two runs, compared. Times are milliseconds of virtual time since the opening files were written.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -193,7 +193,7 @@ pub struct MeasureReport {
 }
 
 impl ComparisonReport {
-    /// What a comparison has come to at its end.
+    /// The report of a finished comparison.
     #[must_use]
     pub fn new(comparison: &Comparison) -> Self {
         let (differences, more_differences) = differences(comparison);
@@ -220,7 +220,7 @@ fn differences(comparison: &Comparison) -> (Vec<DifferenceReport>, bool) {
     };
     let mut all: Vec<(Side, &Happening)> = Side::BOTH.into_iter().flat_map(of).collect();
     all.sort_by_key(|(side, happening)| (happening.at, *side));
-    let more = all.len() > DIFFERENCES_TOLD || Side::BOTH.into_iter().any(|side| comparison.is_cut(side));
+    let more = all.len() > DIFFERENCES_LIMIT || Side::BOTH.into_iter().any(|side| comparison.is_cut(side));
     let report = |(side, happening): &(Side, &Happening)| DifferenceReport {
         at_ms: span_milliseconds(happening.at),
         world: side.letter().to_owned(),
@@ -229,7 +229,7 @@ fn differences(comparison: &Comparison) -> (Vec<DifferenceReport>, bool) {
         mark: happening.landmark.as_ref().map(LandmarkLabel::from),
         in_the_other_ms: comparison.like(*side, happening).map(|like| span_milliseconds(like.at)),
     };
-    (all.iter().take(DIFFERENCES_TOLD).map(report).collect(), more)
+    (all.iter().take(DIFFERENCES_LIMIT).map(report).collect(), more)
 }
 
 impl WorldReport {
@@ -288,7 +288,7 @@ impl From<&OutcomeRow> for OutcomeReport {
             Measure::Span(_) | Measure::Percentile(_) => 1_000.0,
             _ => 1.0,
         };
-        #[expect(clippy::cast_precision_loss, reason = "no run has as many of anything as a float has whole numbers")]
+        #[expect(clippy::cast_precision_loss, reason = "the counts of a run are far below 2^53")]
         let delta = row.a.delta(row.b).map(|delta| delta as f64 / unit);
         Self {
             key: row.key.to_owned(),
@@ -303,7 +303,7 @@ impl From<&OutcomeRow> for OutcomeReport {
 }
 
 impl From<Measure> for MeasureReport {
-    #[expect(clippy::cast_precision_loss, reason = "no run has as many of anything as a float has whole numbers")]
+    #[expect(clippy::cast_precision_loss, reason = "the counts of a run are far below 2^53")]
     fn from(measure: Measure) -> Self {
         let (value, of, unit) = match measure {
             Measure::Count(count) => (Some(count as f64), None, ""),

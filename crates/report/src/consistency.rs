@@ -1,10 +1,10 @@
-//! What the consistency judge says of a run, in brief.
+//! A summary of the consistency judge's verdict on a run.
 
 use replicarium_consistency::{AnomalyKind, Level};
 use replicarium_session::Session;
 use serde::Serialize;
 
-/// The most anomalies that are spelled out.
+/// The maximum number of anomalies that are spelled out.
 const EXAMPLES_LIMIT: usize = 10;
 
 /// Whether what the clients saw is consistent.

@@ -1,4 +1,4 @@
-//! Events, each with its sentence and with what it is made of.
+//! Events, each with its sentence and its data.
 
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::Session;
@@ -38,13 +38,13 @@ impl EventReport {
     /// The report of one of the session's events.
     #[must_use]
     pub fn new(session: &Session, event: &Event) -> Self {
-        // An event has nothing that JSON could not hold: all that it consists of has names.
-        let (mut kind, data) = taken_apart(event.kind.serialize(Named(session)).unwrap_or_default());
+        // Every event can be serialized as JSON, since all its fields are named.
+        let (mut kind, data) = split_variant(event.kind.serialize(Named(session)).unwrap_or_default());
         let (mut data, mut protocol) = (fields(data), None);
         if let Some(fact) = data.remove("fact") {
-            // What only one protocol knows of is told like everything else, and says whose it is.
-            let (owner, own) = taken_apart(fact);
-            let (name, own) = taken_apart(own);
+            // Flatten a protocol-specific fact into an ordinary event, and record its protocol.
+            let (owner, own) = split_variant(fact);
+            let (name, own) = split_variant(own);
             data.extend(fields(own));
             (kind, protocol) = (name, Some(owner));
         }
@@ -66,8 +66,8 @@ impl EventReport {
     }
 }
 
-/// A value that is one of several, as its name and what it holds.
-fn taken_apart(value: Value) -> (String, Value) {
+/// Splits a serialized enum value into its variant name and its contents.
+fn split_variant(value: Value) -> (String, Value) {
     match value {
         Value::Object(fields) => fields.into_iter().next().unwrap_or_default(),
         Value::String(name) => (name, Value::Null),
@@ -75,7 +75,7 @@ fn taken_apart(value: Value) -> (String, Value) {
     }
 }
 
-/// The fields of a value that has any.
+/// The fields of an object; empty for any other value.
 fn fields(value: Value) -> Map<String, Value> {
     if let Value::Object(fields) = value { fields } else { Map::new() }
 }
@@ -89,7 +89,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_event_is_told_with_its_sentence_and_its_data() {
+    fn an_event_is_reported_with_its_sentence_and_its_data() {
         let mut session = Session::new(&Scenario::all()[0], 61);
         session.apply(Command::Kill { server: ServerId(1) }).unwrap();
         session.advance(session.now() + Span::from_millis(1_000));
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn what_only_a_protocol_knows_of_is_told_with_its_name() {
+    fn a_protocol_specific_event_names_its_protocol() {
         let mut session = Session::new(&Scenario::all()[0], 61);
         for command in [Command::Crash { server: ServerId(2) }, Command::Restart { server: ServerId(2) }] {
             session.apply(command).unwrap();

@@ -1,4 +1,4 @@
-//! What became of a scenario's expectations.
+//! The results of a scenario's expectations.
 
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
 use serde::Serialize;
@@ -32,7 +32,7 @@ impl From<&ExpectationResult> for ExpectationReport {
 }
 
 impl ExpectationReport {
-    /// What became of all expectations of a session's scenario up to now, in their order.
+    /// The results of all expectations of a session's scenario so far, in their order.
     #[must_use]
     pub fn all(session: &Session) -> Vec<Self> {
         session.check_expectations().iter().map(Self::from).collect()

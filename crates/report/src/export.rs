@@ -1,4 +1,4 @@
-//! A run as files that other programs read: its events as JSON lines, its figures as CSV.
+//! Exports a run for other programs: its events as JSON lines, and its metrics as CSV.
 
 use std::io::{self, Write};
 
@@ -6,21 +6,23 @@ use replicarium_session::{EventList, Session};
 
 use super::{EventReport, MetricsReport};
 
-/// The head of the table of figures.
-const FIGURES_HEAD: [&str; 3] = ["figure", "value", "unit"];
+/// The CSV header.
+const FIGURES_HEADER: [&str; 3] = ["figure", "value", "unit"];
 
-/// Writes the session's events up to now, each as a JSON object on a line of its own.
+/// Writes the session's events up to now, one JSON object per line.
 ///
 /// # Errors
-/// If they can't be written.
+///
+/// If writing fails.
 pub fn write_json_lines(session: &Session, out: impl Write) -> io::Result<()> {
     write_events(session, session.events(), out)
 }
 
-/// The same for some of the session's events.
+/// Like [`write_json_lines`], but for a range of the session's events.
 ///
 /// # Errors
-/// If they can't be written.
+///
+/// If writing fails.
 pub fn write_events(session: &Session, events: EventList<'_>, mut out: impl Write) -> io::Result<()> {
     for event in events {
         serde_json::to_writer(&mut out, &EventReport::new(session, &event))?;
@@ -29,7 +31,7 @@ pub fn write_events(session: &Session, events: EventList<'_>, mut out: impl Writ
     out.flush()
 }
 
-/// The session's events up to now, each as a JSON object on a line of its own.
+/// The session's events up to now, one JSON object per line.
 #[must_use]
 pub fn json_lines(session: &Session) -> String {
     let mut lines = Vec::new();
@@ -38,11 +40,11 @@ pub fn json_lines(session: &Session) -> String {
     String::from_utf8(lines).unwrap_or_default()
 }
 
-/// What was measured up to now as CSV (RFC 4180): a figure, its value and its unit in each row, below a head. A value that
-/// there is none of is empty.
+/// The metrics so far as CSV (RFC 4180). After the header, each row has a figure, its value and its unit. A missing
+/// value is empty.
 #[must_use]
 pub fn figures_csv(session: &Session) -> String {
-    let mut text = row(FIGURES_HEAD);
+    let mut text = row(FIGURES_HEADER);
     for figure in MetricsReport::new(session).rows {
         let value = if figure.value == "–" { "" } else { figure.value.as_str() };
         text.push_str(&row([&figure.label, value, &figure.unit]));
@@ -77,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn json_lines_read_back_and_are_as_many_as_the_events() {
+    fn json_lines_have_one_valid_line_per_event() {
         let session = session();
         let lines = json_lines(&session);
         let read: Vec<serde_json::Value> = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
@@ -89,7 +91,7 @@ mod tests {
         assert!(read.iter().any(|line| line["kind"] == "ServerKilled" && line["data"]["server"] == "S1"));
     }
 
-    /// A reader that knows RFC 4180 and not how the text was made.
+    /// An RFC 4180 parser that is independent of the writer.
     fn records(text: &str) -> Vec<Vec<String>> {
         let (mut records, mut record, mut field, mut quoted) = (Vec::new(), Vec::new(), String::new(), false);
         let mut letters = text.chars().peekable();
@@ -106,7 +108,7 @@ mod tests {
                 other => field.push(other),
             }
         }
-        assert!(field.is_empty() && record.is_empty() && !quoted, "the last line is a whole one");
+        assert!(field.is_empty() && record.is_empty() && !quoted, "the last line is complete");
         records
     }
 
@@ -115,7 +117,7 @@ mod tests {
         let session = session();
         let read = records(&figures_csv(&session));
         let rows = MetricsReport::new(&session).rows;
-        assert_eq!(read[0], FIGURES_HEAD);
+        assert_eq!(read[0], FIGURES_HEADER);
         assert_eq!(read.len(), rows.len() + 1);
         for (record, row) in read[1..].iter().zip(&rows) {
             let value = if row.value == "–" { "" } else { &row.value };

@@ -1,4 +1,4 @@
-//! The words for what is one of a few, where scenarios have none for it.
+//! JSON labels for the enums that have no keywords in the scenario format.
 
 use replicarium_engine::notation::labels;
 use replicarium_engine::world::{Importance, MessageKind, OperationKind, OutcomeView, Role};

@@ -1,7 +1,7 @@
-//! What a session tells, in the shapes that are written as JSON: the same on the command line and in JavaScript.
+//! The JSON reports of a session, shared by the command line and JavaScript.
 //!
-//! Times are milliseconds of virtual time since the world began, with up to three decimals, since the engine
-//! counts whole microseconds. Nodes are told by the names that scenarios use: `S1`, `coordinator 2`, `client 1`.
+//! Times are milliseconds of virtual time since the world began, with up to three decimals, since the engine counts
+//! whole microseconds. Nodes have the names that scenarios use: `S1`, `coordinator 2`, `client 1`.
 
 mod audit;
 mod compare;
@@ -48,20 +48,20 @@ pub use view::{
 pub use violation::ViolationReport;
 pub use why::{AlternativeReport, CausesReport, RemedyReport, StepReport, ToldReport, WhyReport};
 
-/// A moment in milliseconds since the world began.
+/// Converts a time to milliseconds since the world began.
 #[must_use]
 pub fn milliseconds(at: Time) -> f64 {
     span_milliseconds(at.since(Time::ZERO))
 }
 
-/// A span in milliseconds.
+/// Converts a span to milliseconds.
 #[must_use]
 #[expect(clippy::cast_precision_loss, reason = "exact for some 285 years of virtual time; a run has an hour")]
 pub fn span_milliseconds(span: Span) -> f64 {
     span.as_micros() as f64 / 1_000.0
 }
 
-/// A node by the name that scenarios use.
+/// The name of a node, as scenarios write it.
 #[must_use]
 pub fn node_name(node: NodeId) -> String {
     match node {

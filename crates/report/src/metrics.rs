@@ -1,4 +1,4 @@
-//! What a run measured.
+//! The metrics of a run.
 
 use replicarium_engine::check::{FailoverTimes, Metrics, Operations, Repairs, ReplicaLag, Times};
 use replicarium_session::Session;
@@ -197,7 +197,7 @@ pub struct CopiesPoint {
 }
 
 impl MetricsReport {
-    /// What a session has measured up to now.
+    /// A session's metrics so far.
     #[must_use]
     pub fn new(session: &Session) -> Self {
         let metrics: Metrics = session.metrics();
@@ -305,7 +305,7 @@ impl From<&Repairs> for RepairsReport {
     }
 }
 
-#[expect(clippy::cast_precision_loss, reason = "no run has as many of anything as a float has whole numbers")]
+#[expect(clippy::cast_precision_loss, reason = "the counts of a run are far below 2^53")]
 fn hundredths(value: u64) -> f64 {
     value as f64 / 100.0
 }

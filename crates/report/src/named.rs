@@ -1,6 +1,6 @@
-//! Data as JSON for people: whoever is told by a number in the engine has his name here, by the type of the number.
+//! A JSON serializer that replaces the engine's numeric IDs with names.
 //!
-//! The serializer sees each type's name, so no field has to be recognised by its own.
+//! It recognizes an ID by the name of its type, so it needs no list of fields.
 
 use core::fmt::Display;
 
@@ -13,18 +13,18 @@ use serde_json::{Error, Map, Value};
 
 use super::node_name;
 
-/// Tells data with the names that a session knows.
+/// Serializes data with the names that a session knows.
 #[derive(Clone, Copy)]
 pub(super) struct Named<'a>(pub &'a Session);
 
-/// The number in an identifier, if it is one that fits.
+/// The number in an identifier, if it fits into `T`.
 fn number<T: TryFrom<u64>>(value: &Value) -> Result<T, Error> {
     let number = value.as_u64().and_then(|number| T::try_from(number).ok());
     number.ok_or_else(|| Error::custom("an identifier is no number"))
 }
 
 impl Named<'_> {
-    /// The name of who has this number, if the type is one of those that have names.
+    /// The name for an ID, if its type is one that has names.
     fn name(self, identifier: &str, value: &Value) -> Result<Option<String>, Error> {
         Ok(Some(match identifier {
             "ServerId" => node_name(NodeId::Server(ServerId(number(value)?))),
@@ -100,7 +100,7 @@ impl<'a> Serializer for Named<'a> {
         value: &T,
     ) -> Result<Value, Error> {
         let value = value.serialize(self)?;
-        // A node has a name that says by itself what it is.
+        // A node's name already says what kind of node it is.
         Ok(if name == "NodeId" { value } else { Value::Object(Map::from_iter([(variant.to_owned(), value)])) })
     }
 
@@ -149,7 +149,7 @@ fn nameless(name: impl Display) -> Error {
     Error::custom(format_args!("the parts of {name} have no names"))
 }
 
-/// A list that is being told.
+/// A sequence that is being serialized.
 pub(super) struct List<'a> {
     named: Named<'a>,
     values: Vec<Value>,
@@ -169,10 +169,10 @@ impl SerializeSeq for List<'_> {
     }
 }
 
-/// Fields that are being told, under their JavaScript names.
+/// A struct that is being serialized, with its field names in camel case.
 pub(super) struct Fields<'a> {
     named: Named<'a>,
-    /// The variant of which they are the fields, if they are those of one.
+    /// The enum variant that the fields belong to, if any.
     variant: Option<&'static str>,
     values: Map<String, Value>,
 }
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_a_name_is_told_by_it_whatever_the_field_is_called() {
+    fn ids_are_replaced_by_names_regardless_of_the_field() {
         let session = Session::new(&Scenario::all()[0], 61);
         let named = Named(&session);
         assert_eq!(Sample::Empty.serialize(named).unwrap(), "Empty");
@@ -254,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn names_of_fields_are_those_of_javascript() {
+    fn field_names_are_camel_case() {
         assert_eq!(camel_case("with_empty_disk"), "withEmptyDisk");
         assert_eq!(camel_case("server"), "server");
     }

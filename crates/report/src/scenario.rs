@@ -1,4 +1,4 @@
-//! What there is to run.
+//! The built-in scenarios and their variations.
 
 use replicarium_scenario::{Scenario, Try};
 use serde::Serialize;

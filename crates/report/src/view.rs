@@ -1,4 +1,4 @@
-//! A picture of one moment.
+//! A snapshot of a session.
 
 use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::sim::{GroupId, LinkQuality, NodeId, ServerId};

@@ -1,4 +1,4 @@
-//! Invariants that did not hold.
+//! Invariant violations.
 
 use replicarium_engine::check::Violation;
 use replicarium_session::Session;
@@ -34,7 +34,7 @@ impl From<&Violation> for ViolationReport {
 }
 
 impl ViolationReport {
-    /// All invariants of a session that did not hold up to now, first to last.
+    /// All invariant violations of a session so far, oldest first.
     #[must_use]
     pub fn all(session: &Session) -> Vec<Self> {
         session.violations().iter().map(Self::from).collect()
