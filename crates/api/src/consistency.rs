@@ -1,6 +1,6 @@
 //! The consistency judge, as a function.
 
-#![allow(clippy::missing_errors_doc, reason = "these docs are JavaScript's too, where `@throws` says it")]
+#![allow(clippy::missing_errors_doc, reason = "these docs are also the JavaScript docs, which use `@throws`")]
 
 use js_sys::{Error, Object, Reflect};
 use replicarium_consistency::Budget;
@@ -12,11 +12,11 @@ use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast as _, JsValue};
 
-use super::convert::{byte_array, error, is_left_out, to_js};
+use super::convert::{byte_array, error, is_nullish, to_js};
 use super::guard::guarded;
 
-/// Bytes are copied in pieces of this size, since Wasm's memory never shrinks.
-const PIECE_BYTES: u32 = 1 << 20;
+/// Bytes are copied in chunks of this size, since Wasm's memory never shrinks.
+const CHUNK_BYTES: u32 = 1 << 20;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -40,7 +40,7 @@ impl Options {
     fn new(value: &JsValue) -> Result<Self, Error> {
         let mut options = Self::default();
         // `histories.map(check)` passes an index.
-        if is_left_out(value) || value.as_f64().is_some() {
+        if is_nullish(value) || value.as_f64().is_some() {
             return Ok(options);
         }
         let wrong = || error("the options must be an object such as { initial: 0 }");
@@ -50,7 +50,7 @@ impl Options {
         for name in Object::keys(value.unchecked_ref::<Object>()).iter() {
             let field = Reflect::get(value, &name).map_err(|_| wrong())?;
             match name.as_string().unwrap_or_default().as_str() {
-                "initial" | "failedCas" if is_left_out(&field) => {}
+                "initial" | "failedCas" if is_nullish(&field) => {}
                 "initial" => {
                     let text = field.as_f64().filter(|number| number.is_finite()).map(|number| number.to_string());
                     let text = text.or_else(|| field.as_string());
@@ -75,7 +75,7 @@ fn read(history: &JsValue) -> Result<HistoryFile, Error> {
     };
     let (mut reader, mut start) = (Reader::default(), 0);
     while start < array.length() {
-        let end = start.saturating_add(PIECE_BYTES).min(array.length());
+        let end = start.saturating_add(CHUNK_BYTES).min(array.length());
         reader = reader.feed(&array.subarray(start, end).to_vec()).map_err(error)?;
         start = end;
     }
@@ -119,7 +119,7 @@ pub fn check_with_options(
     })
 }
 
-/// The same without options, for callers in Rust.
+/// Like [`check_with_options`] with the default options, for callers in Rust.
 pub fn check(history: &JsValue) -> Result<JsValue, Error> {
     check_with_options(history, &JsValue::UNDEFINED)
 }

@@ -1,4 +1,4 @@
-//! Numbers and values on their way between JavaScript and the engine.
+//! Conversions between JavaScript values and the engine's types.
 
 use js_sys::{ArrayBuffer, Error, Function, Reflect, Symbol, Uint8Array};
 use replicarium_engine::sim::Span;
@@ -8,29 +8,28 @@ use serde::Serialize;
 use serde_wasm_bindgen::Serializer;
 use wasm_bindgen::{JsCast as _, JsValue};
 
-/// How deep the objects and arrays of a command are nested: its own, its fields', and the list of a partition's nodes.
+/// The maximum nesting depth of a command: the command, its fields, and a partition's list of nodes.
 const COMMAND_DEPTH: u32 = 3;
 /// The longest time that one call may ask for, in milliseconds: an hour of virtual time.
 const SPAN_LIMIT_MS: f64 = 3_600_000.0;
-/// The greatest whole number that a JavaScript number holds exactly.
+/// The largest integer that a JavaScript number represents exactly.
 const SAFE_INTEGER_MAX: f64 = 9_007_199_254_740_991.0;
 
-/// A value as plain JavaScript objects, arrays, strings and numbers.
+/// Converts a value to plain JavaScript objects, arrays, strings and numbers.
 pub fn to_js(value: &impl Serialize) -> Result<JsValue, Error> {
     value.serialize(&Serializer::json_compatible()).map_err(|error| Error::new(&error.to_string()))
 }
 
-/// An error with a sentence.
 pub fn error(sentence: impl core::fmt::Display) -> Error {
     Error::new(&sentence.to_string())
 }
 
-/// What kind of value it is, in the words of JavaScript.
+/// The value's JavaScript type, for error messages.
 fn kind(value: &JsValue) -> String {
     if value.is_null() { "null".to_owned() } else { value.js_typeof().as_string().unwrap_or_default() }
 }
 
-/// A text. Another value would be taken for one, or for a place in the memory.
+/// Checks for a string. The generated bindings would misread another value as a string or a memory address.
 pub fn text(value: &JsValue, what: &str) -> Result<String, Error> {
     value.as_string().ok_or_else(|| error(format!("{what} must be a string, but its type is {}", kind(value))))
 }
@@ -39,8 +38,7 @@ fn number(value: &JsValue, what: &str) -> Result<f64, Error> {
     value.as_f64().ok_or_else(|| error(format!("{what} must be a number, but its type is {}", kind(value))))
 }
 
-/// Whether something was left out.
-pub fn is_left_out(value: &JsValue) -> bool {
+pub fn is_nullish(value: &JsValue) -> bool {
     value.is_undefined() || value.is_null()
 }
 
@@ -48,7 +46,7 @@ fn tag(value: &JsValue) -> Option<String> {
     Reflect::get(value, &Symbol::to_string_tag()).ok().and_then(|tag| tag.as_string())
 }
 
-/// The value as a `Uint8Array`. Not by its class, of which each window and each realm of a test runner has its own.
+/// Checks the tag and not the class, since each window and each realm of a test runner has its own `Uint8Array` class.
 pub fn byte_array(value: &JsValue) -> Option<&Uint8Array> {
     (ArrayBuffer::is_view(value) && tag(value).as_deref() == Some("Uint8Array")).then(|| value.unchecked_ref())
 }
@@ -59,7 +57,7 @@ pub fn bytes(value: &JsValue) -> Result<Vec<u8>, Error> {
         let kind = tag(value).unwrap_or_else(|| kind(value));
         error(format!("the bytes must be a Uint8Array, but their type is {kind}; use apply to write text"))
     })?;
-    // What is too big is refused before it is copied.
+    // Check the size before copying.
     if u64::from(array.length()) > FILE_SIZE_LIMIT_BYTES {
         return Err(error(format!("the file has {} bytes, but the limit is {FILE_SIZE_LIMIT_BYTES}", array.length())));
     }
@@ -77,7 +75,7 @@ pub fn span(milliseconds: &JsValue, what: &str) -> Result<Span, Error> {
     }
 }
 
-/// A whole number from 0.
+/// A non-negative integer.
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a whole number from 0 to 2^53")]
 pub fn whole(value: &JsValue, what: &str) -> Result<u64, Error> {
     let number = number(value, what)?;
@@ -88,8 +86,8 @@ pub fn whole(value: &JsValue, what: &str) -> Result<u64, Error> {
     }
 }
 
-/// Refuses what is nested deeper than so many levels, an object that contains itself among it: reading that would run
-/// over the stack. A field that throws when it is read is refused, too.
+/// Rejects values nested deeper than `levels`, including cyclic objects, which would overflow the stack. It also
+/// rejects fields whose getters throw.
 fn check_depth(value: &JsValue, levels: u32) -> Result<(), Error> {
     if !value.is_object() {
         return Ok(());
@@ -103,7 +101,7 @@ fn check_depth(value: &JsValue, levels: u32) -> Result<(), Error> {
     Ok(())
 }
 
-/// A command in the form of the entries of `[[at]]`. `number` tells made-up contents apart.
+/// Parses a command in the format of an `[[at]]` entry. `number` makes generated contents distinct.
 pub fn command(value: JsValue, number: usize) -> Result<Command, Error> {
     check_depth(&value, COMMAND_DEPTH)?;
     let table: toml::Table = serde_wasm_bindgen::from_value(value)
@@ -111,9 +109,9 @@ pub fn command(value: JsValue, number: usize) -> Result<Command, Error> {
     parse_command(table, number as u64).map_err(error)
 }
 
-/// Settings over a scenario's own, from an object or from nothing.
+/// Parses an optional object of overrides for a scenario's settings.
 pub fn overrides(settings: &JsValue) -> Result<Vec<Override>, Error> {
-    if is_left_out(settings) {
+    if is_nullish(settings) {
         return Ok(Vec::new());
     }
     check_depth(settings, 1)?;
@@ -132,7 +130,7 @@ pub fn overrides(settings: &JsValue) -> Result<Vec<Override>, Error> {
 
 /// Whether an audit's options ask for pairs.
 pub fn pairs(options: &JsValue) -> Result<bool, Error> {
-    if is_left_out(options) {
+    if is_nullish(options) {
         return Ok(false);
     }
     let wrong = || error("the audit options must be an object such as { pairs: true }");
@@ -140,9 +138,9 @@ pub fn pairs(options: &JsValue) -> Result<bool, Error> {
     if pairs.is_undefined() { Ok(false) } else { pairs.as_bool().ok_or_else(wrong) }
 }
 
-/// How long two runs are compared, where the options say it.
+/// The length of a comparison, if the options specify one.
 pub fn until(options: &JsValue) -> Result<Option<Span>, Error> {
-    if is_left_out(options) {
+    if is_nullish(options) {
         return Ok(None);
     }
     let wrong = |_| error("the comparison options must be an object such as { untilMs: 3000 }");
@@ -150,9 +148,9 @@ pub fn until(options: &JsValue) -> Result<Option<Span>, Error> {
     if until.is_undefined() { Ok(None) } else { span(&until, "untilMs").map(Some) }
 }
 
-/// A function, if there is one.
+/// An optional callback.
 pub fn function(value: JsValue) -> Result<Option<Function>, Error> {
-    if is_left_out(&value) {
+    if is_nullish(&value) {
         return Ok(None);
     }
     value.dyn_into().map(Some).map_err(|_| error("onProgress must be a function"))

@@ -1,6 +1,6 @@
 //! Grading, as functions.
 
-#![allow(clippy::missing_errors_doc, reason = "these docs are JavaScript's too, where `@throws` says it")]
+#![allow(clippy::missing_errors_doc, reason = "these docs are also the JavaScript docs, which use `@throws`")]
 
 use js_sys::Error;
 use replicarium_course::{Exercise, Secret, Submission, grade_with};
@@ -8,7 +8,7 @@ use replicarium_report::GradeReport;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::convert::{error, is_left_out, text, to_js};
+use super::convert::{error, is_nullish, text, to_js};
 use super::guard::guarded;
 
 /// Grades a submission to an exercise, by running it again.
@@ -30,7 +30,7 @@ pub fn grade(
         let exercise = text(exercise, "the exercise")?;
         let exercise = Exercise::parse(&format!("{name}.toml"), &exercise).map_err(error)?;
         let submission = Submission::read("the submission", &text(submission, "the submission")?).map_err(error)?;
-        let secret = if is_left_out(secret) {
+        let secret = if is_nullish(secret) {
             Secret::default()
         } else {
             Secret::read("the secret", &text(secret, "the secret")?).map_err(error)?

@@ -1,8 +1,7 @@
-//! What happens after a call that did not come back.
+//! Detects calls that never returned.
 //!
-//! A panic, a stack that ran over and memory that ran out end a call half way: nothing is cleaned up, and the
-//! engine is in an unknown state. The guard notices at the next call that the last one never ended, and refuses
-//! all calls from then on with one clear sentence, instead of letting them work on what is broken.
+//! A panic, a stack overflow or running out of memory aborts a call without any cleanup, and leaves the engine in an
+//! unknown state. The guard notices this at the next call, and from then on rejects every call with a clear error.
 
 use std::cell::{Cell, RefCell};
 use std::sync::atomic::AtomicBool;
@@ -10,20 +9,20 @@ use std::sync::atomic::Ordering::SeqCst;
 
 use js_sys::Error;
 
-/// Whether a call is under way that has not ended. These three are atomic not for threads, of which there are none,
-/// but because the compiler must not leave out a write that only a call after a trap would read.
+/// Whether a call is in progress. There are no threads. These flags are atomic so that the compiler can't elide a write
+/// that only a call after a trap would read.
 static BUSY: AtomicBool = AtomicBool::new(false);
-/// Whether that call waits for a function of the caller, which may call again.
+/// Whether that call is waiting for a JavaScript callback, which may call the engine again.
 static CALLING_BACK: AtomicBool = AtomicBool::new(false);
-/// Whether a call did not come back.
+/// Whether an earlier call never returned.
 static BROKEN: AtomicBool = AtomicBool::new(false);
 
 thread_local! {
-    /// What a panic said.
+    /// The message of the last panic.
     static PANIC: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
-/// Carries out a call, unless an earlier one did not come back.
+/// Runs a call, unless an earlier one never returned.
 pub fn guarded<T, E: From<Error>>(call: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
     remember_panics();
     let is_nested = CALLING_BACK.load(SeqCst);
@@ -39,7 +38,7 @@ pub fn guarded<T, E: From<Error>>(call: impl FnOnce() -> Result<T, E>) -> Result
     result
 }
 
-/// Lets a function of the caller run in the middle of a call.
+/// Runs a JavaScript callback in the middle of a call.
 pub fn calling_back<T>(function: impl FnOnce() -> T) -> T {
     CALLING_BACK.store(true, SeqCst);
     let result = function();

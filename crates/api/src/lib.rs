@@ -1,8 +1,8 @@
 //! The engine for JavaScript and TypeScript: the class `Session` of the npm package.
 //!
-//! `docs/npm.md` explains it to those who use it. Everything here goes through [`replicarium_session::Session`], the
-//! only door to the engine, and hands out the shapes of [`replicarium_report`]. Wrong input is thrown as an `Error`
-//! with the engine's sentence.
+//! `docs/npm.md` is the user guide. Everything here goes through [`replicarium_session::Session`], the only entry point
+//! to the engine, and returns the types of [`replicarium_report`]. Invalid input throws an `Error` with the engine's
+//! message.
 
 mod command;
 mod consistency;

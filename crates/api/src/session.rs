@@ -1,6 +1,6 @@
 //! The class `Session`.
 
-#![allow(clippy::missing_errors_doc, reason = "these docs are JavaScript's too, where `@throws` says it")]
+#![allow(clippy::missing_errors_doc, reason = "these docs are also the JavaScript docs, which use `@throws`")]
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use replicarium_session::analysis::{Audit, AuditSettings, Comparison, Contender,
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::convert::{self, error, is_left_out, overrides, span, text, to_js, whole};
+use super::convert::{self, error, is_nullish, overrides, span, text, to_js, whole};
 use super::guard::{calling_back, guarded};
 
 /// A run of a scenario under a seed, with the commands that are given to it.
@@ -26,17 +26,17 @@ use super::guard::{calling_back, guarded};
 /// The same scenario, seed and commands give the same events on every machine.
 #[wasm_bindgen]
 pub struct Session {
-    // Shared calls only, so that a call that did not come back leaves nothing locked.
+    // All methods take `&self`, so that an aborted call leaves no exclusive borrow in the bindings.
     inner: RefCell<Inner>,
 }
 
-/// An operation as JavaScript knows it.
-#[expect(clippy::cast_precision_loss, reason = "no run has as many operations as a number of JavaScript can count")]
+/// An operation ID as a JavaScript number.
+#[expect(clippy::cast_precision_loss, reason = "operation IDs are far below 2^53")]
 fn number(operation: Option<OperationId>) -> Option<f64> {
     operation.map(|operation| operation.0 as f64)
 }
 
-/// What a call finds when a function that the caller handed over calls the same session again.
+/// The error for a callback that re-enters the same session.
 const IN_USE: &str = "this session is in the middle of another call";
 
 impl Session {
@@ -66,7 +66,7 @@ impl Session {
     ) -> Result<Session, Error> {
         guarded(|| {
             let scenario = find(&text(scenario, "the scenario")?, &overrides(settings)?)?;
-            let seed = if is_left_out(seed) { scenario.seed } else { whole(seed, "the seed")? };
+            let seed = if is_nullish(seed) { scenario.seed } else { whole(seed, "the seed")? };
             let inner = Inner::new(&scenario, seed);
             inner.check_room().map_err(error)?;
             Ok(Self { inner: RefCell::new(inner) })
@@ -106,10 +106,7 @@ impl Session {
 
     /// The seed.
     #[wasm_bindgen(getter)]
-    #[expect(
-        clippy::cast_precision_loss,
-        reason = "a seed from JavaScript is exact; one from a link is as near as can be"
-    )]
+    #[expect(clippy::cast_precision_loss, reason = "a seed from JavaScript is exact; one from a link may be rounded")]
     pub fn seed(&self) -> Result<f64, Error> {
         self.read(|session| Ok(session.seed() as f64))
     }
@@ -223,7 +220,7 @@ impl Session {
         &self,
         #[wasm_bindgen(unchecked_optional_param_type = "number")] from: &JsValue,
     ) -> Result<JsValue, Error> {
-        let from = if is_left_out(from) { 1 } else { whole(from, "the event number")? };
+        let from = if is_nullish(from) { 1 } else { whole(from, "the event number")? };
         self.read(|session| {
             let wanted = session.events().from(EventId(from)).iter();
             to_js(&wanted.map(|event| EventReport::new(session, &event)).collect::<Vec<_>>())
@@ -297,7 +294,7 @@ impl Session {
         let pairs = convert::pairs(options)?;
         let on_progress = convert::function(on_progress)?;
         let settings = AuditSettings { pairs, ..AuditSettings::default() };
-        // The session is free again when the caller's function runs.
+        // Release the session before the callback runs.
         let mut audit = self.read(|session| Ok(Audit::new(session, settings)))?;
         guarded(|| {
             search(on_progress.as_ref(), || audit.step())?;
@@ -365,7 +362,7 @@ impl Session {
     }
 }
 
-/// A run for a comparison, by the name of its scenario and what was set over it.
+/// A run to compare, named after its scenario and overrides.
 fn contender(session: &Inner) -> Contender {
     let scenario = session.scenario();
     let set = scenario.overrides.iter().map(ToString::to_string);
@@ -373,7 +370,7 @@ fn contender(session: &Inner) -> Contender {
     Contender::new(&name.join(", "), session.clone())
 }
 
-/// A built-in scenario by its short name, or the scenario of a text.
+/// Looks up a built-in scenario by its slug, or else parses the text as a scenario.
 fn find(scenario: &str, overrides: &[Override]) -> Result<Arc<Scenario>, Error> {
     let built_in = Scenario::by_slug(scenario);
     match built_in {
@@ -387,7 +384,7 @@ fn find(scenario: &str, overrides: &[Override]) -> Result<Arc<Scenario>, Error> 
     }
 }
 
-/// Goes on with a search step by step, until it ends or the caller's function ends it.
+/// Steps a search until it ends or the callback returns `false`.
 fn search(on_progress: Option<&Function>, mut step: impl FnMut() -> Option<Progress>) -> Result<(), JsValue> {
     while let Some(Progress { done, total }) = step() {
         let Some(on_progress) = on_progress else { continue };

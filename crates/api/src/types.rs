@@ -1,11 +1,11 @@
-//! The TypeScript types of what goes into the engine. What comes out has types made from [`replicarium_report`].
+//! The TypeScript types of the engine's inputs. The output types are generated from [`replicarium_report`].
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
 #[wasm_bindgen(typescript_custom_section)]
 const TYPES: &str = include_str!("types.d.ts");
 
-/// Each command of the types is one of the scenario format, field by field, and the other way round.
+/// The TypeScript commands and the scenario format must have the same fields.
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
@@ -13,8 +13,8 @@ mod tests {
     use replicarium_scenario::scenario_schema;
     use serde_json::Value;
 
-    /// The words that stand before a colon: the names of fields.
-    fn names_of_fields(text: &str) -> BTreeSet<String> {
+    /// The words that precede a colon.
+    fn field_names(text: &str) -> BTreeSet<String> {
         let code = text.lines().filter(|line| !line.trim_start().starts_with("/**")).collect::<Vec<_>>().join("\n");
         let parts = code.split(':').map(|part| part.trim_end_matches('?'));
         let last_word = |part: &str| {
@@ -22,7 +22,7 @@ mod tests {
             part.rsplit(|letter: char| !is_letter(letter)).next().unwrap_or_default().to_owned()
         };
         let mut names: BTreeSet<String> = parts.map(last_word).filter(|name| !name.is_empty()).collect();
-        // What follows the last colon is no field.
+        // The text after the last colon is not a field.
         names.remove("");
         names
     }
@@ -38,7 +38,7 @@ mod tests {
         let commands =
             include_str!("types.d.ts").split("interface Commands {").nth(1).unwrap().split("\n}").next().unwrap();
         let mut expected = properties(&forms["At"]);
-        // Only an entry of a plan has these.
+        // Only a plan entry has these.
         assert!(expected.remove("time") && expected.remove("name"));
         for form in [
             "AddServer",
@@ -56,6 +56,6 @@ mod tests {
         ] {
             expected.extend(properties(&forms[form]));
         }
-        assert_eq!(names_of_fields(commands), expected);
+        assert_eq!(field_names(commands), expected);
     }
 }
