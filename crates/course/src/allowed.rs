@@ -1,33 +1,33 @@
-//! What a learner may set and do in an exercise, and how much of it.
+//! The settings and commands that an exercise allows, and its limits.
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand, command_text, modern_key};
 
-/// What may be set and done.
+/// The settings and commands that a learner may use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Allowed {
-    /// The settings, such as `protocol.acks`, or all under one, such as `policy`.
+    /// The allowed settings: a key such as `protocol.acks`, or a prefix such as `policy`.
     pub settings: Vec<String>,
     /// The commands, by their names in `[[at]]`, such as `kill`.
     pub commands: Vec<String>,
-    /// Why nothing else is; shown beside the controls that are locked.
+    /// Why everything else is locked. Shown beside the locked controls.
     pub because: String,
 }
 
-/// The most of what may be done. Beyond a limit nothing is graded.
+/// Upper limits on an attempt. An attempt that exceeds one is not graded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Limits {
-    /// Faults.
+    /// The maximum number of faults.
     pub faults: Option<u32>,
-    /// Commands, faults among them.
+    /// The maximum number of commands, including faults.
     pub commands: Option<u32>,
-    /// Settings.
+    /// The maximum number of changed settings.
     pub settings: Option<u32>,
-    /// Servers, those that are added among them.
+    /// The maximum number of servers, including added ones.
     pub servers: Option<u32>,
-    /// Until when commands may be given, counted from when the learner enters.
+    /// The deadline for commands, counted from when the learner enters.
     pub time: Option<Span>,
 }
 
@@ -37,13 +37,13 @@ pub struct Limits {
 pub struct NotAllowed(pub String);
 
 impl Allowed {
-    /// Whether this setting may be made.
+    /// Whether this setting may be changed.
     #[must_use]
     pub fn allows_setting(&self, key: &str) -> bool {
         let key = modern_key(key);
         self.settings.iter().any(|allowed| {
             let rest = key.strip_prefix(&*modern_key(allowed));
-            // All rules under `policy` are those of the protocol too.
+            // Allowing `policy` also allows every key under `protocol`.
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
                 || (allowed == "policy" && key.starts_with("protocol."))
         })
@@ -55,10 +55,10 @@ impl Allowed {
         self.commands.iter().any(|allowed| allowed == name)
     }
 
-    /// Whether all of an attempt is allowed, and within the limits.
+    /// Checks that an attempt uses only what is allowed, and stays within the limits.
     ///
     /// # Errors
-    /// If it is not; the sentence says what, and why.
+    /// Names the first violation and the reason.
     pub fn check(
         &self,
         limits: Limits,
@@ -112,7 +112,7 @@ impl Allowed {
     }
 }
 
-/// The name of a command in the format; that of random faults, which it has no form for, is `chaos`.
+/// A command's name in the file format. Random faults have no command syntax, and are named `chaos`.
 #[must_use]
 pub fn name_of(command: &Command) -> String {
     let text = command_text(command).unwrap_or_else(|| "chaos = {}".to_owned());

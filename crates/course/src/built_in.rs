@@ -1,6 +1,6 @@
 //! The exercises that come with the program.
 
-/// The texts of the built-in exercises by their short names, in the order of the course: lessons first.
+/// Pairs each short name with the text of its file.
 macro_rules! texts {
     ($($id:literal),+ $(,)?) => {
         [$(($id, include_str!(concat!(env!("EXERCISES"), "/", $id, ".toml")))),+]

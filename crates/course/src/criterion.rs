@@ -1,59 +1,59 @@
-//! Criteria: what of an attempt is graded, under one seed or under many.
+//! Criteria: the graded requirements of a challenge, checked under one seed or many.
 
 use replicarium_engine::sim::Span;
 use replicarium_scenario::{Expectation, Override, TimedCommand};
 use replicarium_session::analysis::Harm;
 
-/// Something that is graded.
+/// One graded requirement of a challenge.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Criterion {
     /// Its short name.
     pub id: String,
-    /// What it asks for.
+    /// The requirement, as shown to the learner.
     pub title: String,
-    /// What it gives.
+    /// The points for meeting it.
     pub points: u32,
-    /// Whether it holds when nothing is done, so that it counts only together with the others.
+    /// Whether it already holds for an empty attempt. If so, it earns points only together with the other criteria.
     pub already: bool,
-    /// The seeds under which it has to hold; none for that of the attempt alone.
+    /// The seeds under which it must hold. `None` means only the exercise's grading seed.
     pub seeds: Option<Seeds>,
-    /// What is set beside what the learner sets.
+    /// Settings applied on top of the learner's.
     pub overrides: Vec<Override>,
-    /// What is done beside what the learner does.
+    /// Commands run in addition to the learner's.
     pub commands: Vec<TimedCommand>,
-    /// What has to be so.
+    /// The expectations that must be met.
     pub expectations: Vec<Expectation>,
-    /// Whether no invariant may be broken.
+    /// Whether every invariant must hold.
     pub invariants: bool,
-    /// What no faults may do.
+    /// The fault audit that the cluster must pass.
     pub audit: Option<Audited>,
-    /// What is said where it is missed; may be empty.
+    /// The feedback if the criterion is missed. May be empty.
     pub because: String,
 }
 
-/// A range of seeds, both ends among them.
+/// An inclusive range of seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seeds {
-    /// The first.
+    /// The first seed.
     pub from: u64,
-    /// The last.
+    /// The last seed.
     pub to: u64,
 }
 
-/// What an audit may not find.
+/// A fault audit that a cluster must pass.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Audited {
-    /// When it is made, counted from when the learner enters.
+    /// When the audit runs, counted from when the learner enters.
     pub at: Span,
     /// Whether pairs of faults are tried too.
     pub pairs: bool,
-    /// The harms that no fault may do.
+    /// The harms that no fault may cause.
     pub harms: Vec<Harm>,
-    /// Whether what a client suffers by the cut of its own link counts, too. No cluster can help that.
+    /// Whether cutting a client's own link counts as harm to that client. No cluster can prevent it.
     pub own_links: bool,
 }
 
-/// The words of the format for what is to be kept, and the harm that would take it.
+/// The keywords of `keeps`, each with the harm that it rules out.
 pub(super) const KEPT: [(&str, Harm); 4] = [
     ("data", Harm::LosesData),
     ("reads", Harm::StopsReads),

@@ -1,27 +1,26 @@
-//! Finds out which answers to a question are right, a slice of a run at a time.
+//! Determines the right answers to a question incrementally, one slice of a run at a time.
 
 use super::error::ExerciseError;
 use super::question::{Question, Right};
 use super::run::{Attempt, Running};
 use super::task::Exercise;
 
-/// What is known about the questions of an exercise. It can be asked about one question after the other, and can be
-/// dropped at any time.
+/// Evaluates the questions of an exercise, one after another. It can be dropped at any time.
 #[derive(Default)]
 pub struct Deciding {
-    /// The exercise's run with nothing set and nothing done, once a question needed it.
+    /// The exercise's unmodified run, computed on first use.
     own: Option<Attempt>,
-    /// The run that is under way: that one, or one in which an answer is judged.
+    /// The run in progress: the unmodified one, or the one that tests an answer.
     running: Option<Running>,
-    /// For each answer of the question at hand that was judged, whether it is right.
+    /// Whether each answer checked so far is right, for the current question.
     right: Vec<bool>,
 }
 
 impl Deciding {
-    /// Looks a little further; says what is right once that is known, and then begins with another question.
+    /// Does one slice of work. Returns the right answers once they are known, and is then ready for the next question.
     ///
     /// # Errors
-    /// If what an answer sets can't be set.
+    /// If an answer's settings are invalid.
     pub fn step(&mut self, exercise: &Exercise, question: &Question) -> Result<Option<Right>, ExerciseError> {
         let Some(own) = &self.own else {
             self.own = self.run(|| Ok(Running::new(&exercise.scenario, exercise.seed, &[])))?;
@@ -45,7 +44,7 @@ impl Deciding {
         Ok(None)
     }
 
-    /// Goes on with the run that is under way, or begins one; returns it at its end.
+    /// Advances the current run, starting one if needed. Returns it when it has finished.
     fn run(
         &mut self,
         begin: impl FnOnce() -> Result<Running, ExerciseError>,
@@ -60,17 +59,17 @@ impl Deciding {
 }
 
 impl From<Attempt> for Deciding {
-    /// The exercise's run with nothing set and nothing done is there already.
+    /// Reuses the exercise's unmodified run.
     fn from(own: Attempt) -> Self {
         Self { own: Some(own), ..Self::default() }
     }
 }
 
 impl Question {
-    /// What is right in the exercise's variant. `own` is the exercise's run with nothing set and nothing done.
+    /// The right answers in the exercise's variant. `own` is the exercise's unmodified run.
     ///
     /// # Errors
-    /// If what an answer sets can't be set.
+    /// If an answer's settings are invalid.
     pub fn right(&self, exercise: &Exercise, own: &Attempt) -> Result<Right, ExerciseError> {
         let mut deciding = Deciding::from(own.clone());
         loop {

@@ -1,4 +1,4 @@
-//! Variants: what an exercise draws from its seed, and puts in the place of `{{name}}` in its text.
+//! Variants: values drawn from an exercise's seed and substituted for `{{name}}` in its text.
 
 use std::collections::BTreeMap;
 
@@ -14,22 +14,22 @@ use super::sum;
 /// Which variant of an exercise is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Variant {
-    /// The one that everybody meets first: it has the first value of each name, so that the author chooses what it shows.
+    /// The default variant. It takes the first value of each name, so the author controls what it shows.
     First,
-    /// That of a seed.
+    /// The variant drawn from a seed.
     Of(u64),
 }
 
-/// A value that can be drawn: a text, or several that belong together, by their keys.
+/// A value that can be drawn: a string, or a table of strings that are drawn together.
 enum Value {
     One(String),
-    Together(Vec<(String, String)>),
+    Table(Vec<(String, String)>),
 }
 
-/// What a text draws, before it is filled in: the values of each name of `[draw]`.
+/// The candidate values of each name in `[draw]`.
 ///
-/// It is read by hand, since the derived reading of the `toml` crate is a twentieth of the page. What is no TOML at all is
-/// told with its place when the whole is read.
+/// Parsed by hand, because the `toml` crate's derived deserializer would add 5% to the page's size. Syntax errors are
+/// reported later, when the whole file is parsed.
 fn draws(source: &str) -> BTreeMap<String, Vec<Value>> {
     let Ok(root) = DeTable::parse(source) else { return BTreeMap::new() };
     let Some(DeValue::Table(draw)) = root.get_ref().get("draw").map(toml::Spanned::get_ref) else {
@@ -37,7 +37,7 @@ fn draws(source: &str) -> BTreeMap<String, Vec<Value>> {
     };
     let values = |of: &DeValue<'_>| match of {
         DeValue::Array(of) => of.iter().map(|value| Value::of(value.get_ref())).collect(),
-        // One value alone is drawn always.
+        // A single value is always drawn.
         other => vec![Value::of(other)],
     };
     draw.iter().map(|(name, of)| (name.get_ref().to_string(), values(of.get_ref()))).collect()
@@ -48,29 +48,29 @@ impl Value {
         match value {
             DeValue::Table(table) => {
                 let entries = table.iter().map(|(key, value)| (key.get_ref().to_string(), shown(value.get_ref())));
-                Self::Together(entries.collect())
+                Self::Table(entries.collect())
             }
             one => Self::One(shown(one)),
         }
     }
 }
 
-/// How deep drawn values may name others: more than anybody needs, and an end to those that name each other.
-const DEPTH_MOST: usize = 8;
+/// How deeply drawn values may refer to each other. The limit stops cycles.
+const MAX_DEPTH: usize = 8;
 
-/// The text of an exercise with what a variant draws in the place of each `{{name}}`.
+/// Replaces each `{{name}}` in an exercise's text with the variant's value.
 ///
-/// Each name of `[draw]` draws one of its values from a stream of its own, so that another name shifts nobody's draw. A
-/// value that is a table fills in `{{name.key}}` for each of its keys: what belongs together is drawn together. A value may
-/// name others. `{{one + 2*other}}` is the sum, and `{{one + 300 ms}}` the moment, as people write it.
+/// Each name in `[draw]` has its own random stream, so adding a name doesn't change the other draws. A table value
+/// defines `{{name.key}}` for each of its keys, so related values are drawn together. A value may refer to other names.
+/// `{{one + 2*other}}` is a sum, and `{{one + 300 ms}}` is formatted as a time.
 pub(super) fn fill(file: &str, source: &str, variant: Variant) -> Result<String, ExerciseError> {
     let mut values: BTreeMap<String, String> = BTreeMap::new();
     for (name, of) in draws(source) {
         let Some(drawn) = index(file, &name, of.len(), variant).and_then(|index| of.get(index)) else {
-            return Err(wrong(file, None, &format!("draw.{name}"), "expected at least one value to draw"));
+            return Err(error_at(file, None, &format!("draw.{name}"), "expected at least one value to draw"));
         };
         match drawn {
-            Value::Together(entries) => {
+            Value::Table(entries) => {
                 values.extend(entries.iter().map(|(key, value)| (format!("{name}.{key}"), value.clone())));
             }
             Value::One(value) => {
@@ -83,21 +83,21 @@ pub(super) fn fill(file: &str, source: &str, variant: Variant) -> Result<String,
     while let Some((before, after)) = rest.split_once("{{") {
         filled.push_str(before);
         let line = || source[..source.len() - after.len()].lines().count();
-        let place = |message: String| wrong(file, Some(line()), "", &message);
-        let (name, after) = after.split_once("}}").ok_or_else(|| place(UNENDED.to_owned()))?;
-        filled.push_str(&worked_out(name, &values, 0).map_err(place)?);
+        let place = |message: String| error_at(file, Some(line()), "", &message);
+        let (name, after) = after.split_once("}}").ok_or_else(|| place(UNCLOSED.to_owned()))?;
+        filled.push_str(&evaluate(name, &values, 0).map_err(place)?);
         rest = after;
     }
     filled.push_str(rest);
     Ok(filled)
 }
 
-const UNENDED: &str = "expected }} after {{ and a name";
+const UNCLOSED: &str = "expected }} after {{ and a name";
 
-/// What stands between `{{` and `}}`, worked out, or what is wrong with it.
-fn worked_out(name: &str, values: &BTreeMap<String, String>, depth: usize) -> Result<String, String> {
+/// Evaluates the expression between `{{` and `}}`.
+fn evaluate(name: &str, values: &BTreeMap<String, String>, depth: usize) -> Result<String, String> {
     let name = name.trim();
-    if depth > DEPTH_MOST {
+    if depth > MAX_DEPTH {
         return Err(format!("{} leads back to itself", quoted(name)));
     }
     if let Some(value) = values.get(name) {
@@ -105,8 +105,8 @@ fn worked_out(name: &str, values: &BTreeMap<String, String>, depth: usize) -> Re
         let mut rest = value.as_str();
         while let Some((before, after)) = rest.split_once("{{") {
             filled.push_str(before);
-            let (inner, after) = after.split_once("}}").ok_or(UNENDED)?;
-            filled.push_str(&worked_out(inner, values, depth + 1)?);
+            let (inner, after) = after.split_once("}}").ok_or(UNCLOSED)?;
+            filled.push_str(&evaluate(inner, values, depth + 1)?);
             rest = after;
         }
         filled.push_str(rest);
@@ -124,7 +124,7 @@ fn worked_out(name: &str, values: &BTreeMap<String, String>, depth: usize) -> Re
     }
 }
 
-fn wrong(file: &str, line: Option<usize>, field: &str, message: &str) -> ExerciseError {
+fn error_at(file: &str, line: Option<usize>, field: &str, message: &str) -> ExerciseError {
     let place = line.map_or(ScenarioPlace::Whole, ScenarioPlace::Line);
     ScenarioError { file: file.to_owned(), place, field: field.to_owned(), message: message.to_owned() }.into()
 }
@@ -140,19 +140,20 @@ impl<'a> Choices<'a> {
         Self { file, counts: draws(source).into_iter().map(|(name, of)| (name, of.len())).collect() }
     }
 
-    /// Which of its values each name draws in a variant.
+    /// The index of the value that each name draws in a variant.
     pub(super) fn drawn(&self, variant: Variant) -> Vec<(&str, usize)> {
         let counts = self.counts.iter();
         counts.filter_map(|(name, count)| Some((name.as_str(), index(self.file, name, *count, variant)?))).collect()
     }
 
-    /// The values that each name can draw.
+    /// Every pair of a name and the index of one of its values.
     pub(super) fn all(&self) -> Vec<(&str, usize)> {
         self.counts.iter().flat_map(|(name, count)| (0..*count).map(|index| (name.as_str(), index))).collect()
     }
 }
 
-/// Which of so many values a name draws. The exercise's own name is part of it, or all exercises would draw alike.
+/// The index that a name draws among `count` values. It depends on the exercise's ID, so that exercises draw
+/// independently.
 fn index(file: &str, name: &str, count: usize, variant: Variant) -> Option<usize> {
     let Variant::Of(seed) = variant else { return (count > 0).then_some(0) };
     let exercise = id_of(file);
@@ -160,7 +161,7 @@ fn index(file: &str, name: &str, count: usize, variant: Variant) -> Option<usize
     usize::try_from(drawn).ok().filter(|index| *index < count)
 }
 
-/// The stream of one name: hashing the name gives it an owner of its own.
+/// The random stream of one name, keyed by the name's hash.
 fn stream(seed: u64, name: &str) -> Stream {
     let hash = blake3::hash(name.as_bytes());
     let mut owner = [0_u8; 8];
@@ -168,7 +169,7 @@ fn stream(seed: u64, name: &str) -> Stream {
     Streams::new(seed).stream(Purpose::Exercise, (u64::from_le_bytes(owner), 0))
 }
 
-/// The value as it stands in a text; lists and dates stand for nothing.
+/// The value as substituted into the text. Lists, tables and dates become empty.
 fn shown(value: &DeValue<'_>) -> String {
     match value {
         DeValue::String(text) => text.to_string(),
@@ -179,7 +180,7 @@ fn shown(value: &DeValue<'_>) -> String {
     }
 }
 
-/// The order in which a learner sees so many things: drawn, so that a place tells nothing.
+/// A shuffled order of `count` items, so that an answer's position gives nothing away.
 pub(super) fn order(seed: u64, name: &str, count: usize) -> Vec<usize> {
     let mut stream = stream(seed, name);
     let mut order: Vec<usize> = (0..count).collect();
@@ -198,11 +199,11 @@ mod tests {
                           case = [{ other = 7 }, { other = 8 }]\n";
 
     #[test]
-    fn each_seed_draws_a_variant_and_the_same_seed_the_same() {
+    fn seeds_cover_all_variants_deterministically() {
         let titles: std::collections::BTreeSet<String> = (0..60)
             .map(|seed| {
                 fill("x.toml", SOURCE, Variant::Of(seed))
-                    .expect("it is good")
+                    .expect("the input is valid")
                     .lines()
                     .next()
                     .expect("a line")
@@ -214,37 +215,40 @@ mod tests {
     }
 
     #[test]
-    fn the_first_variant_has_what_the_author_wrote_first() {
+    fn the_first_variant_takes_the_first_values() {
         for file in ["a.toml", "b.toml", "c.toml", "d.toml"] {
-            let first = fill(file, SOURCE, Variant::First).expect("it is good");
+            let first = fill(file, SOURCE, Variant::First).expect("the input is valid");
             assert!(first.starts_with("title = \"Kill S1, not 7\""), "{first}");
         }
     }
 
     #[test]
-    fn a_drawn_value_may_name_others_and_moments_read_as_people_write_them() {
+    fn nested_names_are_expanded_and_times_are_formatted() {
         let source = "a = \"{{case.story}}\"\n[draw]\nstart = [400]\n\
                       case = [{ story = \"S1 fails at {{start + 250 ms}}, and is back at {{ start + 900 ms }}, {{later}}.\" }]\n\
                       later = [\"after {{2*start}} ms\"]\n";
-        let filled = fill("x.toml", source, Variant::First).expect("it is good");
+        let filled = fill("x.toml", source, Variant::First).expect("the input is valid");
         assert_eq!(filled.lines().next(), Some("a = \"S1 fails at 650 ms, and is back at 1.3 s, after 800 ms.\""));
     }
 
     #[test]
-    fn what_is_not_drawn_is_told_with_its_line() {
-        for (source, said) in [
+    fn draw_errors_report_their_line() {
+        for (source, message_text) in [
             ("a = 1\nb = \"{{who}}\"\n", "x.toml, line 2: [draw] draws nothing that is named \"who\""),
             ("b = \"{{who\"\n", "x.toml, line 1: expected }} after {{ and a name"),
             ("a = 1\nb = \"{{who}}\"\n[draw]\nwho = [\"{{who}}\"]\n", "x.toml, line 2: \"who\" leads back to itself"),
             ("b = \"{{way - 9 ms}}\"\n[draw]\nway = [4]\n", "x.toml, line 1: \"way - 9 ms\" is before the run"),
             ("[draw]\nwho = []\n", "x.toml, the whole file, draw.who: expected at least one value to draw"),
         ] {
-            assert_eq!(fill("x.toml", source, Variant::Of(1)).expect_err("it is wrong").to_string(), said);
+            assert_eq!(
+                fill("x.toml", source, Variant::Of(1)).expect_err("the input is invalid").to_string(),
+                message_text
+            );
         }
     }
 
     #[test]
-    fn an_order_has_everything_once() {
+    fn an_order_is_a_permutation() {
         let mut seen = order(9, "q", 5);
         seen.sort_unstable();
         assert_eq!(seen, [0, 1, 2, 3, 4]);

@@ -1,4 +1,4 @@
-//! What is wrong with an exercise, a submission or a secret, and where.
+//! Errors in an exercise, a submission or a file of secret seeds.
 
 use replicarium_engine::text::shortened;
 use replicarium_scenario::embedding::Document;
@@ -8,33 +8,33 @@ use thiserror::Error;
 /// Why an exercise or a submission can't be used, in one sentence with file, line and field.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum ExerciseError {
-    /// Something is wrong with its text.
+    /// The file's text is invalid.
     #[error(transparent)]
     Text(#[from] ScenarioError),
-    /// Something is wrong with its cluster.
+    /// The exercise's scenario is invalid.
     #[error("{}, scenario: {error}", shortened(file))]
     Scenario {
         /// The name of the exercise's file.
         file: String,
-        /// What is wrong.
+        /// The underlying error.
         error: ScenarioError,
     },
-    /// It is bigger than anybody needs.
+    /// The file exceeds the size limit.
     #[error("{}: expected at most {limit} bytes, not {size}", shortened(file))]
     TooBig {
         /// The name of the file.
         file: String,
-        /// How big it is, in bytes.
+        /// The file's size, in bytes.
         size: usize,
-        /// How big it may be, in bytes.
+        /// The limit, in bytes.
         limit: usize,
     },
-    /// The submission belongs to something else.
+    /// The submission is for another exercise or revision.
     #[error("{}: {message}", shortened(file))]
     Foreign {
         /// The name of the submission's file.
         file: String,
-        /// What it belongs to and what was expected.
+        /// The actual and the expected exercise or revision.
         message: String,
     },
 }

@@ -1,4 +1,4 @@
-//! What can be said of a run, and asked for: the conditions that a teacher chooses from.
+//! Facts about a run: the conditions that a teacher can choose from.
 
 use replicarium_engine::check::Verdict;
 use replicarium_engine::client::workload_file_name;
@@ -7,16 +7,16 @@ use replicarium_engine::world::{OperationKind, OutcomeView, Role};
 use replicarium_scenario::{Condition, Counted, Expectation};
 use replicarium_session::{Fulfilment, Session};
 
-/// The most files, and servers, that are spoken of one by one.
+/// The maximum number of files, and of servers, that get their own facts.
 const FILES: usize = 6;
 
-/// What can become of a file. All of it can be chosen, since a wrong answer says what did not become of it.
+/// The verdicts offered for every file. False ones are included, because wrong answers need them.
 const VERDICTS: [Verdict; 4] = [Verdict::Safe, Verdict::AtRisk, Verdict::Unavailable, Verdict::LostAcknowledged];
 
-/// How many versions of a file are spoken of, the last one first.
+/// How many of a file's latest versions get facts.
 const VERSIONS: usize = 3;
 
-/// What is worth counting in an exercise, and whether that it never happened is worth asking for, too.
+/// The counters that get facts, each with whether to also offer a count of zero.
 const COUNTED: [(Counted, bool); 13] = [
     (Counted::LostFiles, true),
     (Counted::StaleReads, true),
@@ -33,24 +33,26 @@ const COUNTED: [(Counted, bool); 13] = [
     (Counted::WentAsync, false),
 ];
 
-/// Something that can be said of a run.
+/// A condition, and whether it holds in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fact {
-    /// What is said.
+    /// The condition.
     pub condition: Condition,
-    /// Whether it is so in the run.
+    /// Whether it holds in the run.
     pub is_so: bool,
-    /// Whether it is so in the same run with nothing done.
+    /// Whether it holds in the same run without the commands.
     pub is_so_anyway: bool,
 }
 
 impl Fact {
-    /// What can be said of the end of a run: first what is so only because of what was done, then what is so anyway, then
-    /// what is not so. `undone` is the same run with nothing done.
+    /// The facts about the end of a run: first those caused by the commands, then those that hold anyway, then those
+    /// that don't hold. `undone` is the same run without the commands.
     #[must_use]
     pub fn all(done: &Session, undone: &Session) -> Vec<Self> {
         let mut conditions: Vec<Condition> = Vec::new();
-        for condition in of_files(done).into_iter().chain(of_files(undone)).chain(of_cluster(done)) {
+        for condition in
+            file_conditions(done).into_iter().chain(file_conditions(undone)).chain(cluster_conditions(done))
+        {
             if !conditions.contains(&condition) {
                 conditions.push(condition);
             }
@@ -64,7 +66,7 @@ impl Fact {
     }
 }
 
-/// For each condition whether it holds now.
+/// Whether each condition holds now.
 #[must_use]
 pub fn hold(session: &Session, conditions: &[Condition]) -> Vec<bool> {
     let at = session.now().since(session.start());
@@ -73,14 +75,14 @@ pub fn hold(session: &Session, conditions: &[Condition]) -> Vec<bool> {
     judged.iter().map(|result| result.fulfilment == Fulfilment::Met).collect()
 }
 
-fn of_files(session: &Session) -> Vec<Condition> {
+fn file_conditions(session: &Session) -> Vec<Condition> {
     let view = session.view();
     let mut conditions = vec![Condition::Verdict { file: None, verdict: Verdict::Safe }];
     for row in view.ledger.rows.iter().take(FILES) {
         let file = || row.name.clone();
         let verdicts = core::iter::once(row.verdict).chain(VERDICTS.into_iter().filter(|one| *one != row.verdict));
         conditions.extend(verdicts.map(|verdict| Condition::Verdict { file: Some(file()), verdict }));
-        // Which version a workload has come to is nothing to ask for.
+        // The version that a background workload has reached makes no useful question.
         if let Some(version) = row.acknowledged.filter(|_| !is_background(session, &row.name)) {
             let versions = (1..=version.0).rev().take(VERSIONS);
             conditions.extend(versions.map(|version| Condition::Acknowledged { file: file(), version }));
@@ -101,16 +103,16 @@ fn is_background(session: &Session, name: &str) -> bool {
     workloads.flat_map(|workload| (0..workload.files).take(FILES)).any(|index| workload_file_name(index) == name)
 }
 
-fn of_cluster(session: &Session) -> Vec<Condition> {
+fn cluster_conditions(session: &Session) -> Vec<Condition> {
     let view = session.view();
     let mut conditions = Vec::new();
-    for (counted, is_worth_none) in COUNTED {
+    for (counted, offers_zero) in COUNTED {
         let some = Condition::Count { counted, least: Some(1), most: None };
         let is_some = hold(session, core::slice::from_ref(&some)) == [true];
-        if is_some || is_worth_none {
+        if is_some || offers_zero {
             conditions.push(some);
         }
-        if is_worth_none {
+        if offers_zero {
             conditions.push(Condition::Count { counted, least: None, most: Some(0) });
         }
     }
@@ -131,12 +133,12 @@ fn of_cluster(session: &Session) -> Vec<Condition> {
     conditions
 }
 
-/// A round time that is not below this one, in whole milliseconds.
+/// Rounds up to whole milliseconds with two significant digits.
 fn rounded_up(span: Span) -> Span {
     Span::from_micros(round_above(span.as_micros().div_ceil(1_000)) * 1_000)
 }
 
-/// The next number of two digits and zeros.
+/// Rounds up to two significant digits.
 fn round_above(number: u64) -> u64 {
     let mut unit = 1;
     while number / unit >= 100 {
@@ -151,9 +153,9 @@ mod tests {
 
     use super::*;
 
-    /// A right answer and wrong ones, for a question on what became of a file.
+    /// A question about a file's verdict needs wrong answers as well as the right one.
     #[test]
-    fn what_did_not_become_of_a_file_can_be_chosen_too() {
+    fn false_verdicts_are_offered_too() {
         let scenario = Scenario::by_slug("three-copies").unwrap();
         let mut session = Session::new(scenario, 61);
         session.advance(session.start() + Span::from_millis(500));

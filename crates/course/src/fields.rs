@@ -13,19 +13,19 @@ use super::id::id_of;
 use super::limits::ENTRIES_LIMIT;
 use super::vary::set;
 
-/// What is wrong: a field, whose place in the text is looked up then, or something that has its place already.
-pub(super) enum Wrong {
+/// An error in a field whose position is still to be looked up, or an error that already has its position.
+pub(super) enum ReadError {
     Field(Problem),
     Whole(ExerciseError),
 }
 
-impl From<Problem> for Wrong {
+impl From<Problem> for ReadError {
     fn from(problem: Problem) -> Self {
         Self::Field(problem)
     }
 }
 
-impl From<ExerciseError> for Wrong {
+impl From<ExerciseError> for ReadError {
     fn from(error: ExerciseError) -> Self {
         Self::Whole(error)
     }
@@ -57,12 +57,16 @@ impl ScenarioOfForm {
     }
 }
 
-/// Reads each entry of a list, with the name of its field.
-pub(super) fn all<F, T>(name: &str, forms: &[F], read: impl Fn(&str, &F) -> Result<T, Wrong>) -> Result<Vec<T>, Wrong> {
+/// Reads each entry of a list, passing its field path to `read`.
+pub(super) fn all<F, T>(
+    name: &str,
+    forms: &[F],
+    read: impl Fn(&str, &F) -> Result<T, ReadError>,
+) -> Result<Vec<T>, ReadError> {
     (1..).zip(forms).map(|(number, form): (usize, &F)| read(&format!("{name}[{number}]"), form)).collect()
 }
 
-/// The settings of a list of lines.
+/// Parses lines of the form `key = value`.
 pub(super) fn overrides(field: &str, lines: &[String]) -> Result<Vec<Override>, Problem> {
     at_most(field, lines.len(), ENTRIES_LIMIT)?;
     let one = |(number, line): (usize, &String)| {
@@ -72,7 +76,7 @@ pub(super) fn overrides(field: &str, lines: &[String]) -> Result<Vec<Override>, 
     (1..).zip(lines).map(one).collect()
 }
 
-/// The commands of a list of entries.
+/// Converts `[[at]]` entries to commands.
 pub(super) fn commands(field: &str, forms: &[AtForm]) -> Result<Vec<TimedCommand>, Problem> {
     let one = |(number, form): (u64, &AtForm)| form.timed_commands(&format!("{field}[{number}]"), number);
     Ok((1..).zip(forms).map(one).collect::<Result<Vec<_>, _>>()?.concat())

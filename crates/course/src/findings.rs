@@ -1,30 +1,29 @@
-//! What a lint has found so far: each thing once, with the variants in which it is so.
+//! The lint's findings, deduplicated, each with the variants that it affects.
 
-/// The most seeds that are named.
-const NAMED: usize = 3;
+/// The maximum number of seeds listed in a message.
+const MAX_LISTED_SEEDS: usize = 3;
 
-/// One thing that is wrong.
+/// One problem found by the lint.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Complaint {
     /// The part of the exercise, such as `question vanished` or `solution 1`.
     pub part: String,
-    /// What is wrong, as a sentence without capital and stop.
+    /// The problem, in lower case and without a full stop.
     pub message: String,
 }
 
-/// What was found.
 #[derive(Default)]
 pub(super) struct Findings {
     found: Vec<(Complaint, Vec<u64>)>,
 }
 
 impl Findings {
-    /// Takes down what is wrong whatever is drawn.
+    /// Records a problem that doesn't depend on the variant.
     pub fn add(&mut self, part: impl Into<String>, message: impl Into<String>) {
         self.entry(part.into(), message.into());
     }
 
-    /// Takes down what is wrong in the variant of a seed.
+    /// Records a problem in the variant of a seed.
     pub fn add_under(&mut self, seed: u64, part: impl Into<String>, message: impl Into<String>) {
         let seeds = self.entry(part.into(), message.into());
         if !seeds.contains(&seed) {
@@ -32,7 +31,7 @@ impl Findings {
         }
     }
 
-    /// All that is wrong, after so many variants were looked at. What is so in each of them needs no seed to be seen.
+    /// All problems, after checking `variants` variants. A message lists seeds unless it applies to every variant.
     pub fn complaints(self, variants: u64) -> Vec<Complaint> {
         let said = |(Complaint { part, message }, seeds): (Complaint, Vec<u64>)| {
             let is_everywhere = seeds.is_empty() || seeds.len() as u64 == variants;
@@ -54,8 +53,8 @@ impl Findings {
 }
 
 fn variants_of(seeds: &[u64]) -> String {
-    let named: Vec<String> = seeds.iter().take(NAMED).map(u64::to_string).collect();
-    match seeds.len().saturating_sub(NAMED) {
+    let named: Vec<String> = seeds.iter().take(MAX_LISTED_SEEDS).map(u64::to_string).collect();
+    match seeds.len().saturating_sub(MAX_LISTED_SEEDS) {
         0 if seeds.len() == 1 => format!("in the variant of seed {}", named.join("")),
         0 => format!("in the variants of the seeds {}", named.join(", ")),
         more => format!("in the variants of the seeds {} and {more} more", named.join(", ")),
@@ -67,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_thing_stands_once_however_many_variants_have_it() {
+    fn a_finding_in_several_variants_is_reported_once() {
         let mut findings = Findings::default();
         for seed in 1..=6 {
             findings.add_under(seed, "question a", "no answer is right");

@@ -1,15 +1,15 @@
-//! The file of an exercise, as it is written.
+//! The file format of an exercise.
 
 use replicarium_engine::notation::{Duration, Natural, Whole};
 use replicarium_scenario::embedding::{AtForm, ExpectForm};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-/// An exercise for Replicarium: a lesson or a challenge. What `{{name}}` stands for is drawn from a seed by `[draw]`.
+/// A lesson or a challenge. `[draw]` supplies the values of `{{name}}`, chosen by a seed.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct ExerciseForm {
-    #[expect(dead_code, reason = "reading it is what checks it")]
+    #[expect(dead_code, reason = "deserializing validates it")]
     pub version: Whole<u32, 1, 1>,
     pub revision: Option<Natural>,
     pub kind: String,
@@ -20,7 +20,7 @@ pub(super) struct ExerciseForm {
     pub minutes: Whole<u8, 1, 60>,
     pub seed: Option<Natural>,
     pub text: String,
-    #[expect(dead_code, reason = "it was drawn before the rest was read")]
+    #[expect(dead_code, reason = "`draw::fill` has already consumed it")]
     pub draw: Option<IgnoredAny>,
     pub scenario: ScenarioOfForm,
     #[serde(default)]
@@ -49,7 +49,7 @@ pub(super) struct ExerciseForm {
     pub teacher: Option<TeacherForm>,
 }
 
-/// The cluster: a built-in scenario, or one of the exercise's own, with settings over it.
+/// The cluster: a built-in or an inline scenario, with overrides.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct ScenarioOfForm {
@@ -59,7 +59,6 @@ pub(super) struct ScenarioOfForm {
     pub set: Vec<String>,
 }
 
-/// A question.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct QuestionForm {
@@ -90,7 +89,7 @@ pub(super) struct AnswerForm {
     pub see: Option<Duration>,
 }
 
-/// A moment that is to be found on the track.
+/// A moment to find on the timeline.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct MomentForm {
@@ -101,7 +100,7 @@ pub(super) struct MomentForm {
     pub late: String,
 }
 
-/// What is watched after the prediction.
+/// The part of the run that is shown after the prediction.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct ObserveForm {
@@ -152,7 +151,7 @@ pub(super) struct ActionForm {
     pub feedback: Option<String>,
 }
 
-/// Another speed from a moment on.
+/// A change of playback speed.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct PaceForm {
@@ -171,7 +170,7 @@ pub(super) struct AllowForm {
     pub because: String,
 }
 
-/// How much of it.
+/// The limits on an attempt.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct LimitsForm {
@@ -182,7 +181,7 @@ pub(super) struct LimitsForm {
     pub time: Option<Duration>,
 }
 
-/// What is graded.
+/// A graded requirement.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct CriterionForm {
@@ -204,7 +203,7 @@ pub(super) struct CriterionForm {
     pub because: Option<String>,
 }
 
-/// The seeds under which a criterion is judged, both ends among them.
+/// The inclusive range of seeds under which a criterion is checked.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct SeedsForm {
@@ -212,7 +211,7 @@ pub(super) struct SeedsForm {
     pub to: Natural,
 }
 
-/// What no faults may do.
+/// The fault audit that the cluster must pass.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct AuditForm {
@@ -223,7 +222,7 @@ pub(super) struct AuditForm {
     pub own_links: bool,
 }
 
-/// A solution, or a typical wrong try.
+/// A solution, or a typical wrong attempt.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct TrialForm {
@@ -237,7 +236,7 @@ pub(super) struct TrialForm {
     pub misses: Vec<String>,
 }
 
-/// What a teacher wants to know.
+/// Notes for teachers.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub(super) struct TeacherForm {

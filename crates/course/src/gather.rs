@@ -1,4 +1,4 @@
-//! A course out of files: with a map of its own, or simply all the exercises that there are.
+//! Builds a course from a folder of exercises, with or without an index file.
 
 use replicarium_engine::text::quoted;
 use replicarium_scenario::{ScenarioError, ScenarioPlace};
@@ -8,17 +8,17 @@ use super::id::short_name;
 use super::index::{Course, EXERCISES_LIMIT, Part};
 use super::task::Exercise;
 
-/// The name of the file that is the map of a course.
+/// The name of a course's index file.
 pub const COURSE_FILE: &str = "course.toml";
-/// The most bytes that the files of a course have together.
+/// The maximum total size of a course's files.
 pub const COURSE_SIZE_LIMIT_BYTES: usize = 2 << 20;
 
 impl Course {
-    /// A course of the files of a folder: their names without it, and their texts. Its map is `course.toml`; without one,
-    /// the exercises stand in the order of their names, and the folder gives the title. Every exercise is read.
+    /// Builds a course from a folder's files, given as pairs of base name and text. The index is `course.toml`. Without
+    /// it, the exercises are sorted by name and the folder's name is the title. Every exercise is parsed.
     ///
     /// # Errors
-    /// If there are none or too many, if one of them is wrong, or if the map names one that is missing.
+    /// If there are no exercises or too many, if one is invalid, or if the index lists one that is missing.
     pub fn gather(folder: &str, files: &[(String, String)]) -> Result<Self, ExerciseError> {
         let whole = |message: String| {
             let file = folder.to_owned();
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_with_a_folder_is_told_with_its_place() {
+    fn folder_errors_report_their_location() {
         let map = "version = 1\ntitle = \"T\"\nabout = \"\"\n[[exercise]]\nid = \"gone\"\nkind = \"break\"\ntitle = \"G\"\n\
                    summary = \"\"\nminutes = 5\n";
         let wrong = EXERCISE.replace("minutes = 6", "minutes = 600");

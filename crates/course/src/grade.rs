@@ -11,11 +11,11 @@ use super::secret::Secret;
 use super::submission::Submission;
 use super::task::Exercise;
 
-/// What is said of a criterion that holds, but gives no points yet.
+/// The feedback for a criterion that holds but earns no points yet.
 const HELD_ALREADY: &str =
     "This was already true at the start, so it earns points only once the other criteria are met.";
 
-/// What a submission is worth.
+/// The result of grading a submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Grade {
     /// The short name of the exercise.
@@ -24,58 +24,58 @@ pub struct Grade {
     pub title: String,
     /// The seed of the variant.
     pub seed: u64,
-    /// The name that the submission gives, if it gives one.
+    /// The student's name, if the submission has one.
     pub name: Option<String>,
-    /// The points that it gets.
+    /// The points earned.
     pub score: u32,
-    /// The points that there are.
+    /// The points available.
     pub maximum: u32,
-    /// Whether it gets them all.
+    /// Whether all points were earned.
     pub passed: bool,
-    /// Why nothing of it is graded, if it does what the exercise doesn't allow; a sentence.
+    /// Why the submission was not graded, if it does something that the exercise doesn't allow.
     pub refusal: Option<String>,
     /// Each criterion and question, in the order of the exercise.
     pub criteria: Vec<CriterionGrade>,
-    /// What else is to be said, in sentences.
+    /// Further remarks, as sentences.
     pub notes: Vec<String>,
 }
 
-/// What one criterion or question gives.
+/// The result for one criterion or question.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CriterionGrade {
     /// Its short name.
     pub id: String,
-    /// What it asks for.
+    /// The requirement or the question.
     pub title: String,
-    /// The points that it gives.
+    /// The points earned.
     pub score: u32,
-    /// The points that it could give.
+    /// The points available.
     pub maximum: u32,
     /// Whether it is met.
     pub passed: bool,
-    /// Why it counts or not, in sentences; empty where there is nothing to say beside what was found.
+    /// The explanation of the result. Empty if `found` says it all.
     pub feedback: String,
-    /// What was found in the run, in sentences; empty where nothing was run.
+    /// What was observed in the run. Empty if nothing was run.
     pub found: String,
 }
 
 impl CriterionGrade {
-    /// All that is to be said of it, the reason first.
+    /// The feedback, followed by the observations.
     #[must_use]
     pub fn told(&self) -> String {
         [self.feedback.as_str(), &self.found].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ")
     }
 }
 
-/// Grades a submission. `exercise` may be in any variant: that of the submission's seed is graded.
+/// Grades a submission in the variant of its own seed. `exercise` may be in any variant.
 ///
 /// # Errors
-/// If the submission belongs to another exercise, or sets what can't be set.
+/// If the submission belongs to another exercise, or has invalid settings.
 pub fn grade(exercise: &Exercise, submission: &Submission) -> Result<Grade, ExerciseError> {
     grade_with(exercise, submission, &Secret::default())
 }
 
-/// Grades a submission under the seeds of a secret.
+/// Grades a submission, also under the secret seeds.
 ///
 /// # Errors
 /// As [`grade`].
@@ -85,7 +85,7 @@ pub fn grade_with(exercise: &Exercise, submission: &Submission, secret: &Secret)
     Ok(grading.finish())
 }
 
-/// A submission that is being graded, a piece at a time. It can be dropped at any time.
+/// Grades a submission incrementally. It can be dropped at any time.
 pub struct Grading {
     exercise: Exercise,
     submission: Submission,
@@ -94,16 +94,16 @@ pub struct Grading {
     notes: Vec<String>,
     graded: Vec<CriterionGrade>,
     judging: Option<Judging>,
-    /// A run for each criterion that was missed in one, by the criterion's short name.
+    /// The failing run of each missed criterion, by the criterion's short name.
     counterexamples: Vec<(String, Counterexample)>,
     deciding: Deciding,
 }
 
 impl Grading {
-    /// Begins to grade. `exercise` may be in any variant.
+    /// Starts grading. `exercise` may be in any variant.
     ///
     /// # Errors
-    /// If the submission belongs to another exercise, or sets what can't be set.
+    /// If the submission belongs to another exercise, or has invalid settings.
     pub fn new(exercise: &Exercise, submission: &Submission, secret: &Secret) -> Result<Self, ExerciseError> {
         submission.check_belongs("the submission", exercise)?;
         let exercise = exercise.drawn(submission.seed)?;
@@ -128,10 +128,10 @@ impl Grading {
         })
     }
 
-    /// Grades a little further, and says how far it is; none once all is graded.
+    /// Does one slice of grading and returns the progress, or `None` when finished.
     ///
     /// # Errors
-    /// If a criterion sets what does not go together with what the submission sets.
+    /// If a criterion's settings conflict with the submission's.
     pub fn step(&mut self) -> Result<Option<Progress>, ExerciseError> {
         let (criteria, done) = (self.exercise.criteria.len(), self.graded.len());
         let total = criteria + self.exercise.asked().count();
@@ -165,7 +165,7 @@ impl Grading {
         };
         let (is_met, feedback, found) = match judged {
             Judged::Met(found) => (true, "", found),
-            // A cause would not be one: what was refused was not looked at.
+            // A refused attempt was never run, so the criterion's explanation doesn't apply.
             Judged::Missed(found, _) if self.refusal.is_some() => (false, "", found),
             Judged::Missed(found, counterexample) => {
                 self.counterexamples.extend(counterexample.map(|run| (criterion.id.clone(), *run)));
@@ -191,11 +191,11 @@ impl Grading {
         Ok(())
     }
 
-    /// Takes back the points for what held before anything was done, unless all that had to be brought about holds too.
-    fn hold_back(&mut self) {
+    /// Withholds the points for criteria that held from the start, unless all other criteria are met.
+    fn withhold_unearned_points(&mut self) {
         let judged = || self.exercise.criteria.iter().zip(&self.graded);
-        let is_whole = self.graded.len() >= self.exercise.criteria.len();
-        if is_whole && judged().all(|(criterion, graded)| criterion.already || graded.passed) {
+        let is_complete = self.graded.len() >= self.exercise.criteria.len();
+        if is_complete && judged().all(|(criterion, graded)| criterion.already || graded.passed) {
             return;
         }
         for (_, graded) in self.exercise.criteria.iter().zip(&mut self.graded).filter(|(one, _)| one.already) {
@@ -206,7 +206,7 @@ impl Grading {
         }
     }
 
-    /// For each criterion that was missed in a run, its short name and that run; they are handed out once.
+    /// Takes the failing run of each missed criterion, with the criterion's short name.
     pub fn take_counterexamples(&mut self) -> Vec<(String, Counterexample)> {
         core::mem::take(&mut self.counterexamples)
     }
@@ -216,16 +216,16 @@ impl Grading {
         self.graded.iter().find(|one| !one.passed)
     }
 
-    /// What is being graded.
+    /// The submission being graded.
     #[must_use]
     pub fn submission(&self) -> &Submission {
         &self.submission
     }
 
-    /// The grade of what was graded up to now; what was not counts nothing.
+    /// The grade so far. Anything not yet graded earns no points.
     #[must_use]
     pub fn finish(mut self) -> Grade {
-        self.hold_back();
+        self.withhold_unearned_points();
         let score = self.graded.iter().map(|one| one.score).sum();
         let maximum = self.exercise.maximum();
         Grade {

@@ -1,4 +1,4 @@
-//! Short names, by which submissions and addresses call exercises, questions and answers.
+//! Short names, which identify exercises, questions and answers in submissions and URLs.
 
 use replicarium_engine::text::quoted;
 use replicarium_scenario::embedding::Problem;
@@ -12,14 +12,14 @@ pub fn revision_name(id: &str, revision: u32) -> String {
     format!("{REVISIONS_FOLDER}/{revision}/{id}")
 }
 
-/// Whether a text can be a short name: 1 to 40 small letters, digits and hyphens.
+/// Whether a text is a valid short name: 1 to 40 lower-case letters, digits and hyphens.
 #[must_use]
 pub fn is_id(text: &str) -> bool {
     let is_letter = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     (1..=40).contains(&text.len()) && text.bytes().all(is_letter)
 }
 
-/// A short name that stands in submissions and addresses.
+/// Checks that `id` is a valid short name.
 pub(super) fn check_id(field: &str, id: &str) -> Result<(), Problem> {
     if is_id(id) {
         return Ok(());
@@ -28,7 +28,7 @@ pub(super) fn check_id(field: &str, id: &str) -> Result<(), Problem> {
     Err(Problem::new(format!("{field}.id"), message))
 }
 
-/// Accented letters, and how a short name writes them.
+/// Accented letters and their ASCII replacements.
 const PLAIN_LETTERS: [(&str, &str); 12] = [
     ("àáâãäåāăą", "a"),
     ("çćč", "c"),
@@ -76,7 +76,7 @@ pub fn short_name(file: &str) -> String {
     format!("{start}-{}", &blake3::hash(name.as_bytes()).to_hex()[..6])
 }
 
-/// The name of a file without its folder and its ending.
+/// A file's name without its folder and its `.toml` extension.
 pub(super) fn id_of(file: &str) -> String {
     let name = file.rsplit(['/', '\\']).next().unwrap_or(file);
     name.strip_suffix(".toml").unwrap_or(name).to_owned()

@@ -1,4 +1,4 @@
-//! A course: its exercises in their order, with what a map of them says, so that no text is read before it is opened.
+//! A course's index: its exercises in order, with enough detail to list them without parsing their files.
 
 use std::fmt::Write as _;
 
@@ -12,7 +12,7 @@ use super::error::ExerciseError;
 use super::limits::{ENTRIES_LIMIT, EXERCISE_SIZE_LIMIT_BYTES};
 use super::task::{Exercise, Kind};
 
-/// The most exercises of a course.
+/// The maximum number of exercises in a course.
 pub(super) const EXERCISES_LIMIT: usize = 200;
 
 /// A course.
@@ -20,7 +20,7 @@ pub(super) const EXERCISES_LIMIT: usize = 200;
 pub struct Course {
     /// Its title.
     pub title: String,
-    /// What it is, in a sentence or two.
+    /// A description in a sentence or two.
     pub about: String,
     /// Its parts, in their order.
     pub parts: Vec<Part>,
@@ -32,24 +32,24 @@ pub struct Course {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 pub struct Part {
-    /// Its name, which its lessons name.
+    /// Its name, by which lessons refer to it.
     pub name: String,
     /// What it is about, in a few words.
     pub about: String,
 }
 
-/// An exercise of a course, before it is opened.
+/// An exercise's entry in the index.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
     /// Its short name, which is the name of its file.
     pub id: String,
-    /// What kind it is.
+    /// Its kind.
     pub kind: Kind,
     /// Its title.
     pub title: String,
-    /// What one does in it.
+    /// A summary of the task.
     pub summary: String,
-    /// The part in which a lesson stands.
+    /// The part of the course that a lesson belongs to.
     pub part: Option<String>,
     /// How long it takes, in minutes.
     pub minutes: u8,
@@ -58,7 +58,7 @@ pub struct Entry {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 struct CourseForm {
-    #[expect(dead_code, reason = "reading it is what checks it")]
+    #[expect(dead_code, reason = "deserializing validates it")]
     version: Whole<u32, 1, 1>,
     title: String,
     about: String,
@@ -130,7 +130,7 @@ impl Course {
         Self { entries: exercises.iter().map(Entry::of).collect(), ..self.clone() }
     }
 
-    /// The text of its file.
+    /// The text of its index file.
     #[must_use]
     pub fn text(&self) -> String {
         let mut text =
@@ -183,11 +183,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_written_reads_as_the_same_course() {
+    fn a_course_round_trips() {
         let source = "version = 1\ntitle = \"T\"\nabout = \"A\"\n[[part]]\nname = \"One\"\nabout = \"first\"\n\
                       [[exercise]]\nid = \"a\"\nkind = \"lesson\"\ntitle = \"A \\\"b\\\"\"\nsummary = \"S\"\npart = \"One\"\n\
                       minutes = 5\n";
-        let course = Course::read("course.toml", source).expect("it is good");
+        let course = Course::read("course.toml", source).expect("the input is valid");
         assert_eq!(Course::read("course.toml", &course.text()), Ok(course));
         let error =
             Course::read("course.toml", &source.replace("part = \"One\"", "part = \"Two\"")).expect_err("wrong");

@@ -1,4 +1,4 @@
-//! Judges whether an attempt meets a criterion, under one seed after the other.
+//! Checks whether an attempt meets a criterion, one seed at a time.
 
 use std::sync::Arc;
 
@@ -13,38 +13,38 @@ use super::error::ExerciseError;
 use super::run::{Attempt, Running};
 use super::task::Exercise;
 
-/// A run in which a criterion was missed, to be looked at.
+/// A run in which a criterion was missed, for the learner to inspect.
 #[derive(Clone)]
 pub struct Counterexample {
-    /// The run with all that the examiner did in it, faults that an audit has found among them.
+    /// The run, including the criterion's own commands and any faults that an audit found.
     pub session: Session,
-    /// When the examiner did something first, counted from when the learner enters.
+    /// The time of the grader's first command, counted from when the learner enters.
     pub from: Span,
 }
 
-/// What came of a criterion, with what was found in a sentence.
+/// The result for a criterion, with a description of what was observed.
 pub(super) enum Judged {
     Met(String),
     Missed(String, Option<Box<Counterexample>>),
 }
 
-/// A criterion that is being judged under one seed after the other.
+/// The check of one criterion, in progress.
 pub(super) struct Judging {
     scenario: Arc<Scenario>,
     commands: Vec<TimedCommand>,
     seeds: Vec<u64>,
-    /// How many of them are public. Feedback must not name the others.
+    /// How many of the seeds are public. Feedback must not name the others.
     public: usize,
     /// How many of the seeds were judged.
     done: usize,
     /// The run under the next seed, if it has begun.
     running: Option<Running>,
-    /// An audit under way, the run where it strikes, and what was found before it.
+    /// The audit in progress, the run that it injects faults into, and the observations so far.
     audit: Option<(Audit, Box<Session>, Vec<String>)>,
 }
 
 impl Judging {
-    /// Begins to judge an attempt.
+    /// Starts checking an attempt.
     pub fn new(
         criterion: &Criterion,
         exercise: &Exercise,
@@ -59,7 +59,7 @@ impl Judging {
         Ok(Self { scenario, commands, seeds, public, done: 0, running: None, audit: None })
     }
 
-    /// Judges a little further: a slice of a run, or a part of an audit. Returns what came of it once that is known.
+    /// Runs one slice of a run or of an audit. Returns the result once it is known.
     pub fn step(&mut self, criterion: &Criterion) -> Option<Judged> {
         let Some(seed) = self.seeds.get(self.done).copied() else { return Some(self.met(&[])) };
         if let Some((mut audit, session, sentences)) = self.audit.take() {
@@ -69,7 +69,7 @@ impl Judging {
             }
             let Some(audited) = &criterion.audit else { return self.next(sentences, None) };
             return match audited.found(&audit) {
-                Some((found, faults)) => Some(self.missed(seed, &found, struck(*session, &faults), audited.at)),
+                Some((found, faults)) => Some(self.missed(seed, &found, with_faults(*session, &faults), audited.at)),
                 None => self.next(sentences, Some(audited)),
             };
         }
@@ -121,18 +121,18 @@ impl Judging {
     }
 }
 
-/// A run in which these faults strike now.
-fn struck(mut session: Session, faults: &[Fault]) -> Session {
+/// Injects these faults into the run now.
+fn with_faults(mut session: Session, faults: &[Fault]) -> Session {
     let commands: Vec<Command> = faults.iter().flat_map(|fault| fault.commands_in(&session)).collect();
     for command in commands {
-        // The audit has given it just so, and found what comes of it.
+        // The audit has already applied the same command.
         session.apply(command).ok();
     }
     session
 }
 
 impl Criterion {
-    /// What holds in a run, in sentences, or else what does not.
+    /// Describes everything that holds in a run, or else the first thing that fails.
     fn judge(&self, attempt: &Attempt) -> Result<Vec<String>, String> {
         if let Some(full) = attempt.full {
             return Err(format!("The run stopped early: {full}."));
@@ -172,37 +172,37 @@ impl Audited {
         Audit::new(session, AuditSettings { pairs: self.pairs, ..AuditSettings::default() })
     }
 
-    /// The first harm that faults can do and may not, and these faults.
+    /// The first forbidden harm that the audit found, and the faults that cause it.
     fn found(&self, audit: &Audit) -> Option<(String, Vec<Fault>)> {
         harm_found(&audit.finish(), &self.harms, self.own_links)
     }
 
     fn sentence(&self) -> String {
         let faults = if self.pairs { "No fault and no pair of faults" } else { "No single fault" };
-        let harms: Vec<&str> = self.harms.iter().map(|harm| does(*harm)).collect();
+        let harms: Vec<&str> = self.harms.iter().map(|harm| harm_phrase(*harm)).collect();
         format!("{faults} {}.", harms.join(" or "))
     }
 }
 
-/// The first of these harms that an audit has found, in a sentence, and the faults that do it. What a client suffers by the
-/// cut of its own link counts only where it is asked for: it says nothing about the cluster.
+/// Describes the first of these harms that an audit found, and returns the faults that cause it. Cutting a client's own
+/// link counts only with `own_links`, because it says nothing about the cluster.
 fn harm_found(report: &AuditFindings, harms: &[Harm], own_links: bool) -> Option<(String, Vec<Fault>)> {
-    let is_meant = |done: &HarmDone| harms.contains(&done.harm) && (own_links || done.client.is_none());
-    if let Some(done) = report.already.iter().find(|done| is_meant(done)) {
+    let is_relevant = |done: &HarmDone| harms.contains(&done.harm) && (own_links || done.client.is_none());
+    if let Some(done) = report.already.iter().find(|done| is_relevant(done)) {
         return Some((format!("Even without a fault, the cluster {}.", done.describe()), Vec::new()));
     }
-    let finding = report.findings.iter().find(|found| found.harms.iter().any(is_meant));
+    let finding = report.findings.iter().find(|found| found.harms.iter().any(is_relevant));
     finding.map(|finding| (finding.sentence.clone(), finding.faults.clone()))
 }
 
-/// For each word that `keeps` may have, what an audit has found that takes it; none where nothing does.
+/// For each keyword of `keeps`, the audit's finding that violates it, if any.
 #[must_use]
 pub fn kept(report: &AuditFindings) -> Vec<(&'static str, Option<String>)> {
     let found = |harm| harm_found(report, &[harm], false).map(|(sentence, _)| sentence);
     KEPT.iter().map(|(word, harm)| (*word, found(*harm))).collect()
 }
 
-fn does(harm: Harm) -> &'static str {
+fn harm_phrase(harm: Harm) -> &'static str {
     match harm {
         Harm::LosesData => "loses data",
         Harm::StopsReads => "stops reads",

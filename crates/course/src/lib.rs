@@ -1,9 +1,8 @@
-//! Exercises: lessons and challenges, what may be done in them, what is asked, and how an attempt is graded.
+//! Exercises: lessons and challenges, their rules, their questions, and how an attempt is graded.
 //!
-//! An exercise is a text in TOML; `docs/teaching/exercises.md` explains the format to those who write one. It has no key
-//! of right answers: an answer says what would be true if it were right, and the engine finds out whether it is, in the
-//! variant that the learner's seed draws. A grade is a function of the exercise and a submission, and of nothing else, so
-//! that anyone who has both gets the same.
+//! An exercise is a TOML file, documented for authors in `docs/teaching/exercises.md`. It has no answer key. Each
+//! answer states what would be true if it were right, and the engine checks that in the variant drawn from the
+//! learner's seed. A grade depends only on the exercise and the submission, so anyone with both can reproduce it.
 
 mod allowed;
 mod allowed_names;

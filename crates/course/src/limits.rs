@@ -1,22 +1,22 @@
-//! How much an exercise and a submission may hold.
+//! Size limits for exercises and submissions.
 
-/// The most bytes of an exercise's text.
+/// The maximum size of an exercise's text.
 pub const EXERCISE_SIZE_LIMIT_BYTES: usize = 256 << 10;
-/// The most bytes of a submission's text.
+/// The maximum size of a submission's text.
 pub const SUBMISSION_SIZE_LIMIT_BYTES: usize = 256 << 10;
-/// The most commands of a submission.
+/// The maximum number of commands in a submission.
 pub const COMMANDS_LIMIT: usize = 500;
-/// The most answers of a question, and the most questions of an exercise.
+/// The maximum number of answers to a question, and of answers in a submission.
 pub const ANSWERS_LIMIT: usize = 12;
-/// The most criteria of an exercise, and the most entries of its other lists.
+/// The maximum length of an exercise's other lists, such as its criteria.
 pub(super) const ENTRIES_LIMIT: usize = 40;
-/// The most seeds under which a criterion is judged.
+/// The maximum number of seeds in a criterion's range, and of secret seeds.
 pub const SEEDS_LIMIT: u64 = 1_000;
-/// The most characters of a title.
+/// The maximum length of a title.
 pub(super) const TITLE_LIMIT_CHARACTERS: usize = 60;
-/// The most characters of a sentence: a goal, a question, an answer.
+/// The maximum length of a sentence, such as a goal, a question or an answer.
 pub(super) const SENTENCE_LIMIT_CHARACTERS: usize = 300;
-/// The most characters of an explanation of an answer.
+/// The maximum length of an answer's explanation.
 pub(super) const BECAUSE_LIMIT_CHARACTERS: usize = 600;
-/// The most characters of a text in Markdown: a screen, read in two minutes.
+/// The maximum length of a Markdown text: about one screen, or two minutes of reading.
 pub(super) const TEXT_LIMIT_CHARACTERS: usize = 2_400;

@@ -1,5 +1,5 @@
-//! Finds what is wrong with an exercise that reads well: a question without a right answer, a solution that fails, a wrong
-//! try that passes.
+//! Finds mistakes in an exercise that parses: a question without a right answer, a solution that fails, a wrong attempt
+//! that passes.
 
 use std::collections::BTreeSet;
 
@@ -18,27 +18,27 @@ use super::submission::Submission;
 use super::task::{Exercise, Kind, Trial};
 use super::{allowed_names, lesson, lint_links, neighbours};
 
-/// The fewest variants of questions that are looked at: link and disk times differ from one to the other.
-const VARIANTS_LEAST: usize = 6;
-/// How many seeds are tried to meet each value that an exercise can draw.
+/// The minimum number of variants in which questions are checked, since link and disk latencies vary with the seed.
+const MIN_VARIANTS: usize = 6;
+/// How many seeds are tried to cover every value that an exercise can draw.
 const SEEDS_TRIED: u64 = 2_000;
-/// So many of the ways in which several names can be drawn together are read.
-const TOGETHER_MOST: usize = 200;
-/// The fewest typical wrong tries of a challenge that asks for deeds.
-const WRONG_LEAST: usize = 2;
+/// The maximum number of further combinations of drawn values that are parsed.
+const MAX_COMBINATIONS: usize = 200;
+/// The minimum number of typical wrong attempts in a build or break challenge.
+const MIN_WRONG_ATTEMPTS: usize = 2;
 
-/// What was looked at, and what is wrong.
+/// The result of linting an exercise.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lint {
-    /// What is wrong.
+    /// The problems found.
     pub complaints: Vec<Complaint>,
-    /// How many variants were looked at.
+    /// How many variants were checked.
     pub variants: u64,
     /// How many attempts were graded.
     pub graded: usize,
 }
 
-/// Looks at an exercise. `is_known` tells whether there is an exercise with a short name, for those that it leads to.
+/// Lints an exercise. `is_known` says whether an exercise with a given short name exists, and is used to check links.
 #[must_use]
 pub fn lint(exercise: &Exercise, is_known: &dyn Fn(&str) -> bool) -> Lint {
     let mut linting = Linting::new(exercise.clone(), is_known);
@@ -46,12 +46,12 @@ pub fn lint(exercise: &Exercise, is_known: &dyn Fn(&str) -> bool) -> Lint {
     linting.finish()
 }
 
-/// What is still to be looked at.
+/// A pending check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Task {
-    /// What comes of doing nothing.
-    Nothing,
-    /// A solution or a wrong try, by its index.
+    /// Grades an attempt that does nothing.
+    EmptyAttempt,
+    /// A solution or a wrong attempt, by its index.
     Solution(usize),
     Wrong(usize),
     /// A neighbouring design, by its index.
@@ -63,19 +63,19 @@ enum Task {
     Practice,
     /// The questions in the variant of a seed.
     Variant(u64),
-    /// Whether the variant of a seed is an exercise at all.
+    /// Whether the variant of a seed parses.
     Read(u64),
 }
 
-/// An exercise that is being looked at, a piece at a time. It can be dropped at any time.
+/// Lints an exercise incrementally. It can be dropped at any time.
 pub struct Linting {
     exercise: Exercise,
     neighbours: Vec<Trial>,
     findings: Findings,
-    /// How many variants were looked at, and how many attempts graded.
+    /// How many variants were checked.
     variants: u64,
     graded: usize,
-    /// The next one last.
+    /// A stack: the next task is the last element.
     tasks: Vec<Task>,
     total: usize,
     /// The attempt that is being graded.
@@ -83,7 +83,7 @@ pub struct Linting {
 }
 
 impl Linting {
-    /// Begins to look at an exercise. `is_known` tells whether there is an exercise with a short name.
+    /// Starts linting. `is_known` says whether an exercise with a given short name exists.
     #[must_use]
     pub fn new(exercise: Exercise, is_known: &dyn Fn(&str) -> bool) -> Self {
         let mut findings = Findings::default();
@@ -91,7 +91,7 @@ impl Linting {
         allowed_names::check(&exercise, &mut findings);
         let mut tasks = Vec::new();
         if !exercise.criteria.is_empty() {
-            tasks.push(Task::Nothing);
+            tasks.push(Task::EmptyAttempt);
         }
         if !exercise.kind.is_of_questions() && !exercise.is_student_copy() {
             check_trials(&exercise, &mut findings);
@@ -106,9 +106,9 @@ impl Linting {
         if exercise.kind == Kind::Lesson {
             tasks.push(Task::Practice);
         }
-        let looked_at = variants(&exercise);
-        tasks.extend(together(&exercise, &looked_at).into_iter().map(Task::Read));
-        tasks.extend(looked_at.into_iter().map(Task::Variant));
+        let checked_seeds = variants(&exercise);
+        tasks.extend(combinations(&exercise, &checked_seeds).into_iter().map(Task::Read));
+        tasks.extend(checked_seeds.into_iter().map(Task::Variant));
         tasks.reverse();
         Self { exercise, neighbours, findings, variants: 0, graded: 0, total: tasks.len(), tasks, grading: None }
     }
@@ -121,7 +121,7 @@ impl Linting {
         self
     }
 
-    /// Looks a little further, and says how far it is; none once all was looked at.
+    /// Does one slice of work and returns the progress, or `None` when finished.
     pub fn step(&mut self) -> Option<Progress> {
         let task = *self.tasks.last()?;
         let is_done = match task {
@@ -156,7 +156,7 @@ impl Linting {
                     }
                     true
                 }
-                // A neighbouring design may not go together with what a criterion sets.
+                // A neighbouring design may conflict with a criterion's settings.
                 Err(_) if matches!(task, Task::Neighbour(_)) => true,
                 Err(error) => {
                     self.findings.add(task.part(), error.to_string());
@@ -171,14 +171,14 @@ impl Linting {
         Some(Progress { done: self.total - self.tasks.len(), total: self.total })
     }
 
-    /// What was found so far.
+    /// The findings so far.
     #[must_use]
     pub fn finish(self) -> Lint {
         let complaints = self.findings.complaints(self.variants);
         Lint { complaints, variants: self.variants, graded: self.graded }
     }
 
-    /// Grades the attempt of a task a little further; returns its grade once there is one.
+    /// Does one slice of grading for a task. Returns the grade when finished.
     fn grade(&mut self, task: Task) -> Result<Option<Grade>, ExerciseError> {
         let mut grading = if let Some(grading) = self.grading.take() {
             grading
@@ -190,7 +190,7 @@ impl Linting {
             };
             Grading::new(exercise, &Submission::of(exercise, self.trial(task)), &Secret::default())?
         };
-        let needs_all = matches!(task, Task::Nothing | Task::Solution(_) | Task::Wrong(_));
+        let needs_all = matches!(task, Task::EmptyAttempt | Task::Solution(_) | Task::Wrong(_));
         if grading.step()?.is_none() || (!needs_all && grading.first_missed().is_some()) {
             return Ok(Some(grading.finish()));
         }
@@ -203,7 +203,7 @@ impl Linting {
             Task::Solution(index) | Task::SolutionAgain(index) => self.exercise.solutions.get(index),
             Task::Neighbour(index) | Task::NeighbourAgain(index) => self.neighbours.get(index),
             Task::Wrong(index) => self.exercise.wrong.get(index),
-            Task::Nothing | Task::Practice | Task::Variant(_) | Task::Read(_) => None,
+            Task::EmptyAttempt | Task::Practice | Task::Variant(_) | Task::Read(_) => None,
         }
     }
 
@@ -226,7 +226,7 @@ impl Linting {
                     findings.add(format!("criterion {}", missed.id), message);
                 }
             }
-            Task::Nothing => check_criteria(exercise, grade, findings),
+            Task::EmptyAttempt => check_criteria(exercise, grade, findings),
             Task::Solution(_) => {
                 for missed in grade.criteria.iter().filter(|one| !one.passed) {
                     findings.add(task.part(), format!("it misses {}: {}", missed.id, reason(grade, missed)));
@@ -246,10 +246,10 @@ impl Linting {
 }
 
 impl Task {
-    /// The part of the exercise that it is about.
+    /// The part of the exercise that the task checks.
     fn part(self) -> String {
         match self {
-            Self::Nothing | Self::Neighbour(_) | Self::NeighbourAgain(_) => "criterion".to_owned(),
+            Self::EmptyAttempt | Self::Neighbour(_) | Self::NeighbourAgain(_) => "criterion".to_owned(),
             Self::Practice => "task".to_owned(),
             Self::Solution(index) | Self::SolutionAgain(index) => format!("solution {}", index + 1),
             Self::Wrong(index) => format!("wrong {}", index + 1),
@@ -260,41 +260,41 @@ impl Task {
 
 /// Seeds that draw each value of the exercise at least once, its own seed first.
 fn variants(exercise: &Exercise) -> Vec<u64> {
-    let least = if exercise.kind.is_of_questions() { VARIANTS_LEAST } else { 1 };
+    let least = if exercise.kind.is_of_questions() { MIN_VARIANTS } else { 1 };
     let choices = Choices::of(&exercise.file, &exercise.source);
-    let mut unmet = choices.all();
+    let mut uncovered = choices.all();
     let mut seeds = Vec::new();
     for seed in core::iter::once(exercise.seed).chain((1..SEEDS_TRIED).filter(|seed| *seed != exercise.seed)) {
         let drawn = choices.drawn(exercise.variant(seed));
-        let before = unmet.len();
-        unmet.retain(|one| !drawn.contains(one));
-        if unmet.len() < before || seeds.len() < least {
+        let before = uncovered.len();
+        uncovered.retain(|one| !drawn.contains(one));
+        if uncovered.len() < before || seeds.len() < least {
             seeds.push(seed);
         }
-        if unmet.is_empty() && seeds.len() >= least {
+        if uncovered.is_empty() && seeds.len() >= least {
             break;
         }
     }
     seeds
 }
 
-/// Seeds that draw several names together in ways that none of the others do: what goes well alone may not go together.
-fn together(exercise: &Exercise, others: &[u64]) -> Vec<u64> {
+/// Seeds that draw combinations of values which `others` don't cover. Values that work alone may conflict.
+fn combinations(exercise: &Exercise, others: &[u64]) -> Vec<u64> {
     let choices = Choices::of(&exercise.file, &exercise.source);
     let drawn = |seed: u64| choices.drawn(exercise.variant(seed));
     if drawn(exercise.seed).len() < 2 {
         return Vec::new();
     }
-    let mut met: BTreeSet<Vec<(&str, usize)>> = others.iter().map(|seed| drawn(*seed)).collect();
-    (0..SEEDS_TRIED).filter(|seed| met.insert(drawn(*seed))).take(TOGETHER_MOST).collect()
+    let mut covered: BTreeSet<Vec<(&str, usize)>> = others.iter().map(|seed| drawn(*seed)).collect();
+    (0..SEEDS_TRIED).filter(|seed| covered.insert(drawn(*seed))).take(MAX_COMBINATIONS).collect()
 }
 
-/// What holds whatever one does, or can't be missed. `undone` is what doing nothing is worth.
-fn check_criteria(exercise: &Exercise, undone: &Grade, findings: &mut Findings) {
-    if undone.criteria.iter().all(|one| one.passed) {
+/// Finds criteria that hold without any work, or that are never missed. `empty_attempt` is the grade for doing nothing.
+fn check_criteria(exercise: &Exercise, empty_attempt: &Grade, findings: &mut Findings) {
+    if empty_attempt.criteria.iter().all(|one| one.passed) {
         findings.add("criterion", "all criteria hold when nothing is done");
     }
-    for (criterion, untouched) in exercise.criteria.iter().zip(&undone.criteria) {
+    for (criterion, untouched) in exercise.criteria.iter().zip(&empty_attempt.criteria) {
         let part = format!("criterion {}", criterion.id);
         let is_missed = exercise.wrong.iter().any(|trial| trial.misses.contains(&criterion.id));
         if untouched.passed && !is_missed && !exercise.is_student_copy() {
@@ -312,13 +312,14 @@ fn check_criteria(exercise: &Exercise, undone: &Grade, findings: &mut Findings) 
     }
 }
 
-/// What is missing among the solutions and the wrong tries, before any of them is run.
+/// Checks that there are enough solutions and wrong attempts, without running them.
 fn check_trials(exercise: &Exercise, findings: &mut Findings) {
     if exercise.solutions.is_empty() {
         findings.add("solution", "expected at least one solution that gets all points");
     }
-    if exercise.wrong.len() < WRONG_LEAST {
-        findings.add("wrong", format!("expected at least {WRONG_LEAST} wrong tries that learners typically make"));
+    if exercise.wrong.len() < MIN_WRONG_ATTEMPTS {
+        findings
+            .add("wrong", format!("expected at least {MIN_WRONG_ATTEMPTS} wrong tries that learners typically make"));
     }
     for (number, trial) in (1..).zip(&exercise.wrong) {
         if trial.belief.as_ref().is_none_or(|belief| belief.trim().is_empty()) {
@@ -332,7 +333,7 @@ fn reason(grade: &Grade, criterion: &CriterionGrade) -> String {
     grade.refusal.clone().unwrap_or_else(|| criterion.told())
 }
 
-/// A wrong try misses what it says that it misses, and nothing else.
+/// Checks that a wrong attempt misses exactly the criteria that it lists.
 fn check_missed(trial: &Trial, grade: &Grade, part: &str, findings: &mut Findings) {
     if grade.passed {
         findings.add(part, "it passes");
@@ -354,8 +355,8 @@ fn check_missed(trial: &Trial, grade: &Grade, part: &str, findings: &mut Finding
     }
 }
 
-/// In each variant every question has one right answer, every answer an explanation, every wrong one a belief; and the
-/// right answers are graded as right.
+/// Checks one variant: each question has one right answer, each answer has an explanation, each wrong answer has a
+/// belief, and the right answers earn all points.
 fn check_variant(exercise: &Exercise, seed: u64, findings: &mut Findings) -> Result<usize, ExerciseError> {
     let exercise = exercise.drawn(seed)?;
     let questions: Vec<&Question> = exercise.predict.iter().chain(exercise.asked()).collect();
@@ -408,7 +409,7 @@ fn check_right(question: &Question, right: &Right, part: &str, seed: u64, findin
                 if answer.because.is_empty() {
                     findings.add(part, format!("the answer {text} has no explanation"));
                 }
-                // Whether an answer is wrong in one variant or in all makes no difference to who has to explain it.
+                // An answer that is wrong in any variant needs these fields.
                 match (answer.belief.is_some(), answer.see.is_some()) {
                     _ if *is_right => {}
                     (true, true) => {}
@@ -428,7 +429,7 @@ fn check_right(question: &Question, right: &Right, part: &str, seed: u64, findin
 }
 
 impl Exercise {
-    /// Whether it is a challenge: all but lessons are.
+    /// Whether it is a challenge, which is any kind but a lesson.
     #[must_use]
     pub fn is_challenge(&self) -> bool {
         self.kind != Kind::Lesson

@@ -31,15 +31,15 @@ pub(super) fn check(exercise: &Exercise, is_known: &dyn Fn(&str) -> bool, findin
     }
 }
 
-/// A link in Markdown, or a picture, which is written alike.
+/// A Markdown link or image.
 struct Link<'a> {
     target: &'a str,
     is_picture: bool,
 }
 
-/// The first HTML tag of a text, if it has one outside of code; an address between angle brackets is none.
+/// The first HTML tag outside code spans. An autolink in angle brackets is not a tag.
 fn html_tag(text: &str) -> Option<&str> {
-    // Between two backticks there is code: that is every other piece.
+    // Every other piece is inside a code span.
     text.split('`').step_by(2).find_map(|piece| {
         piece.match_indices('<').find_map(|(at, _)| {
             let tag = &piece[at..=at + piece[at..].find('>')?];

@@ -1,5 +1,5 @@
-//! Tries that are near a solution: the same without one thing, with a like fault, or with faults earlier or later. What they miss
-//! shows what a challenge is about, and which typical mistakes it tells from a solution.
+//! Near misses of a solution: one step left out, a similar fault, or the faults earlier or later. The criteria that
+//! they miss show which typical mistakes a challenge detects.
 
 use replicarium_engine::sim::{ServerId, Span, Time};
 use replicarium_engine::world::Command;
@@ -8,12 +8,12 @@ use replicarium_session::command_label;
 
 use super::task::{Exercise, Trial};
 
-/// How much earlier and later the faults come.
+/// How far the faults are moved, earlier or later.
 const SHIFT: Span = Span::from_millis(200);
-/// The most servers of which one may be taken for another.
+/// How many servers are tried as alternative targets.
 const SERVERS: usize = 3;
 
-/// The tries that are near a solution of an exercise, each with a title that says how it differs.
+/// The near misses of a solution, each with a title that says how it differs.
 #[must_use]
 pub fn near(exercise: &Exercise, solution: &Trial) -> Vec<Trial> {
     let servers: Vec<ServerId> =
@@ -24,7 +24,7 @@ pub fn near(exercise: &Exercise, solution: &Trial) -> Vec<Trial> {
         let mut one = like(format!("The same, but don’t {}", command_label(&timed.command)));
         one.commands.remove(index);
         tries.push(one);
-        for command in like_faults(&timed.command, &servers) {
+        for command in similar_faults(&timed.command, &servers) {
             let mut one = like(format!("The same, but {} instead", command_label(&command)));
             one.commands[index].command = command;
             tries.push(one);
@@ -45,8 +45,8 @@ pub fn near(exercise: &Exercise, solution: &Trial) -> Vec<Trial> {
     tries
 }
 
-/// What one may take for the same fault: another kind of death, or that of another server.
-fn like_faults(command: &Command, servers: &[ServerId]) -> Vec<Command> {
+/// Faults that a learner may confuse with this one: a milder kind, or the same kind on another server.
+fn similar_faults(command: &Command, servers: &[ServerId]) -> Vec<Command> {
     let others = |own: ServerId| servers.iter().copied().filter(move |server| *server != own);
     match *command {
         Command::Kill { server } => {
@@ -63,7 +63,7 @@ fn like_faults(command: &Command, servers: &[ServerId]) -> Vec<Command> {
     }
 }
 
-/// The commands of a try with its faults at other times.
+/// A solution's commands, with its faults moved in time.
 fn shifted(solution: &Trial, to: impl Fn(Time) -> Time) -> Vec<TimedCommand> {
     let mut commands = solution.commands.clone();
     for timed in commands.iter_mut().filter(|timed| timed.command.is_fault()) {

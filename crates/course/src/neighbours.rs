@@ -8,7 +8,7 @@ use replicarium_scenario::{Condition, Counted, Override, modern_key, parse_span}
 use super::criterion::{Criterion, Seeds};
 use super::task::{Exercise, Trial};
 
-/// The most neighbouring designs that are graded.
+/// The maximum number of neighbouring designs that are graded.
 const DESIGNS_LIMIT: usize = 16;
 /// The further seeds begin here, far from those that authors choose.
 const FIRST_SEED: u64 = 100_001;

@@ -12,15 +12,15 @@ use super::run::Attempt;
 pub struct Question {
     /// Its short name in submissions.
     pub id: String,
-    /// What is asked.
+    /// The question's text.
     pub ask: String,
-    /// Where the run stands when it is asked, counted from when the learner enters.
+    /// Where the run is paused for the question, counted from when the learner enters.
     pub at: Option<Span>,
-    /// What the right answer gives.
+    /// The points for the right answer.
     pub points: u32,
-    /// The answers, in the order of the file; empty where a moment is to be found.
+    /// The answers, in the order of the file. Empty if the question asks for a moment.
     pub answers: Vec<PossibleAnswer>,
-    /// The moment.
+    /// The moment to find, if the question asks for one.
     pub moment: Option<Moment>,
 }
 
@@ -29,15 +29,15 @@ pub struct Question {
 pub struct PossibleAnswer {
     /// Its short name in submissions.
     pub id: String,
-    /// What it says.
+    /// The answer's text.
     pub text: String,
-    /// What speaks for it.
+    /// An argument for this answer.
     pub note: Option<String>,
-    /// What is set in the run in which it is judged.
+    /// The settings of the run that tests this answer.
     pub overrides: Vec<Override>,
-    /// What is done in the run in which it is judged.
+    /// The commands of the run that tests this answer.
     pub commands: Vec<TimedCommand>,
-    /// What holds if it is right.
+    /// The expectations that are met if the answer is right.
     pub expectations: Vec<Expectation>,
     /// Why it is right or wrong.
     pub because: String,
@@ -47,12 +47,12 @@ pub struct PossibleAnswer {
     pub see: Option<Span>,
 }
 
-/// A moment to find on the track.
+/// A moment to find on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Moment {
-    /// What happens then.
+    /// The event to find.
     pub of: MomentOf,
-    /// The file that it happens to.
+    /// The affected file.
     pub file: String,
     /// How far off an answer may be.
     pub tolerance: Span,
@@ -62,38 +62,38 @@ pub struct Moment {
     pub late: String,
 }
 
-/// What can be found on the track.
+/// An event that a question can ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MomentOf {
-    /// From then on an acknowledged write could not be saved any more.
+    /// The loss of an acknowledged write became unavoidable.
     LossCertain,
-    /// Then it was gone.
+    /// The write was lost.
     LossCarriedOut,
 }
 
 impl MomentOf {
-    /// Its words in the format.
+    /// The keywords in the file format.
     pub(super) const WORDS: [(&'static str, Self); 2] =
         [("loss certain", Self::LossCertain), ("loss carried out", Self::LossCarriedOut)];
 }
 
-/// What is right.
+/// The right answer to a question.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Right {
-    /// For each answer in the order of the file, whether it is.
+    /// Whether each answer is right, in the order of the file.
     Answers(Vec<bool>),
-    /// The moment, counted from when the learner enters; none if there is no such moment in this variant.
+    /// The moment, counted from when the learner enters. `None` if it doesn't occur in this variant.
     Moment(Option<Span>),
 }
 
 impl Question {
-    /// The order in which the answers stand for a learner, as indexes: drawn from the seed.
+    /// The indexes of the answers in display order, shuffled by the seed.
     #[must_use]
     pub fn order(&self, seed: u64) -> Vec<usize> {
         draw::order(seed, &self.id, self.answers.len())
     }
 
-    /// Whether what was given is right, and what is to be said about it.
+    /// Whether the given answer is right, and the feedback.
     #[must_use]
     pub fn judge(&self, right: &Right, given: &str) -> (bool, String) {
         match right {
@@ -134,7 +134,7 @@ impl Question {
         }
     }
 
-    /// A right answer, as a submission gives it.
+    /// A right answer, as written in a submission.
     #[must_use]
     pub fn solution(&self, right: &Right) -> Option<String> {
         match right {
@@ -148,7 +148,7 @@ impl Question {
 }
 
 impl PossibleAnswer {
-    /// Whether what holds if it is right holds in a run.
+    /// Whether the answer's expectations are met in a run.
     pub(super) fn holds(&self, attempt: &Attempt) -> bool {
         let results = attempt.session.judge(&self.expectations);
         results.iter().all(|result| result.fulfilment == Fulfilment::Met)

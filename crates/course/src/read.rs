@@ -1,4 +1,4 @@
-//! Reads the text of an exercise, and checks that its parts belong together.
+//! Parses an exercise, and checks that its parts are consistent.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use super::allowed::{Allowed, Limits};
 use super::criterion::{Audited, Criterion, KEPT, Seeds};
 use super::draw::{self, Variant};
 use super::error::ExerciseError;
-use super::fields::{Wrong, all, at_most, check_text, commands, expectations, overrides};
+use super::fields::{ReadError, all, at_most, check_text, commands, expectations, overrides};
 use super::form::{
     AllowForm, AnswerForm, AuditForm, CriterionForm, ExerciseForm, LimitsForm, MomentForm, ObserveForm, QuestionForm,
     TrialForm,
@@ -28,16 +28,16 @@ use super::question::{Moment, MomentOf, PossibleAnswer, Question};
 use super::task::{Exercise, Kind, Teacher, Trial};
 use super::vary::set;
 
-/// The seed of an exercise that names none.
+/// The default seed.
 const SEED: u64 = 61;
 /// How many seeds are tried to find another variant.
 const SEEDS_TRIED: u64 = 200;
 
 impl Exercise {
-    /// Reads an exercise from the text of its file, in the variant of its own seed.
+    /// Parses an exercise in the variant of its own seed.
     ///
     /// # Errors
-    /// If the text is no exercise; the sentence names the file, the line and the field.
+    /// If the text is not a valid exercise. The error names the file, the line and the field.
     pub fn parse(file: &str, source: &str) -> Result<Self, ExerciseError> {
         Self::read(file, source, Variant::First).map(|(exercise, _)| exercise)
     }
@@ -45,7 +45,7 @@ impl Exercise {
     /// The same exercise in the variant of another seed.
     ///
     /// # Errors
-    /// If what that seed draws is no exercise.
+    /// If that variant is not a valid exercise.
     pub fn drawn(&self, seed: u64) -> Result<Self, ExerciseError> {
         if seed == self.seed {
             return Ok(self.clone());
@@ -69,8 +69,7 @@ impl Exercise {
         seeds.iter().any(|seed| choices.drawn(self.variant(*seed)) == own)
     }
 
-    /// Another seed whose variant differs from this one in what is drawn, looked for from `from` on; none where nothing else
-    /// can be drawn.
+    /// The first seed, searching from `from`, that draws different values than this variant. `None` if none is found.
     #[must_use]
     pub fn another(&self, from: u64) -> Option<u64> {
         let choices = draw::Choices::of(&self.file, &self.source);
@@ -105,14 +104,14 @@ impl Exercise {
             Ok((exercise, plan))
         });
         read.map_err(|wrong| match wrong {
-            Wrong::Field(problem) => document.locate(problem).into(),
-            Wrong::Whole(error) => error,
+            ReadError::Field(problem) => document.locate(problem).into(),
+            ReadError::Whole(error) => error,
         })
     }
 }
 
 impl Kind {
-    /// The kind of this word.
+    /// Parses a kind's keyword.
     pub(super) fn read(field: &str, word: &str) -> Result<Self, Problem> {
         let kind = Self::ALL.into_iter().find(|kind| kind.word() == word);
         let words: Vec<&str> = Self::ALL.iter().map(|kind| kind.word()).collect();
@@ -120,14 +119,14 @@ impl Kind {
     }
 }
 
-/// What the parts of an exercise are read against.
+/// The context for reading the parts of an exercise.
 struct Reader<'a> {
     file: &'a str,
     scenario: &'a Arc<Scenario>,
 }
 
 impl Reader<'_> {
-    fn exercise(&self, form: &ExerciseForm, variant: Variant, source: &str) -> Result<Exercise, Wrong> {
+    fn exercise(&self, form: &ExerciseForm, variant: Variant, source: &str) -> Result<Exercise, ReadError> {
         let first_seed = form.seed.map_or(SEED, |seed| u64::from(seed.0));
         let seed = match variant {
             Variant::First => first_seed,
@@ -193,7 +192,7 @@ impl Reader<'_> {
         Ok(exercise)
     }
 
-    fn question(&self, field: &str, form: &QuestionForm) -> Result<Question, Wrong> {
+    fn question(&self, field: &str, form: &QuestionForm) -> Result<Question, ReadError> {
         check_id(field, &form.id)?;
         check_text(&format!("{field}.ask"), &form.ask, SENTENCE_LIMIT_CHARACTERS)?;
         at_most(&format!("{field}.answer"), form.answer.len(), ANSWERS_LIMIT)?;
@@ -225,7 +224,7 @@ impl Reader<'_> {
         })
     }
 
-    fn answer(&self, field: &str, form: &AnswerForm) -> Result<PossibleAnswer, Wrong> {
+    fn answer(&self, field: &str, form: &AnswerForm) -> Result<PossibleAnswer, ReadError> {
         check_id(field, &form.id)?;
         check_text(&format!("{field}.text"), &form.text, SENTENCE_LIMIT_CHARACTERS)?;
         let overrides = overrides(&format!("{field}.set"), &form.set)?;
@@ -251,7 +250,7 @@ impl Reader<'_> {
         })
     }
 
-    fn criterion(&self, field: &str, form: &CriterionForm) -> Result<Criterion, Wrong> {
+    fn criterion(&self, field: &str, form: &CriterionForm) -> Result<Criterion, ReadError> {
         check_id(field, &form.id)?;
         check_text(&format!("{field}.title"), &form.title, SENTENCE_LIMIT_CHARACTERS)?;
         let overrides = overrides(&format!("{field}.set"), &form.set)?;
@@ -282,7 +281,7 @@ impl Reader<'_> {
         })
     }
 
-    fn trial(&self, field: &str, form: &TrialForm) -> Result<Trial, Wrong> {
+    fn trial(&self, field: &str, form: &TrialForm) -> Result<Trial, ReadError> {
         let overrides = overrides(&format!("{field}.set"), &form.set)?;
         self.varied(&overrides)?;
         Ok(Trial {
@@ -294,7 +293,7 @@ impl Reader<'_> {
         })
     }
 
-    fn varied(&self, overrides: &[Override]) -> Result<Arc<Scenario>, Wrong> {
+    fn varied(&self, overrides: &[Override]) -> Result<Arc<Scenario>, ReadError> {
         if overrides.is_empty() {
             return Ok(Arc::clone(self.scenario));
         }
@@ -366,7 +365,7 @@ impl ObserveForm {
     }
 }
 
-/// The parts that each kind of exercise has, and those that it can't have.
+/// Checks that the exercise has the parts that its kind requires, and no duplicate IDs.
 fn check_parts(exercise: &Exercise) -> Result<(), Problem> {
     let missing = |field: &str, what: &str| {
         let message = format!("{what}, since the kind is {}", quoted(exercise.kind.word()));

@@ -6,17 +6,17 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::{RunIsFull, Session};
 
-/// How much time passes between two looks at whether the run is full.
+/// The interval between checks of the run's size limit.
 const SLICE: Span = Span::from_millis(200);
 
-/// A run to its end, with what could not be done in it.
+/// A finished run, with the commands that it rejected.
 #[derive(Clone)]
 pub struct Attempt {
     /// The run, at its end.
     pub session: Session,
-    /// What of the commands could not be carried out as things stood, a sentence each.
+    /// A sentence for each command that could not be applied.
     pub refused: Vec<String>,
-    /// What kept it from its end, if anything did.
+    /// The size limit that stopped the run early, if any.
     pub full: Option<RunIsFull>,
 }
 
@@ -24,12 +24,12 @@ pub struct Attempt {
 pub struct Running {
     attempt: Attempt,
     until: Span,
-    /// The commands that are still to come, the next one last.
+    /// The remaining commands, as a stack: the next one is the last element.
     commands: Vec<TimedCommand>,
 }
 
 impl Running {
-    /// Begins to run a scenario under this seed; the commands come at their times, counted from when the learner enters.
+    /// Starts a scenario under this seed. The commands' times count from when the learner enters.
     #[must_use]
     pub fn new(scenario: &Arc<Scenario>, seed: u64, commands: &[TimedCommand]) -> Self {
         let attempt = Attempt { session: Session::new(scenario, seed), refused: Vec::new(), full: None };
@@ -41,7 +41,7 @@ impl Running {
         Self { attempt, until, commands }
     }
 
-    /// Runs a little further; tells whether there is more to come.
+    /// Runs one slice. Returns whether there is more to do.
     pub fn step(&mut self) -> bool {
         let attempt = &mut self.attempt;
         let next = self.commands.last().map_or(self.until, |timed| timed.at.since(Time::ZERO));
@@ -58,7 +58,7 @@ impl Running {
         true
     }
 
-    /// The run as far as it came.
+    /// The run so far.
     #[must_use]
     pub fn finish(self) -> Attempt {
         self.attempt
@@ -66,7 +66,7 @@ impl Running {
 }
 
 impl Attempt {
-    /// Runs a scenario to its end at once, as [`Running`] does it slice by slice.
+    /// Runs a scenario to its end in one call. [`Running`] does the same incrementally.
     #[must_use]
     pub fn run(scenario: &Arc<Scenario>, seed: u64, commands: &[TimedCommand]) -> Self {
         let mut running = Running::new(scenario, seed, commands);

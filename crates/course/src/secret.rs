@@ -22,10 +22,10 @@ struct SecretForm {
 }
 
 impl Secret {
-    /// Reads the file of a secret: `seeds = [71, 2026, 9]`.
+    /// Parses a file of secret seeds: `seeds = [71, 2026, 9]`.
     ///
     /// # Errors
-    /// If it has no seeds, too many of them, or anything else.
+    /// If it has no seeds, too many, or any other field.
     pub fn read(file: &str, source: &str) -> Result<Self, ExerciseError> {
         let document = Document::parse(file, source, &[], &[])?;
         let form: SecretForm = document.read()?;
@@ -37,7 +37,7 @@ impl Secret {
         Ok(Self { seeds })
     }
 
-    /// Why these seeds change nothing in the grading of an exercise, if that is so.
+    /// Why these seeds have no effect on an exercise's grading, if they have none.
     #[must_use]
     pub fn why_unused(&self, exercise: &Exercise) -> Option<&'static str> {
         let mut ranges = exercise.criteria.iter().filter_map(|criterion| criterion.seeds).peekable();

@@ -1,4 +1,4 @@
-//! An exercise's file as students may have it.
+//! The version of an exercise's file that can be handed to students.
 
 use super::error::ExerciseError;
 use super::manuscript::Manuscript;

@@ -1,4 +1,4 @@
-//! Submissions: what a learner did and answered, as a text that she can read.
+//! Submissions: a learner's settings, commands and answers, in a readable text format.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -18,7 +18,7 @@ use super::task::{Exercise, Trial};
 
 /// The version of the format.
 pub const SUBMISSION_VERSION: u32 = 1;
-/// The most characters of a name.
+/// The maximum length of a name.
 const NAME_LIMIT_CHARACTERS: usize = 80;
 
 /// An attempt at an exercise: all that is needed to grade it again.
@@ -30,15 +30,15 @@ pub struct Submission {
     pub revision: u32,
     /// The version of the engine with which it was made.
     pub engine: String,
-    /// The seed: it draws the variant, and the cluster runs under it.
+    /// The seed that selects the variant and drives the run.
     pub seed: u64,
     /// A name, if one was typed.
     pub name: Option<String>,
-    /// What was set.
+    /// The changed settings.
     pub overrides: Vec<Override>,
-    /// What was done, and when, counted from when the learner enters.
+    /// The commands, with times counted from when the learner enters.
     pub commands: Vec<TimedCommand>,
-    /// What was answered, by the short names of questions and answers.
+    /// The answers, by the short name of their question.
     pub answers: BTreeMap<String, String>,
 }
 
@@ -55,7 +55,7 @@ pub struct Provenance {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]
 struct SubmissionForm {
-    #[expect(dead_code, reason = "reading it is what checks it")]
+    #[expect(dead_code, reason = "deserializing validates it")]
     submission: Whole<u32, 1, 1>,
     exercise: String,
     revision: Natural,
@@ -71,13 +71,12 @@ struct SubmissionForm {
     answers: BTreeMap<String, String>,
     #[serde(default)]
     at: Vec<AtForm>,
-    /// What it claims itself counts for nothing.
-    #[expect(dead_code, reason = "a claim is read over")]
+    #[expect(dead_code, reason = "a claimed score is ignored")]
     score: Option<serde::de::IgnoredAny>,
 }
 
 impl Submission {
-    /// A submission with nothing in it yet, for an exercise in its variant.
+    /// An empty submission for an exercise in its current variant.
     #[must_use]
     pub fn new(exercise: &Exercise) -> Self {
         Self {
@@ -92,7 +91,7 @@ impl Submission {
         }
     }
 
-    /// What a try of the exercise's file does, as a submission; without any, nothing is done.
+    /// A submission with the settings and commands of `trial`, or an empty one for `None`.
     #[must_use]
     pub fn of(exercise: &Exercise, trial: Option<&Trial>) -> Self {
         let (overrides, commands) =
@@ -100,10 +99,10 @@ impl Submission {
         Self { overrides, commands, ..Self::new(exercise) }
     }
 
-    /// Reads a submission from its text.
+    /// Parses a submission.
     ///
     /// # Errors
-    /// If it is too big, no TOML, or has a field that is missing, unknown or wrong.
+    /// If it is too big, is not valid TOML, or has a missing, unknown or invalid field.
     pub fn read(file: &str, source: &str) -> Result<Self, ExerciseError> {
         Self::read_with_provenance(file, source).map(|(submission, _)| submission)
     }
@@ -147,7 +146,7 @@ impl Submission {
         Ok((submission, Provenance { student: form.student, is_revealed: form.revealed }))
     }
 
-    /// A one-line warning if another engine made it. This engine grades it all the same.
+    /// A one-line warning if it was made with another engine version. It is still graded.
     #[must_use]
     pub fn engine_notice(&self) -> Option<String> {
         (self.engine != ENGINE_VERSION).then(|| {
@@ -159,7 +158,7 @@ impl Submission {
         })
     }
 
-    /// Whether it belongs to this exercise.
+    /// Checks that it was made for this exercise.
     ///
     /// # Errors
     /// If it was made for another one, or for another revision of it.
@@ -178,14 +177,14 @@ impl Submission {
         Ok(())
     }
 
-    /// The submission as the text that [`Self::read`] reads; none for what the format has no form for, such as random
-    /// faults that were let loose by hand.
+    /// Formats the submission for [`Self::read`]. `None` if a command can't be written in the format, such as random
+    /// faults started by hand.
     #[must_use]
     pub fn text(&self) -> Option<String> {
         self.text_with_provenance(&Provenance::default())
     }
 
-    /// The same text, with how it was made.
+    /// Like [`Self::text`], including the provenance.
     #[must_use]
     pub fn text_with_provenance(&self, provenance: &Provenance) -> Option<String> {
         let mut text = format!(
@@ -223,7 +222,7 @@ impl Submission {
     }
 }
 
-/// A text as TOML writes it.
+/// Quotes a string for TOML.
 fn string(text: &str) -> String {
     replicarium_scenario::toml_string(text)
 }
@@ -238,14 +237,14 @@ mod tests {
                         write = { file = \"a.txt\", text = \"x\" }\n";
 
     #[test]
-    fn what_is_written_reads_as_the_same_submission() {
-        let submission = Submission::read("a.toml", TEXT).expect("it is good");
-        let text = submission.text().expect("it has a form");
+    fn a_submission_round_trips() {
+        let submission = Submission::read("a.toml", TEXT).expect("the input is valid");
+        let text = submission.text().expect("every command can be written");
         assert_eq!(Submission::read("a.toml", &text), Ok(submission), "{text}");
     }
 
     #[test]
-    fn what_is_wrong_is_told_in_one_sentence() {
+    fn errors_are_reported_in_one_line() {
         for (source, said) in [
             ("x", "a.toml, line 1: invalid TOML"),
             ("submission = 2\n", "expected the number 1"),
@@ -254,13 +253,13 @@ mod tests {
             (&TEXT.replace("protocol.acks = none", "protocol.acks"), "expected a setting such as"),
             (&format!("{TEXT}\n#{}", "x".repeat(SUBMISSION_SIZE_LIMIT_BYTES)), "expected at most 262144 bytes"),
         ] {
-            let error = Submission::read("a.toml", source).expect_err("it is wrong").to_string();
+            let error = Submission::read("a.toml", source).expect_err("the input is invalid").to_string();
             assert!(error.contains(said) && !error.contains('\n'), "{error}");
         }
     }
 
     #[test]
-    fn a_score_that_it_claims_is_read_over() {
+    fn a_claimed_score_is_ignored() {
         let claiming = TEXT.replace("seed = 61", "seed = 61\nscore = { points = 9000 }");
         assert_eq!(Submission::read("a.toml", &claiming), Submission::read("a.toml", TEXT));
     }

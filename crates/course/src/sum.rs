@@ -1,8 +1,8 @@
-//! Sums in the text of an exercise: `{{2*way + disk}}` is worked out with what the variant draws.
+//! Arithmetic in an exercise's text: `{{2*way + disk}}` is evaluated with the variant's values.
 
 use std::collections::BTreeMap;
 
-/// What a sum comes to, or the first part of it that is neither a number nor the name of one.
+/// Evaluates a sum, or returns the first part that is neither a number nor the name of one.
 ///
 /// Its terms are joined by `+` and `-`, and each is a number, a name, or a product of those.
 pub(super) fn of<'a>(sum: &'a str, values: &BTreeMap<String, String>) -> Result<i64, &'a str> {
@@ -33,7 +33,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sum_is_worked_out_or_its_wrong_part_is_named() {
+    fn a_sum_is_evaluated_or_its_invalid_part_is_returned() {
         let values =
             BTreeMap::from([("way", "14"), ("disk", "2"), ("who", "S2")].map(|(a, b)| (a.to_owned(), b.to_owned())));
         assert_eq!(of("2*way + disk", &values), Ok(30));

@@ -1,4 +1,4 @@
-//! An exercise, read and drawn for one seed.
+//! A parsed exercise, in the variant of one seed.
 
 use std::sync::Arc;
 
@@ -12,16 +12,16 @@ use super::question::Question;
 /// The version of the format.
 pub const EXERCISE_VERSION: u32 = 1;
 
-/// What kind of exercise it is.
+/// The kind of an exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
     /// Predict, observe, say what happened, read why.
     Lesson,
     /// Build a cluster that survives.
     Build,
-    /// Bring harm about with few faults.
+    /// Cause harm with few faults.
     Break,
-    /// Find out from a run what did the harm.
+    /// Find the cause of the harm in a run.
     Diagnose,
     /// Say what comes next in a run.
     Order,
@@ -31,7 +31,7 @@ impl Kind {
     /// All kinds.
     pub const ALL: [Self; 5] = [Self::Lesson, Self::Build, Self::Break, Self::Diagnose, Self::Order];
 
-    /// Its word in the format.
+    /// Its keyword in the file format.
     #[must_use]
     pub const fn word(self) -> &'static str {
         match self {
@@ -43,7 +43,7 @@ impl Kind {
         }
     }
 
-    /// Whether it is solved by answers alone, so that nothing is done to the cluster.
+    /// Whether it is solved by answering questions, without changing the cluster.
     #[must_use]
     pub const fn is_of_questions(self) -> bool {
         match self {
@@ -56,19 +56,19 @@ impl Kind {
 /// An exercise in the variant of one seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exercise {
-    /// Its short name in addresses and submissions: the name of its file without folder and ending.
+    /// Its short name in URLs and submissions: the file's name without folder and extension.
     pub id: String,
-    /// Counts up when a change makes old submissions mean something else.
+    /// Incremented when a change would alter the meaning of old submissions.
     pub revision: u32,
-    /// What kind it is.
+    /// Its kind.
     pub kind: Kind,
     /// Its title.
     pub title: String,
-    /// What one does in it, in one line.
+    /// A one-line summary of the task.
     pub summary: String,
-    /// What one can do afterwards, in one sentence.
+    /// The learning goal, in one sentence.
     pub goal: String,
-    /// The part of the course in which a lesson stands.
+    /// The part of the course that a lesson belongs to.
     pub part: Option<String>,
     /// How long it takes, in minutes.
     pub minutes: u8,
@@ -76,82 +76,82 @@ pub struct Exercise {
     pub seed: u64,
     /// The seed of the variant that has the first value of each drawn name.
     pub first_seed: u64,
-    /// What stands beside the cluster, in Markdown.
+    /// The text shown beside the cluster, in Markdown.
     pub text: String,
     /// The cluster.
     pub scenario: Arc<Scenario>,
-    /// What is asked before the run may go on; it costs nothing.
+    /// The ungraded prediction that is asked before the run continues.
     pub predict: Option<Question>,
-    /// What is watched then.
+    /// The part of the run that is shown after the prediction.
     pub observation: Option<Observation>,
-    /// What is asked of a lesson before anything is explained.
+    /// A lesson's questions about what happened, asked before the explanation.
     pub happened: Vec<Question>,
     /// The explanation, in Markdown.
     pub explain: Option<String>,
     /// The challenge with which a lesson ends.
     pub challenge: Option<String>,
-    /// What a challenge asks.
+    /// A challenge's questions.
     pub questions: Vec<Question>,
-    /// What may be done.
+    /// The allowed settings and commands.
     pub allowed: Allowed,
-    /// How much of it.
+    /// The limits on an attempt.
     pub limits: Limits,
-    /// What is graded beside answers.
+    /// The criteria that are graded in addition to the answers.
     pub criteria: Vec<Criterion>,
-    /// Hints, each of which says more than the one before.
+    /// Hints, each more revealing than the last.
     pub hints: Vec<String>,
     /// Ways to solve it.
     pub solutions: Vec<Trial>,
-    /// Typical wrong tries.
+    /// Typical wrong attempts.
     pub wrong: Vec<Trial>,
-    /// What a teacher wants to know.
+    /// Notes for teachers.
     pub teacher: Option<Teacher>,
     /// The name of its file.
     pub file: String,
-    /// The text of its file, as it is before anything is drawn.
+    /// The text of its file, before drawn values are substituted.
     pub source: Arc<str>,
 }
 
-/// A way to try the exercise.
+/// A sample attempt: a solution or a typical mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trial {
-    /// What it tries.
+    /// Its title.
     pub title: String,
-    /// The belief behind a wrong one.
+    /// The misconception behind a wrong attempt.
     pub belief: Option<String>,
-    /// What it sets.
+    /// Its settings.
     pub overrides: Vec<Override>,
-    /// What it does, and when, counted from when the learner enters.
+    /// Its commands, with times counted from when the learner enters.
     pub commands: Vec<TimedCommand>,
-    /// The criteria that a wrong one misses.
+    /// The criteria that a wrong attempt misses.
     pub misses: Vec<String>,
 }
 
-/// What a teacher wants to know.
+/// Notes for teachers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Teacher {
-    /// What it teaches.
+    /// What the exercise teaches.
     pub teaches: String,
-    /// The beliefs that it meets, each with its source.
+    /// The misconceptions that it addresses, each with its source.
     pub beliefs: Vec<String>,
     /// What is simplified.
     pub simplified: Option<String>,
 }
 
 impl Exercise {
-    /// All its questions that count, in their order.
+    /// All graded questions, in order.
     pub fn asked(&self) -> impl Iterator<Item = &Question> {
         self.happened.iter().chain(&self.questions)
     }
 
-    /// The seed under which a criterion without its own seeds is checked. A design is always checked under the same one,
-    /// but the timing of a break challenge belongs to the student's own run.
+    /// The seed under which a criterion without its own seeds is checked. A design is always checked under the same
+    /// one, but the timing of a break challenge belongs to the student's own run.
     #[must_use]
     pub fn grading_seed(&self) -> u64 {
         if self.kind == Kind::Build { self.first_seed } else { self.seed }
     }
 
-    /// The most points that it gives.
+    /// The points available.
     #[must_use]
     pub fn maximum(&self) -> u32 {
         let questions: u32 = self.asked().map(|question| question.points).sum();

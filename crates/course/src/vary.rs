@@ -8,16 +8,16 @@ use super::error::ExerciseError;
 use super::task::Exercise;
 
 impl Exercise {
-    /// Its cluster with other settings over it.
+    /// The exercise's scenario with these overrides applied.
     ///
     /// # Errors
-    /// If they can't be set.
+    /// If an override is invalid.
     pub fn varied(&self, overrides: &[Override]) -> Result<Arc<Scenario>, ExerciseError> {
         set(&self.file, &self.scenario, overrides).map(Arc::new)
     }
 }
 
-/// A scenario with more settings over those that it has already.
+/// Applies more overrides on top of a scenario's own.
 pub(super) fn set(file: &str, scenario: &Scenario, overrides: &[Override]) -> Result<Scenario, ExerciseError> {
     let all: Vec<Override> = scenario.overrides.iter().chain(overrides).cloned().collect();
     let scenario = Scenario::parse_with(&scenario.file_name(), &scenario.source, &all);

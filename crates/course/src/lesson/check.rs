@@ -11,7 +11,7 @@ use crate::run::Attempt;
 /// How many sequences of moves are tried to solve a task.
 const SEQUENCES_TRIED: usize = 1_000;
 
-/// What each caption claims holds in the lesson's run.
+/// Checks that each caption's claims hold in the lesson's run.
 pub(crate) fn check_pauses(plan: &LessonPlan, run: &Attempt, findings: &mut Findings) {
     for (number, pause) in (1..).zip(&plan.pauses) {
         let results = run.session.judge(&pause.expectations);
@@ -21,7 +21,7 @@ pub(crate) fn check_pauses(plan: &LessonPlan, run: &Attempt, findings: &mut Find
     }
 }
 
-/// The task can be solved, but not by whatever the student clicks.
+/// Checks that the task can be solved, but not by any click at all.
 pub(crate) fn check_practice(practice: &Practice, findings: &mut Findings) {
     let start = practice.start();
     if practice.is_met_in(&start.session) {

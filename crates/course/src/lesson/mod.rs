@@ -15,7 +15,7 @@ pub use self::practice::{Played, Practice, PracticeAction};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LessonPlan {
-    /// Where the run stands while the student predicts.
+    /// Where the run is paused while the student predicts.
     pub starts_at: Span,
     /// The pauses, in order. The last one ends the run.
     pub pauses: Vec<Pause>,

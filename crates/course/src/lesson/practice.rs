@@ -8,7 +8,7 @@ use replicarium_session::Session;
 
 use crate::fact::hold;
 
-/// The most moves in one attempt.
+/// The maximum number of moves in one attempt.
 const MOVES_LIMIT: usize = 30;
 
 /// A task.
@@ -25,9 +25,9 @@ pub struct Practice {
     pub actions: Vec<PracticeAction>,
     /// What must hold after a move.
     pub goal: Vec<Condition>,
-    /// What is said when it does.
+    /// The message shown when the goal is reached.
     pub success: String,
-    /// What is said on request.
+    /// The hint shown on request.
     pub hint: Option<String>,
 }
 
@@ -37,15 +37,15 @@ pub struct Practice {
 pub struct PracticeAction {
     /// Its short name.
     pub id: String,
-    /// What it says.
+    /// The button's label.
     pub label: String,
-    /// The cluster with which it starts the run again, if it chooses a design.
+    /// The cluster with which the run restarts, if the button chooses a design.
     pub design: Option<Arc<Scenario>>,
-    /// What it does, at times counted from the click.
+    /// Its commands, with times counted from the click.
     pub commands: Vec<TimedCommand>,
     /// How long the run continues after the click.
     pub runs: Span,
-    /// What is said if the goal isn't reached after it.
+    /// The message shown if the move doesn't reach the goal.
     pub feedback: Option<String>,
 }
 

@@ -11,7 +11,7 @@ use replicarium_session::command_label;
 
 use super::practice::{Practice, PracticeAction};
 use super::{Details, LessonPlan, Pause};
-use crate::fields::{Wrong, all, at_most, check_text, commands, expectations, overrides};
+use crate::fields::{ReadError, all, at_most, check_text, commands, expectations, overrides};
 use crate::form::{ActionForm, ExerciseForm, PauseForm, TaskForm};
 use crate::id::check_id;
 use crate::limits::{
@@ -21,11 +21,11 @@ use crate::task::{Exercise, Kind};
 use crate::vary::set;
 
 /// How long a task's run continues after the last command of a move, unless the action says otherwise.
-const SETTLES: Span = Span::from_millis(1_000);
+const SETTLE_TIME: Span = Span::from_millis(1_000);
 const LONGEST_MOVE: Span = Span::from_millis(60_000);
 
 impl LessonPlan {
-    pub(crate) fn read(form: &ExerciseForm, exercise: &Exercise) -> Result<Self, Wrong> {
+    pub(crate) fn read(form: &ExerciseForm, exercise: &Exercise) -> Result<Self, ReadError> {
         let details = details(form)?;
         let written = form.observe.as_ref().map_or(&[][..], |observe| &observe.pause);
         if exercise.kind != Kind::Lesson {
@@ -89,7 +89,7 @@ fn planned_at(scenario: &Scenario, at: Span) -> Vec<Command> {
     scenario.plan.iter().filter(|timed| timed.at == Time::ZERO + at).map(|timed| timed.command.clone()).collect()
 }
 
-fn pause(field: &str, form: &PauseForm, scenario: &Scenario) -> Result<Pause, Wrong> {
+fn pause(field: &str, form: &PauseForm, scenario: &Scenario) -> Result<Pause, ReadError> {
     let at = form.time.0;
     let mut commands = Vec::new();
     if let Some(action) = &form.action {
@@ -129,7 +129,7 @@ fn before_faults(scenario: &Scenario, begins: Span, ends: Span) -> Vec<Pause> {
     pauses
 }
 
-fn practice(form: &TaskForm, exercise: &Exercise) -> Result<Practice, Wrong> {
+fn practice(form: &TaskForm, exercise: &Exercise) -> Result<Practice, ReadError> {
     check_text("task.text", &form.text, TEXT_LIMIT_CHARACTERS)?;
     check_text("task.success", &form.success, SENTENCE_LIMIT_CHARACTERS)?;
     at_most("task.action", form.action.len(), ANSWERS_LIMIT)?;
@@ -141,7 +141,7 @@ fn practice(form: &TaskForm, exercise: &Exercise) -> Result<Practice, Wrong> {
     let own = form.scenario.as_ref().map(|text| Scenario::parse("task.toml", text)).transpose();
     let own = own.map_err(|error| Problem::new("task.scenario", error.to_string()))?;
     let common = overrides("task.set", &form.set)?;
-    let cluster = |more: &[_]| -> Result<Arc<Scenario>, Wrong> {
+    let cluster = |more: &[_]| -> Result<Arc<Scenario>, ReadError> {
         let mut scenario =
             set(&exercise.file, own.as_ref().unwrap_or(&exercise.scenario), &[&common[..], more].concat())?;
         if own.is_none() {
@@ -171,14 +171,14 @@ fn practice(form: &TaskForm, exercise: &Exercise) -> Result<Practice, Wrong> {
     })
 }
 
-fn action(field: &str, form: &ActionForm, design: Option<Arc<Scenario>>) -> Result<PracticeAction, Wrong> {
+fn action(field: &str, form: &ActionForm, design: Option<Arc<Scenario>>) -> Result<PracticeAction, ReadError> {
     check_id(field, &form.id)?;
     check_text(&format!("{field}.label"), &form.label, TITLE_LIMIT_CHARACTERS)?;
     let mut commands = commands(&format!("{field}.at"), &form.at)?;
     commands.sort_by_key(|timed| timed.at);
     let last = commands.last().map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
     let planned = design.as_ref().filter(|_| commands.is_empty()).map(|scenario| scenario.until);
-    let runs = form.runs.map(|runs| runs.0).or(planned).unwrap_or(last + SETTLES);
+    let runs = form.runs.map(|runs| runs.0).or(planned).unwrap_or(last + SETTLE_TIME);
     if runs <= last || runs > LONGEST_MOVE {
         return Err(Problem::new(format!("{field}.runs"), "expected a time after its last command, up to 60 s").into());
     }

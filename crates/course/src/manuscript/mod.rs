@@ -1,7 +1,7 @@
-//! An exercise while it is being written: the fields of its file as a tree.
+//! A draft of an exercise: the fields of its file as a tree.
 //!
-//! It may still lack what an [`Exercise`](super::Exercise) needs, and it keeps every field, also those that a page has no
-//! control for. Fields are named as in messages about them: `criterion[1].title`, counted from 1.
+//! It may lack fields that an [`Exercise`](super::Exercise) needs, and it preserves those that the editor has no
+//! control for. Field paths are the same as in error messages, and count from 1: `criterion[1].title`.
 
 mod write;
 
@@ -11,12 +11,12 @@ use toml::de::{DeTable, DeValue};
 use super::error::ExerciseError;
 use super::limits::EXERCISE_SIZE_LIMIT_BYTES;
 
-/// A value of the file.
+/// A TOML value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Field {
-    /// A text.
+    /// A string.
     Text(String),
-    /// A number, a truth value or a date, as it is written.
+    /// A number, a boolean or a date, as written.
     Plain(String),
     /// A list.
     List(Vec<Field>),
@@ -24,13 +24,13 @@ pub enum Field {
     Table(Vec<(String, Field)>),
 }
 
-/// An exercise while it is being written.
+/// A draft of an exercise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Manuscript {
     root: Field,
 }
 
-/// One step on the way to a field: a key, or an entry of a list, counted from 0.
+/// One segment of a field path: a key, or a zero-based list index.
 enum Step<'a> {
     Key(&'a str),
     Entry(usize),
@@ -46,7 +46,7 @@ fn steps(path: &str) -> impl Iterator<Item = Step<'_>> {
 }
 
 impl Field {
-    /// A text.
+    /// A string field.
     #[must_use]
     pub fn text(text: &str) -> Self {
         Self::Text(text.to_owned())
@@ -58,7 +58,7 @@ impl Field {
         Self::Table(fields.into_iter().map(|(key, field)| (key.to_owned(), field)).collect())
     }
 
-    /// Reads the fields of one table, as they stand between its braces; none where they are no TOML.
+    /// Parses the contents of an inline table, without the braces. `None` if they are not valid TOML.
     #[must_use]
     pub fn entry(fields: &str) -> Option<Self> {
         let line = format!("entry = {{ {fields} }}");
@@ -66,7 +66,7 @@ impl Field {
         root.get_ref().get("entry").map(|entry| Self::of(entry.get_ref()))
     }
 
-    /// The fields of a table in one line, as they stand between its braces.
+    /// Formats a table as the contents of an inline table, without the braces.
     #[must_use]
     pub fn between_braces(&self) -> String {
         match self {
@@ -75,7 +75,7 @@ impl Field {
         }
     }
 
-    /// What it says: its text, or the number as it is written; nothing for a list or a table.
+    /// A scalar's text as written. Empty for a list or a table.
     #[must_use]
     pub fn said(&self) -> &str {
         match self {
@@ -84,7 +84,7 @@ impl Field {
         }
     }
 
-    /// The field at the end of a path.
+    /// The field at a path.
     #[must_use]
     pub fn get(&self, path: &str) -> Option<&Self> {
         steps(path).try_fold(self, |field, step| match (step, field) {
@@ -94,7 +94,7 @@ impl Field {
         })
     }
 
-    /// The entries of a list; none for anything else.
+    /// The entries of a list. Empty for anything else.
     #[must_use]
     pub fn entries(&self) -> &[Self] {
         match self {
@@ -115,7 +115,7 @@ impl Field {
         }
     }
 
-    /// The parser sorts a table by its keys; where they stand tells their order.
+    /// The parser sorts keys, so restore the file's order from their positions.
     fn of_table(table: &DeTable<'_>) -> Self {
         let mut fields: Vec<(usize, (String, Self))> = table
             .iter()
@@ -127,16 +127,16 @@ impl Field {
 }
 
 impl Manuscript {
-    /// A manuscript of these fields.
+    /// A draft with these fields.
     #[must_use]
     pub fn new<const N: usize>(fields: [(&str, Field); N]) -> Self {
         Self { root: Field::table(fields) }
     }
 
-    /// Reads the text of a file, whatever it still lacks.
+    /// Parses a file, even if it is incomplete.
     ///
     /// # Errors
-    /// If it is too big, or no TOML.
+    /// If it is too big, or not valid TOML.
     pub fn read(file: &str, source: &str) -> Result<Self, ExerciseError> {
         let (size, limit) = (source.len(), EXERCISE_SIZE_LIMIT_BYTES);
         if size > limit {
@@ -146,25 +146,25 @@ impl Manuscript {
         Ok(Self { root: Field::of_table(document.root()) })
     }
 
-    /// The field at the end of a path.
+    /// The field at a path.
     #[must_use]
     pub fn get(&self, path: &str) -> Option<&Field> {
         self.root.get(path)
     }
 
-    /// What a field says; nothing where it is missing.
+    /// A field's text. Empty if the field is missing.
     #[must_use]
     pub fn said(&self, path: &str) -> &str {
         self.get(path).map_or("", Field::said)
     }
 
-    /// The entries of a list; none where it is missing.
+    /// The entries of a list. Empty if the list is missing.
     #[must_use]
     pub fn entries(&self, path: &str) -> &[Field] {
         self.get(path).map_or(&[], Field::entries)
     }
 
-    /// Sets a field, and makes the tables and the lists on the way to it.
+    /// Sets a field, creating any missing tables and lists on its path.
     pub fn set(&mut self, path: &str, to: Field) {
         let mut place = &mut self.root;
         for step in steps(path) {
@@ -176,13 +176,13 @@ impl Manuscript {
         *place = to;
     }
 
-    /// Adds an entry to a list, and makes the list if there is none.
+    /// Appends an entry to a list, creating the list if needed.
     pub fn push(&mut self, path: &str, entry: Field) {
         let next = self.entries(path).len() + 1;
         self.set(&format!("{path}[{next}]"), entry);
     }
 
-    /// Takes a field or an entry of a list away. A list that has no entry left goes with it.
+    /// Removes a field or a list entry. A list that becomes empty is removed too.
     pub fn remove(&mut self, path: &str) {
         let (outer, last) = match path.rsplit_once(['.', '[']) {
             Some((outer, last)) => (outer, last),
@@ -219,7 +219,7 @@ impl Manuscript {
 }
 
 impl Field {
-    /// The field of a table; what is no table becomes one.
+    /// A table's field, created if missing. Any other value is replaced with a table first.
     fn field(&mut self, key: &str) -> &mut Self {
         if !matches!(self, Self::Table(_)) {
             *self = Self::Table(Vec::new());
@@ -232,7 +232,7 @@ impl Field {
         &mut fields[at].1
     }
 
-    /// The entry of a list, at most the one after its last; what is no list becomes one.
+    /// A list's entry, or a new last entry if `index` is out of range. Any other value is replaced with a list first.
     fn nth(&mut self, index: usize) -> &mut Self {
         if !matches!(self, Self::List(_)) {
             *self = Self::List(Vec::new());
@@ -251,7 +251,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_are_set_where_messages_say_that_they_are() {
+    fn field_paths_match_those_in_error_messages() {
         let mut manuscript = Manuscript::new([("title", Field::text("A"))]);
         manuscript.set("criterion[1].title", Field::text("One"));
         manuscript.push("criterion", Field::table([("title", Field::text("Two"))]));

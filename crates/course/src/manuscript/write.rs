@@ -1,4 +1,4 @@
-//! The text of an exercise's file, laid out as people write it: texts of several lines as such, and a section for each part.
+//! Formats an exercise's file as an author would, with multi-line strings and a section for each part.
 
 use core::fmt::Write as _;
 
@@ -6,10 +6,10 @@ use replicarium_scenario::toml_string;
 
 use super::Field;
 
-/// How long a line may become before a list goes over several.
+/// The line length above which a list is split over several lines.
 const LINE_CHARACTERS: usize = 110;
 
-/// The parts of an exercise that are sections of their own, wherever they stand.
+/// The keys that are written as sections, at any depth.
 const SECTIONS: [&str; 17] = [
     "draw",
     "scenario",
@@ -30,7 +30,7 @@ const SECTIONS: [&str; 17] = [
     "action",
 ];
 
-/// The order of the fields of a section, as the exercises that come with the program have it.
+/// The order of a section's fields, as in the built-in exercises.
 const ORDER: [&str; 35] = [
     "version",
     "revision",
@@ -81,7 +81,7 @@ fn section(name: &str, field: &Field, text: &mut String) {
     own.sort_by_key(|(key, _)| rank(&ORDER, key));
     parts.sort_by_key(|(key, _)| rank(&SECTIONS, key));
     for (key, of) in own {
-        // Writing to a string does not fail.
+        // Writing to a `String` can't fail.
         let _ = writeln!(text, "{} = {}", key_text(key), value(of));
     }
     for (key, of) in parts {
@@ -100,14 +100,14 @@ fn section(name: &str, field: &Field, text: &mut String) {
     }
 }
 
-/// Whether a field gets a section of its own. Of what is drawn, only values that belong together do.
+/// Whether a field is written as a section. Under `[draw]`, only lists of tables are.
 fn is_section(outer: &str, key: &str, field: &Field) -> bool {
     let is_table = |field: &Field| matches!(field, Field::Table(_));
     let is_list = !field.entries().is_empty() && field.entries().iter().all(is_table);
     if outer == "draw" { is_list } else { SECTIONS.contains(&key) && (is_table(field) || is_list) }
 }
 
-/// The place of a key; what has none stays behind those that have.
+/// A key's sort position. Unknown keys come last.
 fn rank(order: &[&str], key: &str) -> usize {
     order.iter().position(|known| *known == key).unwrap_or(order.len())
 }
@@ -117,7 +117,7 @@ fn key_text(key: &str) -> String {
     if !key.is_empty() && key.bytes().all(is_bare) { key.to_owned() } else { toml_string(key) }
 }
 
-/// A value in one line, or in several where people would write it so.
+/// Formats a value, over several lines if it is a multi-line string or a long list.
 fn value(field: &Field) -> String {
     let line = inline(field);
     match field {
@@ -146,14 +146,14 @@ pub(super) fn between_braces(fields: &[(String, Field)]) -> String {
     fields.collect::<Vec<_>>().join(", ")
 }
 
-/// A text between three quotation marks, in its own lines.
+/// Formats a multi-line string in triple quotes.
 fn lines(text: &str) -> String {
     let escaped = |part: &str| toml_string(part).trim_matches('"').to_owned();
     let one = |line: &str| {
         let mut parts = line.split('"');
         let mut written = parts.next().map(escaped).unwrap_or_default();
         for part in parts {
-            // Only where another quotation mark or the end of the line follows, it could be taken for the end of the text.
+            // A quote could close the string only before another quote or at the end of the line.
             written.push_str(if part.is_empty() { "\\\"" } else { "\"" });
             written.push_str(&escaped(part));
         }
@@ -168,7 +168,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_text_comes_back() {
+    fn every_string_round_trips() {
         for text in
             ["", "a", "two\nlines\n", "a \"b\"\n\"\"\"c\"\"\"\" d\"\n", "\\ \t \u{1}\n\\\"x\\\\\"", "ends\r\nso\""]
         {
