@@ -1,16 +1,16 @@
-//! Texts that come from outside, such as names and titles, made fit to be shown: on one line, with nothing in them that
-//! moves a cursor, turns the direction of writing or can't be seen, and in messages no longer than a message bears.
+//! Makes untrusted text, such as names and titles, safe to display: on one line, with control, bidirectional and
+//! invisible characters escaped, and truncated in messages.
 //!
-//! JSON needs none of this: it escapes by itself, and has to give every text as it is.
+//! JSON output needs none of this. It has its own escaping, and must preserve every text.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-/// The most characters of a text that a message repeats.
+/// The maximum number of characters of a text that a message quotes.
 pub const SHOWN_LIMIT_CHARACTERS: usize = 80;
 
-/// The text with everything escaped that would not be seen as what it is: control characters and line breaks, what
-/// turns the direction of writing, and what is invisible. Joiners stay, since scripts and emoji need them.
+/// Escapes control characters, line breaks, bidirectional controls and invisible characters. Joiners are kept, because
+/// some scripts and emoji need them.
 ///
 /// ```
 /// assert_eq!(replicarium_engine::text::visible("a\u{1b}[31m\nb"), "a\\u{1b}[31m\\nb");
@@ -20,7 +20,7 @@ pub fn visible(text: &str) -> Cow<'_, str> {
     if text.chars().all(is_harmless) { Cow::Borrowed(text) } else { Cow::Owned(escaped(text, is_harmless)) }
 }
 
-/// The text as a message repeats it: visible, and of a long one the beginning and how many characters it has.
+/// Like [`visible`], but truncates a long text and appends its length.
 #[must_use]
 pub fn shortened(text: &str) -> Cow<'_, str> {
     match beginning(text) {
@@ -29,8 +29,8 @@ pub fn shortened(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// The text in quotation marks, so that it is seen where it begins and ends, even if it is empty; else as
-/// [`shortened`]. Quotation marks and backslashes in it are escaped too.
+/// Like [`shortened`], in quotation marks so that even an empty text shows. Quotation marks and backslashes in the text
+/// are escaped too.
 ///
 /// ```
 /// assert_eq!(replicarium_engine::text::quoted("notes.txt"), "\"notes.txt\"");
@@ -44,21 +44,21 @@ pub fn quoted(text: &str) -> String {
     }
 }
 
-/// Whether a character is shown as what it is, and changes nothing around it.
+/// Whether a character is safe to display without escaping.
 #[must_use]
 pub fn is_harmless(letter: char) -> bool {
     let is_invisible = matches!(
         letter,
-        // The soft hyphen, the marks, embeddings, overrides and isolates of direction, separators of lines and
-        // paragraphs, spaces and operators without a width, the byte order mark, annotations, and tags.
+        // The soft hyphen, bidirectional controls, line and paragraph separators, zero-width spaces, invisible
+        // operators, the byte order mark, annotations, and tags.
         '\u{ad}' | '\u{61c}' | '\u{180e}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}'
             | '\u{2060}'..='\u{206f}' | '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}'
     );
     !letter.is_control() && !is_invisible
 }
 
-/// Whether a character makes others stand in another order than that in which they were written: the embeddings,
-/// overrides and isolates of direction. Scripts from right to left need none of them.
+/// Whether a character is a bidirectional embedding, override or isolate, which reorders the text around it.
+/// Right-to-left scripts need none of them.
 #[must_use]
 pub fn turns_direction(letter: char) -> bool {
     matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
@@ -70,20 +70,20 @@ fn escaped(text: &str, is_plain: impl Fn(char) -> bool) -> String {
         if is_plain(letter) {
             escaped.push(letter);
         } else {
-            // Writing to a string does not fail.
+            // Writing to a `String` can't fail.
             let _ = write!(escaped, "{}", letter.escape_default());
         }
     }
     escaped
 }
 
-/// The part of a long text that is shown, and how many characters all of it has; none for one that is shown whole.
+/// The prefix of a long text that is shown, and the text's length in characters. `None` if all of it is shown.
 fn beginning(text: &str) -> Option<(&str, usize)> {
     let (end, _) = text.char_indices().nth(SHOWN_LIMIT_CHARACTERS)?;
     Some((&text[..end], text.chars().count()))
 }
 
-/// Things as a sentence names them: "S1, S2 and S3".
+/// Joins items as in a sentence: "S1, S2 and S3".
 #[must_use]
 pub fn listed<T: std::fmt::Display>(items: &[T]) -> String {
     let mut text = String::new();
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_moves_the_cursor_or_turns_the_writing_is_escaped() {
+    fn control_and_bidirectional_characters_are_escaped() {
         assert_eq!(visible("\u{1b}]0;title\u{7}"), "\\u{1b}]0;title\\u{7}");
         assert_eq!(visible("a\r\nb\tc\u{0}\u{7f}\u{9b}2J"), "a\\r\\nb\\tc\\u{0}\\u{7f}\\u{9b}2J");
         assert_eq!(visible("a\u{2028}b\u{85}"), "a\\u{2028}b\\u{85}");
@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_text_is_cut_and_its_length_told() {
+    fn a_long_text_is_truncated_and_its_length_shown() {
         let long = "é".repeat(5_000);
         let beginning = "é".repeat(SHOWN_LIMIT_CHARACTERS);
         assert_eq!(quoted(&long), format!("\"{beginning}…\" (5000 characters)"));

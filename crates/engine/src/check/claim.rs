@@ -16,29 +16,29 @@ use crate::text::listed;
 #[non_exhaustive]
 #[allow(missing_docs, reason = "each variant's comment covers its fields")]
 pub enum Claim {
-    /// This version was acknowledged last, and so many acknowledged writes are concurrent with each other.
+    /// The last acknowledged version, and the number of acknowledged writes that are concurrent with each other.
     Acknowledged { version: Version, writes: usize },
     /// Each of these servers has the data or its part of it, intact, on disk or in memory.
     Holders(Vec<ServerId>),
-    /// The same, and no other server has any of it on disk.
+    /// Like [`Self::Holders`], and no other server has any of the data on disk.
     OnlyHolders(Vec<ServerId>),
     /// These servers have the data in memory, but not on disk.
     InMemory(Vec<ServerId>),
-    /// These servers have the data on disk and don't run. So many of them are paused.
+    /// These servers have the data on disk but are not running. `paused` of them are paused.
     StoppedHolders { servers: Vec<ServerId>, paused: usize },
-    /// What these servers have of the file is in this state.
+    /// These servers' copies of the file have this health.
     Copies { servers: Vec<ServerId>, health: CopyHealth },
     /// This server does not have the data.
     Lacks(ServerId),
     /// This server has this version.
     Has { server: ServerId, version: Version },
-    /// So many intact shards of the data are on disks, of so many that there should be.
+    /// `left` intact shards of the data are on disk, out of `all`.
     Shards { left: usize, all: usize },
-    /// So many shards rebuild the file.
+    /// The number of shards needed to rebuild the file.
     ShardsNeeded(usize),
-    /// A read waits for so many servers.
+    /// The number of servers that a read waits for.
     ReadNeeds(usize),
-    /// A read can use at most so many servers.
+    /// The maximum number of servers that a read can use.
     ReadReaches(usize),
     /// A client can read the data from each of these servers.
     Readers(Vec<ServerId>),
@@ -56,7 +56,7 @@ pub enum Claim {
     InTransit(Vec<ServerId>),
     /// The copies on these servers are corrupt, but each has the data intact in its log.
     InLog(Vec<ServerId>),
-    /// The data outlives the loss of any one disk.
+    /// The data survives the loss of any one disk.
     SurvivesOneLoss,
     /// A client can still read the data after any one server has stopped.
     SurvivesOneFailure,
@@ -71,15 +71,15 @@ pub enum Claim {
     DiskFull(ServerId),
     /// The link from the first node to the second is cut in at least one direction.
     Cut(NodeId, NodeId),
-    /// The policy requires so many servers in sync.
+    /// The number of in-sync servers that the policy requires.
     InSyncNeeded(usize),
     /// The file's group has no working leader.
     NoLeader,
-    /// A majority takes so many voters, and so many are running.
+    /// A majority needs `needed` voters, and `running` are running.
     Voters { needed: usize, running: usize },
     /// Too few voters have their disks to form a majority.
     VotersLost,
-    /// Too few nodes of the coordinator run for it to decide anything.
+    /// Too few coordinator nodes are running to decide anything.
     CoordinatorDown,
     /// The coordinator does not suspect the leader.
     Undetected,
@@ -106,7 +106,7 @@ pub enum Claim {
     WasInMemory { at: EventId, servers: Vec<ServerId> },
     /// At this event, these servers did not have the write in question.
     Lacked { at: EventId, servers: Vec<ServerId> },
-    /// Each of these servers had the write in question, and lost it with the event beside it.
+    /// Each of these servers had the write in question, and lost it at the paired event.
     LostAt(Vec<(ServerId, EventId)>),
     /// These servers supplied the answer to the operation that ended or reached its quorum at this event.
     Sources { at: EventId, servers: Vec<ServerId> },

@@ -11,26 +11,26 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::replication::{Change, Epoch, Revision, Revisions, Update, Version, WriteOrder};
 use crate::sim::{FileId, OperationId, SharedMap, Time};
 
-/// One write that a primary, or whoever takes writes, has logged.
+/// A write that a server has logged.
 #[derive(Clone, Debug)]
-struct Written {
+struct LoggedWrite {
     /// Its parents in the graph.
     replaces: Revisions,
     deletes: bool,
     /// How many writes of the file had been logged before.
     order: u64,
-    /// Its own epoch, or a later one in which a server still had it and told a client ok.
+    /// Its own epoch, or a later one in which a server acknowledged it.
     answered_in: Epoch,
-    /// Where the last writer wins: the latest timestamp that a server gave it.
+    /// Under last-writer-wins, the latest timestamp that a server gave it.
     timestamp: Option<Time>,
-    /// Whether it is a deletion that a server has carried out and then forgotten.
+    /// Whether it is a deletion whose tombstone a server has dropped.
     is_forgotten: bool,
     /// Whether no server had it when the last write of its file began.
     is_missing: bool,
     recorded: Recorded,
 }
 
-/// Which lists of lost writes have a write.
+/// Whether a write is already in `FileHistory::losses` and in `FileHistory::lost`.
 #[derive(Clone, Copy, Debug, Default)]
 struct Recorded {
     in_losses: bool,
@@ -41,48 +41,48 @@ struct Recorded {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LostWrite {
-    /// The version that it made.
+    /// The version that it created.
     pub version: Version,
-    /// The operation that made it.
+    /// The client operation.
     pub operation: OperationId,
     /// Whether it deleted the file.
     pub deletes: bool,
-    /// The write with a later timestamp that is kept in its place, if that is why it is lost.
+    /// The write with a later timestamp that replaced it, if that is why it was lost.
     pub outranked_by: Option<Version>,
 }
 
 /// The history of one file.
 #[derive(Clone, Debug, Default)]
 struct FileHistory {
-    /// The writes that can still matter: what came before an acknowledged one can't.
-    written: BTreeMap<Revision, Written>,
+    /// The writes that still matter. Ancestors of an acknowledged write are pruned.
+    written: BTreeMap<Revision, LoggedWrite>,
     /// How many writes were logged.
     count: u64,
-    /// The acknowledged writes that no other acknowledged one comes after. Where writes are ordered there is one at most.
+    /// The acknowledged writes that no other acknowledged write replaces. At most one if writes are ordered.
     frontier: Revisions,
     /// Acknowledged versions that another acknowledged write replaced without having seen them.
     lost: Vec<Version>,
-    /// Those, and the ones that were on no server when a write that had seen them began.
+    /// The writes in `lost`, plus those that were on no server when a write that had seen them began.
     losses: Vec<LostWrite>,
-    /// Whether any deletion was ever forgotten, which spares most reads the search for one.
+    /// Whether any tombstone was ever dropped. If not, reads skip the search for one.
     has_forgotten: bool,
 }
 
 /// An acknowledged write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Acknowledged {
-    /// What the write made.
+    /// The revision that it created.
     pub revision: Revision,
     /// Whether it deleted the file.
     pub deletes: bool,
 }
 
-/// The history of all writes, and what clients were told.
+/// The history of all writes and their acknowledgements.
 #[derive(Clone, Debug, Default)]
 pub struct WriteHistory {
     files: SharedMap<FileId, FileHistory>,
-    /// The writes that the answers to an operation were about, until its client has one of them. Without a key a retried
-    /// operation is done several times, and each time makes another version.
+    /// The revision behind each answer to an operation, until the client receives one of the answers. Without an
+    /// idempotency key, each retry of an operation creates another version.
     answered: BTreeMap<(OperationId, Version), Revision>,
 }
 
@@ -92,10 +92,10 @@ impl WriteHistory {
         let deletes = update.change == Change::Delete;
         let history = self.file(update.file);
         let (revision, order) = (update.revision(), history.count);
-        // Without a log, epochs start again once all disks are lost, and only the order of logging says what came later.
+        // Without a log, epochs restart once all disks are lost, so only the logging order says which write is later.
         let answered_in = if update.position.index == 0 { Epoch(0) } else { revision.epoch };
         let replaces = update.replaces.clone();
-        let written = Written {
+        let written = LoggedWrite {
             replaces,
             deletes,
             order,
@@ -109,7 +109,8 @@ impl WriteHistory {
         history.written.insert(revision, written);
     }
 
-    /// A server took a write that is known from its client, and may have known more of the file than the client did.
+    /// A server accepted a write that its client had already recorded. The server may know more ancestors than the
+    /// client did.
     pub fn on_coordinated(&mut self, update: &Update) {
         if let Some(written) = self.file(update.file).written.get_mut(&update.revision()) {
             let all: BTreeSet<_> =
@@ -118,7 +119,7 @@ impl WriteHistory {
         }
     }
 
-    /// Exactly these writes of a file's frontier are on no server now.
+    /// Marks exactly these writes of a file's frontier as missing from every server.
     pub(crate) fn mark_missing(&mut self, file: FileId, missing: &[Revision]) {
         let Some(history) = self.files.get(&file) else { return };
         let is_wrong = |write: &&Revision| history.is_missing(**write) != missing.contains(write);
@@ -127,7 +128,7 @@ impl WriteHistory {
         }
     }
 
-    /// A server took a write. The missing writes that it claims to replace stay lost.
+    /// A server accepted a write. The missing writes that it claims to replace stay lost.
     pub(crate) fn on_taken(&mut self, file: FileId, revision: Revision) {
         let Some(history) = self.files.get(&file) else { return };
         let is_hidden = |write: &&Revision| {
@@ -176,7 +177,7 @@ impl WriteHistory {
         written.any(|(deletion, written)| written.is_forgotten && self.descends_from(file, *deletion, write))
     }
 
-    /// Whether an acknowledged write has taken the place of this one.
+    /// Whether an acknowledged write has replaced this one.
     #[must_use]
     pub fn is_superseded(&self, file: FileId, revision: Revision) -> bool {
         self.files.get(&file).is_some_and(|history| {
@@ -185,7 +186,7 @@ impl WriteHistory {
         })
     }
 
-    /// A server told a client ok in this epoch.
+    /// A server acknowledged a write in this epoch.
     pub fn on_answered(&mut self, update: &Update, epoch: Epoch) {
         let revision = update.revision();
         self.answered.insert((update.write.operation, update.version), revision);
@@ -196,13 +197,13 @@ impl WriteHistory {
         }
     }
 
-    /// A client was told ok about a file whose writes are ordered so.
+    /// A client received an acknowledgement. `order` is how the file's writes are ordered.
     pub fn on_acknowledged(&mut self, file: FileId, operation: OperationId, version: Version, order: WriteOrder) {
         let answered = self.take_answer(operation, version);
         let history = self.file(file);
-        let is_it = |revision: &&Revision| revision.version == version && revision.write.operation == operation;
-        let known = answered.or_else(|| history.written.keys().rfind(is_it).copied());
-        // What is not there any more came before what was acknowledged already: its client was told late.
+        let matches = |revision: &&Revision| revision.version == version && revision.write.operation == operation;
+        let known = answered.or_else(|| history.written.keys().rfind(matches).copied());
+        // A pruned revision is an ancestor of an acknowledged write: its acknowledgement arrived late.
         if let Some(revision) = known.filter(|revision| history.written.contains_key(revision)) {
             history.acknowledge(revision, order);
         }
@@ -213,13 +214,13 @@ impl WriteHistory {
         self.files.iter().map(|(file, _)| *file)
     }
 
-    /// The acknowledged writes of a file that no other acknowledged one comes after: all that a client may expect to find.
+    /// The acknowledged writes of a file that no other acknowledged write replaces. A client may expect to find them.
     #[must_use]
     pub fn frontier(&self, file: FileId) -> &[Revision] {
         self.files.get(&file).map_or(&[], |history| history.frontier.as_slice())
     }
 
-    /// The last acknowledged write of a file; of several that know nothing of each other the one that was logged last.
+    /// The last acknowledged write of a file. Among concurrent writes, the one that was logged last.
     #[must_use]
     pub fn last_acknowledged(&self, file: FileId) -> Option<Acknowledged> {
         let history = self.files.get(&file)?;
@@ -228,7 +229,7 @@ impl WriteHistory {
         Some(Acknowledged { revision, deletes: written.deletes })
     }
 
-    /// Whether `revision` came after `ancestor`, or is it.
+    /// Whether `revision` is `ancestor` or one of its descendants.
     #[must_use]
     pub fn descends_from(&self, file: FileId, revision: Revision, ancestor: Revision) -> bool {
         let comes_after =
@@ -242,7 +243,7 @@ impl WriteHistory {
         self.files.get(&file).map_or(&[], |history| &history.lost)
     }
 
-    /// The write that this answer to an operation was about; forgets all answers to it.
+    /// Returns the revision behind this answer, and forgets all answers to the operation.
     fn take_answer(&mut self, operation: OperationId, version: Version) -> Option<Revision> {
         let mut answer = None;
         let all = (operation, Version(0))..=(operation, Version(u64::MAX));
@@ -278,11 +279,11 @@ impl FileHistory {
             && let Some(last) = concurrent.pop()
         {
             if self.came_before(revision, last) {
-                // A primary that was replaced, or lost its disk, has told its client late: this is what is lost.
+                // A late acknowledgement from a primary that was replaced or lost its disk. This write is the lost one.
                 self.lose(revision, None);
                 return;
             }
-            // A deletion that is gone together with all that it deleted has had its effect.
+            // A deletion is not lost if everything that it deleted is gone too.
             if !self.began_after_deletion(revision, last) {
                 self.lose(last, None);
             }
@@ -335,7 +336,7 @@ impl FileHistory {
         self.written.get(&write).is_some_and(|written| written.is_missing)
     }
 
-    /// Whether both have timestamps, and that of the first is later.
+    /// Whether both writes have timestamps, and the first one's is later.
     fn wins_over(&self, one: Revision, other: Revision) -> bool {
         let stamp = |revision: Revision| Some((self.written.get(&revision)?.timestamp?, revision));
         stamp(one).zip(stamp(other)).is_some_and(|(one, other)| one > other)
@@ -345,8 +346,8 @@ impl FileHistory {
         self.written.get(&revision).is_some_and(|written| written.deletes)
     }
 
-    /// Which of two writes that know nothing of each other was lost: the one that was answered by the earlier primary, or the
-    /// earlier one.
+    /// Orders two concurrent writes by the epoch of their acknowledgement, then by logging order. The earlier one is
+    /// lost.
     fn came_before(&self, one: Revision, other: Revision) -> bool {
         let place =
             |revision: Revision| self.written.get(&revision).map(|written| (written.answered_in, written.order));
@@ -354,19 +355,19 @@ impl FileHistory {
     }
 
     fn descends_from(&self, revision: Revision, ancestor: Revision) -> bool {
-        // Two primaries that each log a retried write under the same version have the same write.
-        let is_it = |member: Revision| (member.version, member.write) == (ancestor.version, ancestor.write);
-        is_it(revision) || self.lineage(revision).any(is_it)
+        // If two primaries log a retried write under the same version, it is the same write.
+        let matches = |member: Revision| (member.version, member.write) == (ancestor.version, ancestor.write);
+        matches(revision) || self.lineage(revision).any(matches)
     }
 
-    /// A revision and all those before it, each once. Their versions count down, so there is an end.
+    /// A revision and all its ancestors, each once. Versions decrease along the way, so the walk terminates.
     fn lineage(&self, revision: Revision) -> impl Iterator<Item = Revision> + '_ {
         let (mut next, mut others) = (Some(revision), Vec::new());
-        // Only where several were replaced at once two ways can lead to the same one.
-        let mut met = BTreeSet::new();
+        // Two paths can lead to the same ancestor only after a write with several parents.
+        let mut visited = BTreeSet::new();
         core::iter::from_fn(move || {
             while let Some(member) = next.take().or_else(|| others.pop()) {
-                if (!others.is_empty() || !met.is_empty()) && !met.insert(member) {
+                if (!others.is_empty() || !visited.is_empty()) && !visited.insert(member) {
                     continue;
                 }
                 match self.written.get(&member).map(|written| &written.replaces) {
@@ -380,9 +381,8 @@ impl FileHistory {
         })
     }
 
-    /// Whatever is older than an acknowledged write is stale, and that is all there is to know of it. What a
-    /// primary that was replaced made of the same operation goes too: the operation is done, and its client may still
-    /// be told.
+    /// Prunes the ancestors of an acknowledged write, which are simply stale. A replaced primary's revision of the same
+    /// operation is pruned too, because the operation is done and its acknowledgement may still arrive.
     fn forget_ancestors(&mut self, revision: Revision) {
         let same = |revision: Revision| (revision.version, revision.write.operation);
         let ancestors: BTreeSet<(Version, OperationId)> = self.lineage(revision).skip(1).map(same).collect();
@@ -419,7 +419,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_that_was_done_twice_leaves_a_lineage_with_an_end() {
+    fn a_write_applied_twice_leaves_a_finite_lineage() {
         let mut history = WriteHistory::default();
         logged(&mut history, 1, 7, None);
         logged(&mut history, 2, 8, Some(7));
@@ -432,11 +432,11 @@ mod tests {
     }
 
     #[test]
-    fn of_a_file_that_was_lost_and_written_anew_the_late_answer_is_about_what_was_lost() {
+    fn a_late_ack_after_a_file_was_lost_and_rewritten_is_a_loss() {
         let mut history = WriteHistory::default();
         logged(&mut history, 1, 1, None);
         logged(&mut history, 2, 2, Some(1));
-        // The disk is lost, and the first of the two comes again.
+        // The disk is lost, and version 1 is written again.
         history.on_logged(&update(1, 1, 3, None));
         history.on_acknowledged(FileId(0), OperationId(3), Version(1), WriteOrder::OneLine);
         history.on_acknowledged(FileId(0), OperationId(2), Version(2), WriteOrder::OneLine);
@@ -445,7 +445,7 @@ mod tests {
     }
 
     #[test]
-    fn a_late_answer_from_the_base_of_a_log_is_no_loss_though_a_replaced_primary_logged_it_too() {
+    fn a_late_ack_of_an_ancestor_is_not_a_loss_even_if_a_replaced_primary_logged_it_too() {
         let mut history = WriteHistory::default();
         let cut_off = update(1, 1, 1, None);
         let kept = update(2, 1, 1, None);
@@ -460,7 +460,7 @@ mod tests {
     }
 
     #[test]
-    fn of_an_operation_that_was_done_in_two_epochs_the_answered_one_counts() {
+    fn an_operation_logged_in_two_epochs_counts_as_the_answered_revision() {
         let mut history = WriteHistory::default();
         logged(&mut history, 1, 1, None);
         let first = update(2, 2, 2, Some(revision(1, 1)));
@@ -479,10 +479,10 @@ mod tests {
     }
 
     #[test]
-    fn what_a_primary_logged_before_it_was_replaced_counts_if_it_leads_again_and_answers() {
+    fn an_old_write_counts_if_its_primary_is_reelected_and_acknowledges_it() {
         let mut history = WriteHistory::default();
         logged(&mut history, 1, 1, None);
-        // Another one led in between, and has lost its disk.
+        // Another server was primary in between, and lost its disk.
         let lost = update(2, 2, 2, Some(revision(1, 1)));
         let kept = update(1, 2, 3, Some(revision(1, 1)));
         for (update, answered_in) in [(&lost, 2), (&kept, 3)] {
@@ -495,7 +495,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_that_comes_after_those_of_two_later_writes_is_no_loss() {
+    fn reordered_acks_are_not_a_loss() {
         let mut history = WriteHistory::default();
         logged(&mut history, 1, 1, None);
         logged(&mut history, 2, 2, Some(1));
@@ -509,7 +509,7 @@ mod tests {
 
     /// Two clients write without knowing of each other, and a third write replaces both.
     #[test]
-    fn concurrent_writes_are_no_losses_where_they_are_not_ordered() {
+    fn concurrent_writes_are_lost_only_if_writes_are_ordered() {
         for (order, lost) in [(WriteOrder::OneLine, 1), (WriteOrder::Concurrent, 0)] {
             let mut history = WriteHistory::default();
             logged(&mut history, 1, 1, None);
@@ -532,9 +532,9 @@ mod tests {
         }
     }
 
-    /// Each write replaces two that both replaced the one before: twice as many ways lead back with each.
+    /// A chain of diamonds: each one doubles the number of paths back to the first write.
     #[test]
-    fn a_history_that_parts_and_meets_again_and_again_is_gone_through_once() {
+    fn lineage_visits_each_revision_of_a_diamond_chain_once() {
         let mut history = WriteHistory::default();
         logged(&mut history, 1, 1, None);
         let mut last = revision(1, 1);

@@ -15,11 +15,11 @@ pub enum CopyHealth {
     Stale,
     /// Its bytes are corrupt.
     Corrupt,
-    /// There is no copy on this server, or the disk that had it is lost.
+    /// This server has no copy, or its disk was lost.
     Missing,
 }
 
-/// What became of a file.
+/// The state of a file's acknowledged data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
     /// A client can read it, and at least two running servers have what was acknowledged.
@@ -30,11 +30,11 @@ pub enum Verdict {
     Unavailable,
     /// An acknowledged write is gone, or an acknowledged deletion was undone.
     LostAcknowledged,
-    /// The client was never told ok, and no copy is left.
+    /// The write was never acknowledged, and no copy is left.
     LostUnacknowledged,
     /// A write is under way and nothing was acknowledged yet.
     Pending,
-    /// It was deleted, as a client had asked.
+    /// A client deleted it.
     Deleted,
 }
 
@@ -53,15 +53,15 @@ pub struct LedgerRow {
     pub file: FileId,
     /// Its name.
     pub name: String,
-    /// The last version that a client was told ok for.
+    /// The last acknowledged version.
     pub acknowledged: Option<Version>,
-    /// The health of the copy on each server that should have one (or has), in the order of ids.
+    /// The health of the copy on each server that has or should have one, ordered by ID.
     pub copies: Vec<(ServerId, CopyHealth)>,
     /// The verdict.
     pub verdict: Verdict,
     /// The verdict's reason in one sentence.
     pub reason: String,
-    /// Whether some client that reads the file gets an answer. It can for a lost file, and may not for an intact one.
+    /// Whether some client's read gets an answer. A lost file can be reachable, and an intact one unreachable.
     pub is_reachable: bool,
     /// Why it is not reachable although the primary, or its only server, is running.
     pub obstacle: Option<Obstacle>,
@@ -70,7 +70,7 @@ pub struct LedgerRow {
 }
 
 impl LedgerRow {
-    /// What that change is called in a sentence: the name of the file, or its deletion.
+    /// The subject for a sentence about the verdict: the file's name, or "the deletion of" it.
     #[must_use]
     pub fn subject(&self) -> String {
         if self.is_deletion { format!("the deletion of {}", self.name) } else { self.name.clone() }
@@ -85,7 +85,7 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// The worst that can be said of the acknowledged data, as a headline and a sentence below it.
+    /// The worst verdict on any acknowledged data, with a headline and a sentence of detail.
     #[must_use]
     pub fn headline(&self) -> (Verdict, String, String) {
         let names = |verdict: Verdict| self.subjects(verdict).join(", ");
@@ -107,8 +107,8 @@ impl Ledger {
         }
     }
 
-    /// Why invariants can hold although acknowledged data was lost, as a clause; none if nothing was lost. It is true
-    /// only while no invariant is broken.
+    /// A clause that explains why no invariant is violated although acknowledged data was lost. `None` if nothing was
+    /// lost. It is true only while no invariant is violated.
     #[must_use]
     pub fn unpromised_loss(&self) -> Option<String> {
         let what = match self.subjects(Verdict::LostAcknowledged).as_slice() {
@@ -124,39 +124,39 @@ impl Ledger {
     }
 }
 
-/// What a server can give to make a file whole again.
+/// The part of a file's acknowledged data that one server has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Share {
-    /// Nothing that was acknowledged last.
+    /// None of it.
     Nothing,
     /// All of it.
     All,
-    /// Some of several acknowledged writes that know nothing of each other, by their places among these.
+    /// Some of several concurrent acknowledged writes, by their indexes.
     Siblings(Vec<usize>),
-    /// A shard: so many different ones make the whole.
+    /// One shard.
     Shard {
-        /// Which one it is.
+        /// The shard's index.
         index: u8,
-        /// How many are needed.
+        /// How many distinct shards rebuild the file.
         needed: u8,
     },
 }
 
-/// What the ledger must know of what one server has to judge its file.
+/// What one server has of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Holding {
     /// The server.
     pub server: ServerId,
-    /// Whether the server runs.
+    /// Whether the server is running.
     pub is_up: bool,
-    /// How what is on its disk compares with what was acknowledged.
+    /// How its copy on disk compares with the acknowledged data.
     pub health: CopyHealth,
-    /// What of it is left there; in its memory, if no running server has it on disk.
+    /// Its share on disk, or in memory if no running server has the data on disk.
     pub share: Share,
 }
 
 impl Holding {
-    /// A whole copy of this health.
+    /// A whole copy with this health.
     #[must_use]
     pub fn copy(server: ServerId, is_up: bool, health: CopyHealth) -> Self {
         let share = if health == CopyHealth::Fresh { Share::All } else { Share::Nothing };
@@ -164,7 +164,7 @@ impl Holding {
     }
 }
 
-/// Whether what these servers have makes up all of so many acknowledged writes.
+/// Whether these servers together have all of the `writes` acknowledged writes.
 pub(super) fn is_whole<'a>(holdings: impl Iterator<Item = &'a Holding>, writes: usize) -> bool {
     let (mut siblings, mut shards) = (BTreeSet::new(), BTreeSet::new());
     for holding in holdings {
@@ -183,28 +183,28 @@ pub(super) fn is_whole<'a>(holdings: impl Iterator<Item = &'a Holding>, writes: 
     writes > 0 && (0..writes).all(|place| siblings.contains(&place))
 }
 
-/// Who answers clients about a file.
+/// Which servers serve a file to clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ServedBy {
     /// The current primary, if one runs, and the health of its copy.
     Primary(Option<(ServerId, CopyHealth)>),
-    /// The only server that is to have it, by choice.
+    /// The only server of a file that is configured with one copy.
     OnlyServer,
-    /// Any member, as long as so many run.
+    /// Any member, as long as enough are running.
     Members {
-        /// How many.
+        /// How many must be running.
         needed: usize,
     },
 }
 
-/// What is known of a file's deletion.
+/// The state of a file's deletion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Deletion {
     /// The last acknowledged change was a deletion.
     Acknowledged,
-    /// The primary has deleted the file since the last acknowledged change, and the client that asked for it was not told.
+    /// The primary has deleted the file since the last acknowledged change, but the deletion was not acknowledged.
     Untold,
-    /// The last acknowledged change was a deletion, but an earlier version has taken its place.
+    /// The last acknowledged change was a deletion, but an earlier version has reappeared.
     Undone {
         /// The primary, or without one a server that has the earlier version.
         server: ServerId,
@@ -215,28 +215,28 @@ pub enum Deletion {
     Rewritten,
 }
 
-/// What the ledger must know of one file to judge it.
+/// The evidence from which the ledger judges one file.
 #[derive(Clone, Debug)]
 pub struct FileEvidence {
-    /// The last acknowledged version, unless nothing was acknowledged.
+    /// The last acknowledged version, if any.
     pub acknowledged: Option<Version>,
-    /// How many acknowledged writes there are that no other one has replaced: several, if they know nothing of each other.
+    /// The number of acknowledged writes that no other one has replaced. More than one if they are concurrent.
     pub writes: usize,
     /// Whether it was deleted.
     pub deletion: Option<Deletion>,
-    /// Whether a change of it is still under way.
+    /// Whether a change to it is still in progress.
     pub under_way: bool,
-    /// What is on disks.
+    /// What each server has.
     pub holdings: Vec<Holding>,
-    /// The servers that are paused: they do not run, and yet they are not down.
+    /// The servers that are paused rather than down.
     pub paused: Vec<ServerId>,
-    /// Who answers clients.
+    /// Which servers serve the file.
     pub served_by: ServedBy,
-    /// While no primary can be read from, the servers that give what was acknowledged to readers who ask any server.
+    /// While no primary serves reads, the servers that return the acknowledged data to reads from any replica.
     pub readers: Vec<ServerId>,
     /// The server that answers readers, if its copy is corrupt.
     pub corrupt_reader: Option<ServerId>,
-    /// Servers that have a later version than the primary has and clients were told ok for, while no change is under way.
+    /// Servers with an unacknowledged version that is later than the primary's, while no change is in progress.
     pub ahead: Vec<(ServerId, Version)>,
     /// Acknowledged versions that were lost and replaced by others since.
     pub lost_before: Vec<Version>,

@@ -1,7 +1,7 @@
-//! What must hold, and what became of the data.
+//! Invariants, metrics and the survival ledger.
 //!
-//! The survival ledger is asked by the world itself. The invariants and the metrics watch a world from outside: they read its
-//! events and ask it for the truth through [`Oracle`].
+//! The world computes the survival ledger itself. The invariants and the metrics observe a world from outside: they
+//! read its events and query its state through [`Oracle`].
 
 mod claim;
 mod history;

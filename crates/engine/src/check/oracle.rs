@@ -1,4 +1,4 @@
-//! What the checks ask of a world: the truth, which no server and no client can see as a whole.
+//! The global view of a world that the checks need, and that no server or client has.
 
 use crate::replication::{
     ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Description, Epoch, GroupSpec, GroupStatus, Held,
@@ -17,12 +17,12 @@ pub struct ByteCounts {
     pub stored: u64,
 }
 
-/// The truth about a world, as far as the checks need it. A world tells it; a test can lie.
+/// The true state of a world, as far as the checks need it. Tests implement it with fake worlds.
 pub trait Oracle {
-    /// By which rules failures are handled in all groups.
+    /// The policy for handling failures, which all groups share.
     fn policy(&self) -> &ControlPolicy;
 
-    /// What a group is held to.
+    /// A group's contract.
     fn contract(&self, group: GroupId) -> Contract;
 
     /// The promises in a group's contract.
@@ -38,7 +38,7 @@ pub trait Oracle {
     /// Every group.
     fn groups(&self) -> Vec<GroupId>;
 
-    /// What a group is; none if there is no such group.
+    /// A group's specification, if the group exists.
     fn group_spec(&self, group: GroupId) -> Option<&GroupSpec>;
 
     /// The group of a file; none if there is no such file.
@@ -50,7 +50,7 @@ pub trait Oracle {
     /// What the coordinator has decided about a group; none for a group that has no coordinator.
     fn membership(&self, group: GroupId) -> Option<&Membership>;
 
-    /// Who leads a group and who is in it; none for a group in which nobody ever leads.
+    /// A group's leader and members. `None` for a leaderless group.
     fn group_status(&self, group: GroupId) -> Option<GroupStatus> {
         self.membership(group).map(GroupStatus::from)
     }
@@ -60,27 +60,27 @@ pub trait Oracle {
         None
     }
 
-    /// A server's log in such a group: that in memory while it runs, else that on its disk.
+    /// A server's log in a group that elects its own leader: from memory if the server is running, otherwise from disk.
     fn consensus_log(&self, _server: ServerId, _group: GroupId) -> Option<&dyn ConsensusLog> {
         None
     }
 
-    /// The members of a group that nobody manages, without those that were taken out of the cluster.
+    /// The members of an unmanaged group, except those removed from the cluster.
     fn fixed_members(&self, group: GroupId) -> Vec<ServerId>;
 
-    /// Whether a server runs.
+    /// Whether a server is running.
     fn is_up(&self, server: ServerId) -> bool;
 
     /// Whether a server has the disk that it had when the coordinator last decided about a group.
     fn has_known_disk(&self, server: ServerId, group: GroupId) -> bool;
 
-    /// The copy of a file of a group on a server's disk: what a crash leaves.
+    /// A file's copy on a server's disk, which survives a crash.
     fn copy_on_disk(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy>;
 
     /// What a server's disk has of a file of a group: a copy, several, or a shard.
     fn held_on_disk(&self, server: ServerId, group: GroupId, file: FileId) -> Held<'_>;
 
-    /// Whether the disks of these servers have, all together, this write of a file of a group, or one that came after it, intact.
+    /// Whether the disks of these servers together have this revision of a file, or a descendant, intact.
     fn have_together(
         &self,
         servers: impl Iterator<Item = ServerId>,
@@ -92,7 +92,7 @@ pub trait Oracle {
     /// The copy in a running server's memory.
     fn copy_in_memory(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy>;
 
-    /// The copy that those see who read at a running server.
+    /// The copy that a running server returns to readers.
     fn copy_shown(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy>;
 
     /// All copies of a group in a running server's memory.
@@ -101,26 +101,25 @@ pub trait Oracle {
     /// The epoch in which a running server leads, if it would answer a client's read as the primary at this moment.
     fn answers_reads_in(&self, server: ServerId, group: GroupId) -> Option<Epoch>;
 
-    /// Whether the client of a change was told that nothing was done. False for what was forgotten.
+    /// Whether a change was reported as refused. False if the operation is no longer remembered.
     fn was_refused(&self, operation: OperationId) -> bool;
 
-    /// The writes of a file that a client was told ok for and no other such write has replaced: several, if they know nothing
-    /// of each other.
+    /// The acknowledged writes of a file that no other acknowledged write has replaced. Several if they are concurrent.
     fn frontier(&self, file: FileId) -> &[Revision];
 
     /// How many acknowledged versions of a file were lost and replaced by others.
     fn overwritten_by_loss(&self, file: FileId) -> usize;
 
-    /// Whether `revision` came after `ancestor`, or is it.
+    /// Whether `revision` is `ancestor` or one of its descendants.
     fn descends_from(&self, file: FileId, revision: Revision, ancestor: Revision) -> bool;
 
-    /// Whether a read may be answered by a primary only. False for what is no read or was forgotten.
+    /// Whether only a primary may answer a read. False if the operation is not a read, or is no longer remembered.
     fn asks_primary(&self, operation: OperationId) -> bool;
 
     /// The number of the last update of a group on a server's disk; 0 if there is none.
     fn last_on_disk(&self, server: ServerId, group: GroupId) -> u64;
 
-    /// The first files that were ever written, at most so many.
+    /// The first `count` files that were written.
     fn first_files(&self, count: usize) -> Vec<FileId>;
 
     /// How many servers, up or down, have the last acknowledged version of a file on disk, intact.
@@ -134,11 +133,12 @@ pub trait Oracle {
     /// The bytes sent, written and stored until now.
     fn bytes(&self) -> ByteCounts;
 
-    /// Whether a read may rightly find no such file, although no server has a tombstone to show for it.
+    /// Whether a read may correctly find no file, even though no server has a tombstone.
     fn may_be_absent(&self, _file: FileId) -> bool {
         false
     }
 
-    /// The version that a read found, 0 if there was no copy; a deleted file has one. None before its end.
+    /// The version that a read found: 0 if there was no copy, and the tombstone's for a deleted file. `None` until the
+    /// read ends.
     fn version_found(&self, operation: OperationId) -> Option<Version>;
 }

@@ -7,11 +7,11 @@ use crate::replication::{Description, Redundancy, Roles};
 use crate::say;
 use crate::sim::ServerId;
 
-/// What the ledger must know of a file without a leader, beside its [`FileEvidence`].
+/// The evidence about a leaderless file, in addition to its [`FileEvidence`].
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct QuorumEvidence {
-    /// How the file is spread.
+    /// How the file is replicated or sharded.
     pub redundancy: Redundancy,
     /// For each member that a client can reach, the servers that it can ask: itself, other members, then fallbacks.
     pub reachable: Vec<Vec<ServerId>>,
@@ -114,7 +114,7 @@ impl QuorumEvidence {
         }
     }
 
-    /// Why it is lost, where the words for whole copies in one order would not say it.
+    /// The reason for a loss, where the default wording for ordered whole copies doesn't fit.
     fn lost_reason(&self, file: &FileEvidence) -> Option<Statement> {
         if let Some(LostWrite { version, outranked_by, .. }) = self.first_loss {
             return outranked_by.map(|winner| say![Claim::Outranked { version, winner }, "."]);

@@ -11,7 +11,7 @@ pub enum Reach {
     Served,
     /// Only a server that the coordinator no longer lists as primary answers, and it has the acknowledged version.
     FormerPrimary(ServerId),
-    /// The same of a server that the coordinator no longer lists as the tail of a chain.
+    /// Like [`Self::FormerPrimary`], for a server that the coordinator no longer lists as the tail of a chain.
     FormerTail(ServerId),
     /// The tail of a chain answers, but no head is running.
     TailAlone(ServerId),

@@ -26,7 +26,7 @@ impl FileEvidence {
         worded(self.assess_reach(Roles::PRIMARY, reach))
     }
 
-    /// The same for a group that needs a majority to serve anything.
+    /// Like [`Self::judge_with`], for a group that needs a majority to serve anything.
     #[must_use]
     pub fn judge_with_votes(&self, reach: Reach, votes: Votes) -> (Verdict, String) {
         worded(self.assess_votes(Roles::ELECTED, reach, votes))
@@ -121,7 +121,7 @@ impl FileEvidence {
         say!["Clients can still read ", self.data(), " from ", Claim::Readers(servers.to_vec())]
     }
 
-    /// The holders that don't run, if there are any.
+    /// The holders that are not running, if any.
     fn stopped_holders(&self) -> Option<Claim> {
         let servers = self.servers(|holding| !holding.is_up && holding.share != Share::Nothing);
         let paused = servers.iter().filter(|server| self.paused.contains(server)).count();
@@ -210,7 +210,7 @@ impl FileEvidence {
         })
     }
 
-    /// The verdict where any member answers clients, as long as enough of them run.
+    /// The verdict when any member serves clients, as long as enough of them are running.
     fn assess_members(&self, needed: usize) -> Judgement {
         let running = self.holdings.iter().filter(|holding| holding.is_up).count();
         let place = say!["Copies of ", self.data(), " are on ", Claim::Holders(self.holders())];

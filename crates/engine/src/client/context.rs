@@ -23,7 +23,7 @@ struct FileContexts {
     clients: BTreeMap<ClientId, Seen>,
 }
 
-/// What all clients know of all files. A clone shares what both know.
+/// The contexts of all clients for all files. Clones share them until they change.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Contexts(SharedMap<FileId, FileContexts>);
 
@@ -57,7 +57,7 @@ impl Contexts {
         seen.values = vec![(VersionVector::default(), copy.and_then(|copy| copy.content.clone()))];
     }
 
-    /// A client has read these siblings. Revisions that `is_superseded` need not be remembered any longer.
+    /// A client has read these siblings. Revisions for which `is_superseded` holds are dropped.
     pub fn on_siblings(
         &mut self,
         client: ClientId,
@@ -77,7 +77,7 @@ impl Contexts {
         }
     }
 
-    /// Every line of the values that a client knows, and then the new ones, each line once.
+    /// The union of the lines in the values that a client knows, followed by `new_lines`, without duplicates.
     pub fn merged(&self, client: ClientId, file: FileId, new_lines: &str) -> Vec<u8> {
         let seen = self.0.get(&file).and_then(|contexts| contexts.clients.get(&client));
         let values = seen

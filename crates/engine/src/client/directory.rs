@@ -1,4 +1,4 @@
-//! What a client knows of who serves what.
+//! A client's cache of which servers serve which group.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,19 +7,19 @@ use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time};
 
 #[derive(Clone, Debug, Default)]
 struct Entry {
-    /// Who takes what a client asks for; where nobody manages the group, the member to try next, if one has sent it on.
+    /// The server that takes requests. In an unmanaged group, the presumed leader or the member to try next.
     primary: Option<ServerId>,
-    /// Who answers reads: the primary, or the tail of a chain.
+    /// The server that answers reads: the primary, or the tail of a chain.
     reader: Option<ServerId>,
     members: Vec<ServerId>,
     asked_at: Option<Time>,
-    /// Whether a server has done since then what it was asked for: then the node that named it knows the truth.
-    has_helped: bool,
-    /// Whether nobody manages the group: its members are always these, and any of them may take what a client asks for.
+    /// Whether a request has succeeded since `asked_at`, which shows that the coordinator node is up to date.
+    has_succeeded: bool,
+    /// Whether the group is unmanaged. Its members are then fixed, and any of them may take a request.
     is_fixed: bool,
 }
 
-/// A client's list of primaries and members, and the coordinator's node that it asks.
+/// A client's cache of primaries and members, and the coordinator node that it asks next.
 #[derive(Clone, Debug)]
 pub(super) struct Directory {
     groups: BTreeMap<GroupId, Entry>,
@@ -41,27 +41,27 @@ impl Directory {
         self.groups.get(&group).is_some_and(|entry| entry.members.contains(&server))
     }
 
-    /// Whether nobody manages a group.
+    /// Whether a group is unmanaged.
     pub(super) fn is_fixed(&self, group: GroupId) -> bool {
         self.groups.get(&group).is_some_and(|entry| entry.is_fixed)
     }
 
-    /// Whether any server is known that can be asked about a group.
+    /// Whether any server of the group is known.
     pub(super) fn knows_of(&self, group: GroupId) -> bool {
         self.groups.get(&group).is_some_and(|entry| entry.primary.is_some() || !entry.members.is_empty())
     }
 
-    /// Who is taken for the primary of a group.
+    /// The presumed primary of a group.
     pub(super) fn taken_for_primary(&self, group: GroupId) -> Option<ServerId> {
         self.groups.get(&group)?.primary
     }
 
-    /// Who is taken for the server that answers the reads of a managed group.
+    /// The server that is presumed to answer the reads of a managed group.
     pub(super) fn taken_for_reader(&self, group: GroupId) -> Option<ServerId> {
         self.groups.get(&group)?.reader
     }
 
-    /// A node of the coordinator answered.
+    /// Stores a coordinator node's answer.
     pub(super) fn learn(
         &mut self,
         group: GroupId,
@@ -75,8 +75,8 @@ impl Directory {
         entry.members = members;
     }
 
-    /// The members of a group that nobody manages: there is nobody to ask about it.
-    pub(super) fn fix(&mut self, group: GroupId, members: Vec<ServerId>) {
+    /// Sets the members of an unmanaged group, which needs no lookups.
+    pub(super) fn set_fixed_members(&mut self, group: GroupId, members: Vec<ServerId>) {
         self.groups.insert(group, Entry { members, is_fixed: true, ..Entry::default() });
     }
 
@@ -90,10 +90,10 @@ impl Directory {
         }
     }
 
-    pub(super) fn is_not_primary(&mut self, group: GroupId, server: NodeId) {
+    pub(super) fn on_not_primary(&mut self, group: GroupId, server: NodeId) {
         let Some(entry) = self.groups.get_mut(&group) else { return };
         if entry.is_fixed {
-            // Its members decide who leads, and nobody else knows.
+            // The members elect their own leader, so try the next one.
             let place = entry.members.iter().position(|member| NodeId::Server(*member) == server);
             entry.primary = place.and_then(|place| entry.members.iter().cycle().nth(place + 1)).copied();
         } else {
@@ -102,21 +102,21 @@ impl Directory {
         }
     }
 
-    /// A member of a group that nobody manages has named its leader, or has answered as the leader.
+    /// A member of an unmanaged group has named its leader, or has answered as the leader.
     pub(super) fn learn_leader(&mut self, group: GroupId, leader: ServerId) {
         if let Some(entry) = self.groups.get_mut(&group).filter(|entry| entry.is_fixed) {
             entry.primary = Some(leader);
         }
     }
 
-    /// A member of a group gave no answer. Where nobody manages the group, another one is tried.
-    pub(super) fn is_silent(&mut self, group: GroupId) {
+    /// A member did not answer. In an unmanaged group, another one is tried next.
+    pub(super) fn on_no_answer(&mut self, group: GroupId) {
         if let Some(entry) = self.groups.get_mut(&group).filter(|entry| entry.is_fixed) {
             entry.primary = None;
         }
     }
 
-    /// The server to ask; `turn` spreads the questions over the members.
+    /// The server to ask. `turn` spreads requests over the members.
     pub(super) fn server(&self, group: GroupId, target: ReadTarget, turn: u64) -> Option<ServerId> {
         let entry = self.groups.get(&group)?;
         let pick = |servers: &[ServerId]| {
@@ -140,28 +140,28 @@ impl Directory {
         if is_named { self.taken_for_reader(group) } else { self.server(group, target, turn) }
     }
 
-    /// A server did what it was asked for.
-    pub(super) fn has_helped(&mut self, group: GroupId) {
+    /// A request to the group has succeeded.
+    pub(super) fn on_success(&mut self, group: GroupId) {
         if let Some(entry) = self.groups.get_mut(&group) {
-            entry.has_helped = true;
+            entry.has_succeeded = true;
         }
     }
 
-    /// The node of the coordinator to ask about a group, unless one was asked a short while ago.
+    /// The coordinator node to ask about a group, unless one was asked recently.
     ///
-    /// A node that gave no answer is passed over the next time, and so is one whose answer was of no use: cut off from
-    /// the others, it may name a primary that is gone.
-    pub(super) fn whom_to_ask(&mut self, group: GroupId, now: Time, again_after: Span) -> Option<CoordinatorId> {
+    /// Moves on to the next node if the last one didn't answer, or if no request has succeeded since. A partitioned
+    /// node may keep naming a primary that is gone.
+    pub(super) fn coordinator_to_ask(&mut self, group: GroupId, now: Time, again_after: Span) -> Option<CoordinatorId> {
         let entry = self.groups.entry(group).or_default();
         let waits = entry.asked_at.is_some_and(|at| now.since(at) < again_after);
         if waits || entry.is_fixed || self.coordinators == 0 {
             return None;
         }
-        if entry.asked_at.is_some() && !entry.has_helped {
+        if entry.asked_at.is_some() && !entry.has_succeeded {
             self.next_coordinator = (self.next_coordinator + 1) % self.coordinators;
         }
         entry.asked_at = Some(now);
-        entry.has_helped = false;
+        entry.has_succeeded = false;
         Some(CoordinatorId(self.next_coordinator + 1))
     }
 }
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn questions_go_to_the_members_in_turn_and_to_near_ones_where_there_are_any() {
+    fn requests_rotate_over_members_and_prefer_near_ones() {
         let mut directory = Directory::new(1);
         directory.set_neighbours(BTreeSet::from([ServerId(2), ServerId(3), ServerId(9)]));
         assert!(!directory.knows_of(GROUP) && directory.server(GROUP, ReadTarget::Any, 0).is_none());
@@ -199,25 +199,25 @@ mod tests {
     }
 
     #[test]
-    fn of_a_group_that_nobody_manages_any_member_is_asked_and_no_coordinator() {
+    fn an_unmanaged_group_uses_any_member_and_no_coordinator() {
         let mut directory = Directory::new(1);
-        directory.fix(GROUP, servers(&[1, 2]));
-        directory.is_not_primary(GROUP, ServerId(2).into());
+        directory.set_fixed_members(GROUP, servers(&[1, 2]));
+        directory.on_not_primary(GROUP, ServerId(2).into());
         let asked = |directory: &Directory, turn| directory.server(GROUP, ReadTarget::Primary, turn);
         assert_eq!([0, 1].map(|turn| asked(&directory, turn)), [Some(ServerId(1)); 2], "it is the next one's turn");
         directory.forget(GROUP);
         assert_eq!([0, 1, 2].map(|turn| asked(&directory, turn)), [1, 2, 1].map(|number| Some(ServerId(number))));
-        assert_eq!(directory.whom_to_ask(GROUP, Time::ZERO, AGAIN_AFTER), None);
-        assert_eq!(Directory::new(0).whom_to_ask(GROUP, Time::ZERO, AGAIN_AFTER), None, "there is none");
+        assert_eq!(directory.coordinator_to_ask(GROUP, Time::ZERO, AGAIN_AFTER), None);
+        assert_eq!(Directory::new(0).coordinator_to_ask(GROUP, Time::ZERO, AGAIN_AFTER), None, "there is none");
     }
 
     #[test]
-    fn only_the_primary_itself_can_say_that_it_is_none() {
+    fn only_a_refusal_from_the_cached_primary_clears_it() {
         let mut directory = Directory::new(1);
         directory.learn(GROUP, Some(ServerId(1)), Some(ServerId(1)), servers(&[1, 2]));
-        directory.is_not_primary(GROUP, NodeId::Server(ServerId(2)));
+        directory.on_not_primary(GROUP, NodeId::Server(ServerId(2)));
         assert_eq!(directory.taken_for_primary(GROUP), Some(ServerId(1)));
-        directory.is_not_primary(GROUP, NodeId::Server(ServerId(1)));
+        directory.on_not_primary(GROUP, NodeId::Server(ServerId(1)));
         assert_eq!(directory.taken_for_primary(GROUP), None);
     }
 
@@ -229,18 +229,18 @@ mod tests {
             (directory.server(GROUP, ReadTarget::Primary, 0), directory.reader(GROUP, ReadTarget::Primary, 0))
         };
         assert_eq!(asked(&directory), (Some(ServerId(1)), Some(ServerId(3))));
-        directory.is_not_primary(GROUP, ServerId(3).into());
+        directory.on_not_primary(GROUP, ServerId(3).into());
         assert_eq!(asked(&directory), (Some(ServerId(1)), None));
     }
 
     #[test]
-    fn a_node_that_was_of_no_use_is_passed_over_and_one_that_was_is_asked_again() {
+    fn the_coordinator_node_is_changed_unless_a_request_succeeded() {
         let mut directory = Directory::new(3);
         let mut ask = |milliseconds, helped| {
             if helped {
-                directory.has_helped(GROUP);
+                directory.on_success(GROUP);
             }
-            directory.whom_to_ask(GROUP, Time::from_millis(milliseconds), AGAIN_AFTER).map(|node| node.0)
+            directory.coordinator_to_ask(GROUP, Time::from_millis(milliseconds), AGAIN_AFTER).map(|node| node.0)
         };
         assert_eq!(ask(0, false), Some(1));
         assert_eq!(ask(149, false), None, "it may still answer");

@@ -1,4 +1,4 @@
-//! Simulated clients: they find the primary, ask, wait, and learn ok, no, or nothing at all.
+//! Simulated clients: they find the primary, send a request, and get a success, a refusal or a timeout.
 
 mod context;
 mod directory;
@@ -27,7 +27,7 @@ use crate::sim::{ClientId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 /// How often a client with pending operations checks its timeouts, unless they are very short or very long.
 const TICK: Span = Span::from_millis(25);
 
-/// Whom an operation is sent to.
+/// Where an operation is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {
     /// A member of the group: its primary, or any member where the request or the protocol allows that.
@@ -36,7 +36,7 @@ pub enum Target {
     Server(ServerId),
 }
 
-/// Why a client was told no, or gave up before it asked.
+/// Why an operation failed without any effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
     /// No primary was found in time; nothing was sent.
@@ -59,18 +59,18 @@ impl Refusal {
     pub const Damaged: Self = Self::Corrupt;
 }
 
-/// What a client learned in the end.
+/// The outcome of an operation, as its client sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// A change was done and made this version.
+    /// The change was applied, and created this version.
     Done(Version),
-    /// A read found this.
+    /// The result of a read.
     Found(Option<Copy>),
     /// A service answered.
     Served,
-    /// Nothing was done.
+    /// The operation had no effect.
     Refused(Refusal),
-    /// The outcome is open: the change may or may not be done.
+    /// The change may or may not have been applied.
     Unknown,
 }
 
@@ -106,9 +106,9 @@ struct Pending {
     target: Target,
     deadline: Time,
     asked_at: Option<Time>,
-    /// How often it was sent since a server said that nothing was done.
+    /// How often it was sent since it was last known to have had no effect.
     attempts: u8,
-    /// How often it was sent in all.
+    /// How often it was sent in total.
     sendings: u32,
     corrupt: bool,
 }
@@ -143,7 +143,7 @@ impl Client {
         self.id
     }
 
-    /// What it does and how patient it is.
+    /// Its settings.
     #[must_use]
     pub fn settings(&self) -> &ClientSettings {
         &self.settings
@@ -154,12 +154,12 @@ impl Client {
         self.directory.knows_of(group)
     }
 
-    /// Who it takes for the primary of a group.
+    /// The server that it believes to be the primary of a group.
     pub(crate) fn taken_for_primary(&self, group: GroupId) -> Option<ServerId> {
         self.directory.taken_for_primary(group)
     }
 
-    /// Whether it takes a server for a member of a group.
+    /// Whether it believes a server to be a member of a group.
     pub(crate) fn knows_member(&self, group: GroupId, server: ServerId) -> bool {
         self.directory.knows_member(group, server)
     }
@@ -169,17 +169,17 @@ impl Client {
         self.directory.taken_for_reader(group)
     }
 
-    /// The client is told which servers are in its own zone.
+    /// Sets the servers that are in the client's own zone.
     pub(crate) fn set_neighbours(&mut self, servers: BTreeSet<ServerId>) {
         self.directory.set_neighbours(servers);
     }
 
-    /// The client is told who is in a group that nobody manages.
+    /// Sets the members of an unmanaged group.
     pub(crate) fn set_members(&mut self, group: GroupId, members: Vec<ServerId>) {
-        self.directory.fix(group, members);
+        self.directory.set_fixed_members(group, members);
     }
 
-    /// Forgets what it waits for: an answer that still comes is not heard.
+    /// Drops all pending operations. Late answers to them are ignored.
     pub(crate) fn forget_operations(&mut self) {
         self.pending.clear();
     }
@@ -230,11 +230,11 @@ impl Client {
             self.pending.iter().filter(|(_, pending)| pending.deadline <= now).map(|(id, _)| *id).collect();
         for operation in late {
             if let Some(pending) = self.pending.remove(&operation) {
-                // The silence may mean that the primary is another by now.
+                // A timeout may mean that the primary has changed.
                 if let Target::Group(group, _) = pending.target {
                     self.directory.forget(group);
                 }
-                effects.push(ClientEffect::End { operation, outcome: pending.outcome_of_silence() });
+                effects.push(ClientEffect::End { operation, outcome: pending.timeout_outcome() });
             }
         }
         self.drive(now, None, effects);
@@ -265,22 +265,22 @@ impl Client {
             Answer::SteppedDown => pending.refused(Refusal::SteppedDown),
             Answer::TooFewInSync => pending.refused(Refusal::TooFewInSync),
             Answer::DiskFull => pending.refused(Refusal::DiskFull),
-            // It came late, or twice: what was sent since then may be done.
+            // A late or duplicated refusal says nothing about later attempts, which may have been applied.
             Answer::Redirect { .. } | Answer::NotPrimary
                 if pending.is_change() && sending != Some(pending.sendings) =>
             {
                 return;
             }
             Answer::NotPrimary | Answer::Redirect { .. } | Answer::Corrupt => {
-                // Without a hint, asking again at once would only meet the same server: the timer does it.
+                // Without a hint, an immediate retry would reach the same server, so leave it to the timer.
                 pending.corrupt = answer == Answer::Corrupt;
                 if !pending.is_change() || pending.attempts <= 1 {
-                    // It was not done, so it may be sent as if for the first time.
+                    // It had no effect, so the next attempt counts as the first.
                     pending.attempts = 0;
                 }
                 pending.asked_at = None;
                 match (pending.target, answer) {
-                    (Target::Group(group, _), Answer::NotPrimary) => self.directory.is_not_primary(group, from),
+                    (Target::Group(group, _), Answer::NotPrimary) => self.directory.on_not_primary(group, from),
                     (Target::Group(group, _), Answer::Redirect { leader }) => {
                         self.directory.learn_leader(group, leader);
                     }
@@ -292,7 +292,7 @@ impl Client {
         if let (Target::Group(group, _), Outcome::Done(_) | Outcome::Found(_) | Outcome::Served) =
             (pending.target, &outcome)
         {
-            self.directory.has_helped(group);
+            self.directory.on_success(group);
             if let (Target::Group(_, ReadTarget::Primary), NodeId::Server(leader)) = (pending.target, from) {
                 self.directory.learn_leader(group, leader);
             }
@@ -301,7 +301,7 @@ impl Client {
         effects.push(ClientEffect::End { operation, outcome });
     }
 
-    /// Sends what can be sent, to one group or to all, and asks for primaries where they must be known.
+    /// Sends the operations that are due, for one group or for all, and looks up primaries where needed.
     fn drive(&mut self, now: Time, group: Option<GroupId>, effects: &mut Vec<ClientEffect>) {
         let concerns = |pending: &Pending| match (group, pending.target) {
             (Some(group), Target::Group(target, _)) => group == target,
@@ -329,10 +329,10 @@ impl Client {
             Target::Server(server) => (Some(server), None, None),
             Target::Group(group, read_target) => {
                 if repeated {
-                    self.directory.is_silent(group);
+                    self.directory.on_no_answer(group);
                 }
                 let turn = operation.0 + u64::from(pending.attempts);
-                // Where any member will do, asking the nearest one again would only meet the same silence.
+                // If any member will do, don't retry the nearest one, which didn't answer.
                 let is_exhausted = pending.sendings > 0 && self.directory.is_fixed(group);
                 let read_target =
                     if is_exhausted && read_target == ReadTarget::Nearest { ReadTarget::Any } else { read_target };
@@ -340,7 +340,7 @@ impl Client {
                     Request::Read { .. } => self.directory.reader(group, read_target, turn),
                     Request::Change { .. } | Request::Call => self.directory.server(group, read_target, turn),
                 };
-                // What got no answer asks who is primary now before it tries again.
+                // A retry also looks up the current primary.
                 (server, Some(group), (server.is_none() || repeated).then_some(group))
             }
         };
@@ -363,7 +363,7 @@ impl Client {
 
     fn look_up(&mut self, now: Time, group: Option<GroupId>, effects: &mut Vec<ClientEffect>) {
         let Some(group) = group else { return };
-        if let Some(node) = self.directory.whom_to_ask(group, now, self.settings.attempt_time_out) {
+        if let Some(node) = self.directory.coordinator_to_ask(group, now, self.settings.attempt_time_out) {
             let to = NodeId::Coordinator(node);
             effects.push(ClientEffect::Send { to, group: None, message: ClientMessage::WhoIsPrimary(group) });
         }
@@ -390,20 +390,20 @@ impl Pending {
         matches!(self.request, Request::Change { .. })
     }
 
-    /// A change is sent as often as the client's settings say. A read or a call can be sent again and again.
+    /// Whether the next attempt is due. Changes are limited to the configured attempts, while reads and calls are not.
     fn may_ask(&self, now: Time, settings: &ClientSettings) -> bool {
         let Some(asked_at) = self.asked_at else { return true };
         let waited = now.since(asked_at) >= settings.attempt_time_out;
         waited && (!self.is_change() || self.attempts < settings.attempts.max(1))
     }
 
-    /// A refusal of the only attempt means that nothing was done; an earlier attempt may have been done.
+    /// A refusal is definite only for the first attempt, because an earlier attempt may have been applied.
     fn refused(&self, refusal: Refusal) -> Outcome {
         let is_open = self.is_change() && self.attempts > 1 && !broken(Mutation::DenyEarlierTry);
         if is_open { Outcome::Unknown } else { Outcome::Refused(refusal) }
     }
 
-    fn outcome_of_silence(&self) -> Outcome {
+    fn timeout_outcome(&self) -> Outcome {
         match (self.attempts, self.is_change()) {
             (_, false) if self.corrupt => Outcome::Refused(Refusal::Corrupt),
             (0, _) => Outcome::Refused(Refusal::NoPrimary),

@@ -1,4 +1,4 @@
-//! What a client does, where it is, and how patient it is.
+//! A client's workload, location and timeouts.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,33 +8,33 @@ use crate::sim::{Span, ZoneId};
 /// Which member of a group a client reads from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReadTarget {
-    /// The primary, or the tail of a chain: what it answers was acknowledged under the policy.
+    /// The primary, or the tail of a chain. Its answers were acknowledged under the policy.
     Primary,
-    /// A member in the client's own zone, if there is one, and else any: the answer may be stale.
+    /// A member in the client's own zone if there is one, otherwise any member. The answer may be stale.
     Nearest,
-    /// Each member in turn: the answer may be stale, and the work is spread.
+    /// Each member in turn. This spreads the load, but the answer may be stale.
     Any,
 }
 
-/// A client.
+/// A client's settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClientSettings {
     /// The zone that it is in; by default it is outside all zones.
     pub zone: Option<ZoneId>,
     /// How long it waits for the outcome of an operation.
     pub time_out: Span,
-    /// How long it waits before it asks again: for the primary, or, where it may, for the operation.
+    /// How long it waits before it repeats a lookup of the primary or, if allowed, retries an operation.
     pub attempt_time_out: Span,
-    /// How often it sends a change at most. Reads are sent until the time is out.
+    /// The maximum number of attempts for a change. Reads are retried until the timeout.
     pub attempts: u8,
-    /// Whether it sends a change again under the same name, so that the server can tell that it is the same
-    /// (an idempotency key). Without, a change that was done unnoticed is done twice.
+    /// Whether retries carry the same idempotency key, so that the server can recognize them. Without one, a change
+    /// whose ack was lost is applied twice.
     pub with_key: bool,
     /// Where its workload reads.
     pub read_from: ReadTarget,
     /// What it does in the background.
     pub workload: Option<Workload>,
-    /// How many copies the files of its workload have; without, each server has one.
+    /// How many copies the files of its workload have. By default, every server has one.
     pub replication_factor: Option<u8>,
 }
 

@@ -1,4 +1,4 @@
-//! What a client sends, when, and what it makes of answers and of silence.
+//! Tests when a client sends requests, and how it handles answers and timeouts.
 
 use super::*;
 use crate::replication::{Change, WriteId};
@@ -19,43 +19,43 @@ fn read() -> Request {
     Request::Read { file: FILE, any_server: false }
 }
 
-/// A client that has asked for something, and what came of it.
-struct Asker {
+/// A client with one operation, and a record of its effects.
+struct Harness {
     client: Client,
     now: Time,
-    /// To whom it was sent, under which number of the attempt.
+    /// The receiver and the attempt number of each request.
     sent: Vec<(NodeId, u8)>,
     retries: Vec<u8>,
     outcome: Option<(Time, Outcome)>,
 }
 
-impl Asker {
-    /// It knows S1 as the primary if `knows_primary`, and asks at time 0.
+impl Harness {
+    /// Starts the operation at time 0. With `knows_primary`, the client already knows that S1 is the primary.
     fn new(settings: ClientSettings, request: Request, knows_primary: bool) -> Self {
         let client = Client::new(ClientId(1), settings, 1);
-        let mut asker = Self { client, now: Time::ZERO, sent: Vec::new(), retries: Vec::new(), outcome: None };
+        let mut harness = Self { client, now: Time::ZERO, sent: Vec::new(), retries: Vec::new(), outcome: None };
         if knows_primary {
-            asker.hears(NodeId::Coordinator(CoordinatorId(1)), primary_is(S1));
+            harness.receive(NodeId::Coordinator(CoordinatorId(1)), primary_is(S1));
         }
         let mut effects = Vec::new();
-        asker.client.start(asker.now, OPERATION, request, Target::Group(GROUP, ReadTarget::Primary), &mut effects);
-        asker.note(effects);
-        asker
+        harness.client.start(harness.now, OPERATION, request, Target::Group(GROUP, ReadTarget::Primary), &mut effects);
+        harness.note(effects);
+        harness
     }
 
-    fn hears(&mut self, from: NodeId, message: ClientMessage) {
+    fn receive(&mut self, from: NodeId, message: ClientMessage) {
         let mut effects = Vec::new();
         self.client.on_message(self.now, from, message, &mut effects);
         self.note(effects);
     }
 
-    fn is_answered(&mut self, answer: Answer) {
+    fn receive_answer(&mut self, answer: Answer) {
         let sending = u32::try_from(self.sent.len()).ok();
-        self.hears(NodeId::Server(S1), ClientMessage::Answer { operation: OPERATION, sending, answer });
+        self.receive(NodeId::Server(S1), ClientMessage::Answer { operation: OPERATION, sending, answer });
     }
 
-    /// Lets its timer fire until then.
-    fn waits_until(&mut self, milliseconds: u64) {
+    /// Fires the client's timer until this time.
+    fn advance_to(&mut self, milliseconds: u64) {
         while self.now < Time::from_millis(milliseconds) {
             self.now = self.now + TICK;
             let mut effects = Vec::new();
@@ -92,37 +92,37 @@ fn attempts(attempts: u8, with_key: bool) -> ClientSettings {
 }
 
 #[test]
-fn a_change_is_sent_as_often_as_the_settings_say_and_under_the_same_name_only_with_a_key() {
+fn a_change_is_retried_as_configured_and_keeps_its_id_only_with_a_key() {
     let first = NodeId::Server(S1);
     for (with_key, expected) in
         [(true, [(first, 0), (first, 0), (first, 0)]), (false, [(first, 0), (first, 1), (first, 2)])]
     {
-        let mut asker = Asker::new(attempts(3, with_key), change(), true);
-        asker.waits_until(125);
-        assert_eq!(asker.sent.len(), 1);
-        asker.waits_until(150);
-        assert_eq!(asker.sent.len(), 2);
-        asker.waits_until(775);
-        assert_eq!((&asker.sent[..], &asker.retries[..]), (&expected[..], &[1, 2][..]));
+        let mut harness = Harness::new(attempts(3, with_key), change(), true);
+        harness.advance_to(125);
+        assert_eq!(harness.sent.len(), 1);
+        harness.advance_to(150);
+        assert_eq!(harness.sent.len(), 2);
+        harness.advance_to(775);
+        assert_eq!((&harness.sent[..], &harness.retries[..]), (&expected[..], &[1, 2][..]));
     }
 }
 
 #[test]
-fn a_read_is_sent_until_the_time_is_out_and_is_no_retry() {
-    let mut asker = Asker::new(attempts(1, true), read(), true);
-    asker.waits_until(775);
-    assert_eq!((asker.sent.len(), asker.retries.len()), (6, 0), "once every 150 ms");
-    asker.waits_until(800);
-    assert_eq!(asker.outcome, Some((Time::from_millis(800), Outcome::Refused(Refusal::NoAnswer))));
-    assert!(!asker.client.knows_of(GROUP), "the silence may mean that another is primary by now");
+fn a_read_is_resent_until_the_timeout_without_counting_retries() {
+    let mut harness = Harness::new(attempts(1, true), read(), true);
+    harness.advance_to(775);
+    assert_eq!((harness.sent.len(), harness.retries.len()), (6, 0), "once every 150 ms");
+    harness.advance_to(800);
+    assert_eq!(harness.outcome, Some((Time::from_millis(800), Outcome::Refused(Refusal::NoAnswer))));
+    assert!(!harness.client.knows_of(GROUP), "the silence may mean that another is primary by now");
 }
 
 #[test]
-fn silence_means_something_else_for_what_was_never_sent_for_reads_and_for_changes() {
+fn the_outcome_of_a_timeout_differs_for_unsent_requests_reads_and_changes() {
     let after_silence = |request, knows_primary| {
-        let mut asker = Asker::new(ClientSettings::default(), request, knows_primary);
-        asker.waits_until(800);
-        asker.outcome()
+        let mut harness = Harness::new(ClientSettings::default(), request, knows_primary);
+        harness.advance_to(800);
+        harness.outcome()
     };
     assert_eq!(after_silence(change(), false), Some(Outcome::Refused(Refusal::NoPrimary)));
     assert_eq!(after_silence(change(), true), Some(Outcome::Unknown));
@@ -130,65 +130,65 @@ fn silence_means_something_else_for_what_was_never_sent_for_reads_and_for_change
 }
 
 #[test]
-fn a_no_to_the_only_attempt_is_a_no_and_to_a_later_one_an_open_outcome() {
+fn a_refusal_of_a_retried_change_is_an_unknown_outcome() {
     for (after_ms, request, expected) in [
         (0, change(), Outcome::Refused(Refusal::DiskFull)),
         (150, change(), Outcome::Unknown),
         (150, read(), Outcome::Refused(Refusal::DiskFull)),
     ] {
-        let mut asker = Asker::new(attempts(2, true), request, true);
-        asker.waits_until(after_ms);
-        asker.is_answered(Answer::DiskFull);
-        assert_eq!(asker.outcome(), Some(expected));
+        let mut harness = Harness::new(attempts(2, true), request, true);
+        harness.advance_to(after_ms);
+        harness.receive_answer(Answer::DiskFull);
+        assert_eq!(harness.outcome(), Some(expected));
     }
 }
 
 #[test]
-fn who_is_no_primary_has_done_nothing_so_the_next_one_is_asked_as_if_for_the_first_time() {
-    let mut asker = Asker::new(attempts(1, true), change(), true);
-    asker.is_answered(Answer::NotPrimary);
-    asker.hears(NodeId::Coordinator(CoordinatorId(1)), primary_is(S2));
-    assert_eq!((asker.sent.len(), asker.sent[1].0, asker.retries.len()), (2, NodeId::Server(S2), 0));
-    asker.is_answered(Answer::SteppedDown);
-    assert_eq!(asker.outcome(), Some(Outcome::Refused(Refusal::SteppedDown)));
-    // After two attempts the first may have been done.
-    let mut asker = Asker::new(attempts(3, true), change(), true);
-    asker.waits_until(150);
-    asker.is_answered(Answer::NotPrimary);
-    asker.hears(NodeId::Coordinator(CoordinatorId(1)), primary_is(S2));
-    asker.is_answered(Answer::SteppedDown);
-    assert_eq!(asker.outcome(), Some(Outcome::Unknown));
+fn a_not_primary_answer_does_not_use_up_an_attempt() {
+    let mut harness = Harness::new(attempts(1, true), change(), true);
+    harness.receive_answer(Answer::NotPrimary);
+    harness.receive(NodeId::Coordinator(CoordinatorId(1)), primary_is(S2));
+    assert_eq!((harness.sent.len(), harness.sent[1].0, harness.retries.len()), (2, NodeId::Server(S2), 0));
+    harness.receive_answer(Answer::SteppedDown);
+    assert_eq!(harness.outcome(), Some(Outcome::Refused(Refusal::SteppedDown)));
+    // After two attempts, the first may have been applied.
+    let mut harness = Harness::new(attempts(3, true), change(), true);
+    harness.advance_to(150);
+    harness.receive_answer(Answer::NotPrimary);
+    harness.receive(NodeId::Coordinator(CoordinatorId(1)), primary_is(S2));
+    harness.receive_answer(Answer::SteppedDown);
+    assert_eq!(harness.outcome(), Some(Outcome::Unknown));
 }
 
 #[test]
-fn an_answer_that_comes_twice_says_nothing_of_what_was_sent_in_between() {
-    let mut asker = Asker::new(attempts(1, true), change(), true);
+fn a_duplicated_refusal_does_not_apply_to_a_later_attempt() {
+    let mut harness = Harness::new(attempts(1, true), change(), true);
     let no = ClientMessage::Answer { operation: OPERATION, sending: Some(1), answer: Answer::NotPrimary };
-    asker.hears(NodeId::Server(S1), no.clone());
-    asker.hears(NodeId::Coordinator(CoordinatorId(1)), primary_is(S1));
-    assert_eq!(asker.sent.len(), 2, "S1 has become the primary, and is asked again");
-    asker.hears(NodeId::Server(S1), no);
-    asker.waits_until(5_000);
-    assert_eq!((asker.sent.len(), asker.outcome()), (2, Some(Outcome::Unknown)), "it may have been done");
+    harness.receive(NodeId::Server(S1), no.clone());
+    harness.receive(NodeId::Coordinator(CoordinatorId(1)), primary_is(S1));
+    assert_eq!(harness.sent.len(), 2, "S1 has become the primary, and is asked again");
+    harness.receive(NodeId::Server(S1), no);
+    harness.advance_to(5_000);
+    assert_eq!((harness.sent.len(), harness.outcome()), (2, Some(Outcome::Unknown)), "it may have been done");
 }
 
 #[test]
-fn a_read_that_met_a_corrupt_copy_only_says_so_in_the_end() {
-    let mut asker = Asker::new(ClientSettings::default(), read(), true);
-    asker.is_answered(Answer::Corrupt);
-    assert_eq!(asker.outcome(), None, "another copy may be found in time");
-    asker.waits_until(25);
-    assert_eq!(asker.sent.len(), 2, "it asks again at the next look at its clock");
-    asker.is_answered(Answer::Corrupt);
-    asker.waits_until(800);
-    assert_eq!(asker.outcome(), Some(Outcome::Refused(Refusal::Corrupt)));
+fn a_read_reports_a_corrupt_copy_only_at_its_timeout() {
+    let mut harness = Harness::new(ClientSettings::default(), read(), true);
+    harness.receive_answer(Answer::Corrupt);
+    assert_eq!(harness.outcome(), None, "another copy may be found in time");
+    harness.advance_to(25);
+    assert_eq!(harness.sent.len(), 2, "it asks again at the next tick");
+    harness.receive_answer(Answer::Corrupt);
+    harness.advance_to(800);
+    assert_eq!(harness.outcome(), Some(Outcome::Refused(Refusal::Corrupt)));
 }
 
 #[test]
-fn what_was_forgotten_is_not_heard() {
-    let mut asker = Asker::new(ClientSettings::default(), change(), true);
-    asker.client.forget_operations();
-    asker.is_answered(Answer::Done { version: Version(1) });
-    asker.waits_until(1_000);
-    assert_eq!(asker.outcome(), None);
+fn an_answer_to_a_dropped_operation_is_ignored() {
+    let mut harness = Harness::new(ClientSettings::default(), change(), true);
+    harness.client.forget_operations();
+    harness.receive_answer(Answer::Done { version: Version(1) });
+    harness.advance_to(1_000);
+    assert_eq!(harness.outcome(), None);
 }

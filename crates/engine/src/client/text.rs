@@ -1,11 +1,11 @@
-//! Readable contents for files that nobody typed.
+//! Generates readable file contents.
 
 use crate::sim::mixed;
 
-/// The most bytes that a made-up content can have: 4 MiB.
+/// The maximum size of a generated content: 4 MiB.
 pub const CONTENT_LIMIT_BYTES: u64 = 4 * 1024 * 1024;
 
-/// What the text is made of.
+/// The vocabulary.
 const WORDS: [&str; 64] = [
     "a", "the", "one", "two", "and", "or", "of", "in", "on", "by", "at", "to", "from", "under", "over", "near", "moss",
     "fern", "leaf", "root", "seed", "stem", "bark", "twig", "frog", "newt", "snail", "ant", "moth", "toad", "mite",
@@ -13,7 +13,7 @@ const WORDS: [&str; 64] = [
     "grey", "small", "old", "new", "damp", "warm", "still", "sits", "grows", "hides", "waits", "drips", "climbs",
     "sleeps", "turns", "keeps", "copies", "finds", "loses",
 ];
-/// Each word padded with spaces. Copying eight bytes is one instruction, and copying some number of bytes is a call.
+/// Each word padded with spaces. A fixed eight-byte copy is one instruction, while a variable-length copy is a call.
 const WORDS_PADDED: [[u8; 8]; 64] = {
     let mut padded = [[b' '; 8]; 64];
     let mut index = 0;
@@ -27,12 +27,11 @@ const WORDS_IN_A_LINE: usize = 10;
 const CONSONANTS: &[u8; 16] = b"bdfghjklmnprstvz";
 const VOWELS: &[u8; 4] = b"aiou";
 
-/// A text of `size_bytes` bytes (at most [`CONTENT_LIMIT_BYTES`]) that looks like words, the same for the
-/// same `salt`.
+/// Generates `size_bytes` bytes of words (at most [`CONTENT_LIMIT_BYTES`]), determined by `salt`.
 ///
-/// It begins with the salt itself, written as four words that can be spoken ("proquints", Wilkerson 2009), so
-/// that different salts give different texts from 23 bytes on; the rest is words in random order, drawn by the
-/// generator `SplitMix64` (Steele, Lea and Flood 2014, §5), some ten for each step of it.
+/// The text begins with the salt as four pronounceable words ("proquints", Wilkerson 2009), so different salts give
+/// different texts from 23 bytes on. The rest is random words, ten from each step of `SplitMix64` (Steele, Lea and
+/// Flood 2014, §5).
 #[must_use]
 pub fn content_bytes(salt: u64, size_bytes: u64) -> Vec<u8> {
     let size = usize::try_from(size_bytes.min(CONTENT_LIMIT_BYTES)).unwrap_or(0);
@@ -104,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn the_salt_stands_at_the_beginning() {
+    fn the_text_begins_with_the_salt() {
         // Wilkerson's examples: 127.0.0.1 is lusab-babad, 63.84.220.193 is gutih-tugad.
         let text = String::from_utf8(content_bytes(0x7f00_0001_3f54_dcc1, 40)).unwrap();
         assert!(text.starts_with("lusab-babad-gutih-tugad\n"), "{text}");

@@ -1,13 +1,12 @@
-//! Background workloads: what a client asks for when nobody tells it what to ask.
+//! Background workloads: the operations that a client sends on its own.
 //!
-//! A [`Workload`] is a description, a [`Generator`] makes its operations one by one. It is an open workload:
-//! operations begin when they are due, however long earlier ones take, so that an outage is not hidden by
-//! clients that politely wait (Schroeder, Wierman and Harchol-Balter, NSDI 2006, §1).
+//! A [`Workload`] is a description, and a [`Generator`] produces its operations. The workload is open: operations start
+//! when they are due, however long earlier ones take, so waiting clients can't hide an outage (Schroeder, Wierman and
+//! Harchol-Balter, NSDI 2006, §1).
 //!
-//! **Promises**: the same workload, seed, client and start give the same operations. When an operation
-//! comes, on which file, what kind it is, how big it is and what it writes are drawn from streams of their own,
-//! one draw of each for every operation, so that a change of one leaves the others as they are. A greater
-//! read share turns some writes into reads and no read into a write.
+//! **Guarantees**: the same workload, seed, client and start give the same operations. An operation's time, file, kind,
+//! size and content each come from a separate random stream, with one draw per operation, so changing one leaves the
+//! others unchanged. A higher read share turns some writes into reads, and never the reverse.
 
 use std::sync::Arc;
 
@@ -16,9 +15,9 @@ use serde::{Deserialize, Serialize};
 use super::CONTENT_LIMIT_BYTES;
 use crate::sim::{ClientId, Purpose, Span, Stream, Streams, Time};
 
-/// The most files that a workload uses.
+/// The maximum number of files in a workload.
 pub const WORKLOAD_FILES_LIMIT: u32 = 10_000;
-/// Microseconds in the hundred seconds by which the rate is told.
+/// A rate in hundredths per second is a count per hundred seconds.
 const MICROS_PER_HUNDRED_SECONDS: u64 = 100_000_000;
 /// The weight of the most popular file, 2^48; the others' are rounded to whole numbers.
 const ZIPF_WEIGHT: f64 = 281_474_976_710_656.0;
@@ -26,7 +25,7 @@ const ZIPF_WEIGHT: f64 = 281_474_976_710_656.0;
 /// How often each file is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Popularity {
-    /// All alike.
+    /// All files equally often.
     Uniform,
     /// The k-th file in proportion to 1 / k^s, for an exponent s. Pages on the web were measured at s from
     /// .64 to .83 (Breslau et al., INFOCOM 1999); the benchmark YCSB takes .99 (Cooper et al., `SoCC` 2010).
@@ -36,23 +35,22 @@ pub enum Popularity {
     },
 }
 
-/// How big a write is, in bytes, both ends included. Ends in the wrong order count as turned round, and sizes
-/// above [`CONTENT_LIMIT_BYTES`] as that.
+/// The inclusive range of write sizes, in bytes. Reversed bounds are swapped, and sizes are capped at
+/// [`CONTENT_LIMIT_BYTES`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Size {
     /// Every size is as likely as any other.
     Uniform {
-        /// The least size in bytes.
+        /// The minimum size in bytes.
         least: u64,
-        /// The greatest size in bytes.
+        /// The maximum size in bytes.
         most: u64,
     },
-    /// The logarithm of the size is uniform: as many from 1 to 10 kB as from 10 to 100 kB. A least size of
-    /// 0 counts as 1.
+    /// The logarithm of the size is uniform: as many from 1 to 10 kB as from 10 to 100 kB. A minimum of 0 counts as 1.
     LogUniform {
-        /// The least size in bytes.
+        /// The minimum size in bytes.
         least: u64,
-        /// The greatest size in bytes.
+        /// The maximum size in bytes.
         most: u64,
     },
 }
@@ -70,12 +68,11 @@ pub enum Arrivals {
 /// What a client does in the background.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Workload {
-    /// How many operations begin per second, in hundredths: 250 are 2.5 operations per second. With 0 there
-    /// are none.
+    /// Operations per second, in hundredths: 250 means 2.5. With 0 there are none.
     pub rate_per_second_hundredths: u32,
-    /// How many of 100 operations are reads; the others are writes. 100 and more: all.
+    /// The percentage of operations that are reads. The others are writes. Values above 100 count as 100.
     pub read_percent: u8,
-    /// How many files it uses, from 1 to [`WORKLOAD_FILES_LIMIT`]; what is beyond counts as the nearer end.
+    /// How many files it uses, clamped to between 1 and [`WORKLOAD_FILES_LIMIT`].
     pub files: u32,
     /// How often it uses each.
     pub popularity: Popularity,
@@ -83,13 +80,13 @@ pub struct Workload {
     pub size_bytes: Size,
     /// How the operations are spread over time.
     pub arrivals: Arrivals,
-    /// How long after its start it ends, if it ends: no operation begins then or later.
+    /// Its duration, if limited. No operation starts at or after the end.
     pub until: Option<Span>,
 }
 
 impl Default for Workload {
-    /// Two operations per second, at random moments; half of them reads, on 4 files of 100 to 1000 bytes
-    /// that are all alike; without an end.
+    /// Two operations per second at random times, without an end. Half are reads, spread evenly over 4 files of 100 to
+    /// 1000 bytes.
     fn default() -> Self {
         Self {
             rate_per_second_hundredths: 200,
@@ -118,37 +115,36 @@ pub enum PlannedKind {
     Write {
         /// The size of the new content in bytes.
         size_bytes: u64,
-        /// What the content is made from, with [`super::content_bytes`]: a random number, so that each write
-        /// writes something else.
+        /// The salt for [`super::content_bytes`]. It is random, so each write has a different content.
         salt: u64,
     },
 }
 
-/// An operation that is to begin at a certain time.
+/// An operation scheduled for a certain time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Planned {
     /// When it begins.
     pub at: Time,
-    /// Which file it is about; [`workload_file_name`] tells its name. With [`Popularity::Zipf`] 0 is the
-    /// most popular.
+    /// The file's index, which [`workload_file_name`] turns into a name. With [`Popularity::Zipf`], 0 is the most
+    /// popular.
     pub file_index: u32,
     /// What it does.
     pub kind: PlannedKind,
 }
 
-/// Makes the operations of one client's workload. A clone goes on in the same way and shares what is big.
+/// Generates one client's workload. A clone continues with the same operations, and shares the table of weights.
 #[derive(Clone, Debug)]
 pub struct Generator {
     workload: Workload,
     start: Time,
     next_at: Option<Time>,
-    /// When the workload last changed, or its start.
+    /// When the rate last changed, or else the start.
     changed: Time,
     /// How many operations were taken since then.
     taken: u64,
-    /// For a steady workload: from then to the first operation.
+    /// For a steady workload, the time from `changed` to the first operation.
     offset: Span,
-    /// For each file the sum of its weight and those before it.
+    /// The cumulative weight of each file.
     weights: Arc<[u64]>,
     arrival_stream: Stream,
     file_stream: Stream,
@@ -191,7 +187,7 @@ impl Generator {
         self.workload
     }
 
-    /// Goes on with another rate or share of reads from now on, on the same files and from the same streams.
+    /// Changes the rate or the read share from now on, keeping the same files and random streams.
     pub fn change(&mut self, workload: Workload, now: Time) {
         if workload.rate_per_second_hundredths != self.workload.rate_per_second_hundredths {
             (self.changed, self.taken) = (now, 0);
@@ -203,16 +199,16 @@ impl Generator {
         self.workload = workload;
     }
 
-    /// When the next operation begins; `None` when there is none any more.
+    /// When the next operation starts. `None` after the last one.
     #[must_use]
     pub fn next_at(&self) -> Option<Time> {
         self.next_at
     }
 
-    /// Takes the next operation; `None` when there is none any more.
+    /// Takes the next operation. `None` after the last one.
     pub fn take(&mut self) -> Option<Planned> {
         let at = self.next_at?;
-        // All streams are drawn from for each operation, needed or not: so each keeps its place.
+        // Draw from every stream for each operation, needed or not, so that the streams stay aligned.
         let weight = self.file_stream.below(self.weights.last().copied().unwrap_or(0));
         let file_index = self.weights.partition_point(|sum| *sum <= weight);
         let is_read = self.kind_stream.below(100) < u64::from(self.workload.read_percent);
@@ -234,7 +230,7 @@ impl Generator {
             return None;
         }
         let at = match self.workload.arrivals {
-            // Reckoned from the start, so that the rounding of the intervals does not add up.
+            // Computed from a fixed origin, so that rounding errors don't accumulate.
             Arrivals::Steady => {
                 let passed = u128::from(self.taken) * u128::from(MICROS_PER_HUNDRED_SECONDS) / u128::from(rate);
                 self.changed + self.offset + Span::from_micros(u64::try_from(passed).unwrap_or(u64::MAX))
@@ -284,7 +280,7 @@ fn exponential(dividend: u64, divisor: u64, stream: &mut Stream) -> Span {
     Span::from_micros(libm::round(-libm::log(stream.unit()) * dividend as f64 / divisor as f64) as u64)
 }
 
-/// For each file the sum of its weight and of those before it.
+/// The cumulative weight of each file.
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a weight is from 1 to 2^48")]
 fn weights(files: u32, popularity: Popularity) -> Arc<[u64]> {
     let mut sum = 0;

@@ -1,15 +1,15 @@
-//! How much each event matters to someone who watches.
+//! The importance of each event to a viewer.
 
 use super::{Event, EventKind, Importance, MessageKind};
 use crate::replication::Describe as _;
 use crate::sim::{DiskCondition, LinkQuality};
 
 impl Event {
-    /// How much the event matters to someone who watches.
+    /// The event's importance to a viewer.
     #[must_use]
     pub fn importance(&self) -> Importance {
         match &self.kind {
-            kind if is_mended(kind) => Importance::Notable,
+            kind if is_back_to_normal(kind) => Importance::Notable,
             EventKind::MessageSent { .. }
             | EventKind::MessageReceived { .. }
             | EventKind::MessageDuplicated { .. }
@@ -96,8 +96,8 @@ impl Event {
     }
 }
 
-/// Whether something works as usual again: that is no fault.
-fn is_mended(kind: &EventKind) -> bool {
+/// Whether the event restores normal operation, and so is not a fault.
+fn is_back_to_normal(kind: &EventKind) -> bool {
     match kind {
         EventKind::DiskChanged { condition, .. } => *condition == DiskCondition::default(),
         EventKind::LinkChanged { quality, .. } => *quality == LinkQuality::default(),

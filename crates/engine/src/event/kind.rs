@@ -1,4 +1,4 @@
-//! All that can happen, as data.
+//! The kinds of events.
 
 use serde::{Deserialize, Serialize};
 
@@ -19,18 +19,18 @@ pub enum OperationKind {
     Read,
     /// To delete a file.
     Delete,
-    /// To be served by a service.
+    /// To call a service.
     Call,
 }
 
 /// Which messages a partition loses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Direction {
-    /// Those into and those out of the side.
+    /// Messages in both directions.
     Both,
-    /// Only those into the side: it can still be heard.
+    /// Only messages into the side. It can still send.
     Into,
-    /// Only those out of the side: it still hears.
+    /// Only messages out of the side. It can still receive.
     OutOf,
 }
 
@@ -49,7 +49,8 @@ pub enum LossReason {
     Dropped,
 }
 
-/// What happened: what ledger, checks and explanations read of any group, and beside it the facts of the protocols.
+/// What happened. The ledger, the checks and the explanations read these for any protocol, and `Protocol` carries the
+/// protocol-specific facts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the sentence of each event, in sentence.rs, says what its fields mean")]
 pub enum EventKind {
@@ -321,7 +322,7 @@ pub enum EventKind {
     ElectionStarted {
         group: GroupId,
         epoch: Epoch,
-        /// The only server that may become primary, if there is but one.
+        /// The only server that may become primary, if the choice is restricted.
         only: Option<ServerId>,
     },
     Promoted {
@@ -337,7 +338,7 @@ pub enum EventKind {
     },
     WaitsForOperator {
         group: GroupId,
-        /// The primary that there was.
+        /// The previous primary.
         primary: ServerId,
         reason: FailoverReason,
     },
@@ -373,7 +374,7 @@ pub enum EventKind {
         span: Span,
     },
     ChaosEnded,
-    /// Something that only the protocol of the group knows of, and has the words for.
+    /// A protocol-specific event, which supplies its own wording.
     Protocol {
         server: ServerId,
         group: GroupId,

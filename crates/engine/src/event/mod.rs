@@ -1,6 +1,6 @@
 //! Events: what happens in a world, as data, each with a sentence that explains it.
 //!
-//! Whoever follows a run reads these, and needs to know nothing of the world that emits them.
+//! An observer of a run reads these, and needs no knowledge of the world that emits them.
 
 mod importance;
 mod kind;
@@ -22,11 +22,11 @@ use crate::sim::{EventId, Time};
 /// Something that happened.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Event {
-    /// Its id; ids grow without holes.
+    /// Its ID. IDs are consecutive.
     pub id: EventId,
     /// When it happened.
     pub at: Time,
-    /// The event that caused it; none for a command and for what only time brings about.
+    /// The event that caused it. `None` for a command, and for an event caused only by the passing of time.
     pub cause: Option<EventId>,
     /// What happened.
     pub kind: EventKind,

@@ -1,4 +1,4 @@
-//! The parts of which sentences are made.
+//! Phrases that the sentences of events are built from.
 
 use super::{Cargo, Direction, MessageKind};
 use crate::client::Refusal;
@@ -43,7 +43,7 @@ const fn vote(cargo: &Cargo) -> &'static str {
     if cargo.count > 0 { "pre-vote" } else { "vote" }
 }
 
-/// What a message carries in a word or two; none for what its shape says already.
+/// A message's contents in a word or two. Empty if the message's shape in the picture already shows it.
 pub fn cargo_label(cargo: &Cargo, names: FileNames<'_, '_>) -> String {
     let version = cargo.version.map(|version| version.to_string());
     match (cargo.kind, version) {
@@ -126,7 +126,7 @@ pub fn skew(offset_us: i64, drift_ppm: i32) -> String {
 }
 
 /// What a bad link does, as the end of a sentence.
-pub fn ailments(quality: LinkQuality) -> String {
+pub fn link_problems(quality: LinkQuality) -> String {
     let rates = [
         (quality.loss_per_mille, "loses"),
         (quality.duplicate_per_mille, "duplicates"),
@@ -147,17 +147,17 @@ pub fn ailments(quality: LinkQuality) -> String {
     listed(&parts)
 }
 
-/// How far the log of a server goes, as a clause after its name; nothing if it has none, as a service.
+/// A clause about the end of a server's log, to follow its name. Empty if it has no log, as with a service.
 pub fn whose_log(index: u64) -> String {
     if index == 0 { String::new() } else { format!(", whose log ends at update {index},") }
 }
 
-/// Servers, one after the other.
+/// A comma-separated list of servers.
 pub fn list(servers: &[ServerId]) -> String {
     servers.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
-/// The text with a capital letter, as at the beginning of a sentence.
+/// Capitalizes the first letter.
 pub fn capital(text: &str) -> String {
     let mut characters = text.chars();
     characters.next().map_or_else(String::new, |first| first.to_uppercase().collect::<String>() + characters.as_str())

@@ -51,7 +51,7 @@ impl RandomFaultKind {
         Self::CoordinatorCrash,
     ];
 
-    /// Its name for one and for several.
+    /// Its name in the singular and the plural.
     #[must_use]
     pub const fn names(self) -> (&'static str, &'static str) {
         match self {

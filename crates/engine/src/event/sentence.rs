@@ -1,15 +1,15 @@
-//! Every event explains itself, made from its data: in one plain English sentence, and in a few words where there is no room.
+//! The text for each event: a sentence in plain English, and a short label for tight spaces.
 
-use super::phrase::{ailments, capital, cargo, cargo_label, list, partition, reason, refusal, skew, whose_log};
+use super::phrase::{capital, cargo, cargo_label, link_problems, list, partition, reason, refusal, skew, whose_log};
 use super::{EventKind, LossReason, OperationKind};
 use crate::replication::{Describe as _, Epoch, FileNames, counted, in_group, of_group};
 use crate::sim::{DiskCondition, LinkQuality, NodeId};
 use crate::text::listed;
 
-/// Makes two functions of a table that has two texts for each kind of event: its label, and its sentence.
+/// Generates `label` and `sentence` from one table, which has both texts for each kind of event.
 macro_rules! texts {
     ($names:ident: $($event:pat $(if $condition:expr)? => $label:expr, $sentence:expr;)+) => {
-        /// An event in a few words, as they stand beside it in a diagram; `names` tells the names of files.
+        /// An event's short label, as shown in a diagram. `names` looks up file names.
         #[must_use]
         #[allow(unused_variables, clippy::match_same_arms, clippy::too_many_lines, reason = "a table for two functions")]
         pub fn label(kind: &EventKind, $names: FileNames<'_, '_>) -> String {
@@ -18,7 +18,7 @@ macro_rules! texts {
             }
         }
 
-        /// The sentence of an event; `names` tells the names of files.
+        /// An event's sentence. `names` looks up file names.
         #[must_use]
         #[allow(unused_variables, clippy::too_many_lines, reason = "a table for two functions")]
         pub fn sentence(kind: &EventKind, $names: FileNames<'_, '_>) -> String {
@@ -103,7 +103,7 @@ texts! { names:
         format!("{from}–{to} degraded"),
         {
             let between = if *both_ways { format!("between {from} and {to}") } else { format!("from {from} to {to}") };
-            format!("The link {between} is degraded. It {}.", ailments(*quality))
+            format!("The link {between} is degraded. It {}.", link_problems(*quality))
         };
     EventKind::Partitioned { side, direction } =>
         "partition".to_owned(),

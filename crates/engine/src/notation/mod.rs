@@ -1,4 +1,4 @@
-//! How people write quantities, words and settings, in scenarios and in commands.
+//! The notation for quantities, keywords and settings in scenarios and commands.
 
 mod quantity;
 mod table;

@@ -1,4 +1,4 @@
-//! Times, sizes, shares and names as people write them.
+//! Parses and formats times, sizes, decimal numbers and node names.
 
 use core::fmt;
 use std::borrow::Cow;
@@ -8,17 +8,17 @@ use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
 use crate::sim::{ClientId, CoordinatorId, NodeId, ServerId, Span, ZoneId};
 
-/// The text with ordinary spaces: word processors put a no-break space between a number and its unit.
+/// Replaces no-break spaces, which word processors put between a number and its unit.
 pub(super) fn plain_spaces(text: &str) -> Cow<'_, str> {
     if text.is_ascii() { text.into() } else { text.replace(['\u{a0}', '\u{2007}', '\u{202f}'], " ").into() }
 }
 
-/// A value that is written as a text of its own form.
+/// Defines a newtype that is deserialized from a string with its own syntax.
 macro_rules! text {
     ($(#[$doc:meta])* $name:ident($inner:ty), $parse:expr, $expected:literal, $pattern:literal) => {
         $(#[$doc])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub struct $name(#[doc = "What is meant."] pub $inner);
+        pub struct $name(#[doc = "The parsed value."] pub $inner);
 
         impl<'de> Deserialize<'de> for $name {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
@@ -61,7 +61,7 @@ text!(
     r"^[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min)$"
 );
 text!(
-    /// A length of time, or the word that says that there is none.
+    /// A length of time, or `never`.
     DurationOrNever(Option<Span>), |text: &str| if text == "never" { Some(None) } else { span(text).map(Some) },
     "a time such as \"150 ms\", or \"never\"",
     r"^(never|[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min))$"
@@ -99,7 +99,7 @@ text!(
 
 /// A number of bytes: a whole number, or a text with a unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Bytes(#[doc = "Their number."] pub u64);
+pub struct Bytes(#[doc = "The number of bytes."] pub u64);
 
 impl<'de> Deserialize<'de> for Bytes {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
@@ -143,7 +143,7 @@ impl schemars::JsonSchema for Bytes {
     }
 }
 
-/// A number from 0 that is kept in hundredths: 250 for 2.5.
+/// A non-negative number, stored in hundredths: 250 for 2.5.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hundredths(#[doc = "The number of hundredths."] pub u32);
 
@@ -206,7 +206,7 @@ fn decimal(text: &str) -> Option<(u64, u32)> {
     Some((digits, decimals))
 }
 
-/// A number with a unit, in the smallest of the units. What is finer than that is no number.
+/// Parses a number with a unit into the smallest unit. `None` if the result is not a whole number.
 fn with_unit(text: &str, units: &[(&str, u64)]) -> Option<u64> {
     let start = text.find(|letter: char| !letter.is_ascii_digit() && letter != '.')?;
     let (number, unit) = text.split_at(start);
@@ -218,15 +218,15 @@ fn with_unit(text: &str, units: &[(&str, u64)]) -> Option<u64> {
     product.is_multiple_of(divisor).then_some(product / divisor)
 }
 
-/// Reads a length of time such as `150 ms`, `1.5 s`, `300 us` or `2 min`; none if it is written in another way
-/// or finer than a microsecond.
+/// Parses a length of time such as `150 ms`, `1.5 s`, `300 us` or `2 min`. `None` for any other syntax, or a fraction
+/// of a microsecond.
 #[must_use]
 pub fn span(text: &str) -> Option<Span> {
     let units = [("us", 1), ("µs", 1), ("ms", 1_000), ("s", 1_000_000), ("min", 60_000_000)];
     with_unit(text, &units).map(Span::from_micros)
 }
 
-/// A span as people write it, in the biggest unit that needs no more than three decimals.
+/// Formats a span in `us`, `ms` or `s`, whichever is the largest that fits, with up to three decimals.
 #[must_use]
 pub fn shown(span: Span) -> String {
     let us = span.as_micros();
@@ -242,7 +242,7 @@ pub fn shown(span: Span) -> String {
     }
 }
 
-/// A span as the format reads it, exact to the microsecond.
+/// Formats a span so that it parses back exactly.
 #[must_use]
 pub fn exact(span: Span) -> String {
     let us = span.as_micros();
@@ -267,13 +267,13 @@ fn bytes(text: &str) -> Option<u64> {
     with_unit(text, &units)
 }
 
-/// A number from 1 that is written in one way only.
+/// Parses a positive number without a sign or leading zeros.
 fn number<N: core::str::FromStr>(digits: &str) -> Option<N> {
     let starts_well = digits.as_bytes().first().is_some_and(|first| (b'1'..=b'9').contains(first));
     starts_well.then(|| digits.parse().ok()).flatten()
 }
 
-/// Reads a server such as `S1`; none if it is written in another way.
+/// Parses a server name such as `S1`.
 #[must_use]
 pub fn server(text: &str) -> Option<ServerId> {
     number(text.strip_prefix('S')?).map(ServerId)
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_read_in_one_way_only() {
+    fn malformed_names_are_rejected() {
         assert_eq!(node("S12"), Some(NodeId::Server(ServerId(12))));
         assert_eq!(node("coordinator"), node("coordinator 1"));
         assert_eq!(node("client 2"), Some(NodeId::Client(ClientId(2))));

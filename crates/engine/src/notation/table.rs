@@ -1,4 +1,4 @@
-//! Settings that stand in one table, some of them beside those of others.
+//! Groups of settings that can share one TOML table.
 
 use core::fmt;
 use core::marker::PhantomData;
@@ -9,15 +9,15 @@ use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, Visitor};
 use super::value::Value;
 use crate::text::shortened;
 
-/// Settings as a table has them.
+/// A group of settings in a table.
 pub trait Table {
-    /// What they are called.
+    /// The names of the settings.
     fn names() -> impl Iterator<Item = &'static str>;
 
-    /// Reads the setting of this name, whose value is next. Returns whether there is one.
+    /// Reads the table's next value into the setting with this name. Returns whether that setting exists.
     ///
     /// # Errors
-    /// If it can't have this value.
+    /// If the value is invalid.
     fn read<'de, A: MapAccess<'de>>(&mut self, name: &str, table: &mut A) -> Result<bool, A::Error>;
 
     /// The value of the setting of this name, if there is one.
@@ -28,7 +28,7 @@ pub trait Table {
     fn schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema;
 }
 
-/// One of these names, as the name of the next field of a table.
+/// Deserializes a table's next key, which must be one of these names.
 pub struct OneOf<'a>(#[doc = "The names."] pub &'a [&'static str]);
 
 impl<'de> DeserializeSeed<'de> for OneOf<'_> {
@@ -41,13 +41,13 @@ impl<'de> DeserializeSeed<'de> for OneOf<'_> {
     }
 }
 
-/// Says that there is no field of this name, and which there are.
+/// The error message for an unknown field, listing the known ones.
 #[must_use]
 pub fn unknown_field(name: &str, known: &[&str]) -> String {
     format!("unknown field `{}`, {}", shortened(name), one_of(known))
 }
 
-/// Says which names are expected.
+/// An "expected …" message that lists these names.
 #[must_use]
 pub fn one_of(names: &[&str]) -> String {
     let names: Vec<String> = names.iter().map(|name| format!("`{name}`")).collect();
@@ -59,10 +59,10 @@ pub fn one_of(names: &[&str]) -> String {
     }
 }
 
-/// Reads a table that has the settings of one type and no others.
+/// Reads a table that contains only the settings of `T`.
 ///
 /// # Errors
-/// If it is no table, has another field, or a setting can't have its value.
+/// If it is not a table, or has an unknown field or an invalid value.
 pub fn alone<'de, T: Table + Default, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
     struct Alone<T>(PhantomData<T>);
 
@@ -85,7 +85,7 @@ pub fn alone<'de, T: Table + Default, D: Deserializer<'de>>(deserializer: D) -> 
     deserializer.deserialize_map(Alone(PhantomData))
 }
 
-/// Makes a [`Table`] of a type: for each field what it is for, its name, and the form in which it is written.
+/// Implements [`Table`] for a type, from each field's documentation, name and deserialized type.
 macro_rules! table {
     ($settings:ty { $($(#[$doc:meta])+ $field:ident: $form:ty),+ $(,)? }) => {
         impl $crate::notation::Table for $settings {
@@ -124,7 +124,7 @@ macro_rules! table {
 
 pub(crate) use table;
 
-/// The schema of a table that has the settings of several, and no others.
+/// Merges the schemas of several tables into one that allows no other fields.
 #[cfg(feature = "schema")]
 pub(crate) fn joined(tables: impl IntoIterator<Item = schemars::Schema>) -> schemars::Schema {
     let mut properties = serde_json::Map::new();

@@ -1,4 +1,4 @@
-//! The value of a setting, as it is written and as it is told.
+//! The value of a setting, for writing and for display.
 
 use core::fmt;
 
@@ -8,7 +8,7 @@ use crate::sim::Span;
 /// The value of a setting. Its text is TOML.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
-    /// One of a few words.
+    /// A keyword.
     Word(&'static str),
     /// A number.
     Number(usize),
@@ -16,19 +16,19 @@ pub enum Value {
     Switch(bool),
     /// A time.
     Time(Span),
-    /// There is no time after which it happens.
+    /// The keyword `never`, in place of a time.
     Never,
     /// A table.
     Table {
-        /// As it is written.
+        /// Its TOML text.
         text: String,
-        /// What people call it.
+        /// Its display name.
         label: String,
     },
 }
 
 impl Value {
-    /// As a setting is given over a scenario's own: a word needs quotation marks only if it is several.
+    /// Formats the value for an override, where a single word needs no quotes.
     #[must_use]
     pub fn setting(&self) -> String {
         match self {

@@ -1,4 +1,4 @@
-//! Times that a setting may name: something waits for them, or comes round again after them.
+//! The delays and periods that settings may specify.
 
 use serde::Deserialize;
 use serde::de::{Deserializer, Error};
@@ -6,13 +6,12 @@ use serde::de::{Deserializer, Error};
 use super::quantity::{Duration, DurationOrNever};
 use crate::sim::Span;
 
-/// The longest time that a setting may name: a day of virtual time.
+/// The longest time that a setting may specify: a day of virtual time.
 pub const WAIT_LIMIT: Span = Span::from_millis(86_400_000);
-/// The shortest time between two beats, looks or tries that a setting may name: what comes round again without
-/// a pause would never let time pass.
+/// The shortest period that a setting may specify. A timer that repeats without a delay would stop time from advancing.
 pub const PERIOD_MIN: Span = Span::from_millis(1);
 
-/// A time from nothing to a day.
+/// A time from zero to a day.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Delay(#[doc = "The time."] pub Span);
 
@@ -20,7 +19,7 @@ pub struct Delay(#[doc = "The time."] pub Span);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Period(#[doc = "The time."] pub Span);
 
-/// A time from a millisecond to a day, or the word that says that there is none.
+/// A time from a millisecond to a day, or `never`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PeriodOrNever(#[doc = "The time, if there is one."] pub Option<Span>);
 
@@ -68,7 +67,7 @@ impl From<PeriodOrNever> for Option<Span> {
     }
 }
 
-/// To a schema each is the time that it is written as.
+/// Gives each type the schema of the type that it is parsed as.
 macro_rules! as_written {
     ($($name:ident as $written:ident),+) => {
         $(

@@ -1,25 +1,25 @@
-//! Whole numbers of a range, so that what is wrong with one is told with the range that was expected.
+//! Range-checked integers, whose error messages state the expected range.
 
 use core::fmt;
 
 use serde::de::{Deserialize, Deserializer, Error, Unexpected, Visitor};
 
-/// A number of what may be as many as anybody wants.
+/// A count with no practical limit.
 pub type Count = Whole<u64, 0, 1_000_000_000_000>;
-/// A number of what there is at least one of.
+/// A positive count.
 pub type AtLeastOne = Whole<u32, 1, 1_000_000>;
-/// How many copies or attempts there are.
+/// A number of copies or attempts.
 pub type Few = Whole<u8, 1, 255>;
-/// Any whole number that is not too big.
+/// Any `u32`.
 pub type Natural = Whole<u32, 0, { u32::MAX as i64 }>;
-/// A number of a hundred.
+/// A percentage.
 pub type Percent = Whole<u8, 0, 100>;
 
 /// A whole number from `LEAST` to `MOST`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Whole<T, const LEAST: i64, const MOST: i64>(#[doc = "The number."] pub T);
 
-/// Reads a number of this range. One for all types, since the program on the page is to be small.
+/// Visits a number in this range. It is not generic, to keep the page's binary small.
 struct Range {
     least: i64,
     most: i64,

@@ -1,9 +1,9 @@
-//! Words of which one says one of a few things: those that scenarios say, and those that they are told.
+//! Macros for keywords: those that scenarios contain, and those that reports print.
 
 use serde::Deserialize as _;
 use serde::de::{Deserializer, Error as _, Unexpected};
 
-/// The schema of a type that is written as one of some words.
+/// Implements the schema of a type that is written as a keyword.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! schema_of_words {
@@ -21,14 +21,14 @@ macro_rules! schema_of_words {
     };
 }
 
-/// A word, and what it says; after it the words that said so in older files, which are read still.
+/// Defines a newtype that is deserialized from keywords. Each may be followed by aliases from older files.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! words {
     ($(#[$doc:meta])* $name:ident($inner:ty): $($word:literal $(| $old:literal)* => $value:expr),+ $(,)?) => {
         $(#[$doc])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub struct $name(#[doc = "What is meant."] pub $inner);
+        pub struct $name(#[doc = "The parsed value."] pub $inner);
 
         impl $name {
             const WORDS: &'static [&'static str] = &[$($word),+];
@@ -42,7 +42,7 @@ macro_rules! words {
 
             /// The word for a value.
             #[must_use]
-            #[allow(dead_code, reason = "not every value is ever told")]
+            #[allow(dead_code, reason = "not every type is ever written back")]
             pub fn word_of(value: $inner) -> &'static str {
                 Self::WORDS.iter().copied().find(|word| Self::value(word) == Some(value)).unwrap_or_default()
             }
@@ -64,7 +64,7 @@ macro_rules! words {
     };
 }
 
-/// An enum of words, each for one value of the engine.
+/// Defines an enum of labels, one for each value of an engine type.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! labels {
@@ -96,7 +96,7 @@ macro_rules! labels {
     };
 }
 
-/// The same for what scenarios say too: a label that is read as well.
+/// Like `labels!`, for labels that can also be deserialized from scenarios.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! read_labels {
@@ -128,10 +128,10 @@ macro_rules! read_labels {
     };
 }
 
-/// Reads a word.
+/// Reads a keyword.
 ///
 /// # Errors
-/// If it is none of those that there are.
+/// If it is not a known one.
 pub fn word<'de, D: Deserializer<'de>, T>(
     deserializer: D,
     words: &[&str],

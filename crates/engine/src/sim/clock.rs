@@ -4,18 +4,17 @@ use serde::{Deserialize, Serialize};
 
 use super::{Span, Time};
 
-/// The most that a clock may drift, in parts per million: a tenth.
+/// The maximum clock drift, in parts per million: 10 %.
 pub const DRIFT_LIMIT_PPM: i32 = 100_000;
 
-/// A clock: what it shows at a moment of virtual time.
+/// A clock, which maps virtual time to a reading.
 ///
-/// Only differences between its readings matter to a protocol, so an offset alone harms nobody who
-/// measures spans on one clock; a drift does.
+/// An offset alone doesn't affect durations measured on one clock, but drift does.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Clock {
-    /// What it showed more than the truth when it was set, in microseconds; negative if it was behind.
+    /// Its offset when it was set, in microseconds. Negative if it was behind.
     offset_us: i64,
-    /// How much faster than the truth it runs, in parts per million; negative if it is slow.
+    /// Its drift, in parts per million. Negative if it is slow.
     drift_ppm: i32,
     /// When it was set.
     set_at: Time,
@@ -51,13 +50,13 @@ impl Clock {
         Span::from_micros(u64::try_from(real).unwrap_or(u64::MAX))
     }
 
-    /// Whether it shows the truth and keeps to it.
+    /// Whether it has neither offset nor drift.
     #[must_use]
     pub fn is_true(&self) -> bool {
         self.offset_us == 0 && self.drift_ppm == 0
     }
 
-    /// How much faster than the truth it runs, in parts per million.
+    /// Its drift, in parts per million. Negative if it is slow.
     #[must_use]
     pub fn drift_ppm(&self) -> i32 {
         self.drift_ppm

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 pub struct Content {
     bytes: Arc<[u8]>,
     checksum: u32,
-    /// Whether the bytes have another checksum. Only the simulation knows it; a server has to check.
+    /// Whether the bytes no longer match the checksum. Only the simulation may use this, and a server has to check.
     corrupt: bool,
 }
 
@@ -22,7 +22,7 @@ impl Content {
         Self { bytes: Arc::from(bytes), checksum: crc32fast::hash(bytes), corrupt: false }
     }
 
-    /// Takes bytes that were put together from others, and should have this checksum.
+    /// Takes reassembled bytes and the checksum that they should have.
     #[must_use]
     pub fn with_checksum(bytes: &[u8], checksum: u32) -> Self {
         Self { bytes: Arc::from(bytes), checksum, corrupt: crc32fast::hash(bytes) != checksum }
@@ -63,8 +63,7 @@ impl Content {
         crc32fast::hash(&self.bytes) == self.checksum
     }
 
-    /// The content as a disk gives it back after one bit has flipped: other bytes under the same checksum.
-    /// An empty content has no bit to flip and stays as it is.
+    /// The content with one bit flipped and the checksum unchanged. An empty content is returned as it is.
     #[must_use]
     pub fn with_flipped_bit(&self, bit: u64) -> Self {
         let mut bytes = self.bytes.to_vec();

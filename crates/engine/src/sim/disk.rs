@@ -11,19 +11,19 @@ pub trait Durable: Clone + Default + core::fmt::Debug {
     /// One change of the state.
     type Record: Clone + core::fmt::Debug;
 
-    /// Makes the change.
+    /// Applies a change.
     fn apply(&mut self, record: Self::Record);
 
     /// The bytes that the state takes on the disk.
     fn size_bytes(&self) -> u64;
 }
 
-/// How a disk does at the moment.
+/// A disk's current condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiskCondition {
-    /// Whether it takes no more writes, whatever its capacity.
+    /// Whether it rejects writes, regardless of its capacity.
     pub full: bool,
-    /// How many times as long as usual a sync takes; 1 is the usual.
+    /// The slowdown of syncs. 1 is normal.
     pub slow_factor: u16,
 }
 
@@ -70,13 +70,13 @@ impl Disk {
         }
     }
 
-    /// How it does at the moment.
+    /// Its current condition.
     #[must_use]
     pub fn condition(&self) -> DiskCondition {
         self.condition
     }
 
-    /// Changes how it does from now on.
+    /// Changes its condition.
     pub fn set_condition(&mut self, condition: DiskCondition) {
         self.condition = DiskCondition { slow_factor: condition.slow_factor.max(1), ..condition };
     }
@@ -87,7 +87,8 @@ impl Disk {
         self.unsynced_bytes += size_bytes;
     }
 
-    /// Begins a sync of all that is written, unless one runs or nothing is to be synced; returns how long it takes.
+    /// Starts syncing everything written so far, and returns how long that takes. `None` if a sync is running or there
+    /// is nothing to sync.
     pub fn begin_sync(&mut self) -> Option<Span> {
         if self.syncing_count > 0 || self.unsynced_count == 0 {
             return None;
@@ -99,14 +100,14 @@ impl Disk {
         Some(Span::from_micros(usual.as_micros().saturating_mul(u64::from(self.condition.slow_factor))))
     }
 
-    /// Ends the sync that runs; returns how many of the oldest records are now on disk.
+    /// Ends the running sync. Returns how many of the oldest records are now on disk.
     pub fn end_sync(&mut self) -> usize {
         let count = core::mem::take(&mut self.syncing_count);
         self.unsynced_count -= count;
         count
     }
 
-    /// The server stops: what was not synced is gone.
+    /// Drops all unsynced records.
     pub fn crash(&mut self) {
         self.unsynced_count = 0;
         self.unsynced_bytes = 0;
@@ -115,13 +116,13 @@ impl Disk {
 }
 
 impl<D: Durable> Volume<D> {
-    /// What is on the disk for good.
+    /// The synced state.
     #[must_use]
     pub fn durable(&self) -> &D {
         &self.durable
     }
 
-    /// The medium itself changes what is on it: bit rot.
+    /// Direct access to the synced state, for injecting bit rot.
     pub fn durable_mut(&mut self) -> &mut D {
         &mut self.durable
     }
@@ -137,7 +138,7 @@ impl<D: Durable> Volume<D> {
         self.unsynced.push_back(record);
     }
 
-    /// The oldest record that was not synced is now on disk.
+    /// Applies the oldest unsynced record.
     pub fn sync_one(&mut self) {
         if let Some(record) = self.unsynced.pop_front() {
             self.durable.apply(record);
@@ -151,7 +152,7 @@ impl<D: Durable> Volume<D> {
         self.synced_count
     }
 
-    /// The server stops: what was not synced is gone.
+    /// Drops all unsynced records.
     pub fn crash(&mut self) {
         self.unsynced.clear();
         self.synced_count = 0;

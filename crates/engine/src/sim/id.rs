@@ -1,4 +1,4 @@
-//! The names of things: one newtype for each kind, so that none can stand for another.
+//! IDs, with one newtype for each kind so that they can't be mixed up.
 
 use core::fmt;
 
@@ -47,10 +47,10 @@ id!(
     OperationId(u64), "operation "
 );
 
-/// The most servers that there are.
+/// The maximum number of servers.
 pub const SERVERS_LIMIT: usize = 1_000;
 
-/// A failure domain: servers in one zone share its fate, shown as `Zone A`.
+/// A failure domain, whose servers can fail together. Shown as `Zone A`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ZoneId(pub u8);
 

@@ -11,23 +11,23 @@ pub enum Latency {
     Constant(Span),
     /// A uniform draw from `least` to `most`, both included.
     Uniform {
-        /// The least that is drawn.
+        /// The minimum.
         least: Span,
-        /// The most that is drawn.
+        /// The maximum.
         most: Span,
     },
     /// `least` plus an exponential draw with the mean `mean_above`.
     Exponential {
-        /// The least that is drawn.
+        /// The minimum.
         least: Span,
-        /// The mean of what comes on top.
+        /// The mean of the exponential part.
         mean_above: Span,
     },
     /// A mixture of a Pareto and an exponential distribution.
     Mixture(Mixture),
-    /// One distribution for messages that bring updates, and another for the rest.
+    /// One distribution for messages that carry updates, and another for the rest.
     ByMessage {
-        /// For messages that bring updates.
+        /// For messages that carry updates.
         updates: Distribution,
         /// For everything else.
         others: Distribution,
@@ -41,16 +41,16 @@ pub enum Distribution {
     Constant(Span),
     /// A uniform draw from `least` to `most`, both included.
     Uniform {
-        /// The least that is drawn.
+        /// The minimum.
         least: Span,
-        /// The most that is drawn.
+        /// The maximum.
         most: Span,
     },
     /// `least` plus an exponential draw with the mean `mean_above`.
     Exponential {
-        /// The least that is drawn.
+        /// The minimum.
         least: Span,
-        /// The mean of what comes on top.
+        /// The mean of the exponential part.
         mean_above: Span,
     },
     /// A mixture of a Pareto and an exponential distribution.
@@ -73,7 +73,7 @@ pub struct Mixture {
 }
 
 impl Latency {
-    /// Draws a time for anything but a message that brings updates.
+    /// Draws a time for anything but a message that carries updates.
     pub fn draw(&self, stream: &mut Stream) -> Span {
         self.distribution(false).draw(stream)
     }
@@ -88,7 +88,7 @@ impl Latency {
         typical(true).max(typical(false))
     }
 
-    /// The distribution for messages that bring updates, or for the rest.
+    /// The distribution for messages that carry updates, or for the rest.
     #[must_use]
     pub fn distribution(&self, brings_updates: bool) -> Distribution {
         match *self {

@@ -1,7 +1,7 @@
-//! The universe: virtual clock, event queue, seeded randomness, network and disks.
+//! The simulator: virtual clock, event queue, seeded randomness, network and disks.
 //!
-//! Nothing here knows what replication is. Everything is deterministic: the same seed gives the same
-//! draws on every target, and time passes only when the queue says so.
+//! Nothing here knows about replication. Everything is deterministic: the same seed gives the same draws on every
+//! target, and only the queue advances time.
 
 mod clock;
 mod content;

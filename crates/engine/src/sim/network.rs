@@ -1,4 +1,4 @@
-//! The network: links with latency, bandwidth and faults, cuts, and the messages under way.
+//! The network: links with latency, bandwidth and faults, and the messages in flight.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Latency, MessageId, NodeId, Purpose, Span, Stream, Streams, Time, ZoneId};
 
-/// How long messages take, by where the two ends are.
+/// Message latencies, by the zones of the two ends, and the bandwidth.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NetworkSettings {
     /// Between two nodes of one zone.
@@ -35,16 +35,16 @@ impl Default for NetworkSettings {
     }
 }
 
-/// How well one direction of a link works, short of being cut.
+/// The faults of one direction of a link, other than a cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkQuality {
     /// Of a thousand messages, how many are lost.
     pub loss_per_mille: u16,
     /// Of a thousand messages, how many arrive twice.
     pub duplicate_per_mille: u16,
-    /// Of a thousand messages, how many are held up so that later ones overtake them.
+    /// Of a thousand messages, how many are delayed so that later ones overtake them.
     pub reorder_per_mille: u16,
-    /// How many times its usual latency it takes; 1 is the usual.
+    /// The factor on its latency. 1 is normal.
     pub slow_factor: u16,
 }
 
@@ -55,14 +55,14 @@ impl Default for LinkQuality {
     }
 }
 
-/// A message under way.
+/// A message in flight.
 #[derive(Clone, Debug)]
 pub struct Flight<M> {
     /// Its id.
     pub id: MessageId,
-    /// Who sent it.
+    /// The sender.
     pub from: NodeId,
-    /// To whom.
+    /// The receiver.
     pub to: NodeId,
     /// When it was sent.
     pub sent: Time,
@@ -74,14 +74,14 @@ pub struct Flight<M> {
     pub message: M,
 }
 
-/// What became of a message that was sent.
+/// The result of sending a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sent {
     /// Its id.
     pub id: MessageId,
     /// When it arrives, or would have.
     pub arrives: Time,
-    /// Whether it is lost on its way, and if so, whether by a cut (or else by a bad link).
+    /// `Some(true)` if a cut loses it, `Some(false)` if a lossy link does, and `None` if it is not lost.
     pub lost_by_cut: Option<bool>,
     /// The id and the arrival of its duplicate, if the link made one.
     pub duplicate: Option<(MessageId, Time)>,
@@ -104,14 +104,13 @@ struct Link {
     last_arrival: Time,
 }
 
-/// A network in which every two nodes are linked. Without faults a link delivers in the order of sending,
-/// as a stream connection does.
+/// A fully connected network. Without faults, a link delivers messages in order, like a TCP connection.
 #[derive(Clone, Debug)]
 pub struct Network<M> {
     settings: NetworkSettings,
     streams: Streams,
     nodes: BTreeMap<NodeId, Option<ZoneId>>,
-    /// Made when first used: with a thousand servers most pairs never talk.
+    /// Created on first use, because with a thousand servers most pairs never communicate.
     links: BTreeMap<(NodeId, NodeId), Link>,
     /// The cuts, with the time of each.
     cuts: BTreeMap<(NodeId, NodeId), Time>,
@@ -138,12 +137,12 @@ impl<M: Clone> Network<M> {
         }
     }
 
-    /// Adds a node, in a zone or outside of all.
+    /// Adds a node, in a zone or outside all zones.
     pub fn add(&mut self, node: NodeId, zone: Option<ZoneId>) {
         self.nodes.insert(node, zone);
     }
 
-    /// Takes a node and its links away; what is under way to or from it is lost. Returns what was lost.
+    /// Removes a node and its links. Returns the messages in flight to or from it, which are lost.
     pub fn remove(&mut self, node: NodeId, now: Time) -> Vec<MessageId> {
         self.nodes.remove(&node);
         self.links.retain(|(from, to), _| *from != node && *to != node);
@@ -181,7 +180,7 @@ impl<M: Clone> Network<M> {
         self.cuts.get(&(from, to)).copied()
     }
 
-    /// All cuts, each direction by itself.
+    /// All cuts, with each direction listed separately.
     pub fn cuts(&self) -> impl Iterator<Item = (NodeId, NodeId)> + '_ {
         self.cuts.keys().copied()
     }
@@ -203,7 +202,7 @@ impl<M: Clone> Network<M> {
         self.qualities.get(&(from, to)).copied().unwrap_or_default()
     }
 
-    /// All directions that work worse than usual.
+    /// All degraded link directions.
     pub fn qualities(&self) -> impl Iterator<Item = ((NodeId, NodeId), LinkQuality)> + '_ {
         self.qualities.iter().map(|(link, quality)| (*link, *quality))
     }
@@ -217,19 +216,19 @@ impl<M: Clone> Network<M> {
         }
     }
 
-    /// The bytes that all links together were given to carry.
+    /// The total bytes sent over all links.
     #[must_use]
     pub fn sent_bytes(&self) -> u64 {
         self.sent_bytes
     }
 
-    /// Sends a message of `size_bytes`; it takes its turn on the link, then the link's latency. A lost one is
-    /// lost half-way. Returns `None` where no link is.
+    /// Sends a message of `size_bytes`. It queues for the link's bandwidth, and then takes the link's latency. A lost
+    /// message is lost half-way. Returns `None` if there is no such link.
     pub fn send(&mut self, now: Time, from: NodeId, to: NodeId, size_bytes: u64, message: M) -> Option<Sent> {
         self.transmit(now, (from, to), size_bytes, false, message)
     }
 
-    /// As [`Self::send`], for a message that brings updates: [`Latency::ByMessage`] gives those their own latency.
+    /// Like [`Self::send`], for a message that carries updates. [`Latency::ByMessage`] gives those their own latency.
     pub fn send_update(&mut self, now: Time, from: NodeId, to: NodeId, size_bytes: u64, message: M) -> Option<Sent> {
         self.transmit(now, (from, to), size_bytes, true, message)
     }
@@ -295,7 +294,7 @@ impl<M: Clone> Network<M> {
         flight
     }
 
-    /// The messages under way, in the order in which they were sent.
+    /// The messages in flight, in the order in which they were sent.
     pub fn flights(&self) -> impl Iterator<Item = &Flight<M>> {
         self.flights.iter().flatten()
     }
@@ -333,7 +332,7 @@ impl<M: Clone> Network<M> {
         (link, latency)
     }
 
-    /// Whether a message is lost, duplicated, held up. A link without faults draws nothing.
+    /// Draws whether a message is lost, duplicated and delayed. A link without faults draws nothing.
     fn draw_faults(&mut self, (from, to): (NodeId, NodeId), quality: LinkQuality) -> [bool; 3] {
         let rates = [quality.loss_per_mille, quality.duplicate_per_mille, quality.reorder_per_mille];
         if rates == [0; 3] {
@@ -432,7 +431,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bad_link_loses_doubles_and_reorders_at_its_rates() {
+    fn a_bad_link_loses_duplicates_and_reorders_at_its_rates() {
         let mut network = network();
         let quality =
             LinkQuality { loss_per_mille: 200, duplicate_per_mille: 100, reorder_per_mille: 300, slow_factor: 1 };

@@ -1,11 +1,11 @@
-//! The queue of what happens next.
+//! The event queue.
 
 use core::cmp::Ordering;
 use std::collections::BinaryHeap;
 
 use super::Time;
 
-/// What happens next, by time; what is due at the same time comes in the order in which it was pushed.
+/// A queue ordered by time. Items due at the same time come out in insertion order.
 #[derive(Clone, Debug)]
 pub struct Queue<T> {
     heap: BinaryHeap<Entry<T>>,
@@ -20,7 +20,7 @@ struct Entry<T> {
 }
 
 impl<T> Queue<T> {
-    /// Puts `item` in, due at `at`.
+    /// Schedules `item` for `at`.
     pub fn push(&mut self, at: Time, item: T) {
         self.heap.push(Entry { at, sequence: self.sequence, item });
         self.sequence += 1;
@@ -60,7 +60,7 @@ impl<T> PartialOrd for Entry<T> {
 
 impl<T> Ord for Entry<T> {
     fn cmp(&self, other: &Self) -> Ordering {
-        // The heap gives the greatest first, so the order is turned round.
+        // `BinaryHeap` is a max-heap, so reverse the order.
         (other.at, other.sequence).cmp(&(self.at, self.sequence))
     }
 }

@@ -1,7 +1,7 @@
 //! Seeded randomness in separate streams.
 //!
-//! Each link and each server's disk draws from a stream of its own, so that two designs that run under
-//! the same seed meet the same latencies: what one of them draws more often shifts nobody else's draws.
+//! Each link and each disk has its own stream, so extra draws in one place don't shift the draws in another. Two
+//! designs that run under the same seed therefore see the same latencies.
 
 use rand_core::{Rng, SeedableRng};
 use rand_pcg::Pcg64Mcg;
@@ -51,7 +51,7 @@ impl Streams {
         Self { seed }
     }
 
-    /// The stream for `purpose` and an owner, which is told by two numbers.
+    /// The stream for `purpose` and an owner, which two numbers identify.
     ///
     /// The key is hashed with BLAKE3, so that neighbouring seeds and owners give unrelated streams.
     #[must_use]
@@ -88,8 +88,7 @@ impl Stream {
     }
 }
 
-/// A number of which every bit depends on every bit of another (the finalizer of `SplitMix64`, Steele, Lea and Flood
-/// 2014).
+/// Mixes the bits of a number: the finalizer of `SplitMix64` (Steele, Lea and Flood 2014).
 #[must_use]
 pub const fn mixed(number: u64) -> u64 {
     let mixed = (number ^ (number >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);

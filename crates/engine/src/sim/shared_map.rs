@@ -1,4 +1,4 @@
-//! An ordered map whose clones share what neither has changed, for everything that grows with the number of files.
+//! An ordered map with structural sharing between clones, for everything that grows with the number of files.
 
 use core::borrow::Borrow;
 use core::fmt;

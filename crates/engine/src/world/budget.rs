@@ -1,11 +1,11 @@
-//! How many bytes of contents may still be made in a run: all of them stay in the memory, since saved worlds keep them.
+//! Limits the total size of the contents created in a run. They all stay in memory, because saved worlds keep them.
 
 use crate::sim::Time;
 
-/// The most bytes of all contents that are made in a run, by commands, workloads and rot: 256 MiB.
+/// The maximum total size of the contents that commands, workloads and bit rot create in a run: 256 MiB.
 pub const CONTENTS_LIMIT_BYTES: u64 = 256 * 1024 * 1024;
 
-/// The bytes of all contents that were made, by commands, workloads and rot.
+/// The total size of the contents created so far.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct ContentBudget {
     made_bytes: u64,
@@ -13,7 +13,7 @@ pub(super) struct ContentBudget {
 }
 
 impl ContentBudget {
-    /// Counts a content that is about to be made; says whether there is room for it.
+    /// Charges a new content to the budget. Returns whether it fits.
     pub fn spend(&mut self, size_bytes: u64) -> bool {
         let made = self.made_bytes.saturating_add(size_bytes);
         let has_room = made <= CONTENTS_LIMIT_BYTES;
@@ -23,12 +23,12 @@ impl ContentBudget {
         has_room
     }
 
-    /// Something that should have been written could not be.
+    /// Records that a write was skipped.
     pub fn run_out(&mut self, now: Time) {
         self.ran_out_at.get_or_insert(now);
     }
 
-    /// When that was so first; none if there was room always.
+    /// When the first write was skipped, if any was.
     pub fn ran_out_at(&self) -> Option<Time> {
         self.ran_out_at
     }

@@ -1,4 +1,4 @@
-//! The names of all files and services, the groups, and in which of them each lives.
+//! The names of all files and services, and the groups that they belong to.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,12 +9,12 @@ use super::command::Placement;
 use crate::replication::{GroupSpec, ProtocolKind, Voter};
 use crate::sim::{FileId, GroupId, ServerId, SharedMap};
 
-/// A file or service that was ever named.
+/// A file or a service.
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub name: Arc<str>,
     pub group: GroupId,
-    /// Where the file lives; a service lives nowhere.
+    /// The file's placement. `None` for a service.
     pub placement: Option<Placement>,
 }
 
@@ -29,11 +29,11 @@ pub(super) struct Catalogue {
 #[derive(Clone, Debug, Default)]
 struct Groups {
     specs: Vec<GroupSpec>,
-    /// The groups that keep files, by what they are.
+    /// The groups that store files, by their specification.
     of_files: BTreeMap<GroupSpec, GroupId>,
-    /// The members of the groups that nobody manages.
+    /// The members of each unmanaged group.
     members: BTreeMap<GroupId, Vec<ServerId>>,
-    /// The servers that stand in for those members.
+    /// The fallback servers of each unmanaged group.
     fallbacks: BTreeMap<GroupId, Vec<ServerId>>,
     /// The groups that elect their own leader, with their first members.
     founders: Vec<(GroupId, Vec<Voter>)>,
@@ -56,7 +56,7 @@ impl Catalogue {
         self.entry(file).map_or("?", |entry| &entry.name)
     }
 
-    /// The name, to be kept without copying it.
+    /// The name as a shared string.
     pub fn name_shared(&self, file: FileId) -> Arc<str> {
         self.entry(file).map_or_else(|| Arc::from("?"), |entry| Arc::clone(&entry.name))
     }
@@ -83,7 +83,6 @@ impl Catalogue {
         self.add(name, group, None)
     }
 
-    /// Makes a group.
     pub fn add_group(&mut self, spec: GroupSpec) -> GroupId {
         let groups = Arc::make_mut(&mut self.groups);
         let id = GroupId(u16::try_from(groups.specs.len()).unwrap_or(u16::MAX));
@@ -94,12 +93,12 @@ impl Catalogue {
         id
     }
 
-    /// The group that keeps the files for which there is to be such a one.
+    /// The group that stores files with this specification, if it exists.
     pub fn group_of_files(&self, spec: &GroupSpec) -> Option<GroupId> {
         self.groups.of_files.get(spec).copied()
     }
 
-    /// The members of a group that nobody manages.
+    /// The members of an unmanaged group.
     pub fn members(&self, group: GroupId) -> &[ServerId] {
         self.groups.members.get(&group).map_or(&[], Vec::as_slice)
     }

@@ -18,27 +18,27 @@ pub enum Placement {
     EveryServer,
     /// One copy on one server, and no other.
     OneServer(ServerId),
-    /// So many copies, on the servers that the consistent-hash ring names.
+    /// A number of copies, on the servers that the consistent-hash ring chooses.
     Ring {
         /// How many copies.
         factor: u8,
     },
 }
 
-/// Whom a client asks for a file.
+/// Which server a client reads from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReadFrom {
-    /// The primary, or the tail of a chain: what it answers was acknowledged under the policy.
+    /// The primary, or the tail of a chain. Its answers were acknowledged under the policy.
     Primary,
-    /// One server, whatever it has: the answer may be stale.
+    /// One particular server. The answer may be stale.
     Server(ServerId),
-    /// The member nearest to the client, whatever it has.
+    /// The member nearest to the client. The answer may be stale.
     Nearest,
-    /// Any member in turn, whatever it has.
+    /// Each member in turn. The answer may be stale.
     Any,
 }
 
-/// What a client asks for about a file.
+/// A client's request on a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the fields are those of the commands of the same names")]
 pub enum FileRequest {
@@ -65,17 +65,17 @@ impl FileRequest {
 /// An action on a world. A session records each with the virtual time at which it was given.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Command {
-    /// Adds a server; without a zone it goes to that of the cluster's zones with the fewest servers, the first of equals.
+    /// Adds a server. By default it goes to the first of the zones with the fewest servers.
     AddServer {
         /// The zone of the new server.
         zone: Option<ZoneId>,
     },
-    /// Takes a server out cleanly, as soon as no group needs it; refused where data could not be saved.
+    /// Removes a server cleanly, as soon as no group needs it. Refused if data would be lost.
     RemoveServer {
-        /// The server to take out.
+        /// The server to remove.
         server: ServerId,
     },
-    /// A client writes a file, new or known. The placement counts for a new file only.
+    /// A client creates or overwrites a file. The placement applies only to a new file.
     Write {
         /// The name of the file.
         file: String,
@@ -88,7 +88,7 @@ pub enum Command {
     Read {
         /// The name of the file.
         file: String,
-        /// Whom it asks.
+        /// Which server it reads from.
         from: ReadFrom,
     },
     /// A client deletes a file.
@@ -111,7 +111,7 @@ pub enum Command {
         /// The server.
         server: ServerId,
     },
-    /// Cuts a link in both directions; what is under way on it is lost.
+    /// Cuts a link in both directions. The messages in flight on it are lost.
     CutLink {
         /// One end.
         first: NodeId,
@@ -125,54 +125,53 @@ pub enum Command {
         /// The other end.
         second: NodeId,
     },
-    /// The server does nothing for a while, as in a long garbage collection; it keeps its memory, and what
-    /// comes in waits.
+    /// The server freezes, as in a long garbage collection. It keeps its memory, and incoming messages wait.
     Pause {
         /// The server.
         server: ServerId,
     },
-    /// A paused server goes on, with all that came in meanwhile.
+    /// A paused server continues, and handles everything that arrived meanwhile.
     Resume {
         /// The server.
         server: ServerId,
     },
-    /// The disk is emptied. A server that is up starts again at once, with nothing; one that is down stays down.
+    /// The disk is wiped. A running server restarts at once with no data, and one that is down stays down.
     Wipe {
         /// The server.
         server: ServerId,
     },
-    /// One bit of one copy on a disk flips, and nobody notices.
+    /// One bit of one copy on a disk flips silently.
     Rot {
         /// The server.
         server: ServerId,
         /// The name of the file.
         file: String,
-        /// Which bit, counted round the size of the file.
+        /// Which bit, modulo the file's size in bits.
         bit: u64,
     },
     /// A disk becomes slow, or full, or normal again.
     SetDisk {
         /// The server.
         server: ServerId,
-        /// How it does from now on.
+        /// The disk's new condition.
         condition: DiskCondition,
     },
     /// A link loses, duplicates, reorders or delays messages from now on, or stops doing so.
     SetLink {
-        /// Who sends.
+        /// The sender.
         from: NodeId,
-        /// Who receives.
+        /// The receiver.
         to: NodeId,
         /// Whether the other direction gets the same quality.
         both_ways: bool,
-        /// How well it works.
+        /// The link's new quality.
         quality: LinkQuality,
     },
     /// Cuts one direction of a link.
     CutOneWay {
         /// The node whose messages no longer arrive.
         from: NodeId,
-        /// The node that no longer hears the other.
+        /// The node that no longer receives them.
         to: NodeId,
     },
     /// Cuts a set of nodes off from all others.
@@ -194,13 +193,13 @@ pub enum Command {
         /// The zone.
         zone: ZoneId,
     },
-    /// A server's clock is set off, and runs fast or slow from now on.
+    /// A server's clock gets an offset and a drift.
     SkewClock {
         /// The server.
         server: ServerId,
-        /// What it shows more than the truth, in microseconds.
+        /// The offset, in microseconds. Positive if the clock is ahead.
         offset_us: i64,
-        /// How much faster than the truth it runs, in parts per million.
+        /// The drift, in parts per million. Positive if the clock is fast.
         drift_ppm: i32,
     },
     /// A node of the coordinator stops; its disk is kept.
@@ -218,36 +217,37 @@ pub enum Command {
         /// The name of the service.
         service: String,
     },
-    /// An operator promotes a server by hand, whatever it lacks: what only others had is lost. It becomes the primary
-    /// of the group of all servers, and of each other group of which it is a member and that waits for an operator. In a group
-    /// that elects its own leader, the leader transfers its leadership instead, and nothing is lost.
+    /// An operator promotes a server manually, even if it is behind, so updates that only others had are lost. It
+    /// becomes the primary of the group of all servers, and of each other group of which it is a member and that waits
+    /// for an operator. In a group that elects its own leader, the leader transfers its leadership instead, and nothing
+    /// is lost.
     Promote {
         /// The server.
         server: ServerId,
     },
-    /// An operator changes rules of the policy, everywhere at the same moment.
+    /// An operator changes the policy, everywhere at the same moment.
     SetPolicy {
-        /// The rules, as they are to be.
+        /// The settings to change.
         changes: Vec<PolicyChange>,
     },
-    /// A client's background workload gets another rate or another share of reads, or begins if there was none. With
-    /// another rate it has no end.
+    /// Changes the rate or the read share of a client's background workload, or starts one. Setting a rate removes the
+    /// workload's end time.
     SetWorkload {
         /// The client.
         client: ClientId,
-        /// How many operations begin per second, in hundredths; without, as many as now.
+        /// Operations per second, in hundredths. `None` keeps the current rate.
         rate_per_second_hundredths: Option<u32>,
-        /// How many of 100 operations are reads; without, as many as now.
+        /// The percentage of reads. `None` keeps the current one.
         read_percent: Option<u8>,
     },
-    /// Random faults of these kinds begin from now on. The session draws them; by itself a world only takes note.
+    /// Starts random faults of these kinds. The session draws them, and the world only records the command.
     BeginChaos {
-        /// The kinds and how often they come.
+        /// The kinds of faults and their rates.
         faults: Vec<RandomFault>,
-        /// For how long faults begin; what lasts then still ends later.
+        /// How long new faults keep starting. Faults that are active at the end run their course.
         span: Span,
     },
-    /// No more random faults begin; those that have begun end when they would have.
+    /// Stops starting random faults. Active ones run their course.
     EndChaos,
     /// A server's election timer expires now, in each group that elects its own leader.
     ForceTimeout {
@@ -267,9 +267,9 @@ pub enum Command {
     ByClient {
         /// The client.
         client: ClientId,
-        /// The only server that it asks; without, it chooses as usual.
+        /// The only server that it asks. By default it chooses as usual.
         via: Option<ServerId>,
-        /// What it asks for.
+        /// The request.
         request: FileRequest,
     },
 }
@@ -299,7 +299,7 @@ impl Command {
         }
     }
 
-    /// Whether it does harm.
+    /// Whether it injects a fault.
     #[must_use]
     pub fn is_fault(&self) -> bool {
         match self {

@@ -1,4 +1,4 @@
-//! A picture of a group that elects its own leader: roles, votes, timers and logs.
+//! A view of a group that elects its own leader: roles, votes, timers and logs.
 
 use super::engine::World;
 use super::server::Server;
@@ -26,7 +26,7 @@ pub struct ConsensusView {
 pub struct ConsensusServerView {
     /// The server.
     pub id: ServerId,
-    /// Whether it runs.
+    /// Its status.
     pub status: ServerStatus,
     /// The role that it believes it has; none while it is down.
     pub role: Option<ConsensusRole>,
@@ -60,18 +60,18 @@ pub struct LogEntryView {
     pub term: Epoch,
     /// What it does.
     pub kind: EntryKind,
-    /// The same in short: `no-op`, `config` or `notes.txt v2`.
+    /// A short label: `no-op`, `config` or `notes.txt v2`.
     pub label: String,
 }
 
 impl World {
-    /// A picture of the first group that elects its own leader, if there is one.
+    /// A view of the first group that elects its own leader, if there is one.
     #[must_use]
     pub fn consensus_view(&self) -> Option<ConsensusView> {
         self.consensus_view_of(*self.catalogue.electing_groups().first()?)
     }
 
-    /// A picture of this group, if it elects its own leader.
+    /// A view of this group, if it elects its own leader.
     #[must_use]
     pub fn consensus_view_of(&self, group: GroupId) -> Option<ConsensusView> {
         let status = self.elects_leader(group).then(|| self.elected_status(group))?;

@@ -1,4 +1,4 @@
-//! The nodes of the coordinator, of which each can stop and start again.
+//! The coordinator's nodes, each of which can crash and restart.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,6 @@ use crate::replication::Coordinator;
 use crate::replication::coordinator::CoordinatorOut;
 use crate::sim::CoordinatorId;
 
-/// A node and whether it runs.
 #[derive(Clone, Debug)]
 struct Node {
     state: Coordinator,
@@ -15,16 +14,16 @@ struct Node {
     start: u32,
 }
 
-/// All nodes of the coordinator; there is none where nobody has to manage any group.
+/// All nodes of the coordinator. There may be none if no group is managed.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Coordinators {
     nodes: BTreeMap<CoordinatorId, Node>,
-    /// Empty between two inputs; kept so that not every input needs new memory.
+    /// A reusable buffer, empty between inputs.
     out: CoordinatorOut,
 }
 
 impl Coordinators {
-    /// Adds a node that runs from the beginning.
+    /// Adds a running node.
     pub fn add(&mut self, id: CoordinatorId, state: Coordinator) {
         self.nodes.insert(id, Node { state, is_up: true, start: 1 });
     }
@@ -37,29 +36,29 @@ impl Coordinators {
         self.nodes.get(&id).map(|node| &node.state)
     }
 
-    /// Whether there is such a node, and if so whether it runs.
+    /// Whether a node is running. `None` if it doesn't exist.
     pub fn status(&self, id: CoordinatorId) -> Option<bool> {
         self.nodes.get(&id).map(|node| node.is_up)
     }
 
-    /// The nodes that run.
+    /// The running nodes.
     pub fn running(&self) -> impl Iterator<Item = CoordinatorId> + '_ {
         self.nodes.iter().filter(|(_, node)| node.is_up).map(|(id, _)| *id)
     }
 
-    /// Whether a majority of them runs, so that they can decide anything.
+    /// Whether a majority is running, which is needed for any decision.
     pub fn have_majority(&self) -> bool {
         2 * self.running().count() > self.nodes.len()
     }
 
-    /// Whether a node runs, and has done so since this start.
+    /// Whether a node is running and has not restarted since `start`.
     pub fn runs_since(&self, id: CoordinatorId, start: u32) -> bool {
         self.nodes.get(&id).is_some_and(|node| node.is_up && node.start == start)
     }
 
-    /// Lets a node work, if there is such a one; returns what it asks for, which is to be given back, and the number of its
-    /// last start.
-    pub fn let_work(
+    /// Gives a node an input, if the node exists. Returns its effects, in a buffer to pass to `recycle`, and its start
+    /// count.
+    pub fn step(
         &mut self,
         id: CoordinatorId,
         input: impl FnOnce(&mut Coordinator, &mut CoordinatorOut),
@@ -68,14 +67,14 @@ impl Coordinators {
         let mut out = core::mem::take(&mut self.out);
         input(&mut node.state, &mut out);
         if !node.is_up {
-            // What those who run the cluster tell a node that is down, it finds when it starts.
+            // A node that is down keeps an operator's changes for its restart, but has no effects.
             out.effects.clear();
         }
         Some((out, node.start))
     }
 
-    /// Takes back the memory of what was carried out.
-    pub fn give_back(&mut self, out: CoordinatorOut) {
+    /// Takes back the emptied buffer.
+    pub fn recycle(&mut self, out: CoordinatorOut) {
         self.out = out;
     }
 
@@ -87,7 +86,7 @@ impl Coordinators {
         }
     }
 
-    /// A node runs again, and is to be told so.
+    /// Marks a node as running again. The caller must then call its `on_start`.
     pub fn restart(&mut self, id: CoordinatorId) {
         if let Some(node) = self.nodes.get_mut(&id) {
             node.is_up = true;
@@ -95,8 +94,8 @@ impl Coordinators {
         }
     }
 
-    /// The node that knows best: the one with the last decision, be it down by now; of equals one that is up and leads. A
-    /// leader that is cut off from the others may not know yet that it is none.
+    /// The node with the latest decision, even if it is down. Ties go to one that is up and leads. Leadership alone is
+    /// not enough, because a partitioned leader may not know that it was replaced.
     pub fn best_informed(&self) -> Option<&Coordinator> {
         let rank = |(id, node): &(&CoordinatorId, &Node)| {
             let leads = node.is_up && node.state.leads();
@@ -105,7 +104,7 @@ impl Coordinators {
         self.nodes.iter().max_by_key(rank).map(|(_, node)| &node.state)
     }
 
-    /// What is shown of each node.
+    /// A view of each node.
     pub fn views(&self) -> Vec<CoordinatorNodeView> {
         let view = |(id, node): (&CoordinatorId, &Node)| CoordinatorNodeView {
             id: *id,

@@ -1,4 +1,4 @@
-//! What the protocols say about a file: who holds what of it, who leads, and its last quorums.
+//! A protocol-independent description of a file: its holders, its leader and its last quorums.
 
 use super::engine::World;
 use super::quorums::{Last, QuorumView};
@@ -12,7 +12,7 @@ use crate::sim::{FileId, GroupId, ServerId};
 pub struct FileDescription {
     /// The file.
     pub file: FileId,
-    /// How its protocol keeps it.
+    /// How its protocol stores it.
     pub protocol: Description,
     /// The server that takes its writes now, if one leads.
     pub leader: Option<ServerId>,
@@ -24,7 +24,7 @@ pub struct FileDescription {
     pub last_read: Option<QuorumView>,
     /// The size of the last acknowledged version.
     pub size_bytes: u64,
-    /// What it takes on all disks.
+    /// Its total size on all disks.
     pub stored_bytes: u64,
     /// The acknowledged write that the ledger calls lost, if there is one.
     pub lost: Option<LostWrite>,
@@ -46,7 +46,7 @@ pub struct SpreadView {
     pub last_read: Option<QuorumView>,
     /// The size of the last acknowledged version.
     pub size_bytes: u64,
-    /// What it takes on all disks.
+    /// Its total size on all disks.
     pub stored_bytes: u64,
 }
 

@@ -1,6 +1,6 @@
 //! Why an operation failed, or a group has no leader: what the servers report, and how far the request got.
 //!
-//! This is the mechanism. Which faults led to it is for an experiment to find out.
+//! This describes only the mechanism. Finding the faults that caused it takes an experiment.
 
 use super::engine::World;
 use super::records::{Operation, Reply};
@@ -112,7 +112,7 @@ impl World {
         }
     }
 
-    /// What became of the last request that the client sent.
+    /// Describes what happened to the client's last request.
     fn last_attempt(&self, group: GroupId, operation: &Operation) -> Statement {
         let (client, trail) = (NodeId::Client(operation.client), &operation.trail);
         let asked_leader = trail

@@ -1,10 +1,10 @@
-//! What is yet to happen in a world, each at its time.
+//! The items in a world's event queue.
 
 use super::envelope::Delivery;
 use crate::replication::{Incarnation, ProtocolTimer};
 use crate::sim::{ClientId, CoordinatorId, EventId, GroupId, MessageId, ServerId};
 
-/// What is due at some time.
+/// Something scheduled to happen.
 #[derive(Clone, Debug)]
 pub(super) enum Due {
     Arrival(MessageId),
@@ -41,7 +41,7 @@ pub(super) enum Due {
         server: ServerId,
         group: GroupId,
     },
-    /// A server has been without a disk for so long that its shards go to spare servers.
+    /// A server has been without a disk long enough that its shards move to spare servers.
     ReplaceKilled {
         server: ServerId,
         incarnation: Incarnation,

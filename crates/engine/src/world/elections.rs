@@ -42,7 +42,10 @@ impl World {
 
     /// A paused server learns of the change when it resumes, and one that is down when it starts.
     pub(super) fn on_members_changed(&mut self, id: ServerId, group: GroupId) {
-        if self.servers.get_mut(id).is_some_and(|server| server.comes_to(|| Due::MembersChanged { server: id, group }))
+        if self
+            .servers
+            .get_mut(id)
+            .is_some_and(|server| server.runs_or_defers(|| Due::MembersChanged { server: id, group }))
         {
             let members = self.catalogue.members(group).to_vec();
             self.with_instance(id, group, Input::Members(&members));
@@ -137,7 +140,7 @@ impl World {
         }
     }
 
-    /// Lets go of the leaving servers whose removal every group has committed.
+    /// Removes the leaving servers whose removal every group has committed.
     pub(super) fn finish_removals(&mut self) {
         while let Some(place) = self.leaving.iter().position(|server| self.is_released(*server)) {
             let server = self.leaving[place];
@@ -147,7 +150,7 @@ impl World {
                 }
                 return;
             }
-            self.take_out(server);
+            self.decommission(server);
         }
     }
 

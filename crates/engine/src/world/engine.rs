@@ -1,4 +1,4 @@
-//! The world itself: takes what is due next and lets it happen.
+//! The world's state and its event loop.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ use crate::sim::{
     ClientId, CoordinatorId, EventId, FileId, GroupId, Network, NodeId, Queue, ServerId, Streams, Time, ZoneId,
 };
 
-/// The client that does what a person asks for.
+/// The client that sends the requests of commands.
 pub(super) const CLIENT: ClientId = ClientId(1);
 
 /// A deterministic world of servers, a coordinator, clients and the network between them.
@@ -45,7 +45,7 @@ pub struct World {
     pub(super) repair_bytes: u64,
     pub(super) history: WriteHistory,
     pub(super) contents: ContentBudget,
-    /// Until when random faults begin that a person let loose.
+    /// When the chaos that a command started ends.
     pub(super) chaos_until: Option<Time>,
     pub(super) log: EventLog,
     /// The servers that are to be removed once no group that elects its own leader counts them as voters.
@@ -118,19 +118,19 @@ impl World {
         self.now
     }
 
-    /// How it was set up.
+    /// Its settings.
     #[must_use]
     pub fn settings(&self) -> &WorldSettings {
         &self.settings
     }
 
-    /// When the next thing is due.
+    /// When the next item in the queue is due.
     #[must_use]
     pub fn next_at(&self) -> Option<Time> {
         self.queue.next_at()
     }
 
-    /// How many events there were.
+    /// The number of events so far.
     #[must_use]
     pub fn event_count(&self) -> u64 {
         self.log.count()
@@ -147,7 +147,7 @@ impl World {
         self.log.fresh()
     }
 
-    /// Forgets the events since they were last taken, and keeps their memory for the next ones.
+    /// Drops the events that were not taken yet, and keeps their buffer.
     pub fn drop_events(&mut self) {
         self.log.forget();
     }
@@ -161,15 +161,15 @@ impl World {
     /// The sentence of an event of this world.
     #[must_use]
     pub fn sentence(&self, event: &Event) -> String {
-        let told =
+        let text =
             self.own_sentence(&event.kind).unwrap_or_else(|| sentence(&event.kind, &|file| self.file_name(file)));
-        let told = match self.description(MAIN_GROUP).roles() {
-            Some(roles) if roles != Roles::PRIMARY => self.in_words_of(roles, told),
-            _ => told,
+        let text = match self.description(MAIN_GROUP).roles() {
+            Some(roles) if roles != Roles::PRIMARY => self.with_role_names(roles, text),
+            _ => text,
         };
-        // A group that runs a service has its name.
-        self.catalogue.services().fold(told, |told, (name, group)| {
-            told.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}"))
+        // Refer to a service's group by the service's name.
+        self.catalogue.services().fold(text, |text, (name, group)| {
+            text.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}"))
         })
     }
 
@@ -202,7 +202,7 @@ impl World {
     }
 
     /// A sentence with the protocol's own words for a primary and an epoch. A file's name is left as it is.
-    fn in_words_of(&self, roles: Roles, sentence: String) -> String {
+    fn with_role_names(&self, roles: Roles, sentence: String) -> String {
         [("primary", roles.leader), ("epoch", roles.epoch)].into_iter().fold(sentence, |sentence, (word, synonym)| {
             let is_in_name = |(file, _)| self.file_name(file).contains(word) && sentence.contains(self.file_name(file));
             let is_replaced = sentence.contains(word) && !self.catalogue.entries().any(is_in_name);
@@ -210,13 +210,13 @@ impl World {
         })
     }
 
-    /// Whether it runs services and has never had a file.
+    /// Whether it has services and has never had a file.
     #[must_use]
     pub fn serves_only(&self) -> bool {
         self.catalogue.len() > 0 && self.catalogue.services().count() == self.catalogue.len()
     }
 
-    /// Lets time pass to `until` and all happen that is due until then, `until` included.
+    /// Runs everything that is due up to and including `until`, and advances the time to it.
     pub fn advance(&mut self, until: Time) {
         while self.next_at().is_some_and(|at| at <= until) {
             self.step();
@@ -224,15 +224,15 @@ impl World {
         self.now = self.now.max(until);
     }
 
-    /// Lets the next thing happen.
+    /// Runs the next item in the queue.
     pub fn step(&mut self) {
         let Some((at, due)) = self.queue.pop() else { return };
         self.now = self.now.max(at);
         self.log.set_cause(None);
-        self.happen(due);
+        self.dispatch(due);
     }
 
-    pub(super) fn happen(&mut self, due: Due) {
+    pub(super) fn dispatch(&mut self, due: Due) {
         match due {
             Due::Arrival(message) => self.on_arrival(message),
             Due::Served { server, incarnation, delivery } => self.on_served(server, incarnation, *delivery),
@@ -264,7 +264,8 @@ impl World {
         id
     }
 
-    /// Makes a group, and tells every node of the coordinator. If nobody is to manage it, its placement says who is in it.
+    /// Creates a group. A managed group is announced to every coordinator node, and an unmanaged one gets its members
+    /// from its placement.
     pub(super) fn add_group(&mut self, spec: &GroupSpec) -> GroupId {
         let id = self.catalogue.add_group(spec.clone());
         if spec.protocol.is_managed() {

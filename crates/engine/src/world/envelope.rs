@@ -1,4 +1,4 @@
-//! What a message travels in: on the network, and at the server that is to handle it.
+//! Wrappers for a message in flight, and for one that waits at a server.
 
 use crate::event::Cargo;
 use crate::replication::Packet;

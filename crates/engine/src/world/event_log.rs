@@ -7,18 +7,17 @@ use crate::sim::{EventId, Time};
 #[derive(Clone, Debug)]
 pub(super) struct EventLog {
     next: u64,
-    /// The event that causes what happens now, if any does.
+    /// The cause of the events being emitted, if any.
     cause: Option<EventId>,
     fresh: Vec<Event>,
 }
 
 impl EventLog {
-    /// Nothing has happened yet.
     pub fn new() -> Self {
         Self { next: 1, cause: None, fresh: Vec::new() }
     }
 
-    /// How many events there were.
+    /// The number of events so far.
     pub fn count(&self) -> u64 {
         self.next - 1
     }
@@ -28,12 +27,12 @@ impl EventLog {
         EventId(self.next)
     }
 
-    /// The event that causes what happens now.
+    /// The cause of the events being emitted.
     pub fn cause(&self) -> Option<EventId> {
         self.cause
     }
 
-    /// What happens from now on has this cause.
+    /// Sets the cause of the following events.
     pub fn set_cause(&mut self, cause: Option<EventId>) {
         self.cause = cause;
     }
@@ -51,14 +50,14 @@ impl EventLog {
         &self.fresh
     }
 
-    /// Hands out the events since the last call, in order.
+    /// Takes the events since the last call, in order.
     pub fn take(&mut self) -> Vec<Event> {
-        // As much happens next, most likely.
+        // The next batch is likely to have a similar size.
         let room = self.fresh.len();
         core::mem::replace(&mut self.fresh, Vec::with_capacity(room))
     }
 
-    /// Forgets the events since they were last taken, and keeps their memory for the next ones.
+    /// Drops the events that were not taken yet, and keeps their buffer.
     pub fn forget(&mut self) {
         self.fresh.clear();
     }

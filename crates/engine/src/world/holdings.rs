@@ -16,7 +16,7 @@ impl World {
             self.group_status(group).map_or_else(|| self.fixed_members(group), |status| status.servers().collect());
         let servers: BTreeSet<ServerId> = members.into_iter().chain(others.map(|(id, _)| id)).collect();
         let held: Vec<Held<'_>> = servers.iter().map(|server| self.held_on_disk(*server, group, file)).collect();
-        // Shards count together only if they are of one version: the committed one of which the most are left.
+        // Shards can be combined only within one version. Use the committed version with the most shards left.
         let candidates = held.iter().filter(|one| one.shard().is_some()).flat_map(|one| one.committed());
         let candidates = candidates.filter(|copy| self.has_acknowledged(file, Some(copy))).map(Copy::revision);
         let decodable = candidates.max_by_key(|revision| (intact_shards(held.iter().copied(), *revision), *revision));
@@ -45,8 +45,10 @@ impl World {
         let flights = self.network.flights().filter(|flight| flight.lost.is_none());
         let unread =
             self.servers.iter().flat_map(|(id, server)| server.unread().map(move |packet| (packet, id.into())));
-        for (packet, to) in
-            flights.map(|flight| (&flight.message.packet, flight.to)).chain(unread).filter(|(_, to)| self.is_there(*to))
+        for (packet, to) in flights
+            .map(|flight| (&flight.message.packet, flight.to))
+            .chain(unread)
+            .filter(|(_, to)| self.can_receive(*to))
         {
             if let (Packet::Peer(message), NodeId::Server(to)) = (packet, to) {
                 let is_fenced = self.promises(group).acks.is_fenced
@@ -71,7 +73,7 @@ impl World {
         };
         moving.retain(|(server, (_, copy))| !is_ignored(*server, copy));
         let needed = self.description(group).holders_needed();
-        // Shards count together only if they are of one write.
+        // Shards can be combined only if they belong to the same write.
         let is_of = |copy: &Copy, write: Revision| {
             !copy.is_corrupt()
                 && if needed > 1 {
@@ -115,7 +117,7 @@ impl World {
         instances.filter(|(_, instance)| self.share(file, instance.held_on_disk(file)).0 == CopyHealth::Fresh).count()
     }
 
-    /// How what a disk has of a file compares with what was acknowledged, and what of that it can give.
+    /// Compares what a disk has of a file with the acknowledged data. Returns its health and its share of that data.
     pub(super) fn share(&self, file: FileId, held: Held<'_>) -> (CopyHealth, Share) {
         match held {
             Held::Copy(copy) => {

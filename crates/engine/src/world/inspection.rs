@@ -1,5 +1,5 @@
-//! What those need who examine a world: clients that are silent, whom they could ask, how far repair is, and what
-//! was acknowledged.
+//! Queries for tools that examine a world: which servers clients can ask, how far repair has come, and what was
+//! acknowledged.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +10,8 @@ use crate::replication::{GroupPlacement, ProtocolKind, Version};
 use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId};
 
 impl World {
-    /// Silences all clients: their workloads end, and whatever answer still comes is not heard. What they were
-    /// told until now is all that counts as acknowledged from here on.
+    /// Stops all clients: their workloads end, and late answers are ignored. Nothing more is acknowledged for the
+    /// operations that were pending.
     pub fn silence_clients(&mut self) {
         self.clients.silence();
         self.operations.forget_open();
@@ -29,8 +29,8 @@ impl World {
         self.catalogue.group(self.catalogue.find(name)?)
     }
 
-    /// The servers that may answer what is asked about a group, up or down: the primary, or where any member will do,
-    /// all that are in sync. A group that nobody manages has always the same ones.
+    /// The servers that may answer a group's requests, up or down: the primary, or all in-sync servers if any member
+    /// will do. For an unmanaged group without a leader, its members.
     #[must_use]
     pub fn answering(&self, group: GroupId, any_member: bool) -> Vec<ServerId> {
         let Some(kind) = self.catalogue.protocol(group) else { return Vec::new() };
@@ -38,7 +38,7 @@ impl World {
         if any_member || kind.all_answer() { status.members } else { status.leader.into_iter().collect() }
     }
 
-    /// The servers of a group that has always the same ones.
+    /// The servers of a group with a fixed placement.
     #[must_use]
     pub fn fixed_servers(&self, group: GroupId) -> Option<&[ServerId]> {
         match &self.catalogue.spec(group)?.placement {
@@ -52,8 +52,8 @@ impl World {
         self.clients.iter().map(Client::id)
     }
 
-    /// The groups about which a client has learned whom to ask, and who it takes for the primary. Of a group that nobody
-    /// manages it knows that anyway.
+    /// The groups for which a client knows a server to ask, each with its presumed primary. A client always knows the
+    /// unmanaged groups.
     #[must_use]
     pub fn groups_known_to(&self, client: ClientId) -> BTreeMap<GroupId, Option<ServerId>> {
         let Some(client) = self.clients.get(client) else { return BTreeMap::new() };
@@ -66,19 +66,19 @@ impl World {
         self.groups().into_iter().filter_map(learned).collect()
     }
 
-    /// How many ways to or from a node are cut.
+    /// How many link directions to or from a node are cut.
     #[must_use]
     pub fn cuts_of(&self, node: NodeId) -> usize {
         self.network.cuts().filter(|(from, to)| *from == node || *to == node).count()
     }
 
-    /// Whether two nodes can't talk, since the link between them is cut in one direction at least.
+    /// Whether the link between two nodes is cut in at least one direction.
     #[must_use]
     pub fn is_cut(&self, first: NodeId, second: NodeId) -> bool {
         self.network.is_cut(first, second) || self.network.is_cut(second, first)
     }
 
-    /// Whether a client can reach any node of the coordinator that runs.
+    /// Whether a client can reach a running coordinator node.
     #[must_use]
     pub fn reaches_coordinator(&self, client: ClientId) -> bool {
         self.coordinators.running().any(|node| !self.is_cut(NodeId::Client(client), NodeId::Coordinator(node)))
@@ -98,7 +98,7 @@ impl World {
                 .is_some_and(|node| node.groups().any(|(_, membership)| !membership.joining.is_empty()))
     }
 
-    /// Whether the coordinator could name a primary, but waits for a replica that may have more of what was acknowledged.
+    /// Whether the coordinator could promote a server, but waits for a replica that may have more acknowledged writes.
     #[must_use]
     pub fn is_failover_deferred(&self) -> bool {
         self.coordinators
@@ -107,19 +107,19 @@ impl World {
             .any(crate::replication::Coordinator::defers_failover)
     }
 
-    /// Whether a majority of the coordinator's nodes runs, so that it can decide anything.
+    /// Whether a majority of the coordinator's nodes is running, which it needs for any decision.
     #[must_use]
     pub fn has_coordinator_majority(&self) -> bool {
         self.coordinators.have_majority()
     }
 
-    /// Whether a new primary of the group is being looked for, as far as the coordinator knows.
+    /// Whether the group's failover is waiting for an operator, as far as the coordinator knows.
     #[must_use]
     pub fn waits_for_operator(&self, group: GroupId) -> bool {
         self.coordinators.best_informed().is_some_and(|node| node.waits_for_operator(group))
     }
 
-    /// Whether a primary is looked for.
+    /// Whether the group is electing a primary or a leader.
     #[must_use]
     pub fn is_electing(&self, group: GroupId) -> bool {
         if self.elects_leader(group) {
@@ -128,19 +128,19 @@ impl World {
         self.coordinators.best_informed().is_some_and(|node| node.is_electing(group))
     }
 
-    /// Whether any file lives where the ring puts it, so that its copies can be made anew elsewhere.
+    /// Whether any file is placed by the ring, so that its copies can be recreated elsewhere.
     #[must_use]
     pub fn has_ring_files(&self) -> bool {
         self.catalogue.groups().any(|(_, spec)| matches!(spec.placement, GroupPlacement::Ring { .. }))
     }
 
-    /// The last acknowledged write of a file, if any was.
+    /// The last acknowledged write of a file, if any.
     #[must_use]
     pub fn acknowledged(&self, file: FileId) -> Option<Acknowledged> {
         self.history.last_acknowledged(file)
     }
 
-    /// The acknowledged versions of a file that were lost and in whose place other writes were acknowledged since.
+    /// The acknowledged versions of a file that were lost and then replaced by other acknowledged writes.
     #[must_use]
     pub fn lost_versions(&self, file: FileId) -> &[Version] {
         self.history.overwritten_by_loss(file)

@@ -16,7 +16,7 @@ use crate::replication::{Copy, GroupPlacement, GroupStatus, Held, Instance, Role
 use crate::say;
 use crate::sim::{Content, FileId, GroupId, ServerId};
 
-/// The verdict on a file, and what it rests on.
+/// The verdict on a file, and its evidence.
 struct Assessment {
     evidence: FileEvidence,
     verdict: Verdict,
@@ -72,7 +72,7 @@ impl World {
         (verdict, reason)
     }
 
-    /// Whether what was acknowledged last is lost, whatever became of earlier writes.
+    /// Whether the last acknowledged data is lost, ignoring earlier losses.
     pub(super) fn is_data_lost(&self, file: FileId) -> bool {
         self.assess_file(file, &[]).verdict == Verdict::LostAcknowledged
     }
@@ -128,7 +128,7 @@ impl World {
         Assessment { verdict: Verdict::Unavailable, reason, is_reachable: false, ..assessment }
     }
 
-    /// The same without the messages that are under way.
+    /// Like `assess`, ignoring messages in flight.
     fn assess_servers(
         &self,
         file: FileId,
@@ -188,7 +188,7 @@ impl World {
             Some(Holding { server: id, is_up: server.is_up(), health, share })
         };
         let mut holdings: Vec<Holding> =
-            self.belonging(group, placement, instances).into_iter().filter_map(holding).collect();
+            self.relevant_servers(group, placement, instances).into_iter().filter_map(holding).collect();
         let is_paused =
             |id: &ServerId| self.servers.get(*id).is_some_and(|server| server.status() == ServerStatus::Paused);
         let paused = holdings.iter().map(|holding| holding.server).filter(is_paused).collect();
@@ -286,7 +286,7 @@ impl World {
         if current.or(shown.filter(|copy| is_newer(copy))).is_some_and(|copy| copy.content.is_some()) {
             return Some(Deletion::Rewritten);
         }
-        // A deletion that is gone together with all versions before it still has its effect.
+        // A deletion is not undone if all earlier versions are gone too.
         let undone = |server: ServerId, copy: Option<&Copy>| {
             let earlier = copy
                 .filter(|copy| copy.content.is_some() && !self.has_acknowledged(file, Some(copy)) && !is_newer(copy))?;
@@ -311,7 +311,12 @@ impl World {
     }
 
     /// The servers that should have a copy of the files of this group, and those with an instance of it.
-    fn belonging(&self, group: GroupId, placement: Option<Placement>, instances: &[ServerId]) -> BTreeSet<ServerId> {
+    fn relevant_servers(
+        &self,
+        group: GroupId,
+        placement: Option<Placement>,
+        instances: &[ServerId],
+    ) -> BTreeSet<ServerId> {
         if let Some(Placement::OneServer(only)) = placement {
             return BTreeSet::from([only]);
         }
@@ -323,7 +328,7 @@ impl World {
         status.iter().flat_map(GroupStatus::servers).chain(instances.iter().copied()).collect()
     }
 
-    /// The files of which a change is under way.
+    /// The files with a change in progress.
     fn files_under_way(&self) -> impl Iterator<Item = FileId> + '_ {
         let changes = |kind| matches!(kind, OperationKind::Write | OperationKind::Delete);
         let open = self.operations.iter().map(|(_, found)| found);

@@ -36,7 +36,7 @@ impl World {
         frontier.iter().filter(is_missing).map(|write| self.history.as_lost(file, *write)).collect()
     }
 
-    /// A new write will hide that an acknowledged one is gone, so the history has to know of it first.
+    /// Records which acknowledged writes are missing, before a new write hides that.
     pub(super) fn mark_missing_writes(&mut self, file: FileId) {
         let Some(group) = self.catalogue.group(file) else { return };
         let is_deleted = self.history.last_acknowledged(file).is_some_and(|last| last.deletes);

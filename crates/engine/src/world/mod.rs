@@ -1,16 +1,16 @@
-//! The world: servers, coordinator, clients and the network, bound together under one clock.
+//! The world: servers, coordinator, clients and the network, driven by one virtual clock.
 //!
-//! [`World`] takes a [`Command`], runs on, and emits [`Event`]s; a [`View`] is a picture of it at one moment.
+//! [`World`] takes [`Command`]s, advances time, and emits [`Event`]s. A [`View`] is a snapshot of it.
 //!
 //! Servers, clients, coordinators, the catalogue of names and groups, the operations and the event log each keep their
-//! own state. A part that runs returns the effects that it asks for, and the world carries them out.
+//! own state. Each component returns effects, and the world applies them.
 //!
 //! **Groups.** Group 0 has every server. Each replication factor and shard of the consistent-hash ring becomes a group
 //! once a file falls into it; the ring picks its servers, different zones first. A file with one copy has a group on
 //! its server, and a service is a group without data. A group is found by its placement and its protocol, so one
-//! cluster can run several protocols. The members of a group that nobody manages follow from its placement
-//! (`unmanaged.rs`), and it needs no coordinator. If its protocol elects a leader, the placement is only the goal, and
-//! the members change their own configuration to match (`elections.rs`).
+//! cluster can run several protocols. The members of an unmanaged group follow from its placement (`unmanaged.rs`), and
+//! it needs no coordinator. If its protocol elects a leader, the placement is only the goal, and the members change
+//! their own configuration to match (`elections.rs`).
 //!
 //! **Disks.** A server runs one protocol instance per group, over one disk. `Disk` is the device: one sync runs at a
 //! time, and covers everything written before it began, whatever the group. A `Volume` is one protocol's durable state

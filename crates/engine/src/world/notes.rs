@@ -1,4 +1,4 @@
-//! Turns what protocols and the coordinator tell into events.
+//! Turns the notes of protocols and of the coordinator into events.
 
 use super::engine::World;
 use super::quorums::QuorumView;
@@ -7,7 +7,7 @@ use crate::replication::{CoordinatorNote, Instance, Note, Position, ProtocolFact
 use crate::sim::{CoordinatorId, GroupId, ServerId};
 
 impl World {
-    /// A protocol on a server tells something that can happen in any group.
+    /// Handles a note, which any protocol can emit.
     pub(super) fn emit_note(&mut self, server: ServerId, group: GroupId, note: Note) {
         match &note {
             Note::Logged(update) => {
@@ -56,26 +56,26 @@ impl World {
             | Note::RotFound { .. }
             | Note::RotRepaired { .. } => {}
         }
-        let turns_the_cluster = matches!(note, Note::BecamePrimary(_) | Note::BecameCandidate(_));
+        let is_cause = matches!(note, Note::BecamePrimary(_) | Note::BecameCandidate(_));
         let Some(event) = event_of_note(server, group, note) else { return };
-        if turns_the_cluster {
+        if is_cause {
             self.emit_as_cause(event);
         } else {
             self.emit(event);
         }
     }
 
-    /// A protocol on a server tells something that happens with this protocol only.
+    /// Emits a protocol-specific fact.
     pub(super) fn emit_fact(&mut self, server: ServerId, group: GroupId, fact: ProtocolFact) {
         self.emit(EventKind::Protocol { server, group, fact });
     }
 
-    /// A node of the coordinator tells something.
+    /// Handles a coordinator node's note.
     pub(super) fn emit_coordinator_note(&mut self, node: CoordinatorId, group: Option<GroupId>, note: CoordinatorNote) {
         let group = group.unwrap_or(MAIN_GROUP);
         match note {
-            CoordinatorNote::Drained(server) => self.take_out(server),
-            // That the only node there is leads is no news.
+            CoordinatorNote::Drained(server) => self.decommission(server),
+            // The first term's leader is not worth an event.
             CoordinatorNote::CoordinatorElected { term: 1 } => {}
             CoordinatorNote::CoordinatorElected { term } => {
                 self.emit(EventKind::CoordinatorElected { node, term });

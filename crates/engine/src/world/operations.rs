@@ -1,4 +1,4 @@
-//! Operations: what clients ask for, by hand or by their workload, and what they learn.
+//! Client operations: how commands and workloads start them, and how they end.
 
 use std::sync::Arc;
 
@@ -21,18 +21,18 @@ impl World {
             self.network.add(NodeId::Client(id), client.zone);
             self.clients.add(Client::new(id, client.clone(), settings.coordinators).with_timing(settings.timing()));
         }
-        self.tell_clients_their_neighbours();
+        self.update_client_neighbours();
     }
 
-    /// Begins the background workloads of all clients. Until then they do only what a command asks for.
+    /// Starts the background workloads of all clients. Until then, clients act only on commands.
     pub fn begin_workloads(&mut self) {
         for (client, at) in self.clients.begin_workloads(self.streams, self.now) {
             self.queue.push(at, Due::Workload(client));
         }
     }
 
-    /// Clients know which servers are in their own zone.
-    pub(super) fn tell_clients_their_neighbours(&mut self) {
+    /// Tells each client which servers are in its zone.
+    pub(super) fn update_client_neighbours(&mut self) {
         let servers: Vec<(ServerId, ZoneId)> = self.servers.iter().map(|(id, server)| (id, server.zone())).collect();
         self.clients.set_neighbours(&servers);
     }
@@ -55,7 +55,7 @@ impl World {
         let context = is_causal.then(|| self.contexts.next_write(client, file));
         // The history learns of such a write from its client, since later ones replace it even if no server ever gets it.
         let update = context.as_ref().map(|(context, replaces)| {
-            context.update(file, change.clone(), self.operations.coming_id(), replaces.clone())
+            context.update(file, change.clone(), self.operations.peek_id(), replaces.clone())
         });
         if let Some(update) = &update {
             self.history.on_logged(update);
@@ -125,13 +125,13 @@ impl World {
         operation
     }
 
-    /// What the client of an operation has learned; none as long as it waits, or if it was too long ago.
+    /// An operation's outcome. `None` while it is pending, or once it is no longer remembered.
     #[must_use]
     pub fn outcome_of(&self, operation: OperationId) -> Option<&Outcome> {
         self.operations.get(operation)?.ended.as_ref().map(|(_, outcome)| outcome)
     }
 
-    /// Whom a client asks about a file.
+    /// Where a client sends a request for a file.
     pub(super) fn target(&self, file: FileId, read_target: ReadTarget) -> Target {
         match self.catalogue.entry(file) {
             Some(entry) => match entry.placement {
@@ -142,7 +142,8 @@ impl World {
         }
     }
 
-    /// Whom a client asks in a group: its protocol says whether any member takes what only a primary could.
+    /// Where a client sends a request for a group. In some protocols, any member can take a request meant for the
+    /// primary.
     pub(super) fn member(&self, group: GroupId, read_target: ReadTarget) -> Target {
         let Some(protocol) = self.catalogue.protocol(group) else { return Target::Group(group, read_target) };
         let description = protocol.description(&self.settings.policy);
@@ -159,7 +160,7 @@ impl World {
 
     pub(super) fn with_client(&mut self, id: ClientId, input: impl FnOnce(&mut Client, Time, &mut Vec<ClientEffect>)) {
         let now = self.now;
-        let Some(mut effects) = self.clients.let_work(id, |client, effects| input(client, now, effects)) else {
+        let Some(mut effects) = self.clients.step(id, |client, effects| input(client, now, effects)) else {
             return;
         };
         for effect in effects.drain(..) {
@@ -180,7 +181,7 @@ impl World {
                 ClientEffect::End { operation, outcome } => self.end_operation(id, operation, outcome),
             }
         }
-        self.clients.give_back(effects);
+        self.clients.recycle(effects);
     }
 
     fn with_context(&self, message: ClientMessage) -> ClientMessage {
@@ -227,7 +228,7 @@ impl World {
             self.contexts.on_found(client, file, copy.as_ref());
         }
         let client = NodeId::Client(client);
-        // What only the client's clock brought about comes from the operation itself.
+        // A client's timeout has no other cause, so attribute it to the operation's start.
         self.log.set_cause(self.log.cause().or(Some(started_event)));
         let event = match outcome {
             Outcome::Done(version) => {
@@ -260,7 +261,7 @@ impl World {
         let known = self.catalogue.find(&name);
         match planned.kind {
             PlannedKind::Read => {
-                // What was never written can't be read.
+                // Skip reads of a file that was never written.
                 let Some(file) = known else { return };
                 let any_server = read_from != ReadTarget::Primary;
                 let target = self.target(file, read_from);
@@ -278,11 +279,11 @@ impl World {
                 if new && self.catalogue.len() >= FILES_LIMIT {
                     return;
                 }
-                if self.make_room(size_bytes).is_err() {
+                if self.reserve_bytes(size_bytes).is_err() {
                     self.run_out_of_room();
                     return;
                 }
-                let file = known.unwrap_or_else(|| self.enter_in_catalogue(&name, placement));
+                let file = known.unwrap_or_else(|| self.add_to_catalogue(&name, placement));
                 let change = Change::Put(Content::new(&content_bytes(salt, size_bytes)));
                 let target = self.target(file, ReadTarget::Primary);
                 self.start_change(id, file, change, target, false);

@@ -1,4 +1,4 @@
-//! A world tells the checks the truth about itself.
+//! The world's implementation of [`Oracle`].
 
 use super::engine::World;
 use crate::check::{ByteCounts, Oracle};
@@ -10,7 +10,7 @@ use crate::replication::{
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
 
 impl World {
-    /// What the files are promised, by the contracts of their groups, each of them once.
+    /// The distinct contracts of the groups that store files.
     pub(super) fn contracts_of_files(&self) -> Vec<Contract> {
         let mut found = Vec::new();
         for (group, _) in self.catalogue.groups().filter(|(_, spec)| spec.keeps_files()) {
@@ -74,8 +74,8 @@ impl Oracle for World {
     }
 
     fn fixed_members(&self, group: GroupId) -> Vec<ServerId> {
-        let is_there = |server: &ServerId| self.servers.get(*server).is_some();
-        self.catalogue.members(group).iter().copied().filter(is_there).collect()
+        let exists = |server: &ServerId| self.servers.get(*server).is_some();
+        self.catalogue.members(group).iter().copied().filter(exists).collect()
     }
 
     fn is_up(&self, server: ServerId) -> bool {

@@ -1,4 +1,4 @@
-//! Takes the picture of a world: its [`View`].
+//! Builds a world's [`View`].
 
 use std::collections::BTreeSet;
 
@@ -21,7 +21,7 @@ use crate::replication::{
 use crate::sim::{FileId, Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
 
 impl World {
-    /// A picture of this moment.
+    /// A snapshot of the world.
     #[must_use]
     pub fn view(&self) -> View {
         View {
@@ -44,7 +44,7 @@ impl World {
         }
     }
 
-    /// The messages that are under way, in the order in which they were sent: the part of the picture that always moves.
+    /// The messages in flight, in the order in which they were sent. This part of the view changes all the time.
     #[must_use]
     pub fn messages(&self) -> Vec<MessageView> {
         self.network.flights().map(|flight| self.message_view(flight)).collect()
@@ -84,18 +84,18 @@ impl World {
         }
     }
 
-    /// What the protocol of a server tells of it, as labels and values; nothing if it keeps files of several groups.
+    /// The protocol's details about a server, as labels and values. Empty if the server stores files of several groups.
     #[must_use]
     pub fn server_lines(&self, server: ServerId) -> Vec<(&'static str, String)> {
         let shown = self.servers.get(server).and_then(|server| self.shown_instance(server));
         shown.map(Instance::lines).unwrap_or_default()
     }
 
-    /// What a server is in a group, by its own belief; none while it doesn't run.
+    /// The role that a server believes it has in a group. `None` while it is down.
     fn group_role(&self, id: ServerId, group: GroupId, instance: &Instance) -> Option<GroupRoleView> {
         let in_sync = match self.membership(group) {
             Some(membership) => membership.in_sync.contains(&id),
-            // Nobody but the members themselves has a say in it.
+            // Without a coordinator, the members' own state decides.
             None => instance.consensus_state().map_or_else(
                 || self.catalogue.members(group).contains(&id),
                 |state| state.role != ConsensusRole::Learner,
@@ -110,7 +110,8 @@ impl World {
         Some(GroupRoleView { group, role, station: instance.station(), epoch: rank.epoch })
     }
 
-    /// Its part in the only group of which it keeps files or, as long as no group has any, in that of all servers.
+    /// The instance of the only group whose files the server stores. If it stores none, and no other managed group has
+    /// files, the instance of the group of all servers.
     fn shown_instance<'a>(&self, server: &'a Server) -> Option<&'a Instance> {
         let keeps_files = |instance: &Instance| instance.copies().is_some_and(|files| !files.is_empty());
         let mut keeping = server.instances().filter(|(_, instance)| instance.rank().is_some() && keeps_files(instance));
@@ -268,7 +269,7 @@ impl World {
 
     fn message_view(&self, flight: &Flight<Envelope>) -> MessageView {
         let cargo = flight.message.cargo;
-        let receiver_is_down = !self.is_there(flight.to);
+        let receiver_is_down = !self.can_receive(flight.to);
         let own_label = if let Packet::Peer(message) = &flight.message.packet { message.label() } else { None };
         let label = match (cargo.kind, cargo.version) {
             (MessageKind::Update, Some(version)) if cargo.count > 1 => format!("{} up to {version}", cargo.count),
@@ -307,7 +308,7 @@ impl World {
         }
     }
 
-    /// The client of this world that does what a person asks for.
+    /// The client that sends the requests of commands.
     #[must_use]
     pub fn client(&self) -> NodeId {
         NodeId::Client(CLIENT)

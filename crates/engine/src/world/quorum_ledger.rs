@@ -1,4 +1,4 @@
-//! Gathers what the ledger must know of a file whose operations wait for quorums.
+//! Collects the ledger's evidence for a file whose operations wait for quorums.
 
 use super::engine::World;
 use crate::check::{Deletion, FileEvidence, Holding, Oracle as _, QuorumEvidence, ServedBy, Share};
@@ -59,13 +59,14 @@ impl World {
         }
     }
 
-    /// For each member that a client can reach, the servers that it can ask, beginning with itself. One fallback
-    /// is to spare.
+    /// For each member that a client can reach, the servers that it can ask, beginning with itself. Includes one spare
+    /// fallback.
     fn reachable_sets(&self, group: GroupId) -> Vec<Vec<ServerId>> {
         let members = self.catalogue.members(group);
         let asked_by = |coordinator: ServerId| {
             let answers = |other: &ServerId| {
-                *other == coordinator || (self.servers.is_up(*other) && self.talks(coordinator.into(), (*other).into()))
+                *other == coordinator
+                    || (self.servers.is_up(*other) && self.can_communicate(coordinator.into(), (*other).into()))
             };
             let all = members.iter().chain(self.catalogue.fallbacks(group)).copied();
             let mut asked: Vec<ServerId> = all.filter(answers).take(members.len() + 1).collect();
@@ -107,7 +108,7 @@ impl World {
             values.iter().any(|value| is_current(value) && (!has_shards || self.has_acknowledged(file, Some(value.1))));
         let has_tombstone =
             tombstones.iter().any(|(_, copy)| self.history.descends_from(file, copy.revision(), last.revision));
-        // The tombstone of a concurrent deletion that has not seen a value does not keep it away.
+        // A tombstone doesn't suppress a concurrent value that it has not seen.
         let returned = values.iter().find(|value| tombstones.is_empty() || (are_concurrent && !is_deleted(value)));
         // A deletion outlasts its tombstones, unless a member still has a value that it can serve and spread again.
         let is_forgotten = || {

@@ -24,7 +24,7 @@ pub(super) struct Last {
     pub size_bytes: u64,
 }
 
-/// The last quorums of each file. A clone shares what both know.
+/// The last quorums of each file. Clones share them until they change.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LastQuorums(SharedMap<FileId, Last>);
 

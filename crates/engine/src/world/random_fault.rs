@@ -1,16 +1,16 @@
-//! Random faults that a person lets loose on a cluster that runs: which kinds, how often, for how long each.
+//! Random faults that a command starts in a running cluster: their kinds, rates and durations.
 
 use serde::{Deserialize, Serialize};
 
 use crate::event::RandomFaultKind;
 use crate::sim::Span;
 
-/// The most faults of one kind in a minute at each server, in hundredths: 600.
+/// The maximum rate of one kind of fault, in hundredths per minute and server: 600 per minute.
 pub const RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS: u32 = 60_000;
-/// The longest time for which faults begin by one order: ten minutes.
+/// The maximum duration of one chaos command: ten minutes.
 pub const CHAOS_SPAN_LIMIT: Span = Span::from_millis(600_000);
 
-/// One kind of random fault, and how often it comes.
+/// One kind of random fault, with its rate and duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RandomFault {
     /// The kind.

@@ -63,7 +63,8 @@ impl World {
     pub(super) fn reaches_majority(&self, leader: ServerId, group: GroupId) -> bool {
         let (supporters, quorum) = self.supporters(leader, group);
         let answers = |server: &&ServerId| {
-            **server == leader || (self.servers.is_up(**server) && self.talks(leader.into(), (**server).into()))
+            **server == leader
+                || (self.servers.is_up(**server) && self.can_communicate(leader.into(), (**server).into()))
         };
         let rank = self.servers.instance(leader, group).and_then(Instance::rank);
         rank.is_some_and(|rank| rank.is_primary) && supporters.iter().filter(answers).count() >= quorum
@@ -107,7 +108,7 @@ impl World {
                 None => self.shows_acknowledged(server, group, file) && !self.refuses_as_corrupt(server, group, file),
                 Some(other) => {
                     self.servers.is_up(other)
-                        && self.talks(server.into(), other.into())
+                        && self.can_communicate(server.into(), other.into())
                         && self.shows_acknowledged(other, group, file)
                         && self.health(file, self.copy_in_memory(server, group, file)) == CopyHealth::Fresh
                 }
@@ -116,7 +117,7 @@ impl World {
         paths.any_member.iter().copied().filter(serves).collect()
     }
 
-    /// Whether a server can tell a reader at once what agrees with the last acknowledged change.
+    /// Whether a server can answer a read at once with the last acknowledged change.
     fn shows_acknowledged(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
         let shown = self.copy_shown(server, group, file);
         let is_deleted = shown.map(|copy| copy.content.is_none());
@@ -129,7 +130,7 @@ impl World {
         self.servers.instance(server, group).is_some_and(|instance| instance.holds_back(file))
     }
 
-    /// The server that answers the reads of the clients that take this server for the primary, or for the tail.
+    /// The server that answers the reads of clients that believe this server to be the primary or the tail.
     fn read_path(&self, group: GroupId, primary: ServerId) -> Result<ServerId, Obstacle> {
         let reader = self.reader_for(group, primary)?;
         let mut connected = self.clients.iter().filter(|client| self.is_connected(client, primary, reader)).peekable();
@@ -189,14 +190,15 @@ impl World {
     /// Whether a client that asks any member of a group can get an answer from this one.
     fn finds_member(&self, client: &Client, group: GroupId, member: ServerId) -> bool {
         let lists = |node: &Coordinator| node.membership(group).is_some_and(|named| named.in_sync.contains(&member));
-        self.talks(NodeId::Client(client.id()), member.into())
+        self.can_communicate(NodeId::Client(client.id()), member.into())
             && (client.knows_member(group, member) || self.coordinators_of(client).any(lists))
     }
 
     /// The nodes of the coordinator that answer a client.
     fn coordinators_of(&self, client: &Client) -> impl Iterator<Item = &Coordinator> {
         let client = NodeId::Client(client.id());
-        let nodes = self.coordinators.running().filter(move |node| self.talks(client, NodeId::Coordinator(*node)));
+        let nodes =
+            self.coordinators.running().filter(move |node| self.can_communicate(client, NodeId::Coordinator(*node)));
         nodes.filter_map(|node| self.coordinators.get(node))
     }
 
@@ -219,16 +221,16 @@ impl World {
             other.map(|other| other.write) == copy.map(|copy| copy.write)
                 && self.health(file, other) != CopyHealth::Corrupt
                 && self.servers.is_up(*member)
-                && self.talks(server.into(), (*member).into())
+                && self.can_communicate(server.into(), (*member).into())
         };
         !self.group_status(group).is_some_and(|status| status.servers().any(|member| can_repair(&member)))
     }
 
     pub(super) fn has_client(&self, server: ServerId) -> bool {
-        self.clients.iter().any(|client| self.talks(NodeId::Client(client.id()), server.into()))
+        self.clients.iter().any(|client| self.can_communicate(NodeId::Client(client.id()), server.into()))
     }
 
-    pub(super) fn talks(&self, first: NodeId, second: NodeId) -> bool {
+    pub(super) fn can_communicate(&self, first: NodeId, second: NodeId) -> bool {
         self.delivers(first, second) && self.delivers(second, first)
     }
 

@@ -1,4 +1,4 @@
-//! Who answers reads where the primary leaves that to another server.
+//! The server that answers reads, where that is not the primary.
 
 use super::engine::World;
 use crate::check::Oracle as _;

@@ -1,4 +1,4 @@
-//! What clients have asked for: all that is under way, and the last that has ended.
+//! Records of client operations: all pending ones, and the most recently finished.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use crate::event::OperationKind;
 use crate::replication::{Answer, ClientMessage, Copy, Incarnation, Wait, WriteContext};
 use crate::sim::{ClientId, EventId, FileId, NodeId, OperationId, ServerId, Time};
 
-/// How many ended operations are remembered for the picture; the events remember all.
+/// How many finished operations are kept for the view. The events cover all of them.
 const OPERATIONS_SHOWN: usize = 200;
 
 /// One operation of a client.
@@ -27,7 +27,7 @@ pub(super) struct Operation {
     pub is_commanded: bool,
     /// The bytes that it writes.
     pub size_bytes: u64,
-    /// What its client sends with it, where writes can be concurrent.
+    /// The causal context that its client sends, if writes can be concurrent.
     pub context: Option<WriteContext>,
     /// The values that it has read, if there were several.
     pub siblings: Vec<Copy>,
@@ -79,29 +79,28 @@ impl From<&Answer> for Reply {
 pub(super) struct OperationRecords {
     count: u64,
     all: BTreeMap<OperationId, Operation>,
-    /// The ended ones among them, in the order in which they ended.
+    /// The finished ones among them, in the order in which they ended.
     ended: VecDeque<OperationId>,
 }
 
 impl OperationRecords {
-    /// The id of an operation that is about to begin.
+    /// Allocates the ID of a new operation.
     pub fn next_id(&mut self) -> OperationId {
         self.count += 1;
         OperationId(self.count)
     }
 
     /// The id that [`Self::next_id`] will give.
-    pub fn coming_id(&self) -> OperationId {
+    pub fn peek_id(&self) -> OperationId {
         OperationId(self.count + 1)
     }
 
-    /// An operation has begun.
     pub fn begin(&mut self, id: OperationId, operation: Operation) {
         self.all.insert(id, operation);
     }
 
-    /// An operation has ended: it is remembered for a while, and the oldest that has ended is forgotten. Returns what it
-    /// was, if it is known.
+    /// Records an operation's outcome, and evicts the oldest finished one if there are too many. Returns its kind, file
+    /// and start event, if it is known.
     pub fn end(&mut self, id: OperationId, now: Time, outcome: Outcome) -> Option<(OperationKind, FileId, EventId)> {
         let found = self.all.get_mut(&id)?;
         found.ended = Some((now, outcome));
@@ -115,7 +114,7 @@ impl OperationRecords {
         Some(ended)
     }
 
-    /// Forgets what has not ended: its clients hear nothing any more.
+    /// Drops all pending operations.
     pub fn forget_open(&mut self) {
         self.all.retain(|_, operation| operation.ended.is_some());
     }
@@ -176,7 +175,7 @@ impl OperationRecords {
         self.all.get(&id)
     }
 
-    /// All that are remembered, in the order in which they began.
+    /// All remembered operations, in the order in which they started.
     pub fn iter(&self) -> impl Iterator<Item = (OperationId, &Operation)> {
         self.all.iter().map(|(id, operation)| (*id, operation))
     }

@@ -1,5 +1,4 @@
-//! How far an update has come on its way: the primary gets it, it ripples to the replicas, they acknowledge it, and the
-//! next may go.
+//! The progress of one update: the primary receives it, sends it to the replicas, and collects their acks.
 
 use super::view::{MessageView, OperationView, OutcomeView, Role, ServerStatus, ServerView, View, WaitingView};
 use crate::event::{MessageKind, OperationKind};
@@ -9,38 +8,37 @@ use crate::sim::{FileId, NodeId, ServerId};
 /// A step of an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RippleStep {
-    /// It is on its way to the primary, or waits there for its turn.
+    /// It is in flight to the primary, or queued there.
     Asked,
     /// The primary has it and sends it to the replicas.
     Spreads,
-    /// Replicas say that they have it.
+    /// Replicas are acknowledging it.
     Acks,
-    /// It has the acks that it needs, so that the next may go.
+    /// It has the acks that it needs, so the next update can start.
     Done,
 }
 
-/// The update that is under way, or the last one that was.
+/// The update in progress, or else the last one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ripple {
-    /// Who gets all the updates.
+    /// The primary.
     pub primary: ServerId,
-    /// To whom they ripple, and whether the primary has heard from each of them that it has this one.
+    /// The replicas, each with whether the primary has its ack for this update.
     pub replicas: Vec<(ServerId, bool)>,
-    /// The last of them, where updates go from one server to the next: its word is enough.
+    /// In a chain, the tail, whose ack is enough.
     pub last: Option<ServerId>,
     /// The name of the file, if there has been an update.
     pub file: Option<String>,
     /// How far it has come, if there has been one.
     pub step: Option<RippleStep>,
-    /// How many changes clients wait for.
+    /// How many changes are pending.
     pub under_way: usize,
-    /// How many replicas have to say that they have it.
+    /// How many replicas must acknowledge it.
     pub acks: Acks,
 }
 
 impl View {
-    /// The update that a client waits for longest or, if there is none, the last one that was done. There is none to
-    /// tell of where the group has no primary that runs, and no replica.
+    /// The oldest pending update, or else the last one. `None` if the group has no running primary, or no replica.
     #[must_use]
     pub fn ripple(&self) -> Option<Ripple> {
         let primary = self.coordinator.primary.filter(|_| !self.coordinator.electing)?;
@@ -58,7 +56,7 @@ impl View {
         let changes = || self.operations.iter().filter(is_change);
         let of = changes().find(pending).or_else(|| changes().next_back());
         let step = of.map(|of| self.step_of(of, primary));
-        let said = |server: ServerId| match step {
+        let has_acked = |server: ServerId| match step {
             None | Some(RippleStep::Asked) => false,
             Some(RippleStep::Done) => true,
             Some(RippleStep::Spreads | RippleStep::Acks) => {
@@ -69,7 +67,7 @@ impl View {
         Some(Ripple {
             primary,
             last: self.servers.iter().filter(|server| server.role == Role::Replica).find(ends).map(|server| server.id),
-            replicas: follows.into_iter().map(|server| (server, said(server))).collect(),
+            replicas: follows.into_iter().map(|server| (server, has_acked(server))).collect(),
             file: of.map(|of| of.name.to_string()),
             step,
             under_way: changes().filter(pending).count(),
@@ -86,16 +84,16 @@ impl View {
         if of.outcome != OutcomeView::Pending {
             return RippleStep::Done;
         }
-        let tells = |message: &MessageView| {
+        let is_answer = |message: &MessageView| {
             message.kind == MessageKind::Answer && message.from == NodeId::Server(primary) && message.to == client
         };
-        if self.messages.iter().any(tells) {
+        if self.messages.iter().any(is_answer) {
             return RippleStep::Done;
         }
         let Some(waiting) = self.waiting_at(primary) else { return RippleStep::Asked };
-        let asks = self.goes(MessageKind::Request, of.file, Some(client), primary);
+        let asks = self.is_in_flight(MessageKind::Request, of.file, Some(client), primary);
         let waits_its_turn = waiting.queued > 0 && waiting.next_file.as_deref() == Some(&*of.name);
-        let acks = waiting.acks > 0 || self.goes(MessageKind::Ack, of.file, None, primary);
+        let acks = waiting.acks > 0 || self.is_in_flight(MessageKind::Ack, of.file, None, primary);
         match (asks || waits_its_turn, acks) {
             (true, _) => RippleStep::Asked,
             (false, true) => RippleStep::Acks,
@@ -103,8 +101,8 @@ impl View {
         }
     }
 
-    /// Whether a message of this kind about this file is on its way to a server, from this node or from anybody.
-    fn goes(&self, kind: MessageKind, file: FileId, from: Option<NodeId>, to: ServerId) -> bool {
+    /// Whether a message of this kind about this file is in flight to a server, from `from` or else from any node.
+    fn is_in_flight(&self, kind: MessageKind, file: FileId, from: Option<NodeId>, to: ServerId) -> bool {
         self.messages.iter().any(|message| {
             message.kind == kind
                 && message.to == NodeId::Server(to)

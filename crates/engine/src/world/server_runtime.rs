@@ -1,4 +1,4 @@
-//! Servers: how they start and stop, tick, sync, and let their protocols work.
+//! Runs servers: starts, ticks, syncs, and the inputs and effects of their protocols.
 
 use crate::replication::mutation::{Mutation, broken};
 use std::collections::BTreeSet;
@@ -13,9 +13,9 @@ use crate::replication::{
 };
 use crate::sim::{EventId, GroupId, NodeId, OperationId, Purpose, ServerId, ZoneId};
 
-/// What a heartbeat adds for a group that the server has kept from before its start and was told nothing of since: no
-/// membership's share, so that the server is told.
-const UNTOLD: u64 = 1;
+/// A heartbeat's summand for a group that the server has files of but has heard nothing about since it started. It
+/// matches no membership, so the coordinator sends an update.
+const UNKNOWN_MEMBERSHIP: u64 = 1;
 
 impl World {
     /// Connects and starts a new server in `zone`; `id` is the next one.
@@ -39,21 +39,21 @@ impl World {
         for group in groups {
             self.start_instance(id, group);
         }
-        self.beat(id);
+        self.send_heartbeat(id);
         self.set_tick(id, incarnation.start);
     }
 
     /// Starts a group's protocol on a server that is up, unless it runs already.
     pub(super) fn start_instance(&mut self, id: ServerId, group: GroupId) {
         let effects = self.effects_of_start(id, group);
-        self.carry_out(id, group, effects, None);
+        self.apply_effects(id, group, effects, None);
     }
 
     fn effects_of_start(&mut self, id: ServerId, group: GroupId) -> Vec<InstanceEffect> {
         let Some(kind) = self.catalogue.protocol(group).filter(|_| self.servers.is_up(id)) else { return Vec::new() };
         let timing = self.settings.timing();
         let (now, streams, policy, catalogue) = (self.now, self.streams, &self.settings.policy, &self.catalogue);
-        self.servers.let_work(id, |server, effects| {
+        self.servers.step(id, |server, effects| {
             let (incarnation, local) = (server.incarnation(), server.clock.reading(now));
             let instance = server.instance_or_new(group, kind);
             if !instance.is_started() {
@@ -76,11 +76,10 @@ impl World {
         self.queue.push(self.now + after, Due::ServerTick { server: id, start });
     }
 
-    /// Sends a heartbeat to the coordinator.
-    fn beat(&mut self, id: ServerId) {
+    fn send_heartbeat(&mut self, id: ServerId) {
         let Some(server) = self.servers.get(id).filter(|_| self.settings.coordinators > 0) else { return };
         let number = |instance: &Instance| match instance.membership_number() {
-            0 if instance.has_managed_files() => UNTOLD,
+            0 if instance.has_managed_files() => UNKNOWN_MEMBERSHIP,
             number => share_of_sum(number),
         };
         let memberships = server.instances().map(|(_, instance)| number(instance)).fold(0, u64::wrapping_add);
@@ -89,7 +88,7 @@ impl World {
         self.report(NodeId::Server(id), None, &message);
     }
 
-    /// The server, if it runs on the same disk since the same start as when something was to come due.
+    /// The server, if it is still in this incarnation.
     pub(super) fn current(&mut self, id: ServerId, incarnation: Incarnation) -> Option<&mut Server> {
         self.servers.get_mut(id).filter(|server| server.incarnation() == incarnation)
     }
@@ -98,8 +97,8 @@ impl World {
         let Some(server) = self.servers.get_mut(id).filter(|server| server.incarnation().start == start) else {
             return;
         };
-        if server.comes_to(|| Due::ServerTick { server: id, start }) {
-            self.beat(id);
+        if server.runs_or_defers(|| Due::ServerTick { server: id, start }) {
+            self.send_heartbeat(id);
             self.with_all_instances(id, || Input::Tick);
             self.set_tick(id, start);
             self.finish_removals();
@@ -108,16 +107,18 @@ impl World {
 
     pub(super) fn on_timer(&mut self, id: ServerId, incarnation: Incarnation, group: GroupId, timer: ProtocolTimer) {
         let Some(server) = self.current(id, incarnation) else { return };
-        if server.comes_to(|| Due::Timer { server: id, incarnation, group, timer }) && server.instance(group).is_some()
+        if server.runs_or_defers(|| Due::Timer { server: id, incarnation, group, timer })
+            && server.instance(group).is_some()
         {
             self.with_instance(id, group, Input::Timer(timer));
         }
     }
 
-    /// A server that was paused when an operator changed the policy comes to act on that.
+    /// Applies a policy change that was deferred while the server was paused.
     pub(super) fn on_policy_changed(&mut self, id: ServerId, incarnation: Incarnation, group: GroupId) {
         let Some(server) = self.current(id, incarnation) else { return };
-        if server.comes_to(|| Due::PolicyChanged { server: id, incarnation, group }) && server.instance(group).is_some()
+        if server.runs_or_defers(|| Due::PolicyChanged { server: id, incarnation, group })
+            && server.instance(group).is_some()
         {
             self.with_instance(id, group, Input::PolicyChanged);
         }
@@ -126,7 +127,7 @@ impl World {
     /// A sync has ended: the records that it covered are on disk.
     pub(super) fn on_synced(&mut self, id: ServerId, incarnation: Incarnation, cause: Option<EventId>) {
         let Some(server) = self.current(id, incarnation) else { return };
-        if !server.comes_to(|| Due::Synced { server: id, incarnation, cause }) {
+        if !server.runs_or_defers(|| Due::Synced { server: id, incarnation, cause }) {
             return;
         }
         let groups = server.end_sync();
@@ -148,7 +149,7 @@ impl World {
         }
     }
 
-    /// Tells every protocol of a server the same.
+    /// Gives every protocol instance of a server the same input.
     pub(super) fn with_all_instances(&mut self, id: ServerId, input: impl Fn() -> Input<'static>) {
         let after = |world: &Self, group: Option<GroupId>| world.servers.get(id)?.group_after(group);
         let mut next = after(self, None);
@@ -158,18 +159,18 @@ impl World {
         }
     }
 
-    /// Lets the protocol of a group work on a server that is up; it is set up there if it is new.
+    /// Gives an input to a group's instance on a running server, starting it if needed, and applies its effects.
     pub(super) fn with_instance(&mut self, id: ServerId, group: GroupId, input: Input<'_>) {
         let effects = self.effects_of(id, group, input);
-        self.carry_out(id, group, effects, None);
+        self.apply_effects(id, group, effects, None);
     }
 
-    /// Lets it work in the same way, and returns what it asks for.
+    /// Like `with_instance`, but returns the effects.
     pub(super) fn effects_of(&mut self, id: ServerId, group: GroupId, input: Input<'_>) -> Vec<InstanceEffect> {
         let now = self.now;
         let is_started = self.servers.instance(id, group).is_some_and(Instance::is_started);
         let mut started = if is_started { Vec::new() } else { self.effects_of_start(id, group) };
-        self.servers.let_work(id, |server, effects| {
+        self.servers.step(id, |server, effects| {
             effects.append(&mut started);
             let (is_up, local) = (server.is_up(), server.clock.reading(now));
             if let Some(instance) = server.instance_mut(group).filter(|_| is_up) {
@@ -178,9 +179,9 @@ impl World {
         })
     }
 
-    /// Does what a protocol asks for, and gives the memory of the list back. `asked` is the operation that a client has just
-    /// asked for, and which sending of it that was.
-    pub(super) fn carry_out(
+    /// Applies a protocol's effects, and recycles the buffer. `asked` is the operation and the attempt of the client
+    /// request being handled.
+    pub(super) fn apply_effects(
         &mut self,
         id: ServerId,
         group: GroupId,
@@ -216,13 +217,13 @@ impl World {
                 }
             }
         }
-        self.servers.give_back(effects);
+        self.servers.recycle(effects);
         if wrote {
             self.begin_sync(id);
         }
     }
 
-    /// The coordinator says in which groups the server has a part: it drops what it keeps of others.
+    /// The coordinator has listed the server's groups, so it drops its data of all others.
     pub(super) fn drop_other_groups(
         &mut self,
         id: ServerId,
@@ -241,7 +242,7 @@ impl World {
                 && !stays.contains(&group)
                 && instance.heard_membership() <= membership
         };
-        // What is being synced must not lose its place, so an instance with unsynced writes is dropped later.
+        // The sync queue still refers to an instance with unsynced writes, so that one is dropped later.
         let dropped: Vec<GroupId> = server
             .instances()
             .filter(|(group, instance)| is_dropped(*group, instance) && !instance.has_unsynced())

@@ -10,21 +10,20 @@ use crate::sim::{GroupId, SERVERS_LIMIT, ServerId};
 #[derive(Clone, Debug)]
 pub(super) struct Servers {
     all: BTreeMap<ServerId, Server>,
-    /// The id of the next one: none is given twice.
+    /// IDs are never reused.
     next: ServerId,
-    /// The bytes that all of them have written to their disks, those that are gone too.
+    /// The total bytes written to all disks, including those of removed servers.
     written_bytes: u64,
-    /// Empty between two inputs; kept so that not every input needs new memory.
+    /// A reusable buffer, empty between inputs.
     effects: Vec<InstanceEffect>,
 }
 
 impl Servers {
-    /// There is none yet.
     pub fn new() -> Self {
         Self { all: BTreeMap::new(), next: ServerId(1), written_bytes: 0, effects: Vec::new() }
     }
 
-    /// The id that the next server will have; none if there can't be any more.
+    /// The next server's ID, unless the limit is reached.
     pub fn next_id(&self) -> Option<ServerId> {
         (self.all.len() < SERVERS_LIMIT && self.next.0 < u16::MAX).then_some(self.next)
     }
@@ -34,7 +33,7 @@ impl Servers {
         self.all.insert(id, server);
     }
 
-    /// Takes a server out; says whether it was there.
+    /// Removes a server. Returns whether it existed.
     pub fn remove(&mut self, id: ServerId) -> bool {
         self.all.remove(&id).is_some()
     }
@@ -63,18 +62,18 @@ impl Servers {
         self.get(id).is_some_and(Server::is_up)
     }
 
-    /// A server's part in a group.
+    /// A server's protocol instance for a group.
     pub fn instance(&self, id: ServerId, group: GroupId) -> Option<&Instance> {
         self.get(id)?.instance(group)
     }
 
-    /// The servers that have a part in a group, with it.
+    /// A group's instances, each with its server.
     pub fn instances_of(&self, group: GroupId) -> impl Iterator<Item = (ServerId, &Instance)> {
         self.iter().filter_map(move |(id, server)| Some((id, server.instance(group)?)))
     }
 
-    /// Lets a server work, if there is such a one; returns what its protocols ask for, a list that is to be given back.
-    pub fn let_work(
+    /// Gives a server an input, if the server exists. Returns its protocols' effects, in a buffer to pass to `recycle`.
+    pub fn step(
         &mut self,
         id: ServerId,
         input: impl FnOnce(&mut Server, &mut Vec<InstanceEffect>),
@@ -86,12 +85,12 @@ impl Servers {
         effects
     }
 
-    /// Takes back the memory of a list whose effects were all carried out.
-    pub fn give_back(&mut self, effects: Vec<InstanceEffect>) {
+    /// Takes back the emptied buffer.
+    pub fn recycle(&mut self, effects: Vec<InstanceEffect>) {
         self.effects = effects;
     }
 
-    /// A server's part in a group has written a record.
+    /// A group's instance has written a record.
     pub fn on_written(&mut self, id: ServerId, group: GroupId, size_bytes: u64) {
         self.written_bytes += size_bytes;
         if let Some(server) = self.all.get_mut(&id) {
@@ -109,7 +108,6 @@ impl Servers {
         self.all.values().map(Server::used_bytes).sum()
     }
 
-    /// The policy is another one from now on.
     pub fn set_policy(&mut self, policy: &Policy) {
         for server in self.all.values_mut() {
             server.set_policy(policy);

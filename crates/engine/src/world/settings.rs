@@ -9,10 +9,10 @@ use crate::client::ClientSettings;
 use crate::replication::{GroupPlacement, GroupSpec, Policy, PolicyChange, ProtocolKind, RingSettings, Timing};
 use crate::sim::{Latency, NetworkSettings, ServerId, Span, ZoneId};
 
-/// How a disk is made.
+/// A disk's settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiskSettings {
-    /// How long a sync takes, beside the transfer of the bytes.
+    /// How long a sync takes, in addition to transferring the bytes.
     pub sync_time: Latency,
     /// How many bytes it writes in a second. At least 1.
     pub bandwidth_bytes_per_second: u64,
@@ -42,16 +42,16 @@ pub struct ServiceSettings {
     pub servers: Vec<ServerId>,
 }
 
-/// How a world is set up.
+/// A world's settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorldSettings {
-    /// The zone of each server that there is at first; the servers are numbered from 1.
+    /// The zone of each initial server. Servers are numbered from 1.
     pub servers: Vec<ZoneId>,
-    /// How many nodes the coordinator has: 1 or 3, or none at all if nobody has to manage any group.
+    /// The number of coordinator nodes: 1 or 3, or 0 if no group is managed.
     pub coordinators: u8,
     /// The policy of all replica groups.
     pub policy: Policy,
-    /// The protocols of the files that run another one than the policy says, by the names of the files.
+    /// The protocol of each file that doesn't use the policy's, by file name.
     pub protocols: BTreeMap<String, ProtocolKind>,
     /// The network.
     pub network: NetworkSettings,
@@ -61,14 +61,14 @@ pub struct WorldSettings {
     pub service_time: Span,
     /// The ring, for files that don't live on every server.
     pub ring: RingSettings,
-    /// The clients. The first one also does what a person asks for.
+    /// The clients. The first one also sends the requests of commands.
     pub clients: Vec<ClientSettings>,
     /// The services.
     pub services: Vec<ServiceSettings>,
 }
 
 impl WorldSettings {
-    /// The group in which a file of this name lives where it is placed so.
+    /// The group of a file with this name and placement.
     #[must_use]
     pub fn group_of_file(&self, name: &str, placement: Placement) -> GroupSpec {
         let protocol = self.protocols.get(name).copied().unwrap_or(self.policy.files);
@@ -85,7 +85,7 @@ impl WorldSettings {
         GroupSpec { protocol: protocol.placed(&placement), placement }
     }
 
-    /// The first of some rules that nothing here keeps to: it is of a protocol that neither files nor services run.
+    /// The first of these changes that belongs to a protocol which no file or service uses.
     #[must_use]
     pub fn idle_rule(&self, rules: &[PolicyChange]) -> Option<PolicyChange> {
         rules.iter().copied().find(|rule| !self.protocols_in_use().any(|protocol| rule.is_of(protocol)))
@@ -96,7 +96,8 @@ impl WorldSettings {
         [self.policy.files].into_iter().chain(self.protocols.values().copied()).chain(services)
     }
 
-    /// A protocol in use that can't work under a policy with so many servers: the name of the setting, and why.
+    /// A protocol in use that can't work under this policy with `servers` servers, with the setting's name and the
+    /// reason.
     #[must_use]
     pub fn conflict(&self, policy: &Policy, servers: usize) -> Option<(ProtocolKind, &'static str, String)> {
         self.protocols_in_use()
@@ -115,7 +116,7 @@ impl WorldSettings {
         self.protocols_in_use().map(|protocol| protocol.replicas_needed(policy)).max().unwrap_or(0)
     }
 
-    /// How long the protocols in use take to do all that they do by themselves about a silent server.
+    /// How long the protocols in use take to finish reacting to an unresponsive server.
     #[must_use]
     pub fn patience(&self) -> Span {
         let timing = self.timing();
@@ -134,7 +135,7 @@ impl WorldSettings {
         timing
     }
 
-    /// A world of so many servers, each in a zone of its own, with one client and usual values for the rest.
+    /// A world of `count` servers, each in its own zone (up to 26), with one client and defaults for the rest.
     #[must_use]
     pub fn with_servers(count: u16) -> Self {
         Self {

@@ -87,7 +87,7 @@ impl World {
         }
     }
 
-    /// Tells of messages that were lost on a link that was just cut, or with a node that was taken away.
+    /// Emits the loss of messages on a link that was just cut, or to or from a removed node.
     pub(super) fn emit_lost(&mut self, lost: &[MessageId]) {
         let losses: Vec<EventKind> = self
             .network
@@ -112,10 +112,10 @@ impl World {
         let Envelope { packet, group, cargo, sent_event } = flight.message;
         self.log.set_cause(Some(sent_event));
         if lost.is_some() {
-            // Its loss was told when the link was cut, or when it was sent.
+            // Its loss was already emitted, when it was sent or when the link was cut.
             return;
         }
-        if !self.is_there(to) {
+        if !self.can_receive(to) {
             self.emit(EventKind::MessageLost { message: id, from, to, cargo, reason: LossReason::ReceiverDown });
             return;
         }
@@ -139,8 +139,8 @@ impl World {
         }
     }
 
-    /// Whether somebody is at the node to receive what arrives; a paused server's machine still does.
-    pub(super) fn is_there(&self, node: NodeId) -> bool {
+    /// Whether a node receives messages. A paused server's machine still does.
+    pub(super) fn can_receive(&self, node: NodeId) -> bool {
         match node {
             NodeId::Server(server) => self.servers.get(server).is_some_and(Server::receives),
             NodeId::Coordinator(node) => self.coordinators.status(node) == Some(true),
@@ -148,7 +148,7 @@ impl World {
         }
     }
 
-    /// The server takes the message in, and handles it as soon as it is free.
+    /// Queues a message at a server, which handles it as soon as it is free.
     fn on_arrival_at_server(&mut self, id: ServerId, delivery: Delivery) {
         let (now, service_time) = (self.now, self.settings.service_time);
         let Some(server) = self.servers.get_mut(id) else { return };
@@ -159,41 +159,40 @@ impl World {
             self.operations.on_received(operation, id, incarnation);
         }
         if server.status() == ServerStatus::Paused {
-            server.comes_to(|| Due::Served { server: id, incarnation, delivery: Box::new(delivery) });
+            server.runs_or_defers(|| Due::Served { server: id, incarnation, delivery: Box::new(delivery) });
             return;
         }
         let group = delivery.group;
         if let (Some(group), NodeId::Server(from), Packet::Peer(message)) = (group, delivery.from, &delivery.packet)
             && message.brings_data()
         {
-            let effects = self.servers.let_work(id, |server, effects| {
+            let effects = self.servers.step(id, |server, effects| {
                 let local = server.clock.reading(now);
                 if let Some(instance) = server.instance_mut(group) {
                     instance.handle(local, Input::Arrival { from, message }, effects);
                 }
             });
-            self.carry_out(id, group, effects, None);
+            self.apply_effects(id, group, effects, None);
         }
-        if service_time == Span::ZERO || !takes_service(&delivery.packet) {
+        if service_time == Span::ZERO || !needs_service_time(&delivery.packet) {
             self.handle(id, delivery);
             return;
         }
         let Some(server) = self.servers.get_mut(id) else { return };
-        let done = server.take_on(now, service_time);
+        let done = server.reserve_service_time(now, service_time);
         self.queue.push(done, Due::Served { server: id, incarnation, delivery: Box::new(delivery) });
     }
 
     pub(super) fn on_served(&mut self, id: ServerId, incarnation: Incarnation, delivery: Delivery) {
         let Some(server) = self.current(id, incarnation) else { return };
         if server.status() == ServerStatus::Paused {
-            server.comes_to(|| Due::Served { server: id, incarnation, delivery: Box::new(delivery) });
+            server.runs_or_defers(|| Due::Served { server: id, incarnation, delivery: Box::new(delivery) });
         } else if server.is_up() {
             self.log.set_cause(delivery.cause);
             self.handle(id, delivery);
         }
     }
 
-    /// The server handles a message.
     fn handle(&mut self, id: ServerId, delivery: Delivery) {
         let Delivery { from, group, packet, .. } = delivery;
         match (group, packet) {
@@ -228,11 +227,11 @@ impl World {
             }
             (Packet::Client(ClientMessage::Request { operation, sending, request }), _) => {
                 let effects = self.effects_of(id, group, Input::Client { from, operation, request });
-                self.carry_out(id, group, effects, Some((operation, sending)));
+                self.apply_effects(id, group, effects, Some((operation, sending)));
             }
             (Packet::Client(ClientMessage::CausalRequest { operation, sending, request, context }), _) => {
                 let effects = self.effects_of(id, group, Input::CausalClient { from, operation, request, context });
-                self.carry_out(id, group, effects, Some((operation, sending)));
+                self.apply_effects(id, group, effects, Some((operation, sending)));
             }
             (Packet::Peer(message), NodeId::Server(from)) => {
                 self.with_instance(id, group, Input::Message { from, message });
@@ -259,21 +258,21 @@ impl World {
         }
     }
 
-    /// Lets each node of the coordinator work.
+    /// Gives every coordinator node the same input.
     pub(super) fn with_coordinators(&mut self, input: impl Fn(&mut Coordinator, Time, &mut CoordinatorOut)) {
         for node in self.coordinators.ids().collect::<Vec<_>>() {
             self.with_coordinator(node, &input);
         }
     }
 
-    /// Lets a node of the coordinator work and carries out what it asks for.
+    /// Gives a coordinator node an input, and applies its effects.
     pub(super) fn with_coordinator(
         &mut self,
         id: CoordinatorId,
         input: impl FnOnce(&mut Coordinator, Time, &mut CoordinatorOut),
     ) {
         let now = self.now;
-        let work = self.coordinators.let_work(id, |node, out| input(node, now, out));
+        let work = self.coordinators.step(id, |node, out| input(node, now, out));
         let Some((mut out, start)) = work else { return };
         for effect in out.effects.drain(..) {
             match effect {
@@ -289,11 +288,11 @@ impl World {
                 CoordinatorEffect::Tell { group, note } => self.emit_coordinator_note(id, group, note),
             }
         }
-        self.coordinators.give_back(out);
+        self.coordinators.recycle(out);
     }
 }
 
 /// Whether a server spends its service time on a message: requests, updates and full copies.
-fn takes_service(packet: &Packet) -> bool {
+fn needs_service_time(packet: &Packet) -> bool {
     matches!(packet, Packet::Client(message) if message.request().is_some()) || packet.brings_data()
 }

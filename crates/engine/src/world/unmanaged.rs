@@ -1,4 +1,4 @@
-//! Groups that nobody manages: their placement alone says who is in them, and no coordinator is needed.
+//! Unmanaged groups: their placement alone determines their members, so they need no coordinator.
 
 use super::due::Due;
 use super::engine::World;
@@ -8,7 +8,7 @@ use crate::replication::{GroupPlacement, Incarnation, Input, Ring};
 use crate::sim::{GroupId, ServerId};
 
 impl World {
-    /// Finds out who is in a group that nobody manages, and tells the clients.
+    /// Computes an unmanaged group's members, and tells the clients.
     pub(super) fn settle_members(&mut self, group: GroupId) {
         let Some(spec) = self.catalogue.spec(group) else { return };
         let members: Vec<ServerId> = match &spec.placement {
@@ -82,7 +82,7 @@ impl World {
         }
     }
 
-    /// Servers have come or gone: whoever is in a group that nobody manages is told who else is now.
+    /// Recomputes the members of all unmanaged groups after servers were added or removed, and tells the members.
     pub(super) fn settle_all_members(&mut self) {
         let may_change = |placement: &GroupPlacement| !matches!(placement, GroupPlacement::Fixed(_));
         let groups: Vec<GroupId> = self
@@ -116,7 +116,7 @@ mod tests {
     use crate::world::{Command, Placement, ReadFrom, WorldSettings};
 
     #[test]
-    fn files_that_nobody_manages_are_written_and_read_without_a_coordinator() {
+    fn unmanaged_files_are_written_and_read_without_a_coordinator() {
         let mut world = World::new(WorldSettings { coordinators: 0, ..WorldSettings::default() }, 61);
         assert_eq!(world.view().coordinator.nodes, []);
         let (file, content) = ("notes.txt".to_owned(), Content::new(b"moss"));

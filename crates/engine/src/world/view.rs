@@ -1,4 +1,4 @@
-//! A read-only picture of a world at one moment. The page draws it and knows nothing else.
+//! A read-only snapshot of a world. The page draws it and knows nothing else.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use crate::sim::{
     ServerId, Time, ZoneId,
 };
 
-/// A picture of the world at one moment.
+/// A snapshot of the world at one moment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct View {
     /// The moment.
@@ -20,13 +20,13 @@ pub struct View {
     pub servers: Vec<ServerView>,
     /// What the coordinator knows and does.
     pub coordinator: CoordinatorView,
-    /// The clients in the order of their ids; the first does what a person asks for.
+    /// The clients in the order of their IDs. The first one sends the requests of commands.
     pub clients: Vec<ClientView>,
     /// The links between servers, and between servers and the coordinator.
     pub links: Vec<LinkView>,
-    /// The links between clients and others that are cut.
+    /// The cut links between clients and other nodes.
     pub client_cuts: Vec<LinkView>,
-    /// The messages under way, in the order in which they were sent.
+    /// The messages in flight, in the order in which they were sent.
     pub messages: Vec<MessageView>,
     /// The last operations of all clients, oldest first.
     pub operations: Vec<OperationView>,
@@ -36,11 +36,11 @@ pub struct View {
     pub ledger: Ledger,
     /// The policy of the replicated group.
     pub policy: Policy,
-    /// What is promised for the files under it, by each of the protocols that keep some.
+    /// The distinct contracts of the protocols that store files.
     pub contracts: Vec<Contract>,
 }
 
-/// The messages that are under way at a moment.
+/// The messages in flight at one moment.
 #[derive(Clone, Copy, Debug)]
 pub struct Traffic<'a> {
     /// The moment.
@@ -50,19 +50,19 @@ pub struct Traffic<'a> {
 }
 
 impl View {
-    /// The messages of the picture.
+    /// The view's messages.
     #[must_use]
     pub fn traffic(&self) -> Traffic<'_> {
         Traffic { now: self.now, messages: &self.messages }
     }
 }
 
-/// Whether a server runs.
+/// Whether a server is running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ServerStatus {
-    /// It runs.
+    /// It is running.
     Up,
-    /// It does nothing for a while; it keeps its memory.
+    /// It is frozen, but keeps its memory.
     Paused,
     /// It stopped; its disk is kept.
     Crashed,
@@ -70,16 +70,16 @@ pub enum ServerStatus {
     Killed,
 }
 
-/// What a server is in the replicated group.
+/// A server's role in the replicated group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// It gets all the updates.
+    /// It receives all writes.
     Primary,
-    /// It follows the primary and has all that was acknowledged.
+    /// It follows the primary and is in sync.
     Replica,
-    /// It is up, but catches up or waits to be let in.
+    /// It is up, but is still catching up or waiting to be admitted.
     Joining,
-    /// It does not run.
+    /// It is not running.
     Down,
 }
 
@@ -90,29 +90,29 @@ pub struct ServerView {
     pub id: ServerId,
     /// Its failure domain.
     pub zone: ZoneId,
-    /// Whether it runs.
+    /// Its status.
     pub status: ServerStatus,
-    /// What it is, by its own belief: after a partition two servers can believe to be primary.
+    /// The role that it believes it has. After a partition, two servers can both believe that they are the primary.
     pub role: Role,
-    /// Its place, where updates go from one server to the next and not from the primary to all; none if it has several.
+    /// Its position in a chain. `None` if it is in no chain, or in several.
     pub station: Option<Station>,
     /// The highest epoch that it has seen.
     pub epoch: Epoch,
     /// Whether the coordinator suspects it.
     pub suspected: bool,
-    /// What it is in each replica group of which it has a part, by its own belief.
+    /// The role that it believes it has in each of its groups.
     pub groups: Vec<GroupRoleView>,
-    /// How its disk does.
+    /// Its disk's condition.
     pub disk: DiskCondition,
-    /// How much faster than the truth its clock runs, in parts per million.
+    /// Its clock's drift, in parts per million.
     pub clock_drift_ppm: i32,
     /// The bytes of files on its disk.
     pub used_bytes: u64,
-    /// How many updates the replicated group's log has in its memory: its last index.
+    /// The last index of the replicated group's log in its memory.
     pub last_index: u64,
     /// The copies on it: a killed server has none.
     pub copies: Vec<CopyView>,
-    /// What waits at this primary, if anything does.
+    /// The updates that wait at this primary, if any.
     pub waiting: Option<WaitingView>,
 }
 
@@ -121,18 +121,18 @@ pub struct ServerView {
 pub struct ClientView {
     /// Its id.
     pub id: ClientId,
-    /// The zone in which it stands, if it stands in one.
+    /// Its zone, if it has one.
     pub zone: Option<ZoneId>,
 }
 
-/// What a server is in one group.
+/// A server's role in one group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct GroupRoleView {
     /// The group.
     pub group: GroupId,
-    /// What the server is in it.
+    /// The server's role.
     pub role: Role,
-    /// Its place in it, where updates go from one server to the next.
+    /// Its position, if the group is a chain.
     pub station: Option<Station>,
     /// The highest epoch that it has seen.
     pub epoch: Epoch,
@@ -151,30 +151,31 @@ pub struct CopyView {
     pub health: CopyHealth,
     /// Whether it is on disk yet; if not, a crash loses it.
     pub on_disk: bool,
-    /// Whether it has come along a chain, and its server doesn't know yet that all others have it: readers see what was before.
+    /// In a chain, whether its server doesn't know yet that all members have it. Readers still see the previous
+    /// version.
     pub is_dirty: bool,
     /// Its bytes.
     pub content: Content,
     /// The replica group of the file.
     pub group: GroupId,
-    /// Whether its server is the primary of the file's group, by its own belief.
+    /// Whether its server believes that it is the primary of the file's group.
     pub is_primary: bool,
 }
 
-/// Updates that wait at the primary for acks, and for whose.
+/// The updates that wait at the primary, and the acks that they wait for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WaitingView {
-    /// How many updates wait their turn.
+    /// How many updates are queued.
     pub queued: usize,
-    /// The file and version-to-be of the first that waits, if any waits.
+    /// The file name of the first queued update, if any.
     pub next_file: Option<String>,
-    /// How many replicas have acknowledged the oldest update under way.
+    /// How many replicas have acknowledged the oldest update in flight.
     pub acks: usize,
     /// How many acknowledgements it needs.
     pub acks_needed: usize,
     /// The in-sync replicas that have not acknowledged it.
     pub missing: Vec<ServerId>,
-    /// How many updates may be under way at once.
+    /// How many updates may be in flight at once.
     pub window: usize,
 }
 
@@ -184,15 +185,15 @@ pub struct WaitingView {
 pub struct CoordinatorView {
     /// The epoch of its last decision.
     pub epoch: Epoch,
-    /// The primary that it named, if there is one.
+    /// The primary that it appointed, if any.
     pub primary: Option<ServerId>,
-    /// The servers that have all that was acknowledged and may be promoted.
+    /// The in-sync servers, which may be promoted.
     pub in_sync: Vec<ServerId>,
     /// The servers that it suspects.
     pub suspects: Vec<ServerId>,
-    /// Whether it is looking for a new primary.
+    /// Whether it is electing a new primary.
     pub electing: bool,
-    /// Whether nobody takes the primary's place until an operator names a server.
+    /// Whether failover is waiting for an operator to promote a server.
     pub waits_for_operator: bool,
     /// Its nodes.
     pub nodes: Vec<CoordinatorNodeView>,
@@ -205,9 +206,9 @@ pub struct CoordinatorView {
 pub struct CoordinatorNodeView {
     /// Its id.
     pub id: CoordinatorId,
-    /// Whether it runs.
+    /// Whether it is running.
     pub is_up: bool,
-    /// Whether it leads, by its own belief.
+    /// Whether it believes that it is the leader.
     pub leads: bool,
 }
 
@@ -220,13 +221,13 @@ pub struct GroupView {
     pub epoch: Epoch,
     /// Its primary, if it has one.
     pub primary: Option<ServerId>,
-    /// The servers that have all that was acknowledged.
+    /// The in-sync servers.
     pub in_sync: Vec<ServerId>,
-    /// The servers that catch up.
+    /// The servers that are catching up.
     pub joining: Vec<ServerId>,
-    /// Whether a new primary is looked for.
+    /// Whether a new primary is being elected.
     pub electing: bool,
-    /// Whether nobody takes the primary's place until an operator names a server.
+    /// Whether failover is waiting for an operator to promote a server.
     pub waits_for_operator: bool,
 }
 
@@ -252,16 +253,16 @@ pub struct InstanceView {
     pub epoch: Epoch,
 }
 
-/// What an instance of a service does, by its own belief.
+/// The role that an instance of a service believes it has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Duty {
     /// It answers calls.
     Serves,
-    /// It would take over.
+    /// It is ready to take over.
     StandsBy,
-    /// It runs, and waits to be let in.
+    /// It is running, and waiting to be admitted.
     Joins,
-    /// It does not run.
+    /// It is not running.
     Down,
 }
 
@@ -272,9 +273,9 @@ pub struct LinkView {
     pub first: NodeId,
     /// The other end.
     pub second: NodeId,
-    /// Whether it is cut, in one direction at least.
+    /// Whether it is cut in at least one direction.
     pub cut: bool,
-    /// If it is cut in one direction only: who sends in vain.
+    /// If it is cut in one direction only, the node whose messages are lost.
     pub cut_from: Option<NodeId>,
     /// Since when it is cut, if it is.
     pub cut_since: Option<Time>,
@@ -282,16 +283,16 @@ pub struct LinkView {
     pub quality: LinkQuality,
 }
 
-/// A message under way. It is at `(now − sent) / (arrives − sent)` of its way.
+/// A message in flight. It has covered `(now − sent) / (arrives − sent)` of the distance.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessageView {
     /// Its id.
     pub id: MessageId,
-    /// Who sent it.
+    /// The sender.
     pub from: NodeId,
-    /// To whom.
+    /// The receiver.
     pub to: NodeId,
-    /// What it is for.
+    /// Its kind.
     pub kind: MessageKind,
     /// The file that it carries, asks for or acknowledges, if there is one.
     pub file: Option<FileId>,
@@ -303,7 +304,7 @@ pub struct MessageView {
     pub arrives: Time,
     /// When it was lost, if it was: it is shown dying from then until `arrives`.
     pub lost: Option<Time>,
-    /// Whether nobody will be there to receive it as things stand.
+    /// Whether it is lost, or its receiver is currently down.
     pub doomed: bool,
 }
 
@@ -312,16 +313,16 @@ pub struct MessageView {
 pub enum OutcomeView {
     /// No answer yet.
     Pending,
-    /// It was told ok: for a write the version, for a read what was read (`None`: no such file).
+    /// It succeeded.
     Ok {
-        /// The version that was written or read.
+        /// The version that was written or read. `None` if a read found no file.
         version: Option<Version>,
         /// What was read.
         content: Option<Content>,
     },
-    /// It was told no; nothing was done. [`refusal_sentence`](crate::event::refusal_sentence) says why.
+    /// It was refused, and had no effect. [`refusal_sentence`](crate::event::refusal_sentence) says why.
     Refused(Refusal),
-    /// No answer came in time: it may or may not have been done.
+    /// It timed out, and may or may not have been applied.
     Unknown,
 }
 
@@ -332,13 +333,13 @@ pub struct OperationView {
     pub id: OperationId,
     /// The client.
     pub client: ClientId,
-    /// What was asked for.
+    /// Its kind.
     pub kind: OperationKind,
     /// The file or the service.
     pub file: FileId,
     /// The name of the file.
     pub name: Arc<str>,
-    /// When it was asked.
+    /// When it started.
     pub started: Time,
     /// When the client learned the outcome.
     pub ended: Option<Time>,

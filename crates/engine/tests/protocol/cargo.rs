@@ -1,4 +1,4 @@
-//! What messages carry, as the network and those who watch are told.
+//! The metadata and sizes that messages report to the network and to observers.
 
 use std::sync::Arc;
 
@@ -10,11 +10,11 @@ use replicarium_engine::sim::{FileId, OperationId, ServerId};
 
 use super::lab::{CLIENT, EPOCH, FILE, place, snapshot, update, write};
 
-/// What it is for, the file and the version that it names, how many updates or files it has, and its epoch.
-type Told = (MessageKind, Option<FileId>, Option<u64>, u64, Option<Epoch>);
+/// The kind, the file, the version, the number of updates or files, and the epoch.
+type ExpectedCargo = (MessageKind, Option<FileId>, Option<u64>, u64, Option<Epoch>);
 
 #[track_caller]
-fn carries(message: &impl Payload, expected: Told, size_bytes: u64, brings_data: bool) {
+fn assert_cargo(message: &impl Payload, expected: ExpectedCargo, size_bytes: u64, brings_data: bool) {
     let cargo = message.cargo();
     let version = cargo.version.map(|version| version.0);
     assert_eq!((cargo.kind, cargo.file, version, cargo.count, cargo.epoch), expected);
@@ -33,19 +33,19 @@ fn a_message_of_a_primary_or_a_replica_carries_what_it_says() {
         let updates = indices.iter().map(|index| update(place(2, *index))).collect();
         Message::Append { epoch, previous: Position::default(), updates, end_index: 2, membership: 1 }
     };
-    carries(&append(&[1, 2]), (Update, A_FILE, Some(2), 2, of_epoch), 220, true);
-    carries(&append(&[]), (Control, None, None, 0, of_epoch), 0, false);
-    carries(
+    assert_cargo(&append(&[1, 2]), (Update, A_FILE, Some(2), 2, of_epoch), 220, true);
+    assert_cargo(&append(&[]), (Control, None, None, 0, of_epoch), 0, false);
+    assert_cargo(
         &Message::Appended { epoch, index: 7, incarnation, membership: 1 },
         (Ack, None, None, 7, of_epoch),
         0,
         false,
     );
     let copy = Message::FullCopy { epoch, snapshot: snapshot(place(2, 5)), membership: 1 };
-    carries(&copy, (FullCopy, None, None, 1, of_epoch), 10, true);
+    assert_cargo(&copy, (FullCopy, None, None, 1, of_epoch), 10, true);
     let good = Message::GoodCopy { file: FILE, copy: update(place(2, 5)).copy() };
-    carries(&good, (FullCopy, A_FILE, Some(5), 1, None), 10, false);
-    carries(&Message::Refused { current: EPOCH }, (Control, None, None, 0, of_epoch), 0, false);
+    assert_cargo(&good, (FullCopy, A_FILE, Some(5), 1, None), 10, false);
+    assert_cargo(&Message::Refused { current: EPOCH }, (Control, None, None, 0, of_epoch), 0, false);
 }
 
 #[test]
@@ -60,37 +60,42 @@ fn a_message_of_a_chain_carries_what_it_says() {
         let (route, previous) = (Arc::clone(&route), Position::default());
         Message::Pass { epoch, route, previous, updates, end_index: 2, membership: 1 }
     };
-    carries(&pass(&[1, 2]), (Update, A_FILE, Some(2), 2, of_epoch), 220, true);
-    carries(&pass(&[]), (Control, None, None, 0, of_epoch), 0, false);
-    carries(&Message::Ack { epoch, route: 1, index: 7 }, (Ack, None, None, 7, of_epoch), 0, false);
+    assert_cargo(&pass(&[1, 2]), (Update, A_FILE, Some(2), 2, of_epoch), 220, true);
+    assert_cargo(&pass(&[]), (Control, None, None, 0, of_epoch), 0, false);
+    assert_cargo(&Message::Ack { epoch, route: 1, index: 7 }, (Ack, None, None, 7, of_epoch), 0, false);
     let (way, snapshot) = (Arc::clone(&route), snapshot(place(2, 5)));
     let copy = Message::FullCopy { epoch, route: way, snapshot, membership: 1 };
-    carries(&copy, (FullCopy, None, None, 1, of_epoch), 10, true);
+    assert_cargo(&copy, (FullCopy, None, None, 1, of_epoch), 10, true);
     let good = Message::GoodCopy { file: FILE, copy: update(place(2, 5)).copy() };
-    carries(&good, (FullCopy, A_FILE, Some(5), 1, None), 10, false);
+    assert_cargo(&good, (FullCopy, A_FILE, Some(5), 1, None), 10, false);
     let query = chain::Query { client: CLIENT, operation: OperationId(1), file: FILE };
-    carries(&Message::Query { epoch, route, query }, (Request, A_FILE, None, 0, of_epoch), 0, false);
-    carries(&Message::VersionIs { epoch, index: 7, query }, (Control, A_FILE, None, 0, of_epoch), 0, false);
-    carries(&Message::FetchCopy { file: FILE }, (Control, A_FILE, None, 0, None), 0, false);
-    carries(&Message::Ping { epoch }, (Heartbeat, None, None, 0, None), 0, false);
+    assert_cargo(&Message::Query { epoch, route, query }, (Request, A_FILE, None, 0, of_epoch), 0, false);
+    assert_cargo(&Message::VersionIs { epoch, index: 7, query }, (Control, A_FILE, None, 0, of_epoch), 0, false);
+    assert_cargo(&Message::FetchCopy { file: FILE }, (Control, A_FILE, None, 0, None), 0, false);
+    assert_cargo(&Message::Ping { epoch }, (Heartbeat, None, None, 0, None), 0, false);
 }
 
 #[test]
-fn a_clients_question_names_its_file_and_the_answer_its_version() {
+fn a_request_names_its_file_and_the_answer_its_version() {
     use MessageKind::{Answer as Answered, Request as Asked};
 
     let (operation, copy) = (OperationId(1), update(place(2, 5)).copy());
     let read = Request::Read { file: FILE, any_server: true };
-    carries(
+    assert_cargo(
         &ClientMessage::Request { operation, sending: 1, request: write(1) },
         (Asked, A_FILE, None, 1, None),
         10,
         true,
     );
-    carries(&ClientMessage::Request { operation, sending: 1, request: read }, (Asked, A_FILE, None, 0, None), 0, false);
+    assert_cargo(
+        &ClientMessage::Request { operation, sending: 1, request: read },
+        (Asked, A_FILE, None, 0, None),
+        0,
+        false,
+    );
     let answered = |answer| ClientMessage::Answer { operation, sending: Some(1), answer };
     let done = Answer::Done { version: Version(5) };
-    carries(&answered(done), (Answered, None, Some(5), 0, None), 0, false);
-    carries(&answered(Answer::Found(Some(copy))), (Answered, None, Some(5), 0, None), 10, false);
-    carries(&answered(Answer::NotPrimary), (Answered, None, None, 0, None), 0, false);
+    assert_cargo(&answered(done), (Answered, None, Some(5), 0, None), 0, false);
+    assert_cargo(&answered(Answer::Found(Some(copy))), (Answered, None, Some(5), 0, None), 10, false);
+    assert_cargo(&answered(Answer::NotPrimary), (Answered, None, None, 0, None), 0, false);
 }

@@ -49,7 +49,7 @@ fn stop_waiting(server: &mut Server) {
 
 /// A whole write that the first of these servers coordinates. Messages to the others stay undelivered.
 fn write_on(group: &mut Group, operation: u64, servers: &[ServerId]) {
-    group[servers[0]].is_asked(operation, write(operation));
+    group[servers[0]].request(operation, write(operation));
     group.exchange(servers);
     stop_waiting(&mut group[servers[0]]);
     group.exchange(servers);
@@ -58,7 +58,7 @@ fn write_on(group: &mut Group, operation: u64, servers: &[ServerId]) {
 
 /// The first of these servers coordinates a read.
 fn read_on(group: &mut Group, servers: &[ServerId]) -> Copy {
-    group[servers[0]].is_asked_to_read();
+    group[servers[0]].request_read();
     group.exchange(servers);
     match &group[servers[0]].answers()[..] {
         [Answer::Found(Some(copy))] => copy.clone(),
@@ -89,15 +89,15 @@ fn committed(server: &Server) -> Option<u64> {
 
 /// S3 learns that it lacks a round, and asks S1 and S2 for their shards.
 fn begin_rebuild(group: &mut Group, round: u64) {
-    group[S3].hears(S1, Message::Manifest { rounds: vec![(FILE, round)], is_reply: true });
+    group[S3].receive(S1, Message::Manifest { rounds: vec![(FILE, round)], is_reply: true });
     assert!(group.deliver(S3, S1) && group.deliver(S3, S2));
 }
 
 #[test]
 fn a_round_is_promised_to_one_coordinator_even_across_a_restart() {
     let mut group = group();
-    group[S1].is_asked(1, write(1));
-    group[S3].is_asked(2, write(2));
+    group[S1].request(1, write(1));
+    group[S3].request(2, write(2));
     group.deliver(S1, S2);
     assert_eq!(replies(&mut group[S2], S1), [Reply::Promised(Vec::new())]);
     group[S2].restart();
@@ -108,15 +108,15 @@ fn a_round_is_promised_to_one_coordinator_even_across_a_restart() {
 #[test]
 fn the_shard_of_a_later_round_ends_an_earlier_promise() {
     let mut group = group();
-    group[S1].is_asked(1, write(1));
+    group[S1].request(1, write(1));
     let prepare = group[S1].take(S2);
-    group[S2].hears_all(S1, &prepare);
+    group[S2].receive_all(S1, &prepare);
     group.deliver(S1, S3);
     group.lose_messages();
-    group[S3].is_asked(2, write(2));
+    group[S3].request(2, write(2));
     phase(&mut group, S3, &[S1]);
     group.deliver(S3, S2);
-    group[S2].hears_all(S1, &prepare);
+    group[S2].receive_all(S1, &prepare);
     assert_eq!(replies(&mut group[S2], S1), [Reply::Preempted { round: 2 }]);
 }
 
@@ -129,7 +129,7 @@ fn a_rebuilt_shard_refuses_earlier_rounds_and_confirms_their_commits() {
     group.lose_messages();
     begin_rebuild(&mut group, 2);
     group.exchange(&ALL);
-    group[S3].hears_all(S1, &late);
+    group[S3].receive_all(S1, &late);
     let preempted = Reply::Preempted { round: 2 };
     assert_eq!(replies(&mut group[S3], S1), [preempted.clone(), preempted, Reply::Committed]);
     assert_eq!(group[S3].versions(), [2]);
@@ -138,12 +138,12 @@ fn a_rebuilt_shard_refuses_earlier_rounds_and_confirms_their_commits() {
 #[test]
 fn a_repeated_shard_is_not_written_again() {
     let mut group = group();
-    group[S1].is_asked(1, write(1));
+    group[S1].request(1, write(1));
     phase(&mut group, S1, &[S2]);
     let store = group[S1].take(S2);
-    group[S2].hears_all(S1, &store);
+    group[S2].receive_all(S1, &store);
     group[S2].has_slow_disk = true;
-    group[S2].hears_all(S1, &store);
+    group[S2].receive_all(S1, &store);
     assert_eq!(replies(&mut group[S2], S1), vec![Reply::Stored(Version(1)); 2]);
 }
 
@@ -152,24 +152,24 @@ fn a_commit_is_not_confirmed_without_its_shard() {
     let mut group = group();
     write_on(&mut group, 1, &[S1, S2]);
     let [_, _, commit] = &group[S1].take(S3)[..] else { panic!("a write has three phases") };
-    group[S3].hears(S1, commit.clone());
+    group[S3].receive(S1, commit.clone());
     assert_eq!(group[S3].sent, []);
 }
 
 #[test]
 fn a_server_whose_shard_has_moved_is_silent() {
     let mut group = group();
-    group[S1].is_asked(1, write(1));
+    group[S1].request(1, write(1));
     group[S2].state.on_members(&[S1, S4, S3]);
     group.deliver(S1, S2);
-    group[S2].hears(S1, Message::Manifest { rounds: vec![(FILE, 1)], is_reply: false });
+    group[S2].receive(S1, Message::Manifest { rounds: vec![(FILE, 1)], is_reply: false });
     assert_eq!(group[S2].sent, []);
 }
 
 #[test]
 fn each_phase_of_a_write_needs_a_quorum_of_its_own() {
     let mut group = group_of_four();
-    group[S1].is_asked(1, write(1));
+    group[S1].request(1, write(1));
     let mut progress = Vec::new();
     for server in [S2, S3, S2, S3, S2, S3] {
         group.deliver(S1, server);
@@ -185,7 +185,7 @@ fn each_phase_of_a_write_needs_a_quorum_of_its_own() {
 #[test]
 fn a_quorum_that_is_raised_applies_to_a_write_under_way() {
     let mut group = group();
-    group[S1].is_asked(1, write(1));
+    group[S1].request(1, write(1));
     group.exchange(&[S1, S2]);
     group[S1].state.set_policy(ControlPolicy::default(), code(1, 1));
     stop_waiting(&mut group[S1]);
@@ -196,9 +196,9 @@ fn a_quorum_that_is_raised_applies_to_a_write_under_way() {
 fn a_preempted_write_commits_only_if_a_quorum_has_stored_it() {
     for (stored_on, commits) in [(&[S2, S3][..], true), (&[S3], false)] {
         let mut group = group();
-        group[S1].is_asked(1, write(1));
+        group[S1].request(1, write(1));
         phase(&mut group, S1, &[S2, S3]);
-        group[S3].is_asked(2, write(2));
+        group[S3].request(2, write(2));
         group[S3].sent.clear();
         phase(&mut group, S1, stored_on);
         assert_eq!(has_sent(&group[S1], is_commit), commits);
@@ -212,7 +212,7 @@ fn a_coordinator_that_missed_writes_continues_after_the_latest_round_and_version
         write_on(&mut group, operation, &[S2, S3]);
     }
     group.lose_messages();
-    group[S1].is_asked(4, write(4));
+    group[S1].request(4, write(4));
     group.exchange(&ALL);
     group[S1].expire(|timer| matches!(timer, Timer::Retry(_)));
     group.exchange(&ALL);
@@ -223,7 +223,7 @@ fn a_coordinator_that_missed_writes_continues_after_the_latest_round_and_version
 fn a_coordinator_carries_out_each_write_once_and_in_order() {
     let mut group = group();
     for operation in [1, 1, 2] {
-        group[S1].is_asked(operation, write(operation));
+        group[S1].request(operation, write(operation));
     }
     group.exchange(&ALL);
     assert_eq!(group[S1].answers(), [done(1), done(2)]);
@@ -233,7 +233,7 @@ fn a_coordinator_carries_out_each_write_once_and_in_order() {
 fn a_write_that_times_out_is_refused_only_if_no_shard_was_sent() {
     for (reached, answer) in [(&[][..], Answer::TooFewInSync), (&[S2], Answer::NotConfirmed)] {
         let mut group = group();
-        group[S1].is_asked(1, write(1));
+        group[S1].request(1, write(1));
         phase(&mut group, S1, reached);
         group[S1].expire(|timer| matches!(timer, Timer::Timeout(_)));
         assert_eq!(group[S1].answers(), [answer]);
@@ -243,10 +243,10 @@ fn a_write_that_times_out_is_refused_only_if_no_shard_was_sent() {
 #[test]
 fn a_promise_from_before_a_restart_does_not_count() {
     let mut group = group();
-    group[S1].is_asked(1, write(1));
+    group[S1].request(1, write(1));
     group.deliver(S1, S2);
     group[S1].restart();
-    group[S1].is_asked(2, write(2));
+    group[S1].request(2, write(2));
     group.deliver(S2, S1);
     assert!(!has_sent(&group[S1], is_store));
 }
@@ -254,7 +254,7 @@ fn a_promise_from_before_a_restart_does_not_count() {
 #[test]
 fn a_file_is_absent_only_if_a_quorum_has_no_shard() {
     let mut group = group_of_four();
-    group[S1].is_asked_to_read();
+    group[S1].request_read();
     group.exchange(&[S1, S2]);
     assert_eq!(group[S1].answers(), []);
     group.exchange(&[S1, S3]);
@@ -273,7 +273,7 @@ fn a_read_goes_past_a_server_that_missed_the_write() {
 fn a_read_ignores_shards_that_nobody_has_committed() {
     let mut group = group();
     write_on(&mut group, 1, &ALL);
-    group[S1].is_asked(2, write(2));
+    group[S1].request(2, write(2));
     phase(&mut group, S1, &[S2, S3]);
     group.deliver(S1, S2);
     group.lose_messages();
@@ -284,7 +284,7 @@ fn a_read_ignores_shards_that_nobody_has_committed() {
 fn a_read_that_can_decode_two_versions_returns_the_newer() {
     let mut group = group_of_four();
     write_on(&mut group, 1, &[S1, S2, S3, S4]);
-    group[S1].is_asked(2, write(2));
+    group[S1].request(2, write(2));
     phase(&mut group, S1, &[S3, S4]);
     phase(&mut group, S1, &[S3, S4]);
     stop_waiting(&mut group[S1]);
@@ -299,7 +299,7 @@ fn a_read_that_times_out_reports_corruption_only_if_that_is_the_cause() {
         let mut group = group();
         write_on(&mut group, 1, &ALL);
         group[S2].rot();
-        group[S1].is_asked_to_read();
+        group[S1].request_read();
         group.exchange(reached);
         group[S1].expire(|timer| matches!(timer, Timer::Timeout(_)));
         assert_eq!(group[S1].answers(), answers);
@@ -328,9 +328,9 @@ fn a_rebuild_that_a_write_has_overtaken_stores_nothing() {
             write_on(&mut group, 2, &[S1, S2]);
             late = group[S1].take(S3);
         }
-        group[S3].hears_all(S1, &late);
+        group[S3].receive_all(S1, &late);
         for (server, reply) in shards {
-            group[S3].hears_all(server, &reply);
+            group[S3].receive_all(server, &reply);
         }
         assert_eq!(committed(&group[S3]), Some(version));
         assert!(!group[S3].facts.iter().any(|fact| matches!(fact, Fact::ShardRebuilt { .. })));
@@ -342,7 +342,7 @@ fn rot_does_not_reach_a_shard_on_its_way_to_the_disk() {
     let mut group = group();
     write_on(&mut group, 1, &ALL);
     group[S2].has_slow_disk = true;
-    group[S2].is_asked(2, write(2));
+    group[S2].request(2, write(2));
     group[S2].rot();
     group[S2].sync();
     assert_eq!(group[S2].state.files(), group[S2].disk.files());

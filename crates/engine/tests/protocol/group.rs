@@ -108,23 +108,23 @@ impl<P: Protocol> Server<P> {
         }
     }
 
-    pub fn hears(&mut self, from: ServerId, message: P::Message) {
+    pub fn receive(&mut self, from: ServerId, message: P::Message) {
         self.input(|state, now, out| state.on_message(now, from, message, out));
     }
 
-    pub fn hears_all(&mut self, from: ServerId, messages: &[P::Message]) {
+    pub fn receive_all(&mut self, from: ServerId, messages: &[P::Message]) {
         assert!(!messages.is_empty(), "{from} has sent nothing");
         for message in messages {
-            self.hears(from, message.clone());
+            self.receive(from, message.clone());
         }
     }
 
-    pub fn is_asked(&mut self, operation: u64, request: Request) {
+    pub fn request(&mut self, operation: u64, request: Request) {
         self.input(|state, now, out| state.on_client(now, CLIENT, OperationId(operation), request, out));
     }
 
-    pub fn is_asked_to_read(&mut self) {
-        self.is_asked(99, Request::Read { file: FILE, any_server: false });
+    pub fn request_read(&mut self) {
+        self.request(99, Request::Read { file: FILE, any_server: false });
     }
 
     /// The running timers of a kind expire, oldest first.
@@ -161,7 +161,7 @@ impl<P: Protocol> Server<P> {
 pub struct Group<P: Protocol>(Vec<Server<P>>);
 
 impl<P: Protocol> Group<P> {
-    /// So many servers, of which the first ones are members.
+    /// `servers` servers, of which the first `members` are members.
     pub fn new(servers: usize, members: usize, settings: P::Settings) -> Self {
         let members = first_servers(members);
         Self(first_servers(servers).into_iter().map(|server| Server::new(server, &members, settings)).collect())
@@ -171,7 +171,7 @@ impl<P: Protocol> Group<P> {
     pub fn deliver(&mut self, from: ServerId, to: ServerId) -> bool {
         let messages = self[from].take(to);
         for message in &messages {
-            self[to].hears(from, message.clone());
+            self[to].receive(from, message.clone());
         }
         !messages.is_empty()
     }

@@ -1,4 +1,4 @@
-//! A server's part in a protocol by itself. What it says is told in short texts.
+//! A harness for one protocol instance in isolation. Its outputs are summarized as short strings.
 
 use core::convert::Infallible;
 use std::collections::BTreeSet;
@@ -20,18 +20,18 @@ pub const FILE: FileId = FileId(0);
 pub const CLIENT: NodeId = NodeId::Client(ClientId(1));
 const COORDINATOR: NodeId = NodeId::Coordinator(CoordinatorId(1));
 
-/// What members tell one another, in short.
-pub trait Words {
+/// A short summary of a message between members.
+pub trait Summary {
     fn text(&self) -> String;
 }
 
-impl Words for Infallible {
+impl Summary for Infallible {
     fn text(&self) -> String {
         match *self {}
     }
 }
 
-/// A member whose disk has what it wrote once that is synced.
+/// A protocol instance, and a count of the records that it wrote.
 #[derive(Clone)]
 pub struct Member<P> {
     pub state: P,
@@ -41,7 +41,7 @@ pub struct Member<P> {
 
 impl<P: Observed> Member<P>
 where
-    P::Message: Words,
+    P::Message: Summary,
 {
     pub fn started(server: ServerId, disk: &P::Durable, change: impl FnOnce(&mut Identity<P::Settings>)) -> Self {
         let (incarnation, control, settings) = (Incarnation::FIRST, ControlPolicy::default(), P::Settings::default());
@@ -50,34 +50,34 @@ where
         Self { state: P::on_start(identity, disk, &mut Out::default()), now: Time::ZERO, written: 0 }
     }
 
-    /// Gives it an input, and returns what it says.
+    /// Gives it an input, and returns summaries of its outputs.
     pub fn input(&mut self, input: impl FnOnce(&mut P, Time, &mut Out<P>)) -> Vec<String> {
         let mut out = Out::default();
         input(&mut self.state, self.now, &mut out);
         self.state.assert_sound();
         self.written += out.effects.iter().filter(|effect| matches!(effect, Effect::Write(_))).count() as u64;
-        out.effects.iter().filter_map(said).collect()
+        out.effects.iter().filter_map(summarize).collect()
     }
 
     #[track_caller]
-    pub fn hears(&mut self, from: ServerId, message: P::Message, expected: &[&str]) {
+    pub fn receive(&mut self, from: ServerId, message: P::Message, expected: &[&str]) {
         assert_eq!(self.input(|state, now, out| state.on_message(now, from, message, out)), expected);
     }
 
-    /// So many of the records that it wrote are on its disk now.
+    /// The first `count` records that it wrote reach the disk.
     #[track_caller]
     pub fn syncs_up_to(&mut self, count: u64, expected: &[&str]) {
         assert_eq!(self.input(|state, now, out| state.on_synced(now, count, out)), expected);
     }
 
-    /// All that it wrote is on its disk now.
+    /// All records that it wrote reach the disk.
     #[track_caller]
     pub fn syncs(&mut self, expected: &[&str]) {
         self.syncs_up_to(self.written, expected);
     }
 
-    /// It hears something, and then all that it wrote is on its disk: what it says to both.
-    pub fn takes(&mut self, from: ServerId, message: P::Message) -> Vec<String> {
+    /// Delivers a message and then syncs. Returns the outputs of both steps.
+    pub fn receive_and_sync(&mut self, from: ServerId, message: P::Message) -> Vec<String> {
         let mut all = self.input(|state, now, out| state.on_message(now, from, message, out));
         let count = self.written;
         all.extend(self.input(|state, now, out| state.on_synced(now, count, out)));
@@ -85,29 +85,29 @@ where
     }
 
     #[track_caller]
-    pub fn is_told(&mut self, membership: Membership, expected: &[&str]) {
-        self.is_directed(Directive::NewMembership(Arc::new(membership)), expected);
+    pub fn receive_membership(&mut self, membership: Membership, expected: &[&str]) {
+        self.receive_directive(Directive::NewMembership(Arc::new(membership)), expected);
     }
 
-    /// The same, whatever it says to that.
-    pub fn takes_in(&mut self, membership: Membership) {
+    /// Like `receive_membership`, without checking the outputs.
+    pub fn set_membership(&mut self, membership: Membership) {
         let directive = Directive::NewMembership(Arc::new(membership));
         self.input(|state, now, out| state.on_directive(now, COORDINATOR, directive, out));
     }
 
     #[track_caller]
-    pub fn is_directed(&mut self, directive: Directive, expected: &[&str]) {
+    pub fn receive_directive(&mut self, directive: Directive, expected: &[&str]) {
         assert_eq!(self.input(|state, now, out| state.on_directive(now, COORDINATOR, directive, out)), expected);
     }
 
-    /// A client asks for something, as this operation.
+    /// Delivers a client's request as this operation.
     #[track_caller]
-    pub fn is_asked(&mut self, operation: u64, request: Request, expected: &[&str]) {
+    pub fn request(&mut self, operation: u64, request: Request, expected: &[&str]) {
         let operation = OperationId(operation);
         assert_eq!(self.input(|state, now, out| state.on_client(now, CLIENT, operation, request, out)), expected);
     }
 
-    /// Looks at its clock at this time.
+    /// Ticks at this time.
     #[track_caller]
     pub fn ticks_at(&mut self, milliseconds: u64, expected: &[&str]) {
         self.now = Time::from_millis(milliseconds);
@@ -120,9 +120,9 @@ where
     }
 }
 
-fn said<P: Protocol>(effect: &Effect<P>) -> Option<String>
+fn summarize<P: Protocol>(effect: &Effect<P>) -> Option<String>
 where
-    P::Message: Words,
+    P::Message: Summary,
 {
     match effect {
         Effect::Send { to, message } => Some(format!("{to}: {}", message.text())),
@@ -157,7 +157,7 @@ pub fn place(epoch: u64, index: u64) -> Position {
     Position { epoch: Epoch(epoch), index }
 }
 
-/// The update at a place, whose operation has the number of both.
+/// The update at a position. Its operation ID is `10 * epoch + index`.
 pub fn update(place: Position) -> Arc<Update> {
     Arc::new(Update {
         position: place,
@@ -169,13 +169,13 @@ pub fn update(place: Position) -> Arc<Update> {
     })
 }
 
-/// All files up to a place: one, in the version of the index.
+/// A snapshot at a position, with one file whose version is the index.
 pub fn snapshot(place: Position) -> Snapshot {
     let files = [(FILE, update(place).copy())].into_iter().collect();
     Snapshot { position: place, files: Arc::new(files), writes: Arc::default() }
 }
 
-/// A disk on which the log begins after this place.
+/// A disk whose log begins after this position.
 pub fn disk(place: Position) -> LogDisk {
     let mut disk = LogDisk { epoch: place.epoch, ..LogDisk::default() };
     disk.store.install(snapshot(place));

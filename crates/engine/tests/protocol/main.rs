@@ -1,4 +1,4 @@
-//! The state machines of the protocols by themselves: inputs in, effects out, no world around them.
+//! Tests the protocols' state machines in isolation: inputs in, effects out, and no world around them.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod cargo;
@@ -130,7 +130,7 @@ fn is_applied_notice(message: &Message) -> bool {
 }
 
 #[test]
-fn what_is_cut_off_before_its_sync_is_neither_applied_nor_acknowledged() {
+fn an_update_truncated_before_its_sync_is_neither_applied_nor_acknowledged() {
     let mut replica = started_with(
         S2,
         Policy { primary_replica: Settings { ack_when: AckWhen::Applied, ..Settings::default() }, ..Policy::default() },
@@ -161,10 +161,10 @@ fn a_primary_hears_only_of_updates_that_it_sent() {
     assert!(!sends(&synced(&mut replica, count + writes(&effects)), is_applied_notice));
 }
 
-/// A link may double a full copy, or bring it late.
+/// A link may duplicate or delay a full copy.
 #[test]
-fn a_full_copy_that_comes_late_takes_nothing_back() {
-    let takes = |replica: &mut PrimaryReplica, epoch, snapshot: &Snapshot| {
+fn a_late_full_copy_rolls_nothing_back() {
+    let installs = |replica: &mut PrimaryReplica, epoch, snapshot: &Snapshot| {
         let copy = Message::FullCopy { epoch, snapshot: snapshot.clone(), membership: 1 };
         let effects = receive(replica, S1, copy);
         effects.iter().any(|effect| matches!(effect, Effect::Note(Note::TookFullCopy { .. })))
@@ -173,13 +173,13 @@ fn a_full_copy_that_comes_late_takes_nothing_back() {
     let mut replica = started_with(S2, Policy { primary_replica: settings, ..Policy::default() });
     receive(&mut replica, S1, append(1, Position::default()));
     let first = replica.store().snapshot();
-    assert!(!takes(&mut replica, Epoch(2), &first), "it has all of it, whoever sends it");
+    assert!(!installs(&mut replica, Epoch(2), &first), "it has all of it, whoever sends it");
     let mut replica = started_with(S2, Policy { primary_replica: settings, ..Policy::default() });
-    assert!(takes(&mut replica, Epoch(1), &first));
+    assert!(installs(&mut replica, Epoch(1), &first));
     for index in 2..=5 {
         receive(&mut replica, S1, append(index, Position { epoch: Epoch(1), index: index - 1 }));
     }
-    assert!(!takes(&mut replica, Epoch(1), &first), "the log has forgotten it, and goes further");
+    assert!(!installs(&mut replica, Epoch(1), &first), "the log has forgotten it, and goes further");
     assert_eq!(replica.store().last().index, 5);
 }
 
@@ -197,7 +197,7 @@ fn a_promise_is_on_disk_before_it_is_given() {
 }
 
 #[test]
-fn who_promised_an_epoch_takes_nothing_from_an_earlier_primary() {
+fn a_promise_fences_earlier_primaries() {
     let mut replica = started(S2);
     follow(&mut replica, Directive::Prepare { epoch: Epoch(2) });
     let effects = receive(&mut replica, S1, append(1, Position::default()));
@@ -206,7 +206,7 @@ fn who_promised_an_epoch_takes_nothing_from_an_earlier_primary() {
 }
 
 #[test]
-fn a_server_that_lacks_an_acknowledged_update_is_not_let_in() {
+fn a_server_that_lacks_an_acknowledged_update_is_not_admitted() {
     let mut primary = primary_with_joining_replica();
     for operation in 1..=2 {
         ask_to_write(&mut primary, operation);
@@ -235,15 +235,15 @@ fn primary_that_knows_of_a_new_disk() -> PrimaryReplica {
     primary
 }
 
-/// Whether a client is told ok since the old disk of a server acknowledged, though the primary knows of the new one.
+/// Whether an ack from a server's old disk completes a write, although the primary knows about the new disk.
 fn is_an_ack_of_a_lost_disk_counted() -> bool {
     let mut primary = primary_that_knows_of_a_new_disk();
     let ack = Message::Appended { epoch: Epoch(1), index: 1, incarnation: INCARNATION, membership: 1 };
     receive(&mut primary, S2, ack).iter().any(|effect| matches!(effect, Effect::Answer { .. }))
 }
 
-/// Whether a new disk that has the first of two updates is taken for caught up since the old disk had both.
-fn is_a_new_disk_let_in_for_the_old_one() -> bool {
+/// Whether a new disk with the first of two updates counts as caught up because the old disk had both.
+fn is_a_new_disk_admitted_on_old_acks() -> bool {
     let mut primary = primary_with_joining_replica();
     for operation in 1..=2 {
         ask_to_write(&mut primary, operation);
@@ -267,9 +267,9 @@ fn is_a_new_disk_let_in_for_the_old_one() -> bool {
 }
 
 #[test]
-fn what_a_lost_disk_acknowledged_counts_no_more() {
+fn acks_from_a_lost_disk_no_longer_count() {
     assert!(!is_an_ack_of_a_lost_disk_counted());
-    assert!(!is_a_new_disk_let_in_for_the_old_one());
+    assert!(!is_a_new_disk_admitted_on_old_acks());
 }
 
 #[cfg(feature = "mutations")]
@@ -280,12 +280,12 @@ fn each_rule_about_lost_disks_is_needed() {
     break_on_purpose(Some(Mutation::CountOldAcks));
     assert!(is_an_ack_of_a_lost_disk_counted());
     break_on_purpose(Some(Mutation::KeepAcksOfLostDisk));
-    assert!(is_a_new_disk_let_in_for_the_old_one());
+    assert!(is_a_new_disk_admitted_on_old_acks());
     break_on_purpose(None);
 }
 
 #[test]
-fn a_replica_tells_only_what_the_policy_counts() {
+fn a_replica_reports_only_the_stage_that_the_policy_counts() {
     for (ack_when, expected) in [(AckWhen::OnDisk, false), (AckWhen::InMemory, true)] {
         let mut replica = started_with(
             S2,
@@ -304,7 +304,7 @@ fn a_replica_tells_only_what_the_policy_counts() {
 }
 
 #[test]
-fn what_was_cut_off_is_not_taken_for_received() {
+fn truncated_updates_do_not_count_as_received() {
     let mut replica = started_with(
         S2,
         Policy {

@@ -98,7 +98,7 @@ fn a_corrupt_later_value_confirms_neither_a_hint_nor_a_write() {
     group[S3].rot();
     group.lose_messages();
     hand_off(&mut group, S4, S3);
-    group[S3].hears_all(S2, &late);
+    group[S3].receive_all(S2, &late);
     assert_eq!(group[S3].sent, []);
 }
 
@@ -130,7 +130,7 @@ fn a_confirmation_without_a_hint_drops_nothing() {
     hand_off(&mut group, S4, S3);
     let confirmation = group[S3].take(S4);
     group[S2].state.on_members(&[S1, S3, S5]);
-    group[S2].hears_all(S3, &confirmation);
+    group[S2].receive_all(S3, &confirmation);
     assert_eq!(group[S2].versions(), [1]);
 }
 
@@ -162,8 +162,8 @@ fn a_replica_counts_once_however_often_it_or_its_fallback_replies() {
     ask_fallbacks(&mut group);
     group.deliver(S1, S2);
     let ack = group[S2].take(S1);
-    group[S1].hears_all(S2, &ack);
-    group[S1].hears_all(S2, &ack);
+    group[S1].receive_all(S2, &ack);
+    group[S1].receive_all(S2, &ack);
     group.exchange(&[S1, S4]);
     assert_eq!(group[S1].answers(), []);
     group.exchange(&[S1, S3]);
@@ -197,7 +197,7 @@ fn a_read_that_meets_rot_waits_for_an_intact_copy_and_repairs_it() {
     write(&mut group[S2], 1);
     group.exchange(&REPLICAS);
     group[S1].rot();
-    group[S1].is_asked_to_read();
+    group[S1].request_read();
     assert_eq!(group[S1].answers(), []);
     group.exchange(&[S1, S2]);
     assert!(matches!(&group[S1].answers()[..], [Answer::Siblings(all)] if all[0].copy.is_sound()));
@@ -209,7 +209,7 @@ fn read_repair_leaves_nothing_on_a_fallback_server() {
     let mut group = group(Settings::default());
     write(&mut group[S2], 1);
     group.exchange(&REPLICAS);
-    group[S1].is_asked_to_read();
+    group[S1].request_read();
     ask_fallbacks(&mut group);
     group.exchange(&[S1, S4]);
     assert_eq!((group[S1].answers().len(), group[S4].versions()), (1, vec![]));
@@ -219,7 +219,7 @@ fn read_repair_leaves_nothing_on_a_fallback_server() {
 fn a_corrupt_value_is_not_stored() {
     let mut group = hinted();
     group[S1].rot();
-    group[S1].hears(S3, Message::Pull { file: FILE });
+    group[S1].receive(S3, Message::Pull { file: FILE });
     assert!(group.deliver(S1, S3));
     assert!(group[S3].versions().is_empty());
 }

@@ -1,4 +1,4 @@
-//! An acknowledgement means what the policy says, at the moment at which the client's answer is sent.
+//! Checks that a write meets the policy's requirements at the moment it is acknowledged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,7 @@ use crate::check::Oracle;
 use crate::replication::{AckWhen, Acks, Copy, Keeps, Version, majority};
 use crate::sim::{EventId, FileId, GroupId, ServerId};
 
-/// What is known of an update from when it was logged until its client has learned the outcome.
+/// The state of an update from when it is logged until its client learns the outcome.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Logged {
     pub event: EventId,
@@ -15,36 +15,37 @@ pub(super) struct Logged {
     pub acks: Option<usize>,
 }
 
-/// When servers last lost what they had.
+/// When each server last lost data.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Setbacks {
-    /// By a lost disk, or by a group that was dropped.
+pub(super) struct DataLosses {
+    /// Through a lost disk or a dropped group.
     pub disks: BTreeMap<ServerId, EventId>,
-    /// By a crash, which loses what is only in memory.
+    /// Through a crash, which loses what is only in memory.
     pub crashes: BTreeMap<ServerId, EventId>,
 }
 
-/// An answer to a client.
+/// An acknowledgement sent to a client.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Told {
+pub(super) struct ClientAck {
     pub group: GroupId,
     pub file: FileId,
     pub version: Version,
-    /// The primary and the acknowledgements that it counted; none if a repeated request was answered.
+    /// The primary and the number of acks that it counted. `None` if a repeated request was answered.
     pub by: Option<(ServerId, usize)>,
     pub logged: EventId,
 }
 
-impl Setbacks {
-    /// Whether the server has lost what it had since then, so that it once may have had more than now.
+impl DataLosses {
+    /// Whether the server has lost data since this event, so it may once have had more than it has now.
     fn since(&self, ack_when: AckWhen, server: ServerId, since: EventId) -> bool {
-        let later = |setbacks: &BTreeMap<ServerId, EventId>| setbacks.get(&server).is_some_and(|event| *event > since);
+        let later =
+            |data_losses: &BTreeMap<ServerId, EventId>| data_losses.get(&server).is_some_and(|event| *event > since);
         later(&self.disks) || (ack_when != AckWhen::OnDisk && later(&self.crashes))
     }
 
     /// Without a leader, an acknowledged write is on the disks of a whole write quorum.
-    fn fault_of_quorum(&self, world: &impl Oracle, state: &GroupChecks, told: Told) -> Option<String> {
-        let Told { group, file, version, logged, by } = told;
+    fn quorum_violation(&self, world: &impl Oracle, state: &GroupChecks, ack: ClientAck) -> Option<String> {
+        let ClientAck { group, file, version, logged, by } = ack;
         let (promises, (server, acks)) = (state.contract.promises, by?);
         let has_it = |server: &ServerId| {
             world.held_on_disk(*server, group, file).all().iter().any(|copy| copy.version >= version)
@@ -52,7 +53,7 @@ impl Setbacks {
         let hosts: BTreeSet<ServerId> = state.logs.keys().chain(self.disks.keys()).copied().collect();
         let on_disks =
             hosts.iter().filter(|server| has_it(server) || self.since(AckWhen::OnDisk, **server, logged)).count();
-        // Where nothing is kept, a replica may acknowledge a write and drop it at once.
+        // If the policy guarantees no durability, a replica may acknowledge a write and drop it at once.
         let copies = if promises.keeps == Keeps::Nothing { acks + 1 } else { on_disks };
         let (name, needed) = (world.file_name(file), promises.acks.in_sync_min);
         (copies < needed).then(|| {
@@ -60,74 +61,74 @@ impl Setbacks {
         })
     }
 
-    /// What is wrong with telling a client ok, if anything is.
-    pub fn fault(&self, world: &impl Oracle, state: &GroupChecks, told: Told) -> Option<String> {
-        if state.ruled_since.is_some_and(|since| told.logged < since || told.by.is_none()) {
-            // It was logged under another policy, or nobody knows under which.
+    /// Describes how this acknowledgement violates the policy, if it does.
+    pub fn violation(&self, world: &impl Oracle, state: &GroupChecks, ack: ClientAck) -> Option<String> {
+        if state.policy_changed_at.is_some_and(|since| ack.logged < since || ack.by.is_none()) {
+            // It was logged under another policy, or under an unknown one.
             return None;
         }
-        if world.description(told.group).quorums().is_some() {
-            return self.fault_of_quorum(world, state, told);
+        if world.description(ack.group).quorums().is_some() {
+            return self.quorum_violation(world, state, ack);
         }
         let terms = state.contract.promises.acks;
-        let name = world.file_name(told.file);
-        let Told { group, version, .. } = told;
+        let name = world.file_name(ack.file);
+        let ClientAck { group, version, .. } = ack;
         let ack_when = terms.when;
-        let is_far = |server: ServerId, when: AckWhen| is_far(world, server, told, when);
-        let is_excused = |server: ServerId| self.since(ack_when, server, told.logged);
-        let primary = told.by.map(|(primary, _)| primary);
+        let has_reached = |server: ServerId, when: AckWhen| has_reached(world, server, ack, when);
+        let is_excused = |server: ServerId| self.since(ack_when, server, ack.logged);
+        let primary = ack.by.map(|(primary, _)| primary);
         if let Some(primary) = primary.filter(|_| terms.is_fenced) {
             // The primary itself shows an update only once it is acknowledged.
-            if !is_far(primary, ack_when.min(AckWhen::OnDisk)) && !is_excused(primary) {
+            if !has_reached(primary, ack_when.min(AckWhen::OnDisk)) && !is_excused(primary) {
                 return Some(format!("{primary} acknowledged {name} {version} before it was on its own disk"));
             }
         }
         if state.contract.promises.keeps == Keeps::Crashes {
             return None;
         }
-        // What a server has in memory only has left no trace in the logs on the disks yet.
+        // A server that has updates only in memory doesn't appear in `state.logs` yet.
         let membership = world.membership(group);
         let members = membership.into_iter().flat_map(|membership| membership.in_sync.union(&membership.joining));
         let hosts: BTreeSet<ServerId> = state.logs.keys().chain(members).copied().collect();
         let others = || hosts.iter().copied().filter(|server| Some(*server) != primary);
-        let far = others().filter(|server| is_far(*server, ack_when)).count();
+        let reached = others().filter(|server| has_reached(*server, ack_when)).count();
         let departed = self.disks.keys().filter(|server| !hosts.contains(server));
-        let excused = others().filter(|server| !is_far(*server, ack_when) && is_excused(*server)).count()
+        let excused = others().filter(|server| !has_reached(*server, ack_when) && is_excused(*server)).count()
             + departed.filter(|server| is_excused(**server)).count();
         let is_async = primary.is_some_and(|primary| state.without_acks.contains(&primary));
         let voters = primary.and_then(|primary| world.consensus_log(primary, group)).map(|log| log.voters().len());
-        let demanded = match terms.by {
+        let required = match terms.by {
             _ if voters.is_some() => voters.map_or(0, |voters| majority(voters) - 1),
-            // A repeated request may have been acknowledged by a primary that went on without the others.
+            // A repeated request may have been acknowledged by a primary that had fallen back to asynchronous
+            // replication.
             Acks::Count(count) if !is_async && (primary.is_some() || !terms.may_go_async) => {
                 count + usize::from(primary.is_none())
             }
             Acks::None | Acks::All | Acks::Count(_) => 0,
         };
-        if let Some((primary, acks)) = told.by.filter(|(_, acks)| *acks < demanded) {
+        if let Some((primary, acks)) = ack.by.filter(|(_, acks)| *acks < required) {
             return Some(format!(
-                "{primary} acknowledged {name} {version} with only {acks} of the {demanded} acks that the policy \
+                "{primary} acknowledged {name} {version} with only {acks} of the {required} acks that the policy \
                  requires"
             ));
         }
-        if !terms.is_fenced || state.durability.is_void_since(told.logged) {
-            // A replica can follow two primaries in turn, or one that an operator chose, and lose for the one what
-            // it acknowledged to the other.
+        if !terms.is_fenced || state.durability.is_void_since(ack.logged) {
+            // A replica can follow two primaries in turn, or one that an operator chose, and truncate for the second
+            // what it acknowledged to the first.
             return None;
         }
-        // Who counts more acks than are demanded counts those that it once had: their senders may follow another primary
-        // by now.
-        if ack_when > AckWhen::Received && far + excused < demanded {
+        // Check only the required number. The senders of any further acks may follow another primary by now.
+        if ack_when > AckWhen::Received && reached + excused < required {
             return Some(format!(
-                "the write of {name} {version} was acknowledged, but it has reached only {far} of the \
-                 {demanded} replicas that the policy requires"
+                "the write of {name} {version} was acknowledged, but it has reached only {reached} of the \
+                 {required} replicas that the policy requires"
             ));
         }
         if terms.by != Acks::All || is_async {
             return None;
         }
-        // Every in-sync server acknowledges, so that as many have it as have to be in sync.
-        let copies = far + excused + usize::from(primary.is_some());
+        // Every in-sync server acknowledges, so there must be at least `in_sync_min` copies.
+        let copies = reached + excused + usize::from(primary.is_some());
         if ack_when > AckWhen::Received && copies < terms.in_sync_min {
             return Some(format!(
                 "the write of {name} {version} was acknowledged while it was on only {copies} of the \
@@ -138,12 +139,12 @@ impl Setbacks {
         if state.contract.promises.keeps == Keeps::Nothing {
             return None;
         }
-        // With another disk it is in sync only until the coordinator hears of that, and is not promoted.
+        // A server with a new disk stays in sync only until the coordinator notices, and is never promoted.
         let lacks = |server: &ServerId| {
-            !is_far(*server, AckWhen::OnDisk) && !is_excused(*server) && world.has_known_disk(*server, group)
+            !has_reached(*server, AckWhen::OnDisk) && !is_excused(*server) && world.has_known_disk(*server, group)
         };
         let lacking = state.durability.in_sync().iter().copied().find(lacks)?;
-        // What the coordinator said last counts.
+        // Use the coordinator's latest decision.
         let membership = membership?;
         let leads = primary.is_none_or(|primary| membership.primary == Some(primary));
         (leads && membership.in_sync.contains(&lacking)).then(|| {
@@ -152,14 +153,14 @@ impl Setbacks {
     }
 }
 
-/// Whether an update has come so far at a server.
-fn is_far(world: &impl Oracle, server: ServerId, told: Told, when: AckWhen) -> bool {
-    let Told { group, file, version, .. } = told;
+/// Whether an update has reached this stage on a server.
+fn has_reached(world: &impl Oracle, server: ServerId, ack: ClientAck, when: AckWhen) -> bool {
+    let ClientAck { group, file, version, .. } = ack;
     let has = |copy: Option<&Copy>| copy.is_some_and(|copy| copy.version >= version);
     match when {
         AckWhen::Received | AckWhen::InMemory => has(world.copy_in_memory(server, group, file)),
         AckWhen::OnDisk => has(world.copy_on_disk(server, group, file)),
-        // A full copy is shown before it is on disk.
+        // A full copy is visible to readers before it is on disk.
         AckWhen::Applied => has(world.copy_shown(server, group, file)) && has(world.copy_on_disk(server, group, file)),
     }
 }

@@ -1,4 +1,4 @@
-//! Nobody is promoted without a cause: with manual failover only an operator names another primary.
+//! Checks that every promotion has a cause. With manual failover, only an operator may choose another primary.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use crate::event::EventKind;
 use crate::replication::{Epoch, Failover, GroupPlacement, GroupSpec};
 use crate::sim::{EventId, GroupId, ServerId};
 
-/// What happened to servers, to the cluster and to its coordinator that may be the cause of a promotion.
+/// Events that can justify a promotion.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Causes {
     /// When each server last crashed, lost its disk, or was suspected.
@@ -17,42 +17,42 @@ pub(super) struct Causes {
     lost_disks: BTreeMap<ServerId, EventId>,
     /// When an operator last asked to promote each server.
     asked_for: BTreeMap<ServerId, EventId>,
-    /// The servers that are to hand over and go.
+    /// The servers that are handing over and leaving the cluster.
     leaving: BTreeSet<ServerId>,
-    /// The servers that are down. What the coordinator takes them for is no measure: of its nodes, each has a view of its own.
+    /// The servers that are actually down. The coordinator's view can't be used, because each of its nodes has its own.
     down: BTreeSet<ServerId>,
-    /// Those of them that were suspected since: until then a primary may be asked to hand over though it is gone.
+    /// The down servers that have since been suspected. Until then, a primary that is down may still be asked to hand
+    /// over.
     missed: BTreeSet<ServerId>,
-    /// When another node of the coordinator last began to lead: it may not know of a search that was under way.
+    /// When the coordinator last changed its leader. The new leader may not know about an election in progress.
     leader_changed: Option<EventId>,
 }
 
-/// Who leads in a group, and since when.
+/// A group's primary and the start of its tenure.
 #[derive(Clone, Copy, Debug)]
 struct Tenure {
     primary: ServerId,
     epoch: Epoch,
-    /// When the search began that ended with this primary.
+    /// When the election that chose this primary began.
     since: EventId,
-    /// When it began to lead.
+    /// When it became primary.
     began: EventId,
 }
 
-/// The primaries of a group, one after the other.
+/// The sequence of a group's primaries.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Succession {
     tenure: Option<Tenure>,
-    /// Whom the coordinator named last, which may not know it yet.
+    /// The server that the coordinator promoted last. It may not know yet.
     named: Option<ServerId>,
-    /// When the search for the primary of each epoch began that has none yet, and whether the primary that there was
-    /// could hand over.
+    /// For each epoch without a primary yet: when its election began, and whether it could be a hand-over.
     searches: BTreeMap<Epoch, (EventId, bool)>,
-    /// Whether the search under way began under another policy, so that neither says how it may end.
+    /// Whether the current election began under another policy, so that neither policy constrains its result.
     is_excused: bool,
 }
 
 impl Causes {
-    /// Takes note of an event, if it can be a cause; what others share is copied only then.
+    /// Records an event if it can be a cause. The shared state is copied only then.
     pub fn observe(shared: &mut Arc<Self>, event: EventId, kind: &EventKind) {
         match kind {
             EventKind::Suspected { server } => {
@@ -78,7 +78,7 @@ impl Causes {
                 let causes = Arc::make_mut(shared);
                 causes.failures.insert(*server, event);
                 causes.lost_disks.insert(*server, event);
-                // Who is wiped starts again at once.
+                // A wiped server restarts at once.
                 if !matches!(kind, EventKind::DiskWiped { .. }) {
                     causes.down.insert(*server);
                 }
@@ -94,43 +94,42 @@ impl Causes {
         }
     }
 
-    /// Whether a primary may hand over to another one at this moment, since it is to go, or since the ring may want the
-    /// group elsewhere.
+    /// Whether a primary may hand over now, because it is leaving or because the ring may move the group.
     fn may_hand_over(&self, world: &impl Oracle, group: GroupId, primary: ServerId) -> bool {
         let spec = world.group_spec(group);
         let is_on_ring = spec.is_some_and(|spec| matches!(spec.placement, GroupPlacement::Ring { .. }));
         self.leaving.contains(&primary) || (is_on_ring && !self.missed.contains(&primary))
     }
 
-    /// Whether an operator asked, after this event, for a server to be promoted that is to go, and so hands over at once.
-    fn was_asked_for_one_that_goes(&self, after: EventId) -> bool {
+    /// Whether an operator asked, after this event, to promote a server that is leaving and so hands over at once.
+    fn was_leaving_server_requested(&self, after: EventId) -> bool {
         self.leaving.iter().any(|server| self.asked_for.get(server).is_some_and(|asked| *asked > after))
     }
 }
 
 impl Succession {
-    /// An operator has changed the policy. Returns the last epoch for which a primary is looked for.
+    /// An operator has changed the policy. Returns the highest epoch with an election in progress.
     pub fn on_policy_changed(&mut self) -> Option<Epoch> {
         self.is_excused |= !self.searches.is_empty();
         self.searches.keys().next_back().copied()
     }
 
-    /// The coordinator has named a primary.
+    /// The coordinator has promoted a server.
     pub fn on_named(&mut self, primary: ServerId) {
         self.named = Some(primary);
     }
 
-    /// A primary is looked for.
+    /// An election has started.
     pub fn on_search(&mut self, world: &impl Oracle, causes: &Causes, group: GroupId, event: EventId, epoch: Epoch) {
-        // Two nodes may take themselves for the leader: who was named last is then not always who leads, and an epoch is
-        // looked for twice, of which only the second search may be a hand-over.
+        // Two coordinator nodes may both believe that they lead. Then the last promoted server is not always the
+        // primary, and an epoch can have two elections, of which only the second may be a hand-over.
         let old = [self.named, self.tenure.map(|tenure| tenure.primary)];
         let may_hand_over = old.into_iter().flatten().any(|old| causes.may_hand_over(world, group, old));
         let (_, is_handed_over) = self.searches.entry(epoch).or_insert((event, may_hand_over));
         *is_handed_over |= may_hand_over;
     }
 
-    /// A server begins to lead. Returns what is wrong with that, if anything is.
+    /// A server has become primary. Describes the violation if that has no cause.
     pub fn on_primary(
         &mut self,
         world: &impl Oracle,
@@ -140,11 +139,11 @@ impl Succession {
         (primary, epoch): (ServerId, Epoch),
     ) -> Option<String> {
         if self.tenure.is_some_and(|tenure| tenure.epoch >= epoch) {
-            // The news of an earlier decision came late: another leads already.
+            // An earlier decision arrived late, and another server is already primary.
             return None;
         }
         let others = self.searches.split_off(&epoch.next());
-        // Nobody looked for the first primary, and the news of it may have come late.
+        // The first primary has no election, and its appointment may have arrived late.
         let (since, was_handed_over) = self.searches.get(&epoch).copied().unwrap_or((EventId(0), false));
         let searched_before = core::mem::replace(&mut self.searches, others).len() > 1;
         let before = self.tenure.replace(Tenure { primary, epoch, since, began: event })?;
@@ -158,7 +157,7 @@ impl Succession {
         if later(causes.asked_for.get(&primary).copied())
             || was_handed_over
             || causes.leaving.contains(&before.primary)
-            || causes.was_asked_for_one_that_goes(before.since)
+            || causes.was_leaving_server_requested(before.since)
         {
             return None;
         }

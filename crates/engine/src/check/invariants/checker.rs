@@ -1,9 +1,9 @@
-//! The checker: reads the events of a world after each step, and remembers what did not hold.
+//! The checker: reads a world's events after each step, and records invariant violations.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::answers::{Logged, Setbacks, Told};
+use super::answers::{ClientAck, DataLosses, Logged};
 use super::causes::Causes;
 use super::durability::{AcknowledgedWrite, is_corrupt};
 use super::group::GroupChecks;
@@ -15,22 +15,22 @@ use crate::event::{Cargo, Event, EventKind, MessageKind, OperationKind};
 use crate::replication::{AckWhen, Epoch, PolicyChange, ReadsForward, Revision, Version, WriteOrder};
 use crate::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Time};
 
-/// How many violations are remembered: the first ones, since the others mostly follow from them.
+/// The maximum number of violations recorded. Later ones mostly follow from the first.
 pub const VIOLATIONS_LIMIT: usize = 1_000;
 
-/// Checks the invariants of one run. A clone shares what both know.
+/// Checks the invariants of one run. Clones share their state until it changes.
 #[derive(Clone, Debug, Default)]
 pub struct Checker {
     groups: BTreeMap<GroupId, Arc<GroupChecks>>,
-    /// The changes that clients have asked for and have no answer to.
+    /// The writes and deletions whose clients are still waiting for an answer.
     open: Arc<BTreeSet<OperationId>>,
-    /// What was logged for them; one without a key may make several versions.
+    /// The updates logged for them. Without an idempotency key, one operation may create several versions.
     logged: Arc<BTreeMap<(OperationId, Version), Logged>>,
-    /// The files about which a link has duplicated a request: one of the two may be refused and the other carried out.
-    asked_twice: Arc<BTreeSet<FileId>>,
-    setbacks: Arc<Setbacks>,
+    /// The files for which a link duplicated a request. One copy of it may be refused and the other applied.
+    duplicated_requests: Arc<BTreeSet<FileId>>,
+    data_losses: Arc<DataLosses>,
     causes: Arc<Causes>,
-    /// The last read that was asked for.
+    /// The latest read that has started.
     last_read: Option<OperationId>,
     /// When a client last received a message from a server, and from which.
     last_answer: Option<(EventId, ServerId)>,
@@ -38,13 +38,13 @@ pub struct Checker {
 }
 
 impl Checker {
-    /// What did not hold up to now, the first [`VIOLATIONS_LIMIT`] of it.
+    /// The violations so far, up to [`VIOLATIONS_LIMIT`].
     #[must_use]
     pub fn violations(&self) -> &[Violation] {
         &self.violations
     }
 
-    /// Takes note of what happened in one step, or by one command; to be called right after it.
+    /// Checks the events of one step or command. Call it right after that step or command.
     pub fn observe(&mut self, world: &impl Oracle, events: &[Event]) {
         for event in events {
             self.observe_log(world, event);
@@ -52,8 +52,8 @@ impl Checker {
         }
     }
 
-    /// Checks that the replicas have converged, and that the primary has, intact, all that is promised to be
-    /// kept. Only meant for a time at which faults have stopped and everything was healed for a while.
+    /// Checks that the replicas have converged, and that the primary has every write that is guaranteed to be durable.
+    /// Call it only after faults have stopped and the cluster has had time to recover.
     #[must_use]
     pub fn check_settled(&self, world: &impl Oracle, at: Time) -> Vec<Violation> {
         let mut violations = check_converged(world, at);
@@ -64,7 +64,7 @@ impl Checker {
                     let copy = world.copy_in_memory(primary, *group, file);
                     copy.is_some_and(|copy| world.descends_from(file, copy.revision(), revision))
                 } else {
-                    // All that run answer together for what each of them has.
+                    // Without a primary, the running servers must have the write between them.
                     let running = state.logs.keys().copied().filter(|server| world.is_up(*server));
                     world.have_together(running, *group, file, revision)
                 };
@@ -97,7 +97,7 @@ impl Checker {
                 self.last_answer = Some((event.id, *server));
             }
             EventKind::MessageSent { .. } | EventKind::MessageReceived { .. } | EventKind::AckCounted { .. } => {}
-            // What is logged later than its client waits is told to nobody.
+            // An update that is logged after its client has given up is never acknowledged.
             EventKind::UpdateLogged { operation, version, .. } if self.open.contains(operation) => {
                 let logged = Logged { event: event.id, acks: None };
                 Arc::make_mut(&mut self.logged).entry((*operation, *version)).or_insert(logged);
@@ -105,10 +105,10 @@ impl Checker {
             EventKind::MessageDuplicated {
                 cargo: Cargo { kind: MessageKind::Request, file: Some(file), .. }, ..
             } => {
-                Arc::make_mut(&mut self.asked_twice).insert(*file);
+                Arc::make_mut(&mut self.duplicated_requests).insert(*file);
             }
             EventKind::UpdateLogged { operation, version, file, group, .. } => {
-                if world.was_refused(*operation) && !self.asked_twice.contains(file) {
+                if world.was_refused(*operation) && !self.duplicated_requests.contains(file) {
                     let name = world.file_name(*file);
                     let sentence = format!("a write was reported as refused, but was later logged as {name} {version}");
                     self.report(world, *group, Invariant::RefusedMeansNotDone, event, sentence);
@@ -118,7 +118,7 @@ impl Checker {
             EventKind::UpdateOnDisk { server, group, file, index, .. } => {
                 self.on_disk(world, event, *server, *group, *index);
                 if world.description(*group).quorums().is_some() {
-                    // It may have taken the place of a write that is still needed.
+                    // It may have overwritten a write that is still needed.
                     self.check_kept(world, event, *group, *file);
                 }
             }
@@ -143,26 +143,27 @@ impl Checker {
                 self.on_found(world, event, *operation, *file, *corrupt);
             }
             EventKind::OperationDone { operation, file, version, .. } => {
-                self.on_told(world, event, *operation, *file, *version);
+                self.on_acknowledged(world, event, *operation, *file, *version);
             }
             EventKind::OperationRefused { operation, file, kind, .. } => {
-                let logged = self.logged_versions(*operation).next().filter(|_| !self.asked_twice.contains(file));
+                let logged =
+                    self.logged_versions(*operation).next().filter(|_| !self.duplicated_requests.contains(file));
                 if let (Some(version), Some(group)) = (logged, world.group_of(*file)) {
                     let name = world.file_name(*file);
                     let sentence =
                         format!("a write was reported as refused, but had already been logged as {name} {version}");
                     self.report(world, group, Invariant::RefusedMeansNotDone, event, sentence);
                 }
-                self.on_not_told(world, *operation, *file, *kind);
+                self.on_not_acknowledged(world, *operation, *file, *kind);
             }
             EventKind::OperationUnknown { operation, file, kind, .. } => {
-                self.on_not_told(world, *operation, *file, *kind);
+                self.on_not_acknowledged(world, *operation, *file, *kind);
             }
             _ => self.observe_change(world, event),
         }
     }
 
-    /// What is no part of the ordinary traffic.
+    /// Handles faults and changes to the cluster, as opposed to ordinary traffic.
     fn observe_change(&mut self, world: &impl Oracle, event: &Event) {
         let id = event.id;
         Causes::observe(&mut self.causes, id, &event.kind);
@@ -195,8 +196,8 @@ impl Checker {
                 state.succession.on_named(*server);
                 state.latest_epoch = state.latest_epoch.max(*epoch);
                 if *by_hand {
-                    state.durability.on_named_by_hand(id, *epoch);
-                    state.reads.start_anew();
+                    state.durability.on_manual_promotion(id, *epoch);
+                    state.reads.reset();
                 }
             }
             EventKind::InSyncChanged { group, servers } => {
@@ -213,7 +214,7 @@ impl Checker {
             }
             EventKind::Trimmed { server, group } => self.on_trimmed(world, event, *server, *group),
             EventKind::GroupDropped { server, group } => {
-                Arc::make_mut(&mut self.setbacks).disks.insert(*server, id);
+                Arc::make_mut(&mut self.data_losses).disks.insert(*server, id);
                 self.group(world, *group).logs.remove(server);
                 self.check_kept_of(world, event, *group);
             }
@@ -253,14 +254,14 @@ impl Checker {
         }
     }
 
-    /// An operator has changed the policy. What was written under the old rules is promised nothing any more, since the
-    /// new ones may look for it in other places; what is written from now on is promised what the new ones promise.
+    /// An operator has changed the policy. Earlier writes lose their guarantee, because the new rules may look for them
+    /// elsewhere. Later writes get the new policy's guarantee.
     fn on_policy_changed(&mut self, world: &impl Oracle, event: &Event, changes: &[PolicyChange]) {
         let last_read = self.last_read;
         for (group, state) in &mut self.groups {
             let state = Arc::make_mut(state);
             state.on_policy_changed(world, event.id, world.contract(*group), changes, last_read);
-            state.durability.count_lost_anew(|file| world.overwritten_by_loss(file));
+            state.durability.recount_lost(|file| world.overwritten_by_loss(file));
         }
     }
 
@@ -276,7 +277,7 @@ impl Checker {
         self.groups.iter().filter(|(_, state)| has(state)).map(|(group, _)| *group).collect()
     }
 
-    /// Takes down that an invariant was broken in a group, if the group is held to it.
+    /// Records a violation, if the group's contract guarantees the invariant.
     fn report(&mut self, world: &impl Oracle, group: GroupId, invariant: Invariant, event: &Event, sentence: String) {
         if self.group(world, group).is_held_to(invariant) && self.violations.len() < VIOLATIONS_LIMIT {
             let violation = Violation { invariant, at: event.at, event: Some(event.id), sentence };
@@ -318,24 +319,31 @@ impl Checker {
                 found.event
             });
         } else if by.is_some() {
-            // Its client has given up, and nobody is told anything.
+            // The client has given up, so the acknowledgement reaches nobody.
             return;
         }
         self.group(world, group);
         let Some(state) = self.groups.get(&group) else { return };
-        let told = Told { group, file, version, by, logged };
-        if let Some(sentence) = self.setbacks.fault(world, state, told) {
+        let ack = ClientAck { group, file, version, by, logged };
+        if let Some(sentence) = self.data_losses.violation(world, state, ack) {
             self.report(world, group, Invariant::AckMeansWhatItSays, event, sentence);
         }
     }
 
-    /// A client was told ok for a change.
-    fn on_told(&mut self, world: &impl Oracle, event: &Event, operation: OperationId, file: FileId, version: Version) {
+    /// A client received the acknowledgement of a change.
+    fn on_acknowledged(
+        &mut self,
+        world: &impl Oracle,
+        event: &Event,
+        operation: OperationId,
+        file: FileId,
+        version: Version,
+    ) {
         let Some(group) = world.group_of(file) else { return };
         let logged = self.logged.get(&(operation, version)).copied();
         let acks = logged.and_then(|logged| logged.acks);
         if acks.is_none() {
-            // A request that came again was answered from the log.
+            // A repeated request was answered from the log.
             self.on_answered(world, event, group, file, version, operation, None);
         }
         self.forget_logged(operation);
@@ -343,18 +351,19 @@ impl Checker {
         if !state.is_held_to(Invariant::AcknowledgedIsKept) {
             return;
         }
-        state.durability.recall(world, group, |server| state.logs.contains_key(&server));
+        state.durability.readmit(world, group, |server| state.logs.contains_key(&server));
         let lost = world.overwritten_by_loss(file);
-        let told = |last: &&Revision| last.version == version && last.write.operation == operation;
+        let is_this_write = |last: &&Revision| last.version == version && last.write.operation == operation;
         let was_lost = state.durability.has_lost_since(file, lost);
         let survives = state.contract.promises.acks.disk_losses_survived(acks.unwrap_or(0)).unwrap_or(0);
         let frontier = world.frontier(file);
-        let Some(revision) = frontier.iter().rfind(told).copied() else {
+        let Some(revision) = frontier.iter().rfind(is_this_write).copied() else {
             let holds = |logged: Logged| state.durability.would_hold(world, group, file, logged.event, survives);
-            let is_promised = was_lost && !state.durability.was_named_by_hand() && logged.is_some_and(holds);
+            let is_promised = was_lost && !state.durability.had_manual_promotion() && logged.is_some_and(holds);
             state.durability.on_lost(file, lost);
             if state.contract.writes == WriteOrder::Concurrent {
-                // A deletion beside a concurrent write is not in the frontier, and yet it has replaced what it had seen.
+                // A deletion that is concurrent with a write is not in the frontier, but it still replaces the writes
+                // it had seen.
                 state.durability.keep_only(file, frontier);
             }
             if is_promised {
@@ -387,7 +396,7 @@ impl Checker {
         self.check_kept(world, event, group, file);
     }
 
-    fn on_not_told(&mut self, world: &impl Oracle, operation: OperationId, file: FileId, kind: OperationKind) {
+    fn on_not_acknowledged(&mut self, world: &impl Oracle, operation: OperationId, file: FileId, kind: OperationKind) {
         if kind == OperationKind::Read {
             if let Some(group) = world.group_of(file) {
                 self.group(world, group).reads.on_ended(operation, file, None);
@@ -405,7 +414,7 @@ impl Checker {
         }
     }
 
-    /// The versions that were logged for an operation whose client waits still.
+    /// The versions logged for an operation whose client is still waiting.
     fn logged_versions(&self, operation: OperationId) -> impl Iterator<Item = Version> + '_ {
         let versions = (operation, Version(0))..=(operation, Version(u64::MAX));
         self.logged.range(versions).map(|((_, version), _)| *version)
@@ -415,11 +424,11 @@ impl Checker {
         let Some(group) = world.group_of(file) else { return };
         let answered_by = self.last_answer.filter(|(received, _)| event.cause == Some(*received));
         let state = self.group(world, group);
-        let is_served_in_spite = corrupt && state.served_unchecked.is_none_or(|last| operation > last);
+        let is_corrupt_served = corrupt && state.served_unchecked.is_none_or(|last| operation > last);
         let is_excused = answered_by.is_some_and(|(_, server)| state.is_answer_of_former_tail(server, operation));
         let shown = state.reads.on_ended(operation, file, world.version_found(operation).filter(|_| !is_excused));
         let name = world.file_name(file);
-        if is_served_in_spite {
+        if is_corrupt_served {
             self.report(
                 world,
                 group,
@@ -465,7 +474,7 @@ impl Checker {
         }
     }
 
-    /// Checks that no primary that was replaced answers reads, where a lease is to see to that.
+    /// Checks that no replaced primary serves reads, where leases guarantee that.
     fn check_leases(&mut self, world: &impl Oracle, event: &Event, group: GroupId) {
         let Some(state) = self.groups.get(&group) else { return };
         if state.reads_are_void || !state.is_held_to(Invariant::LeasesHold) {
@@ -479,7 +488,7 @@ impl Checker {
         }
     }
 
-    /// A server that is not needed any more was let go: those that stay must have what was acknowledged without it.
+    /// A surplus server was removed. The remaining servers must have every acknowledged write.
     fn on_trimmed(&mut self, world: &impl Oracle, event: &Event, server: ServerId, group: GroupId) {
         let Some(state) = self.groups.get(&group) else { return };
         let Some(membership) = world.membership(group) else { return };
@@ -489,7 +498,7 @@ impl Checker {
             let has = |other: &&ServerId| {
                 let copy = world.copy_on_disk(**other, group, file);
                 copy.is_some_and(|copy| world.descends_from(file, copy.revision(), revision))
-                    // Nobody knows yet that its disk is another one.
+                    // The coordinator doesn't know yet that this server has a new disk.
                     || !world.has_known_disk(**other, group)
             };
             let count = others.iter().filter(has).count();
@@ -506,19 +515,19 @@ impl Checker {
     }
 
     fn on_crash(&mut self, world: &impl Oracle, event: EventId, server: ServerId) {
-        Arc::make_mut(&mut self.setbacks).crashes.insert(server, event);
+        Arc::make_mut(&mut self.data_losses).crashes.insert(server, event);
         for group in self.groups_of(server) {
             let state = self.group(world, group);
             if state.contract.promises.acks.when < AckWhen::OnDisk {
-                state.reads.start_anew();
+                state.reads.reset();
             }
         }
     }
 
     fn on_disk_lost(&mut self, world: &impl Oracle, event: &Event, server: ServerId) {
-        let setbacks = Arc::make_mut(&mut self.setbacks);
-        setbacks.disks.insert(server, event.id);
-        setbacks.crashes.insert(server, event.id);
+        let data_losses = Arc::make_mut(&mut self.data_losses);
+        data_losses.disks.insert(server, event.id);
+        data_losses.crashes.insert(server, event.id);
         for group in self.groups_of(server) {
             let state = self.group(world, group);
             state.logs.remove(&server);
@@ -535,7 +544,7 @@ impl Checker {
         self.report_lost(world, event, group, lost);
     }
 
-    /// Checks that the disks still have what was acknowledged of a file, if that is promised.
+    /// Checks that the disks still have a file's acknowledged writes, if that is guaranteed.
     fn check_kept(&mut self, world: &impl Oracle, event: &Event, group: GroupId, file: FileId) {
         let Some(state) = self.groups.get(&group) else { return };
         let promised = state.durability.promised_of(world, group, file).map(|revision| (file, revision));
@@ -553,7 +562,7 @@ impl Checker {
     }
 }
 
-/// Whether the disks of a group have an acknowledged write no longer, not even together.
+/// Whether an acknowledged write can no longer be recovered from the group's disks, even combined.
 fn is_lost<'a>(
     world: &'a impl Oracle,
     state: &'a GroupChecks,

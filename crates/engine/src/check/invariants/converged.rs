@@ -1,4 +1,4 @@
-//! Replicas converge: once faults have stopped and some time has passed, all copies are the same, and readers see them.
+//! Checks convergence: some time after faults stop, all copies are the same and visible to readers.
 
 use std::collections::BTreeSet;
 
@@ -7,12 +7,12 @@ use crate::check::Oracle;
 use crate::replication::{Copy, Held};
 use crate::sim::{Content, FileId, GroupId, ServerId, Time};
 
-/// Checks in each group that keeps data that every member runs and has the same copies as the others, intact where checksums are
-/// on, in its memory, on its disk and for readers. Where members have shards, these have to be of the same writes. A group that
-/// is managed has to have a primary, and nobody who still catches up.
+/// Checks that in each group that stores data, every member is running and has the same copies as the others: in
+/// memory, on disk and for readers. The copies must be intact if checksums and scrubbing are on. Shards must belong to
+/// the same writes. A managed group must have a primary, and no member that is still catching up.
 ///
-/// Ask it once faults have stopped, everything is healed and restarted, and the cluster had some time: before
-/// that, nothing of it is promised.
+/// Call it only after faults have stopped, everything is healed and restarted, and the cluster has had time to recover.
+/// None of this is guaranteed earlier.
 pub fn check_converged(world: &impl Oracle, at: Time) -> Vec<Violation> {
     world
         .groups()
@@ -23,20 +23,20 @@ pub fn check_converged(world: &impl Oracle, at: Time) -> Vec<Violation> {
         .collect()
 }
 
-/// The members of a group, and by which of them the others are measured.
+/// The members of a group, and the one that the others are compared with.
 struct Compared {
     members: Vec<ServerId>,
-    measure: ServerId,
-    /// What people call that one.
-    measure_name: String,
+    reference: ServerId,
+    /// The reference server's name in messages.
+    reference_name: String,
 }
 
-/// Who is to be compared in a group, if anyone is; or what is wrong with its members.
+/// The members to compare, if any, or a description of why the group has not settled.
 fn compared(world: &impl Oracle, group: GroupId) -> Result<Option<Compared>, String> {
     let Some(status) = world.group_status(group) else {
         let members = world.fixed_members(group);
         let first = members.first().copied();
-        return Ok(first.map(|measure| Compared { members, measure, measure_name: measure.to_string() }));
+        return Ok(first.map(|reference| Compared { members, reference, reference_name: reference.to_string() }));
     };
     if status.has_lost_quorum() {
         return Ok(None);
@@ -47,15 +47,15 @@ fn compared(world: &impl Oracle, group: GroupId) -> Result<Option<Compared>, Str
     if let Some(joining) = status.joining.first() {
         return Err(format!("{joining} has not caught up in {group}"));
     }
-    Ok(Some(Compared { members: status.members, measure: primary, measure_name: format!("the primary {primary}") }))
+    Ok(Some(Compared { members: status.members, reference: primary, reference_name: format!("the primary {primary}") }))
 }
 
 fn difference(world: &impl Oracle, group: GroupId) -> Option<String> {
-    let Compared { members, measure, measure_name } = match compared(world, group) {
+    let Compared { members, reference, reference_name } = match compared(world, group) {
         Ok(compared) => compared?,
         Err(sentence) => return Some(sentence),
     };
-    // Damage that nobody looks for stays.
+    // Corruption stays unless scrubbing finds it.
     let is_repaired = world.policy().checksums && world.policy().scrub_every.is_some();
     if let Some(down) = members.iter().find(|server| !world.is_up(**server)) {
         return Some(format!("{down} is a member of {group} but is not running"));
@@ -65,19 +65,19 @@ fn difference(world: &impl Oracle, group: GroupId) -> Option<String> {
         let differs = |file| difference_on_disks(world, &members, group, file, is_repaired);
         return files.collect::<BTreeSet<FileId>>().into_iter().find_map(differs);
     }
-    let expected = world.copies_in_memory(measure, group);
+    let expected = world.copies_in_memory(reference, group);
     for server in &members {
         let own = world.copies_in_memory(*server, group);
         if own.len() != expected.len() {
             let (own, expected) = (own.len(), expected.len());
-            return Some(format!("{server} has {own} files of {group}, but {measure_name} has {expected}"));
+            return Some(format!("{server} has {own} files of {group}, but {reference_name} has {expected}"));
         }
         for ((file, copy), (other_file, expected)) in own.iter().zip(&expected) {
             let name = world.file_name(*file);
             let is_shard = matches!(world.held_on_disk(*server, group, *file), Held::Shard { .. });
-            let is_alike = if is_shard { are_of_one_write(copy, expected) } else { are_same(copy, expected) };
+            let is_alike = if is_shard { are_same_write(copy, expected) } else { are_same(copy, expected) };
             if file != other_file || !is_alike {
-                return Some(format!("{server} and {measure_name} have different copies of {name}"));
+                return Some(format!("{server} and {reference_name} have different copies of {name}"));
             }
             if !world.copy_on_disk(*server, group, *file).is_some_and(|on_disk| are_same(on_disk, copy)) {
                 return Some(format!("the copy of {name} on {server} differs between disk and memory"));
@@ -85,12 +85,12 @@ fn difference(world: &impl Oracle, group: GroupId) -> Option<String> {
             if !world.copy_shown(*server, group, *file).is_some_and(|shown| are_same(shown, copy)) {
                 return Some(format!("{server} serves a copy of {name} that differs from the one in its log"));
             }
-            if !have_same_siblings(world, [*server, measure], group, *file) {
-                return Some(format!("{server} and {measure_name} have different concurrent writes of {name}"));
+            if !have_same_siblings(world, [*server, reference], group, *file) {
+                return Some(format!("{server} and {reference_name} have different concurrent writes of {name}"));
             }
-            // Nobody can mend what is corrupt everywhere.
-            let can_be_mended = || world.have_together(members.iter().copied(), group, *file, copy.revision());
-            if is_repaired && is_corrupt(copy) && can_be_mended() {
+            // A file that is corrupt everywhere can't be repaired.
+            let is_repairable = || world.have_together(members.iter().copied(), group, *file, copy.revision());
+            if is_repaired && is_corrupt(copy) && is_repairable() {
                 return Some(format!("the copy of {name} on {server} is corrupt"));
             }
         }
@@ -110,7 +110,7 @@ fn difference_on_disks(
     let is_whole = |copy: &Copy| world.have_together(members.iter().copied(), group, file, copy.revision());
     let newest = members.iter().flat_map(held).max_by_key(|copy| copy.revision())?;
     let corrupt = members.iter().find_map(|server| Some((server, held(server).iter().find(|copy| copy.is_corrupt())?)));
-    // What is lost can't be repaired, and a corrupt copy is not handed on.
+    // Lost data can't be repaired, and a corrupt copy is not propagated.
     if !is_whole(newest)
         || members.iter().flat_map(held).any(|copy| copy.is_corrupt() && !(is_repaired && is_whole(copy)))
     {
@@ -127,7 +127,7 @@ fn difference_on_disks(
     Some(format!("{other} and {first} have different copies of {name}"))
 }
 
-/// Whether two members have, of writes that know nothing of each other, the same ones on their disks.
+/// Whether two members have the same concurrent writes on disk.
 fn have_same_siblings(world: &impl Oracle, servers: [ServerId; 2], group: GroupId, file: FileId) -> bool {
     let [one, other] = servers.map(|server| match world.held_on_disk(server, group, file) {
         Held::Siblings(copies) => copies.iter().map(Copy::revision).collect(),
@@ -136,14 +136,14 @@ fn have_same_siblings(world: &impl Oracle, servers: [ServerId; 2], group: GroupI
     one == other
 }
 
-fn are_of_one_write(one: &Copy, other: &Copy) -> bool {
+fn are_same_write(one: &Copy, other: &Copy) -> bool {
     (one.write, one.version) == (other.write, other.version)
 }
 
 /// Whether two copies are of the same write, with the same bytes unless one of them is corrupt.
 fn are_same(one: &Copy, other: &Copy) -> bool {
     let same_bytes = one.content == other.content || is_corrupt(one) || is_corrupt(other);
-    are_of_one_write(one, other) && same_bytes
+    are_same_write(one, other) && same_bytes
 }
 
 fn is_corrupt(copy: &Copy) -> bool {

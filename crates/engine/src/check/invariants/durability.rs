@@ -1,4 +1,4 @@
-//! What was acknowledged is kept, as long as the promise of the policy holds.
+//! Tracks which acknowledged writes the policy still guarantees to be durable.
 
 use std::collections::BTreeSet;
 
@@ -6,52 +6,51 @@ use crate::check::Oracle;
 use crate::replication::{Copy, Epoch, Keeps, Revision, Version, WriteId};
 use crate::sim::{Content, EventId, FileId, GroupId, OperationId, ServerId, SharedMap};
 
-/// No revision comes before this one.
+/// The lowest possible revision.
 const FIRST: Revision =
     Revision { version: Version(0), epoch: Epoch(0), write: WriteId { operation: OperationId(0), attempt: 0 } };
 
 /// What happened to the copies of an acknowledged write.
 #[derive(Clone, Debug)]
 pub(super) struct AcknowledgedWrite {
-    /// From when on lost disks count: the update was put into the primary's log.
+    /// When the primary logged the update. Disks lost after this count against `survives`.
     pub since: EventId,
     /// How many lost disks it survives.
     pub survives: usize,
-    /// The servers whose copy was corrupt since, whether or not it was mended.
+    /// The servers whose copy has been corrupted since, even if it was repaired.
     pub corrupt: BTreeSet<ServerId>,
-    /// The servers that took over a corrupt copy from another. With checksums nobody gives up a good copy for that, so
-    /// that it takes none away; without, it does.
+    /// The servers that received a corrupt copy from another server. That destroys a good copy only without checksums.
     pub tainted: BTreeSet<ServerId>,
-    /// Whether it is promised no more, or was told to be lost already.
+    /// Whether it is no longer guaranteed, or has already been reported as lost.
     pub is_void: bool,
     /// How many acknowledged versions of the file had been lost before.
     pub lost_before: usize,
 }
 
-/// What was acknowledged in one group, and which of its disks were lost.
+/// A group's acknowledged writes and lost disks.
 #[derive(Clone, Debug)]
 pub(super) struct Durability {
     promise: Keeps,
-    /// The acknowledged writes that no later one has replaced. Of a file there are several if they know nothing of each other.
+    /// The acknowledged writes that no later one has replaced. A file has several if they are concurrent.
     writes: SharedMap<(FileId, Revision), AcknowledgedWrite>,
     /// The in-sync servers, once the coordinator has named them.
     in_sync: BTreeSet<ServerId>,
-    /// The servers whose disk was lost and that have not come into the in-sync set with all that is kept since.
+    /// The servers that lost their disk and have not yet rejoined the in-sync set with every guaranteed write.
     forgotten: BTreeSet<ServerId>,
-    /// Those of them that the coordinator has named in sync since.
+    /// The servers in `forgotten` that the coordinator has since declared in sync.
     named_again: BTreeSet<ServerId>,
-    /// Each lost disk of a server that kept the group.
+    /// Each disk loss in the group.
     losses: Vec<EventId>,
     /// Each corrupt copy.
     damages: Vec<(EventId, ServerId, FileId)>,
-    /// Each corrupt copy that was taken over from another server.
+    /// Each corrupt copy that was received from another server.
     taints: Vec<(EventId, ServerId, FileId)>,
-    /// Nothing is promised of what was logged before this event.
+    /// Writes logged before this event have no guarantee.
     void_before: EventId,
-    /// The epoch of the last primary that an operator named. Nobody had to promise to follow it, so that primaries
-    /// of earlier epochs may still get acknowledgements, of which nothing is promised either.
+    /// The epoch of the last manual promotion. It doesn't fence earlier primaries, so they may still get acks, and
+    /// their writes have no guarantee either.
     void_below: Epoch,
-    /// The same for an operator who changed the policy, and for the searches that were under way.
+    /// Like `void_below`, for a policy change. It includes the epochs of elections in progress.
     void_below_policy: Epoch,
 }
 
@@ -72,7 +71,7 @@ impl Durability {
         }
     }
 
-    /// The coordinator has decided about the group for the first time.
+    /// Sets the coordinator's first in-sync set.
     pub fn begin_with(&mut self, in_sync: BTreeSet<ServerId>) {
         self.in_sync = in_sync;
     }
@@ -91,19 +90,19 @@ impl Durability {
         self.writes.update_range((file, FIRST)..(FileId(file.0 + 1), FIRST), |_, kept| change(kept));
     }
 
-    /// Whether so many lost versions of a file are more than there were when its last write was acknowledged.
+    /// Whether `lost` exceeds the number of versions that were lost when the file's last write was acknowledged.
     pub fn has_lost_since(&self, file: FileId, lost: usize) -> bool {
         self.of(file).any(|(_, kept)| lost > kept.lost_before)
     }
 
-    /// Takes note of a new acknowledged write, after which only those of its file are left that it has not replaced.
+    /// Records a new acknowledged write. Of the file's earlier writes, only those in `left` remain.
     pub fn insert(&mut self, file: FileId, revision: Revision, mut kept: AcknowledgedWrite, left: &[Revision]) {
         self.look_back(file, revision, &mut kept);
         self.keep_only(file, left);
         self.writes.insert((file, revision), kept);
     }
 
-    /// Forgets the acknowledged writes of a file but these.
+    /// Forgets all acknowledged writes of a file except these.
     pub fn keep_only(&mut self, file: FileId, left: &[Revision]) {
         let replaced = |known: &Revision| !left.contains(known);
         for old in self.of(file).map(|(known, _)| known).filter(replaced).collect::<Vec<_>>() {
@@ -111,7 +110,7 @@ impl Durability {
         }
     }
 
-    /// What happened between the logging and the answer counts too.
+    /// Accounts for what happened between logging a write and acknowledging it.
     fn look_back(&self, file: FileId, revision: Revision, kept: &mut AcknowledgedWrite) {
         let since = |list: &[(EventId, ServerId, FileId)]| -> BTreeSet<ServerId> {
             let since = list.iter().rev().take_while(|(event, ..)| *event > kept.since);
@@ -121,8 +120,8 @@ impl Durability {
         kept.is_void = kept.since < self.void_before || revision.epoch < self.void_below.max(self.void_below_policy);
     }
 
-    /// Whether a write that was logged at this event, and survives so many lost disks, would still be promised if it were
-    /// the file's last acknowledged one.
+    /// Whether a write logged at `since`, which survives `survives` lost disks, would still be guaranteed if it were
+    /// the file's last acknowledged write.
     pub fn would_hold(
         &self,
         world: &impl Oracle,
@@ -148,12 +147,12 @@ impl Durability {
     ) {
         self.in_sync = servers.collect();
         self.named_again = &self.forgotten & &self.in_sync;
-        self.recall(world, group, has_log);
+        self.readmit(world, group, has_log);
         self.void_if_none_is_left(event);
     }
 
-    /// Looks whether the servers that were named in sync again have all that is kept by now.
-    pub fn recall(&mut self, world: &impl Oracle, group: GroupId, has_log: impl Fn(ServerId) -> bool) {
+    /// Counts the servers that were declared in sync again, once they have every guaranteed write.
+    pub fn readmit(&mut self, world: &impl Oracle, group: GroupId, has_log: impl Fn(ServerId) -> bool) {
         if self.named_again.is_empty() {
             return;
         }
@@ -164,12 +163,12 @@ impl Durability {
         };
         let kept = || self.writes.iter().filter(|(_, kept)| !kept.is_void);
         let has_all = |server: ServerId| has_log(server) && kept().all(|(write, _)| has(server, *write));
-        let recalled: BTreeSet<ServerId> = self.named_again.iter().copied().filter(|server| has_all(*server)).collect();
-        self.forgotten.retain(|server| !recalled.contains(server));
-        self.named_again.retain(|server| !recalled.contains(server));
+        let readmitted: BTreeSet<ServerId> =
+            self.named_again.iter().copied().filter(|server| has_all(*server)).collect();
+        self.forgotten.retain(|server| !readmitted.contains(server));
+        self.named_again.retain(|server| !readmitted.contains(server));
     }
 
-    /// The disk of a server is gone.
     pub fn on_disk_lost(&mut self, event: EventId, server: ServerId) {
         self.losses.push(event);
         self.forgotten.insert(server);
@@ -183,26 +182,25 @@ impl Durability {
         }
     }
 
-    /// An operator has taken the matter into the own hands, and named a primary in this epoch.
-    pub fn on_named_by_hand(&mut self, event: EventId, epoch: Epoch) {
+    /// An operator has manually promoted a server in this epoch.
+    pub fn on_manual_promotion(&mut self, event: EventId, epoch: Epoch) {
         self.void_below = self.void_below.max(epoch);
         self.void_all(event);
     }
 
-    /// An operator has changed the policy: it promises this from now on, of what primaries of this epoch or later ones
-    /// write from now on.
+    /// An operator has changed the policy. `promise` applies to new writes by primaries of this epoch or later.
     pub fn on_policy_changed(&mut self, event: EventId, epoch: Epoch, promise: Keeps) {
         self.promise = promise;
         self.void_below_policy = self.void_below_policy.max(epoch);
         self.void_all(event);
     }
 
-    /// What is lost by now was lost under the old policy.
-    pub fn count_lost_anew(&mut self, lost: impl Fn(FileId) -> usize) {
+    /// Attributes all losses so far to the old policy.
+    pub fn recount_lost(&mut self, lost: impl Fn(FileId) -> usize) {
         self.writes.update_range(.., |(file, _), kept| kept.lost_before = lost(*file));
     }
 
-    /// Nothing of what was written is promised any more.
+    /// Ends the guarantee for all writes so far.
     pub fn void_all(&mut self, event: EventId) {
         self.void_before = event;
         self.writes.update_range(.., |_, kept| kept.is_void = true);
@@ -213,7 +211,7 @@ impl Durability {
         self.update_writes(file, |kept| kept.corrupt.extend([server]));
     }
 
-    /// A server took over a full copy, with the damage that it may carry.
+    /// A server installed a full copy, which may contain corrupt files.
     pub fn on_full_copy(&mut self, world: &impl Oracle, event: EventId, server: ServerId, group: GroupId) {
         let files: BTreeSet<FileId> = self.damages.iter().map(|(.., file)| *file).collect();
         for file in files {
@@ -224,25 +222,25 @@ impl Durability {
         }
     }
 
-    /// The acknowledged writes that are still promised.
+    /// The acknowledged writes that are still guaranteed.
     pub fn promised(&self, world: &impl Oracle, group: GroupId) -> Vec<(FileId, Revision)> {
         let holds = |(write, kept): &(&(FileId, Revision), &AcknowledgedWrite)| self.holds(world, group, write.0, kept);
         self.writes.iter().filter(holds).map(|(write, _)| *write).collect()
     }
 
-    /// Those of one file.
+    /// Like `promised`, for one file.
     pub fn promised_of(&self, world: &impl Oracle, group: GroupId, file: FileId) -> impl Iterator<Item = Revision> {
         self.of(file).filter(move |(_, kept)| self.holds(world, group, file, kept)).map(|(revision, _)| revision)
     }
 
     fn holds(&self, world: &impl Oracle, group: GroupId, file: FileId, kept: &AcknowledgedWrite) -> bool {
-        // A good copy in memory mends nothing as long as the disk still has the corrupt one.
-        let is_mended = |server: ServerId| {
+        // A good copy in memory is not a repair while the disk still has the corrupt one.
+        let is_repaired = |server: ServerId| {
             world.copy_on_disk(server, group, file).is_some_and(|copy| !is_corrupt(copy))
                 && !world.held_on_disk(server, group, file).committed().iter().any(is_corrupt)
                 && !world.copy_in_memory(server, group, file).is_some_and(is_corrupt)
         };
-        let is_corrupt = |server: &&ServerId| !is_mended(**server);
+        let is_corrupt = |server: &&ServerId| !is_repaired(**server);
         let takes_away = !world.policy().checksums;
         let lost = || {
             let disks = self.losses.iter().rev().take_while(|event| **event > kept.since).count();
@@ -263,22 +261,22 @@ impl Durability {
             }
     }
 
-    /// So many acknowledged versions of a file are lost by now, none of which came after its last one.
+    /// Updates the number of a file's lost versions. None of them is later than its last acknowledged write.
     pub fn on_lost(&mut self, file: FileId, count: usize) {
         self.update_writes(file, |kept| kept.lost_before = count);
     }
 
-    /// Whether an operator ever named a primary.
-    pub fn was_named_by_hand(&self) -> bool {
+    pub fn had_manual_promotion(&self) -> bool {
         self.void_below > Epoch::default()
     }
 
-    /// Whether nothing is promised of what was logged at this event.
+    /// Whether a write logged at this event has no guarantee.
     pub fn is_void_since(&self, logged: EventId) -> bool {
         logged < self.void_before
     }
 
-    /// Corruption beyond the promise ends it for good, even if a later write takes the place of the corrupt copies.
+    /// More corruption than the policy tolerates ends the guarantee for good, even if a later write replaces the
+    /// corrupt copies.
     pub fn give_up_unpromised(&mut self, world: &impl Oracle, group: GroupId, file: FileId, hosts: &[ServerId]) {
         let is_gone = |revision, kept: &AcknowledgedWrite| {
             !self.holds(world, group, file, kept) && !world.have_together(hosts.iter().copied(), group, file, revision)
@@ -290,7 +288,7 @@ impl Durability {
         }
     }
 
-    /// Tells nothing more of this write.
+    /// Stops checking this write.
     pub fn give_up(&mut self, file: FileId, revision: Revision) {
         if let Some(kept) = self.writes.get_mut(&(file, revision)) {
             kept.is_void = true;

@@ -1,4 +1,4 @@
-//! What the checker knows of one group.
+//! The checker's state for one group.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,15 +7,14 @@ use super::causes::Succession;
 use super::durability::Durability;
 use super::log_safety::LogSafety;
 use super::logs::LogEnd;
-use super::reads::ReadsShown;
+use super::reads::ReadTracker;
 use crate::check::Oracle;
 use crate::replication::{Contract, Epoch, Keeps, PolicyChange, ReadsAnywhere, ReadsForward};
 use crate::sim::{EventId, GroupId, OperationId, ServerId};
 
-/// What the checker knows of one group.
 #[derive(Clone, Debug)]
 pub(super) struct GroupChecks {
-    /// What it is held to.
+    /// The guarantees to check.
     pub contract: Contract,
     pub primaries: BTreeMap<Epoch, ServerId>,
     pub succession: Succession,
@@ -25,18 +24,18 @@ pub(super) struct GroupChecks {
     pub logs: BTreeMap<ServerId, LogEnd>,
     pub durability: Durability,
     pub log_safety: LogSafety,
-    pub reads: ReadsShown,
-    /// Who was taken out of the group, and may not know it: it answers readers with what it had.
+    pub reads: ReadTracker,
+    /// Servers that were removed from the group but may not know it, and so may serve stale reads.
     strays: BTreeSet<ServerId>,
-    /// Who has come back since, each with the last read that had begun by then.
+    /// The former strays that have rejoined, each with the last read that had started by then.
     returned: BTreeMap<ServerId, Option<OperationId>>,
-    /// Whether nothing is promised to readers any more.
+    /// Whether reads have lost all guarantees.
     pub reads_are_void: bool,
-    /// The primaries that go on without acknowledgements.
+    /// The primaries that have fallen back to asynchronous replication.
     pub without_acks: BTreeSet<ServerId>,
-    /// When an operator last changed what is promised: what was logged before is judged by no policy.
-    pub ruled_since: Option<EventId>,
-    /// The last read that was asked for while no checksum was checked.
+    /// When an operator last changed the guarantees. Writes logged before that are not checked.
+    pub policy_changed_at: Option<EventId>,
+    /// The last read that started while checksums were off.
     pub served_unchecked: Option<OperationId>,
 }
 
@@ -51,17 +50,17 @@ impl GroupChecks {
             logs: BTreeMap::new(),
             durability: Durability::new(contract.promises.keeps),
             log_safety: LogSafety::default(),
-            reads: ReadsShown::default(),
+            reads: ReadTracker::default(),
             strays: BTreeSet::new(),
             returned: BTreeMap::new(),
             reads_are_void: false,
             without_acks: BTreeSet::new(),
-            ruled_since: None,
+            policy_changed_at: None,
             served_unchecked: None,
         }
     }
 
-    /// Learns who is in sync at first: a file may be asked for before the coordinator has decided about its group.
+    /// Learns the initial in-sync set. A client may ask for a file before the coordinator has set up its group.
     pub fn learn_members(&mut self, world: &impl Oracle, group: GroupId) {
         if self.durability.in_sync().is_empty()
             && let Some(membership) = world.membership(group)
@@ -70,12 +69,12 @@ impl GroupChecks {
         }
     }
 
-    /// Whether the contract holds the group to an invariant.
+    /// Whether the group's contract guarantees an invariant.
     pub fn is_held_to(&self, invariant: Invariant) -> bool {
         invariant.is_promised(&self.contract)
     }
 
-    /// Whether a read that begins now must not go back, be it the primary that is asked or anyone.
+    /// Whether a read that starts now must be monotonic.
     pub fn holds_reads(&self, asks_primary: bool) -> bool {
         let is_promised = !self.reads_are_void && self.is_held_to(Invariant::ReadsNeverGoBack);
         is_promised && (asks_primary || self.holds_reads_anywhere())
@@ -85,7 +84,7 @@ impl GroupChecks {
         self.contract.promises.reads_anywhere == ReadsAnywhere::AsFromPrimary && self.strays.is_empty()
     }
 
-    /// Of the reads under way only those must not go back any more that are still held to it.
+    /// Stops checking the reads in progress that are no longer guaranteed to be monotonic.
     fn excuse_reads(&mut self, world: &impl Oracle) {
         if !self.holds_reads_anywhere() {
             self.reads.retain(|operation| world.asks_primary(operation));
@@ -99,7 +98,7 @@ impl GroupChecks {
         was_out && self.contract.promises.reads == ReadsForward::FromTail
     }
 
-    /// The coordinator says who is in sync now.
+    /// The coordinator has changed the in-sync set.
     pub fn on_in_sync(
         &mut self,
         world: &impl Oracle,
@@ -117,7 +116,7 @@ impl GroupChecks {
         self.durability.on_in_sync(world, group, event, servers.iter().copied(), has_log);
     }
 
-    /// An operator has changed the policy, and this is promised from now on for what is written from now on.
+    /// An operator has changed the policy. The new contract applies to writes from now on.
     pub fn on_policy_changed(
         &mut self,
         world: &impl Oracle,
@@ -135,27 +134,27 @@ impl GroupChecks {
         if self.is_held_to(Invariant::CorruptIsNotServed) && !had_checksums {
             self.served_unchecked = last_read;
         }
-        self.ruled_since = Some(event);
-        // A primary of an earlier epoch may still lead somewhere, of which the new rules know nothing.
+        self.policy_changed_at = Some(event);
+        // A primary of an earlier epoch may still be active, and the new rules don't account for it.
         let searched = self.succession.on_policy_changed();
         let latest = searched.map_or(self.latest_epoch, |epoch| epoch.max(self.latest_epoch));
         self.durability.on_policy_changed(event, latest, contract.promises.keeps);
         self.void_reads();
     }
 
-    /// What was shown before the loss of a disk may be gone with it.
+    /// Versions that earlier reads returned may be lost with the disk.
     pub fn on_disk_lost(&mut self) {
         let promises = self.contract.promises;
         if matches!(promises.keeps, Keeps::LostDisks(_)) && promises.reads == ReadsForward::UnderLease {
-            // Too few disks may be left to have what a primary inherits before it shows it.
+            // Too few disks may be left to replicate a new primary's inherited writes before it serves them.
             self.reads_are_void = true;
         }
-        self.reads.start_anew();
+        self.reads.reset();
     }
 
-    /// Nothing is promised to readers any more.
+    /// Ends all guarantees for reads.
     pub fn void_reads(&mut self) {
         self.reads_are_void = true;
-        self.reads.start_anew();
+        self.reads.reset();
     }
 }

@@ -135,7 +135,7 @@ impl LogSafety {
         None
     }
 
-    /// Late votes can elect the leader of a term that is already over. It owes nothing to later terms.
+    /// Late votes can elect the leader of a term that is already over. It needs no entries committed in later terms.
     fn check_completeness(&self, leader: ServerId, term: Epoch, log: &dyn ConsensusLog) -> Option<Broken> {
         let committed =
             (self.first_index..).zip(&self.slots).filter_map(|(index, slot)| Some((index, slot.committed?)));

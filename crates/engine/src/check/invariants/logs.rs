@@ -1,4 +1,4 @@
-//! No update without its predecessor: how far the log on one disk goes, as its events tell.
+//! Tracks the end of the log on one disk, to detect an update without its predecessor.
 
 use std::collections::VecDeque;
 
@@ -6,29 +6,29 @@ use std::collections::VecDeque;
 #[derive(Clone, Debug, Default)]
 pub(super) struct LogEnd {
     last_index: u64,
-    /// What is on its way to the disk after which another update than the next may come, in order.
+    /// Pending truncations and full copies, in order. Each allows one jump in the indices.
     under_way: VecDeque<Break>,
 }
 
-/// A break in a log.
+/// A legitimate discontinuity in a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Break {
-    /// It was cut off from this update on.
+    /// The log was truncated from this index on.
     Cut(u64),
-    /// A full copy took its place: where it ends is known when the next update comes to the disk.
+    /// A full copy replaced the log. Its end is known once the next update reaches the disk.
     FullCopy,
 }
 
-/// How a log has grown.
+/// How a new update relates to the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Growth {
-    /// By the update after the last one.
+    /// It directly follows the last update.
     Follows,
-    /// By an update after a cut or a full copy, which replaced what was there.
+    /// It follows a truncation or a full copy, which replaced earlier updates.
     Replaces,
-    /// By an update whose predecessor is not there.
+    /// Its predecessor is missing.
     Hole {
-        /// The last update that is there.
+        /// The last index before the gap.
         after: u64,
     },
 }
@@ -42,7 +42,7 @@ impl LogEnd {
         self.under_way.push_back(Break::FullCopy);
     }
 
-    /// An update came to the disk.
+    /// An update has reached the disk.
     pub fn on_disk(&mut self, index: u64) -> Growth {
         let before = core::mem::replace(&mut self.last_index, index);
         if index == before + 1 {
@@ -76,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn an_update_may_be_written_again_only_after_a_cut() {
+    fn an_index_may_be_rewritten_only_after_a_truncation() {
         let mut log = LogEnd::default();
         for index in 1..=3 {
             log.on_disk(index);
@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_on_its_way_before_a_full_copy_still_comes() {
+    fn writes_queued_before_a_full_copy_still_reach_the_disk() {
         let mut log = LogEnd::default();
         for index in 1..=16 {
             log.on_disk(index);

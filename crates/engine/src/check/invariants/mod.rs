@@ -1,7 +1,7 @@
-//! Invariants: what must hold after every step of a run, whatever happened.
+//! Invariants: what must hold after every step of a run, under any faults.
 //!
-//! A [`Checker`] reads a world's events after each step and asks the world for the truth only where an event
-//! touches it. A policy is never blamed for what it doesn't promise: see [`crate::replication::Contract`].
+//! A [`Checker`] reads a world's events after each step, and inspects only the state that an event affects. It checks
+//! only what the policy guarantees: see [`crate::replication::Contract`].
 
 mod answers;
 mod causes;
@@ -23,7 +23,7 @@ pub use converged::check_converged;
 use crate::replication::{Contract, Keeps, ReadsAnywhere, ReadsForward};
 use crate::sim::{EventId, Time};
 
-/// Something that must hold.
+/// A property that must hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Invariant {
@@ -31,25 +31,25 @@ pub enum Invariant {
     OnePrimaryPerEpoch,
     /// A log on a disk has no holes.
     NoUpdateWithoutPredecessor,
-    /// When a client is told ok, the update has come as far as the policy says.
+    /// When a write is acknowledged, it has been replicated as far as the policy requires.
     AckMeansWhatItSays,
-    /// What a client was told is kept is kept, as long as the promise holds.
+    /// An acknowledged write is not lost, within the policy's guarantee.
     AcknowledgedIsKept,
     /// A corrupt copy is not served while checksums are on.
-    // Its name until the word for such copies was the same everywhere.
+    // The alias is its former name.
     #[serde(alias = "damage-is-not-served")]
     CorruptIsNotServed,
-    /// Reads never go back, from the primary or from any server, where that is promised.
+    /// Reads are monotonic, from the primary or from any server, where that is guaranteed.
     ReadsNeverGoBack,
-    /// Who was replaced answers no reads any more, where primaries hold a lease.
+    /// With read leases, a replaced primary serves no reads.
     LeasesHold,
-    /// A client is told that nothing was done only if that is so, and stays so.
+    /// A write that is reported as refused has no effect, now or later.
     RefusedMeansNotDone,
-    /// A primary is replaced for a reason, and with manual failover by an operator only.
+    /// A primary is replaced only for a reason, and with manual failover only by an operator.
     PromotedForACause,
     /// All copies are the same once faults have stopped.
     ReplicasConverge,
-    /// What the ledger calls safe can be read once faults have stopped.
+    /// A file that the ledger marks as safe can be read once faults have stopped.
     SafeCanBeRead,
     /// An elected leader only appends to its log.
     LeaderAppendOnly,
@@ -68,7 +68,7 @@ impl Invariant {
 }
 
 impl Invariant {
-    /// Those that apply to any kind of protocol. [`Self::every`] adds [`Self::OF_CONSENSUS`].
+    /// The invariants for any kind of protocol. [`Self::every`] adds [`Self::OF_CONSENSUS`].
     pub const ALL: [Self; 11] = [
         Self::OnePrimaryPerEpoch,
         Self::NoUpdateWithoutPredecessor,
@@ -83,7 +83,7 @@ impl Invariant {
         Self::SafeCanBeRead,
     ];
 
-    /// Those that apply only to a group that elects its own leader.
+    /// The invariants for a group that elects its own leader.
     pub const OF_CONSENSUS: [Self; 4] =
         [Self::LeaderAppendOnly, Self::LogMatching, Self::LeaderCompleteness, Self::StateMachineSafety];
 
@@ -114,13 +114,13 @@ impl Invariant {
         }
     }
 
-    /// The invariant of this name.
+    /// The invariant with this name.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         Self::every().find(|invariant| invariant.name() == name)
     }
 
-    /// Whether it is checked after every step; the others can be asked only once faults have stopped.
+    /// Whether it is checked after every step. The others can be checked only once faults have stopped.
     #[must_use]
     pub const fn holds_at_each_step(self) -> bool {
         match self {
@@ -141,8 +141,8 @@ impl Invariant {
         }
     }
 
-    /// Whether a group is held to it by its contract. The one gate: what is not promised is never found broken, and is said not
-    /// to be promised.
+    /// Whether a contract guarantees this invariant. If not, it is never reported as violated, and is shown as not
+    /// promised.
     #[must_use]
     pub fn is_promised(self, contract: &Contract) -> bool {
         let promises = &contract.promises;
@@ -150,16 +150,16 @@ impl Invariant {
             Self::AcknowledgedIsKept => promises.keeps != Keeps::Nothing,
             Self::CorruptIsNotServed => promises.corrupt_unserved,
             Self::ReadsNeverGoBack => promises.reads != ReadsForward::Never,
-            // Where nobody leads, nobody is replaced.
+            // Without a leader there is no failover.
             Self::OnePrimaryPerEpoch => contract.roles().is_some(),
             Self::LeasesHold => contract.roles().is_some() && promises.reads == ReadsForward::UnderLease,
-            // Members that decide by themselves don't ask by which rules the coordinator handles failures.
+            // The coordinator's failover policy doesn't apply to a group that elects its own leader.
             Self::PromotedForACause => contract.roles().is_some_and(|roles| roles.is_appointed),
             // These stay checked when a safety rule is switched off, to show what the rule is for.
             Self::LeaderAppendOnly | Self::LogMatching | Self::LeaderCompleteness | Self::StateMachineSafety => {
                 contract.roles().is_some_and(|roles| !roles.is_appointed)
             }
-            // Two primaries may write into one log, and nobody knows what comes out.
+            // Without fencing, two primaries may write to one log, with unpredictable results.
             Self::ReplicasConverge => promises.acks.is_fenced && promises.reads_anywhere != ReadsAnywhere::MayStayStale,
             Self::NoUpdateWithoutPredecessor
             | Self::AckMeansWhatItSays
@@ -216,14 +216,14 @@ impl fmt::Display for Invariant {
     }
 }
 
-/// An invariant that did not hold.
+/// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct Violation {
     /// The invariant.
     pub invariant: Invariant,
-    /// When that was noticed.
+    /// When it was detected.
     pub at: Time,
-    /// The event at which it was noticed; none if it was asked for, as with [`check_converged`].
+    /// The event at which it was detected. `None` for an explicit check, such as [`check_converged`].
     pub event: Option<EventId>,
     /// What is wrong, in one sentence.
     pub sentence: String,

@@ -1,4 +1,4 @@
-//! Verdicts: for each state in which copies can be, and what they mean for the next failure.
+//! Tests the verdict for each state of the copies, and what it implies for the next failure.
 
 use super::*;
 
@@ -33,7 +33,7 @@ fn all_states() -> impl Iterator<Item = [(bool, CopyHealth); 3]> {
 }
 
 #[test]
-fn a_verdict_means_what_it_says_of_the_next_failure() {
+fn a_verdict_predicts_the_effect_of_the_next_failure() {
     for state in all_states() {
         let (verdict, reason) = evidence(&state).judge();
         let fresh = state.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();
@@ -41,7 +41,7 @@ fn a_verdict_means_what_it_says_of_the_next_failure() {
         let (leads, first) = state[0];
         let primary_lacks_it = leads && matches!(first, CopyHealth::Stale | CopyHealth::Missing);
         let expected = match verdict {
-            // Another server can go, and a client still gets it.
+            // The data survives the failure of any one server.
             Verdict::Safe => {
                 let without = |gone: usize| state.iter().enumerate().filter(move |(place, _)| *place != gone);
                 (0..3).all(|gone| without(gone).any(|(_, one)| *one == (true, CopyHealth::Fresh)))
@@ -104,15 +104,15 @@ fn a_paused_server_is_not_called_down() {
 }
 
 #[test]
-fn a_server_with_a_later_version_that_nobody_was_told_of_is_named() {
-    let mut told = evidence(&[(true, CopyHealth::Fresh); 3]);
-    told.ahead = vec![(ServerId(3), Version(3))];
+fn a_server_with_a_later_unacknowledged_version_is_named() {
+    let mut with_stray = evidence(&[(true, CopyHealth::Fresh); 3]);
+    with_stray.ahead = vec![(ServerId(3), Version(3))];
     let stray = "S3 has v3 instead, which was never acknowledged and is not on the primary.";
-    assert_eq!(told.judge(), (Verdict::Safe, format!("v2 is on S1 and S2. {stray}")));
+    assert_eq!(with_stray.judge(), (Verdict::Safe, format!("v2 is on S1 and S2. {stray}")));
 }
 
 #[test]
-fn what_readers_still_get_without_a_primary_is_at_risk_and_not_out_of_reach() {
+fn a_file_readable_without_a_primary_is_at_risk_not_unavailable() {
     let copies = [(false, CopyHealth::Fresh), (true, CopyHealth::Fresh), (true, CopyHealth::Fresh)];
     assert_eq!(evidence(&copies).judge().0, Verdict::Unavailable);
     let judged = FileEvidence { readers: vec![ServerId(2), ServerId(3)], ..evidence(&copies) }.judge();
@@ -121,7 +121,7 @@ fn what_readers_still_get_without_a_primary_is_at_risk_and_not_out_of_reach() {
 }
 
 #[test]
-fn a_corrupt_copy_where_readers_are_answered_is_a_risk() {
+fn a_corrupt_copy_on_the_server_that_serves_reads_is_a_risk() {
     let copies = [(true, CopyHealth::Fresh), (true, CopyHealth::Fresh), (true, CopyHealth::Corrupt)];
     let judged = FileEvidence { corrupt_reader: Some(ServerId(3)), ..evidence(&copies) }.judge();
     let reason = "The copy on S3, which serves reads, is corrupt, but v2 is intact on S1 and S2.";
@@ -135,7 +135,7 @@ fn a_file_with_one_copy_is_at_risk_while_its_server_is_up() {
     assert_eq!(single(false).judge().0, Verdict::Unavailable);
 }
 
-/// What each of some servers has of a file, whoever answers clients.
+/// Judges a file from each server's share of it.
 fn shared(writes: usize, served_by: ServedBy, servers: Vec<(bool, Share)>) -> (Verdict, String) {
     let holding = |(number, (is_up, share)): (u16, (bool, Share))| {
         let health = if share == Share::Nothing { CopyHealth::Missing } else { CopyHealth::Fresh };
@@ -146,7 +146,7 @@ fn shared(writes: usize, served_by: ServedBy, servers: Vec<(bool, Share)>) -> (V
 }
 
 #[test]
-fn shards_are_enough_as_long_as_so_many_different_ones_are_left() {
+fn a_file_survives_while_enough_distinct_shards_are_left() {
     let shard = |is_up, index| (is_up, Share::Shard { index, needed: 2 });
     let lost = (true, Share::Nothing);
     let cases = [
@@ -215,7 +215,7 @@ fn a_primary_changes_nothing_about_how_many_shards_are_enough() {
 }
 
 #[test]
-fn of_concurrent_writes_all_have_to_be_left_be_it_on_several_servers() {
+fn all_concurrent_writes_must_survive_possibly_on_different_servers() {
     let siblings = |places: &[usize]| (true, Share::Siblings(places.to_vec()));
     let cases = [
         (vec![(true, Share::All), (true, Share::All)], Verdict::Safe),
@@ -234,7 +234,7 @@ fn of_concurrent_writes_all_have_to_be_left_be_it_on_several_servers() {
 }
 
 #[test]
-fn what_was_lost_or_deleted_or_never_acknowledged_is_told_first() {
+fn lost_deleted_and_unacknowledged_verdicts_take_precedence() {
     let fresh = || evidence(&[(true, CopyHealth::Fresh); 2]);
     let lost = FileEvidence { lost_before: vec![Version(1)], deletion: Some(Deletion::Acknowledged), ..fresh() };
     let reason = "v1 was acknowledged, then lost and replaced by another write.";
@@ -252,13 +252,13 @@ fn what_was_lost_or_deleted_or_never_acknowledged_is_told_first() {
         (CopyHealth::Missing, false, Verdict::LostUnacknowledged),
     ];
     for (health, under_way, expected) in cases {
-        let untold = FileEvidence { acknowledged: None, under_way, ..evidence(&[(true, health)]) };
-        assert_eq!(untold.judge().0, expected, "{health:?}, {under_way}");
+        let unacknowledged = FileEvidence { acknowledged: None, under_way, ..evidence(&[(true, health)]) };
+        assert_eq!(unacknowledged.judge().0, expected, "{health:?}, {under_way}");
     }
 }
 
 #[test]
-fn a_headline_tells_the_worst() {
+fn the_headline_reports_the_worst_verdict() {
     let row = |name: &str, verdict| LedgerRow {
         file: FileId(0),
         name: name.to_owned(),

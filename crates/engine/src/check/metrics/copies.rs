@@ -6,35 +6,35 @@ use serde::Serialize;
 
 use crate::sim::{FileId, Span, Time};
 
-/// Of how many files the copies are counted: the first that were written.
+/// Copies are counted only for the first files that were written, up to this many.
 pub const COPIES_FILES_LIMIT: usize = 16;
-/// The most points of the series: when there are more, every second one goes, and the interval doubles.
+/// The maximum length of the series. Beyond it, every second point is dropped and the interval doubles.
 pub const COPIES_POINTS_LIMIT: usize = 256;
-/// How far apart the points are at first.
+/// The initial sampling interval.
 const INTERVAL: Span = Span::from_millis(50);
 
 /// How many copies the files had at one time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct CopiesAt {
-    /// When.
+    /// The time of the sample.
     pub at: Time,
-    /// For each file of [`CopiesOverTime::files`] that there was by then, the number of servers, up or down, that
-    /// had its last acknowledged version on disk, intact.
+    /// For each file in [`CopiesOverTime::files`] that existed by then, the number of servers, up or down, with an
+    /// intact copy of its last acknowledged version on disk.
     pub counts: Vec<u16>,
 }
 
-/// The numbers of copies, sampled at equal intervals. Between two points nothing is claimed.
+/// The numbers of copies, sampled at equal intervals. Changes between samples are not recorded.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct CopiesOverTime {
     /// The files, at most [`COPIES_FILES_LIMIT`].
     pub files: Vec<FileId>,
-    /// How far apart the points are.
+    /// The sampling interval.
     pub interval: Span,
     /// The points, oldest first.
     pub points: Vec<CopiesAt>,
 }
 
-/// Samples the numbers of copies. A clone shares what both know.
+/// Samples the numbers of copies. Clones share the series until it changes.
 #[derive(Clone, Debug)]
 pub(super) struct Sampler {
     series: Arc<CopiesOverTime>,
@@ -47,7 +47,7 @@ impl Sampler {
         Self { series: Arc::new(series), next: from }
     }
 
-    /// When the next sample is to be taken.
+    /// When the next sample is due.
     pub fn next(&self) -> Time {
         self.next
     }
@@ -92,7 +92,7 @@ mod tests {
         }
     }
     #[test]
-    fn every_second_point_goes_when_there_are_too_many() {
+    fn every_second_point_is_dropped_when_there_are_too_many() {
         let mut sampler = Sampler::new(Time::from_millis(7));
         let times = |sampler: &Sampler| sampler.series().points.iter().map(|point| point.at).collect::<Vec<_>>();
         let expected = |count: u64, apart_ms: u64| -> Vec<Time> {

@@ -10,7 +10,7 @@ use crate::sim::{GroupId, NodeId, ServerId, Span, Time};
 /// How many failovers are remembered with their times.
 pub const FAILOVERS_LIMIT: usize = 64;
 
-/// One failover: a group got another primary, or the same one anew.
+/// One failover: a group got a primary in a new epoch, possibly the same server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct FailoverTimes {
     /// The group.
@@ -21,26 +21,26 @@ pub struct FailoverTimes {
     pub server: ServerId,
     /// When the old primary stopped, paused, lost its disk or was cut off; none for a hand-over.
     pub fault: Option<Time>,
-    /// When the coordinator suspected it; none if it learned of the fault in another way.
+    /// When the coordinator suspected the old primary. `None` if it learned of the fault in another way.
     pub suspected: Option<Time>,
-    /// When the coordinator began to look for a new primary, or the first server became a candidate.
+    /// When the coordinator started the election, or the first server became a candidate.
     pub election: Time,
-    /// When the new primary knew that it is.
+    /// When the new primary took over.
     pub leads: Time,
     /// The earlier name of `leads`.
     pub reigns: Time,
-    /// When the first client was told ok for a change after that.
+    /// When a client first received an acknowledgement after that.
     pub first_acknowledged: Option<Time>,
 }
 
 impl FailoverTimes {
-    /// From the fault to the new primary; from the beginning of the search if there was no fault.
+    /// The time from the fault to the new primary. Without a fault, from the start of the election.
     #[must_use]
     pub fn until_primary(&self) -> Span {
         self.leads.since(self.fault.unwrap_or(self.election))
     }
 
-    /// From the suspicion to the new primary; from the beginning of the search if nobody was suspected.
+    /// The time from the suspicion to the new primary. Without a suspicion, from the start of the election.
     #[must_use]
     pub fn from_suspicion(&self) -> Span {
         self.leads.since(self.suspected.unwrap_or(self.election))
@@ -54,13 +54,13 @@ impl FailoverTimes {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Search {
+struct Election {
     began: Time,
     fault: Option<Time>,
     suspected: Option<Time>,
 }
 
-/// Gathers failovers.
+/// Records failovers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Failovers {
     /// Since when each server is down, paused or without its disk.
@@ -69,7 +69,7 @@ pub(super) struct Failovers {
     cut_off: BTreeMap<ServerId, Time>,
     suspected: BTreeMap<ServerId, Time>,
     primaries: BTreeMap<GroupId, (Epoch, ServerId)>,
-    searches: BTreeMap<GroupId, Search>,
+    elections: BTreeMap<GroupId, Election>,
     pub count: u64,
     last: VecDeque<FailoverTimes>,
 }
@@ -113,16 +113,16 @@ impl Failovers {
         self.cut_off.remove(&server);
     }
 
-    /// A new primary of the group is looked for, in place of the one that the coordinator knew.
+    /// An election has started to replace the group's primary.
     pub fn on_election(&mut self, now: Time, group: GroupId) {
         let old = self.primaries.get(&group).map(|(_, server)| *server);
         let faults = old.map(|old| [self.stopped.get(&old).copied(), self.cut_off.get(&old).copied()]);
         let fault = faults.into_iter().flatten().flatten().min();
         let suspected = old.and_then(|old| self.suspected.get(&old).copied());
-        self.searches.entry(group).or_insert(Search { began: now, fault, suspected });
+        self.elections.entry(group).or_insert(Election { began: now, fault, suspected });
     }
 
-    /// A member starts an election. The first one of a group is no failover.
+    /// A member has become a candidate. A group's first election is not a failover.
     pub fn on_candidate(&mut self, now: Time, group: GroupId) {
         if self.primaries.contains_key(&group) {
             self.on_election(now, group);
@@ -134,14 +134,14 @@ impl Failovers {
             return;
         }
         self.primaries.insert(group, (epoch, server));
-        // It runs, though it may have been restarted so soon that nobody missed it.
+        // It is running, even if it restarted too quickly to be suspected.
         self.stopped.remove(&server);
-        let Some(search) = self.searches.remove(&group) else { return };
+        let Some(election) = self.elections.remove(&group) else { return };
         self.count += 1;
         if self.last.len() >= FAILOVERS_LIMIT {
             self.last.pop_front();
         }
-        let Search { began, fault, suspected } = search;
+        let Election { began, fault, suspected } = election;
         self.last.push_back(FailoverTimes {
             group,
             epoch,
@@ -179,14 +179,14 @@ mod tests {
         Time::from_millis(milliseconds)
     }
 
-    /// S1 leads, something happens to it, and S2 is looked for at 100 ms and leads at 130 ms.
+    /// S1 is primary and `happen` runs. An election starts at 100 ms, and S2 takes over at 130 ms.
     fn after(happen: impl FnOnce(&mut Failovers)) -> FailoverTimes {
         let mut failovers = Failovers::default();
         failovers.on_primary(at(0), GROUP, Epoch(1), S1);
         happen(&mut failovers);
         failovers.on_election(at(100), GROUP);
         failovers.on_primary(at(130), GROUP, Epoch(2), S2);
-        // The first primary was no failover, and late news is none.
+        // Neither the first primary nor a late report of it counts as a failover.
         failovers.on_primary(at(140), GROUP, Epoch(1), S1);
         assert_eq!(failovers.count, 1);
         failovers.on_acknowledged(at(145), GroupId(2));
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn healed_links_mend_no_server_and_a_server_that_goes_on_no_link() {
+    fn link_faults_and_server_faults_are_cleared_separately() {
         let first = [NodeId::Server(S1)];
         let healed: [&dyn Fn(&mut Failovers); 2] = [&Failovers::on_all_healed, &|all| all.on_link_healed(&first)];
         for heals in healed {
@@ -242,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn who_begins_to_lead_runs_whatever_happened_to_it_before() {
+    fn becoming_primary_clears_an_earlier_fault() {
         let mut failovers = Failovers::default();
         failovers.on_stopped(at(10), S2);
         failovers.on_election(at(100), GROUP);
@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn its_times_begin_with_the_search_if_nothing_is_known_of_before() {
+    fn times_count_from_the_election_without_a_known_fault() {
         let without = after(|_| ());
         let spans = |times: FailoverTimes| (times.until_primary(), times.from_suspicion(), times.until_acknowledged());
         let millis = Span::from_millis;

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use super::times::{Gathered, Times};
+use super::times::{TimeRecorder, Times};
 use crate::check::Oracle;
 use crate::replication::Epoch;
 use crate::sim::{GroupId, ServerId, Time};
 
-/// Of how many updates of a group it is remembered when they were logged.
+/// How many of a group's latest updates keep their logging time.
 const REMEMBERED: usize = 1_024;
 
 /// How far a replica was behind.
@@ -21,7 +21,7 @@ pub struct ReplicaLag {
     pub group: GroupId,
     /// How many updates the group's last primary has logged that are not on this disk now.
     pub updates_behind: u64,
-    /// The most updates that had been logged after one when that came to this disk.
+    /// The largest lag in updates, measured whenever an update reached this disk.
     pub most_updates_behind: u64,
     /// The time from when the primary logged an update until it was on this disk.
     pub time: Times,
@@ -30,10 +30,10 @@ pub struct ReplicaLag {
 #[derive(Clone, Debug, Default)]
 struct Replica {
     most_updates_behind: u64,
-    time: Gathered,
+    time: TimeRecorder,
 }
 
-/// Gathers the lags of one group.
+/// Records the replication lag in one group.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupLag {
     logged: BTreeMap<u64, (Epoch, Time)>,
@@ -63,7 +63,7 @@ impl GroupLag {
         }
     }
 
-    /// The lags of those that are members now, the primary excepted.
+    /// The lag of each current member except the primary.
     pub fn lags(&self, world: &impl Oracle, group: GroupId) -> Vec<ReplicaLag> {
         let Some(status) = world.group_status(group) else { return Vec::new() };
         let primary = status.leader.or(self.primary);
@@ -98,11 +98,11 @@ mod tests {
         let last = lag.last_logged;
         lag.on_disk(at(5_000), primary, Epoch(1), last);
         assert!(lag.replicas.is_empty(), "a primary is never behind itself");
-        // The first one is forgotten; the second is the oldest of which the time is known.
+        // The first update's logging time has been dropped, and the second is the oldest that is known.
         lag.on_disk(at(2_000), replica, Epoch(1), 1);
         assert_eq!(lag.replicas[&replica].time.times().count, 0);
         lag.on_disk(at(2_000), replica, Epoch(1), 2);
-        // An update of another primary under the same number is another update.
+        // The same index in another epoch is a different update.
         lag.on_disk(at(3_000), replica, Epoch(2), 3);
         let found = &lag.replicas[&replica];
         assert_eq!((found.most_updates_behind, found.time.times().count), (last - 1, 1));

@@ -1,4 +1,4 @@
-//! The meter: reads the events of a world after each step, and adds up.
+//! The meter: reads a world's events after each step, and accumulates metrics.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,21 +7,21 @@ use super::Metrics;
 use super::copies::{COPIES_FILES_LIMIT, Sampler};
 use super::failover::Failovers;
 use super::lag::GroupLag;
-use super::operations::{Ending, Gatherer};
-use super::repair::RepairGatherer;
+use super::operations::{Ending, OperationRecorder};
+use super::repair::RepairRecorder;
 use crate::check::{ByteCounts, Oracle};
 use crate::event::{Event, EventKind, OperationKind};
 use crate::replication::{Copy, Version};
 use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, SharedMap, Time};
 
-/// Measures one run. A clone shares what both know.
+/// Measures one run. Clones share their state until it changes.
 #[derive(Clone, Debug)]
 pub struct Meter {
     from: Time,
     base: ByteCounts,
-    writes: Arc<Gatherer>,
-    reads: Arc<Gatherer>,
-    calls: Arc<Gatherer>,
+    writes: Arc<OperationRecorder>,
+    reads: Arc<OperationRecorder>,
+    calls: Arc<OperationRecorder>,
     /// The last version that was acknowledged when a read began, and whether the file was deleted then.
     floors: Arc<BTreeMap<OperationId, (Version, bool)>>,
     /// The stale reads, each with the acknowledged version that it missed.
@@ -33,13 +33,13 @@ pub struct Meter {
     logged_bytes: u64,
     lags: BTreeMap<GroupId, Arc<GroupLag>>,
     failovers: Arc<Failovers>,
-    repairs: Arc<RepairGatherer<(ServerId, GroupId)>>,
-    rot_repairs: Arc<RepairGatherer<(ServerId, FileId)>>,
+    repairs: Arc<RepairRecorder<(ServerId, GroupId)>>,
+    rot_repairs: Arc<RepairRecorder<(ServerId, FileId)>>,
     copies: Sampler,
 }
 
 impl Meter {
-    /// Begins to measure a world now.
+    /// Starts measuring a world at `now`.
     #[must_use]
     pub fn new(world: &impl Oracle, now: Time) -> Self {
         let mut failovers = Failovers::default();
@@ -71,7 +71,7 @@ impl Meter {
         }
     }
 
-    /// What was measured until now.
+    /// The metrics so far.
     #[must_use]
     pub fn metrics(&self, world: &impl Oracle, now: Time) -> Metrics {
         let bytes = world.bytes();
@@ -101,7 +101,7 @@ impl Meter {
         }
     }
 
-    /// Counts copies at the times that have come before `until`, at which the next thing happens.
+    /// Takes all samples of copy counts that are due before `until`, the time of the next event.
     pub fn sample(&mut self, world: &impl Oracle, until: Time) {
         while self.copies.next() < until {
             let files = world.first_files(COPIES_FILES_LIMIT);
@@ -111,7 +111,7 @@ impl Meter {
         }
     }
 
-    /// Takes note of what happened in one step, or by one command; to be called right after it.
+    /// Records the events of one step or command. Call it right after that step or command.
     pub fn observe(&mut self, world: &impl Oracle, events: &[Event]) {
         for event in events {
             self.observe_one(world, event);
@@ -133,7 +133,7 @@ impl Meter {
                 self.lag(*group).on_disk(at, *server, *epoch, *index);
             }
             EventKind::OperationStarted { operation, client, kind, file } => {
-                self.gatherer(*kind).on_started(at, *client, *operation);
+                self.recorder(*kind).on_started(at, *client, *operation);
                 let acknowledged = world.frontier(*file).iter().map(|revision| revision.version);
                 if let Some(floor) = acknowledged.min().filter(|_| *kind == OperationKind::Read) {
                     Arc::make_mut(&mut self.floors).insert(*operation, (floor, world.may_be_absent(*file)));
@@ -141,18 +141,18 @@ impl Meter {
             }
             EventKind::OperationRetried { operation, .. } => Arc::make_mut(&mut self.writes).on_retried(*operation),
             EventKind::OperationDone { operation, client, kind, file, .. } => {
-                self.gatherer(*kind).on_ended(at, *client, *operation, Ending::Ok);
+                self.recorder(*kind).on_ended(at, *client, *operation, Ending::Ok);
                 if let Some(group) = world.group_of(*file).filter(|_| self.failovers.count > 0) {
                     Arc::make_mut(&mut self.failovers).on_acknowledged(at, group);
                 }
             }
             EventKind::OperationFound { operation, client, file, version, corrupt } => {
-                self.gatherer(OperationKind::Read).on_ended(at, *client, *operation, Ending::Ok);
+                self.recorder(OperationKind::Read).on_ended(at, *client, *operation, Ending::Ok);
                 self.corrupt_reads += u64::from(*corrupt);
                 self.judge_read(world, *operation, *file, version.is_none());
             }
             EventKind::OperationServed { operation, client, .. } => {
-                self.gatherer(OperationKind::Call).on_ended(at, *client, *operation, Ending::Ok);
+                self.recorder(OperationKind::Call).on_ended(at, *client, *operation, Ending::Ok);
             }
             EventKind::OperationRefused { operation, client, kind, .. } => {
                 self.on_failed(at, *client, *operation, *kind, Ending::Refused);
@@ -164,7 +164,7 @@ impl Meter {
         }
     }
 
-    /// What is no part of the ordinary traffic.
+    /// Handles faults and changes to the cluster, as opposed to ordinary traffic.
     fn observe_change(&mut self, event: &Event) {
         let at = event.at;
         match &event.kind {
@@ -223,7 +223,7 @@ impl Meter {
     }
 
     fn on_failed(&mut self, at: Time, client: NodeId, operation: OperationId, kind: OperationKind, ending: Ending) {
-        self.gatherer(kind).on_ended(at, client, operation, ending);
+        self.recorder(kind).on_ended(at, client, operation, ending);
         self.forget_floor(operation);
     }
 
@@ -231,7 +231,7 @@ impl Meter {
         if self.floors.contains_key(&operation) { Arc::make_mut(&mut self.floors).remove(&operation) } else { None }
     }
 
-    fn gatherer(&mut self, kind: OperationKind) -> &mut Gatherer {
+    fn recorder(&mut self, kind: OperationKind) -> &mut OperationRecorder {
         Arc::make_mut(match kind {
             OperationKind::Write | OperationKind::Delete => &mut self.writes,
             OperationKind::Read => &mut self.reads,

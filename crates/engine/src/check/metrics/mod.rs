@@ -22,18 +22,18 @@ use serde::Serialize;
 
 use crate::sim::Time;
 
-/// What was measured from when the learner entered until now.
+/// The metrics from when the learner entered until now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Metrics {
-    /// When the measuring began, in microseconds since the world began.
+    /// The start of the measurement, in microseconds since the world began.
     pub from: Time,
-    /// When it ended: now.
+    /// The end of the measurement, which is the current time.
     pub until: Time,
     /// Writes and deletions.
     pub writes: Operations,
     /// Reads.
     pub reads: Operations,
-    /// Calls of services.
+    /// Service calls.
     pub calls: Operations,
     /// Reads that found a version older than the last one acknowledged when they began.
     pub stale_reads: u64,
@@ -41,7 +41,7 @@ pub struct Metrics {
     pub corrupt_reads: u64,
     /// The earlier name of `corrupt_reads`.
     pub damaged_reads: u64,
-    /// How far each replica of each group that was written to is and was behind its primary.
+    /// The current and past replication lag of each replica, in the groups that were written to.
     pub lags: Vec<ReplicaLag>,
     /// The last failovers of data and services, at most [`FAILOVERS_LIMIT`], oldest first.
     pub failovers: Vec<FailoverTimes>,
@@ -49,22 +49,22 @@ pub struct Metrics {
     pub failover_count: u64,
     /// How many intact copies of its last acknowledged version each of the first files had, over time.
     pub copies: CopiesOverTime,
-    /// Copies that were made anew on another server.
+    /// Copies that were recreated on another server.
     pub repairs: Repairs,
     /// Corrupt copies that were replaced by good ones.
     pub rot_repairs: Repairs,
-    /// Messages that were sent, the doubles of a bad link not among them.
+    /// Messages sent, not counting duplicates made by a bad link.
     pub messages_sent: u64,
     /// Messages that were lost, whatever the reason.
     pub messages_lost: u64,
-    /// Bytes that were sent over all links, with some 100 bytes of header for each message.
+    /// Bytes sent over all links, including about 100 bytes of header per message.
     pub sent_bytes: u64,
-    /// Bytes that were written to all disks, synced or not, with some 100 bytes of header for each record.
+    /// Bytes written to all disks, synced or not, including about 100 bytes of header per record.
     pub written_bytes: u64,
-    /// Bytes of files on all disks now, those of servers that are down among them.
+    /// Bytes of files on all disks now, including those of servers that are down.
     pub stored_bytes: u64,
     /// Bytes of contents that primaries logged for clients.
     pub logged_bytes: u64,
-    /// Bytes written to disks for each byte that was logged, in hundredths: 330 are 3.3. None without writes.
+    /// Bytes written to disks per byte logged, in hundredths: 330 means 3.3. `None` without writes.
     pub write_amplification_hundredths: Option<u64>,
 }

@@ -1,33 +1,34 @@
-//! What clients asked for and what they were told: availability, throughput, latency, and the longest gap.
+//! Metrics of client operations: availability, throughput, latency, and the longest gap.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::times::{Gathered, Times};
+use super::times::{TimeRecorder, Times};
 use crate::sim::{NodeId, OperationId, Span, Time};
 
-/// What became of the operations of one kind.
+/// The metrics for one kind of operation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Operations {
     /// How many began.
     pub started: u64,
-    /// How many clients were told ok in time, that is before they gave up.
+    /// How many succeeded before the client timed out.
     pub ok: u64,
-    /// How many were refused, or never sent: nothing was done.
+    /// How many were refused or never sent, and so had no effect.
     pub refused: u64,
-    /// How many ended without an answer: nobody can say whether they were done.
+    /// How many ended with an unknown outcome.
     pub unknown: u64,
-    /// How many were sent again at least once, counted by the repetitions.
+    /// The total number of retries.
     pub retries: u64,
-    /// Of those that have ended, how many were told ok, in hundredths of a percent: 9950 are 99.5 %. None if none ended.
+    /// The share of finished operations that succeeded, in hundredths of a percent: 9950 means 99.5 %. `None` if none
+    /// has finished.
     pub availability_hundredths: Option<u64>,
-    /// How many were told ok per second of the time measured, in hundredths.
+    /// Successful operations per second, in hundredths.
     pub per_second_hundredths: u64,
-    /// How long those took that were told ok, from the client's request to its answer, waiting and retries included.
+    /// The latency of successful operations as the client sees it, including waiting and retries.
     pub latency: Times,
-    /// The longest time that any one client, while it wanted something of this kind, was told no ok: from when it
-    /// asked, or from its last ok if more was under way, to the next ok, or to its last failure if none followed.
+    /// The longest time that any one client waited without a success. A gap starts at a request, or at the last success
+    /// if more operations were pending. It ends at the next success, or else at the last failure.
     pub longest_gap: Span,
 }
 
@@ -39,26 +40,26 @@ pub(super) enum Ending {
     Unknown,
 }
 
-/// What one client waits for.
+/// One client's current wait for a success.
 #[derive(Clone, Copy, Debug, Default)]
 struct Gap {
-    /// Since when it has been told no ok while it wanted something.
+    /// When the wait began.
     since: Option<Time>,
     under_way: u64,
     last_failure: Option<Time>,
 }
 
-/// Gathers the operations of one kind.
+/// Records the operations of one kind.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Gatherer {
+pub(super) struct OperationRecorder {
     counts: Operations,
-    latency: Gathered,
+    latency: TimeRecorder,
     under_way: BTreeMap<OperationId, Time>,
     gaps: BTreeMap<NodeId, Gap>,
     longest_gap: Span,
 }
 
-impl Gatherer {
+impl OperationRecorder {
     pub fn on_started(&mut self, now: Time, client: NodeId, operation: OperationId) {
         self.counts.started += 1;
         self.under_way.insert(operation, now);
@@ -72,7 +73,7 @@ impl Gatherer {
     }
 
     pub fn on_ended(&mut self, now: Time, client: NodeId, operation: OperationId, ending: Ending) {
-        // What began before the measuring doesn't count.
+        // Ignore operations that started before the measurement.
         let Some(started) = self.under_way.remove(&operation) else { return };
         let gap = self.gaps.entry(client).or_default();
         gap.under_way = gap.under_way.saturating_sub(1);
@@ -124,17 +125,17 @@ mod tests {
     const CLIENT: NodeId = NodeId::Client(ClientId(1));
 
     #[test]
-    fn a_gap_reaches_from_the_first_request_that_failed_to_the_next_ok_and_idle_time_is_none() {
-        let mut gatherer = Gatherer::default();
+    fn a_gap_spans_from_the_first_failed_request_to_the_next_success_and_excludes_idle_time() {
+        let mut recorder = OperationRecorder::default();
         let at = Time::from_millis;
-        gatherer.on_started(at(0), CLIENT, OperationId(1));
-        gatherer.on_ended(at(10), CLIENT, OperationId(1), Ending::Ok);
-        gatherer.on_started(at(1_000), CLIENT, OperationId(2));
-        gatherer.on_ended(at(1_800), CLIENT, OperationId(2), Ending::Unknown);
-        assert_eq!(gatherer.operations(at(0), at(9_000)).longest_gap, Span::from_millis(800));
-        gatherer.on_started(at(1_900), CLIENT, OperationId(3));
-        gatherer.on_ended(at(1_920), CLIENT, OperationId(3), Ending::Ok);
-        let operations = gatherer.operations(at(0), at(10_000));
+        recorder.on_started(at(0), CLIENT, OperationId(1));
+        recorder.on_ended(at(10), CLIENT, OperationId(1), Ending::Ok);
+        recorder.on_started(at(1_000), CLIENT, OperationId(2));
+        recorder.on_ended(at(1_800), CLIENT, OperationId(2), Ending::Unknown);
+        assert_eq!(recorder.operations(at(0), at(9_000)).longest_gap, Span::from_millis(800));
+        recorder.on_started(at(1_900), CLIENT, OperationId(3));
+        recorder.on_ended(at(1_920), CLIENT, OperationId(3), Ending::Ok);
+        let operations = recorder.operations(at(0), at(10_000));
         assert_eq!(operations.longest_gap, Span::from_millis(920));
         assert_eq!((operations.ok, operations.unknown), (2, 1));
         assert_eq!(operations.availability_hundredths, Some(6_666));
@@ -142,26 +143,26 @@ mod tests {
         assert_eq!(operations.latency.mean, Span::from_millis(15));
     }
     #[test]
-    fn each_ending_is_counted_once_and_what_began_before_the_measuring_never() {
-        let mut gatherer = Gatherer::default();
+    fn each_outcome_is_counted_once_and_earlier_operations_are_ignored() {
+        let mut recorder = OperationRecorder::default();
         let at = Time::from_millis;
         for operation in 1..=7 {
-            gatherer.on_started(at(0), CLIENT, OperationId(operation));
+            recorder.on_started(at(0), CLIENT, OperationId(operation));
         }
-        gatherer.on_retried(OperationId(1));
-        gatherer.on_retried(OperationId(1));
-        gatherer.on_retried(OperationId(9));
+        recorder.on_retried(OperationId(1));
+        recorder.on_retried(OperationId(1));
+        recorder.on_retried(OperationId(9));
         let endings = [Ending::Ok, Ending::Refused, Ending::Refused, Ending::Unknown, Ending::Unknown, Ending::Unknown];
         for (operation, ending) in (1..).zip(endings) {
-            gatherer.on_ended(at(10), CLIENT, OperationId(operation), ending);
+            recorder.on_ended(at(10), CLIENT, OperationId(operation), ending);
         }
-        gatherer.on_ended(at(10), CLIENT, OperationId(9), Ending::Ok);
+        recorder.on_ended(at(10), CLIENT, OperationId(9), Ending::Ok);
         let Operations { started, ok, refused, unknown, retries, availability_hundredths, longest_gap, .. } =
-            gatherer.operations(at(0), at(50));
+            recorder.operations(at(0), at(50));
         assert_eq!((started, ok, refused, unknown, retries), (7, 1, 2, 3, 2));
         assert_eq!(availability_hundredths, Some(1_666), "one of the six that have ended");
         assert_eq!(longest_gap, Span::from_millis(40), "one is under way since the last ok");
-        gatherer.on_ended(at(60), CLIENT, OperationId(7), Ending::Refused);
-        assert_eq!(gatherer.operations(at(0), at(90)).longest_gap, Span::from_millis(50), "nobody waits after 60 ms");
+        recorder.on_ended(at(60), CLIENT, OperationId(7), Ending::Refused);
+        assert_eq!(recorder.operations(at(0), at(90)).longest_gap, Span::from_millis(50), "nobody waits after 60 ms");
     }
 }

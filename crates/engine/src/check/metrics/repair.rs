@@ -1,30 +1,30 @@
-//! Repairs: how many were begun and ended, and how long they took.
+//! Repairs: how many started, and how long they took.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::times::{Gathered, Times};
+use super::times::{TimeRecorder, Times};
 use crate::sim::Time;
 
 /// Repairs of one kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Repairs {
-    /// How many were begun.
+    /// How many started.
     pub started: u64,
-    /// How long those took that have ended.
+    /// The durations of the finished repairs.
     pub time: Times,
 }
 
-/// Gathers the repairs of one kind, each known by a key.
+/// Records the repairs of one kind, each identified by a key.
 #[derive(Clone, Debug)]
-pub(super) struct RepairGatherer<K> {
+pub(super) struct RepairRecorder<K> {
     under_way: BTreeMap<K, Time>,
     started: u64,
-    time: Gathered,
+    time: TimeRecorder,
 }
 
-impl<K: Ord> RepairGatherer<K> {
+impl<K: Ord> RepairRecorder<K> {
     pub fn on_started(&mut self, now: Time, key: K) {
         self.under_way.entry(key).or_insert_with(|| {
             self.started += 1;
@@ -43,8 +43,8 @@ impl<K: Ord> RepairGatherer<K> {
     }
 }
 
-impl<K> Default for RepairGatherer<K> {
+impl<K> Default for RepairRecorder<K> {
     fn default() -> Self {
-        Self { under_way: BTreeMap::new(), started: 0, time: Gathered::default() }
+        Self { under_way: BTreeMap::new(), started: 0, time: TimeRecorder::default() }
     }
 }

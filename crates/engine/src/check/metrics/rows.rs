@@ -1,4 +1,4 @@
-//! Metrics as rows for people.
+//! Metrics as rows of a human-readable table.
 
 use serde::Serialize;
 
@@ -26,7 +26,7 @@ fn milliseconds(span: Span) -> String {
     format!("{}.{:03}", micros / 1_000, micros % 1_000)
 }
 
-/// One of these times, or a dash if there were none.
+/// Formats `span`, or a dash if `times` has no samples.
 fn measured(times: &Times, span: Span) -> String {
     if times.count == 0 { "–".to_owned() } else { milliseconds(span) }
 }
@@ -36,7 +36,7 @@ fn hundredths(value: u64) -> String {
 }
 
 impl Metrics {
-    /// What was measured, as rows of a label, a value and a unit. What never happened is left out.
+    /// The metrics as rows of a label, a value and a unit. Rows about things that never happened are omitted.
     #[must_use]
     pub fn rows(&self) -> Vec<Row> {
         let mut rows = Vec::new();

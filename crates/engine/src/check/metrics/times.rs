@@ -1,4 +1,4 @@
-//! How long something took, over many times: least, mean, most exactly, percentiles within 1 %.
+//! Statistics of durations: exact minimum, mean and maximum, and percentiles within 1 %.
 
 use std::sync::Arc;
 
@@ -7,33 +7,33 @@ use serde::Serialize;
 
 use crate::sim::Span;
 
-/// How precise percentiles are: two significant digits, so that they are within 1 %.
+/// Two significant digits keep percentiles within 1 %.
 const SIGNIFICANT_DIGITS: u8 = 2;
 
-/// How long something took, over all the times that it happened. All zero if it never did.
+/// Statistics of a set of durations. All zero if the set is empty.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Times {
-    /// How often it happened.
+    /// The number of samples.
     pub count: u64,
     /// The shortest time, exactly.
     pub least: Span,
     /// The mean time, rounded down to a microsecond.
     pub mean: Span,
-    /// Half of the times were not longer, within 1 %.
+    /// The median, within 1 %.
     pub median: Span,
-    /// 90 % of the times were not longer, within 1 %.
+    /// The 90th percentile, within 1 %.
     pub p90: Span,
-    /// 99 % of the times were not longer, within 1 %.
+    /// The 99th percentile, within 1 %.
     pub p99: Span,
-    /// 99.9 % of the times were not longer, within 1 %.
+    /// The 99.9th percentile, within 1 %.
     pub p999: Span,
     /// The longest time, exactly.
     pub most: Span,
 }
 
-/// Gathers times. A clone shares what both know.
+/// Records durations. Clones share the histogram until it changes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Gathered {
+pub(super) struct TimeRecorder {
     histogram: Option<Arc<Histogram<u32>>>,
     count: u64,
     total_us: u64,
@@ -41,7 +41,7 @@ pub(super) struct Gathered {
     most_us: u64,
 }
 
-impl Gathered {
+impl TimeRecorder {
     pub fn add(&mut self, span: Span) {
         let micros = span.as_micros();
         self.least_us = if self.count == 0 { micros } else { self.least_us.min(micros) };
@@ -52,7 +52,7 @@ impl Gathered {
             self.histogram = Histogram::new(SIGNIFICANT_DIGITS).ok().map(Arc::new);
         }
         if let Some(histogram) = &mut self.histogram {
-            // It grows as it has to, so that no time is too long for it.
+            // The histogram resizes itself, so no value is out of range.
             let recorded = Arc::make_mut(histogram).record(micros);
             debug_assert!(recorded.is_ok(), "a histogram that resizes takes every time");
         }
@@ -82,11 +82,11 @@ mod tests {
 
     #[test]
     fn percentiles_are_within_one_percent_and_the_ends_exact() {
-        let mut gathered = Gathered::default();
+        let mut recorder = TimeRecorder::default();
         for micros in 1..=100_000 {
-            gathered.add(Span::from_micros(micros));
+            recorder.add(Span::from_micros(micros));
         }
-        let times = gathered.times();
+        let times = recorder.times();
         assert_eq!((times.least.as_micros(), times.most.as_micros(), times.count), (1, 100_000, 100_000));
         assert_eq!(times.mean.as_micros(), 50_000);
         for (found, expected) in
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_gathered_is_all_zero() {
-        assert_eq!(Gathered::default().times(), Times::default());
+    fn an_empty_recorder_is_all_zero() {
+        assert_eq!(TimeRecorder::default().times(), Times::default());
     }
 }

@@ -1,4 +1,4 @@
-//! The generator's operations, counted.
+//! Statistical tests of the generator.
 
 use super::*;
 
@@ -58,7 +58,7 @@ fn poisson_operations_have_their_rate_and_their_spread() {
     let operations = planned(workload, usize::MAX);
     // 10 per second for 2000 seconds: 20,000 with a standard deviation of 141.
     assert!((19_500..=20_500).contains(&operations.len()), "{}", operations.len());
-    // In a Poisson process 1 of e intervals is longer than the mean, and 1 of e³ longer than three times the mean.
+    // In a Poisson process, 1/e of the intervals exceed the mean, and 1/e³ exceed three times the mean.
     let longer =
         |span: u64| operations.windows(2).filter(|pair| pair[1].at.since(pair[0].at) > Span::from_millis(span)).count();
     assert!((7_000..=7_720).contains(&longer(100)), "{}", longer(100));
@@ -112,14 +112,14 @@ fn zipf_files_are_used_as_the_formula_says() {
         for (rank, count) in (1..).zip(&uses) {
             let expected = 100_000.0 * share(f64::from(rank)) / total;
             let error = (f64::from(*count) - expected).abs();
-            // The standard error is below the root of what is expected.
+            // The standard error is below the square root of the expected count.
             assert!(error <= 4.0 * libm::sqrt(expected), "{rank}: {count} for {expected}");
         }
     }
 }
 
 #[test]
-fn sizes_lie_between_their_ends_and_as_they_should() {
+fn sizes_follow_their_distribution_within_their_bounds() {
     let uniform = sizes(Size::Uniform { least: 100, most: 300 });
     assert_eq!((uniform.iter().min(), uniform.iter().max()), (Some(&100), Some(&300)));
     let mean = uniform.iter().sum::<u64>() / 10_000;
@@ -134,7 +134,7 @@ fn sizes_lie_between_their_ends_and_as_they_should() {
 }
 
 #[test]
-fn what_is_out_of_bounds_counts_as_the_bound() {
+fn out_of_range_settings_are_clamped() {
     assert!(sizes(Size::Uniform { least: 9, most: 7 }).iter().all(|size| (7..=9).contains(size)));
     assert!(sizes(Size::Uniform { least: u64::MAX, most: u64::MAX }).iter().all(|size| *size == CONTENT_LIMIT_BYTES));
     assert!(sizes(Size::LogUniform { least: 0, most: 0 }).iter().all(|size| *size == 1));
@@ -164,7 +164,7 @@ fn the_kind_does_not_depend_on_the_file_nor_the_size_on_the_kind() {
 }
 
 #[test]
-fn a_change_of_one_thing_leaves_the_others_as_they_are() {
+fn changing_one_setting_leaves_the_other_draws_unchanged() {
     let base = Workload::default();
     let operations = planned(base, 2_000);
     let more_reads = planned(Workload { read_percent: 80, ..base }, 2_000);
@@ -192,7 +192,7 @@ fn a_change_of_one_thing_leaves_the_others_as_they_are() {
 }
 
 #[test]
-fn the_key_decides_and_nothing_else_does() {
+fn operations_depend_only_on_seed_client_and_start() {
     let start = Time::from_millis(500);
     let make = |seed, client, start| {
         let mut generator = Generator::new(Workload::default(), Streams::new(seed), ClientId(client), start);
@@ -205,7 +205,7 @@ fn the_key_decides_and_nothing_else_does() {
     original.take();
     let mut copy = original.clone();
     assert!((0..100).all(|_| original.take() == copy.take()));
-    // Written down, so that another target or a change of the draws is noticed.
+    // A golden value, to catch differences between platforms and changes to the draws.
     let size_bytes = Size::LogUniform { least: 100, most: 1_000_000 };
     let popularity = Popularity::Zipf { exponent_hundredths: 99 };
     let workload = Workload { read_percent: 0, files: 64, popularity, size_bytes, ..Workload::default() };

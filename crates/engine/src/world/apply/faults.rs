@@ -1,4 +1,4 @@
-//! Servers, disks, clocks, zones and the coordinator's nodes fail and come back.
+//! Commands that fail and restore servers, disks, clocks, zones and coordinator nodes.
 
 use super::{CLOCK_OFFSET_LIMIT_US, CommandError, check_slow_factor};
 use crate::event::{EventKind, MAIN_GROUP};
@@ -91,7 +91,7 @@ impl World {
         if size_bytes == 0 {
             return Err(no_copy());
         }
-        self.make_room(size_bytes)?;
+        self.reserve_bytes(size_bytes)?;
         let instance = self.server_mut(id)?.instance_mut(group).ok_or_else(no_copy)?;
         if !instance.rot(file, bit) {
             return Err(no_copy());

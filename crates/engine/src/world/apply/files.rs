@@ -9,7 +9,7 @@ use crate::world::command::{FileRequest, Placement, ReadFrom};
 use crate::world::engine::World;
 
 impl World {
-    /// A client begins an operation on a file; with `via`, at that server only.
+    /// Starts a client's operation on a file. With `via`, the client asks only that server.
     pub(super) fn request(
         &mut self,
         client: ClientId,
@@ -50,13 +50,13 @@ impl World {
             self.check_new_file(placement)?;
             self.check_spread(name, placement)?;
         }
-        self.make_room(size_bytes)?;
-        let file = known.unwrap_or_else(|| self.enter_in_catalogue(name, placement));
+        self.reserve_bytes(size_bytes)?;
+        let file = known.unwrap_or_else(|| self.add_to_catalogue(name, placement));
         let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
         Ok(self.start_change(client, file, Change::Put(content), target, true))
     }
 
-    /// Whether the protocol of a new file can spread it over the servers that there are.
+    /// Checks that there are enough servers for a new file's protocol.
     fn check_spread(&self, name: &str, placement: Placement) -> Result<(), CommandError> {
         let copies = if let Placement::Ring { factor } = placement { Some(usize::from(factor)) } else { None };
         let protocol = self.settings.group_of_file(name, placement).protocol;
@@ -75,8 +75,8 @@ impl World {
         }
     }
 
-    /// Gives a new file a place in the catalogue, and makes its group if it is the first one there.
-    pub(in crate::world) fn enter_in_catalogue(&mut self, name: &str, placement: Placement) -> FileId {
+    /// Adds a new file to the catalogue, and creates its group if needed.
+    pub(in crate::world) fn add_to_catalogue(&mut self, name: &str, placement: Placement) -> FileId {
         let spec = self.settings.group_of_file(name, placement);
         let group = self.catalogue.group_of_files(&spec).unwrap_or_else(|| self.add_group(&spec));
         self.catalogue.add_file(name, placement, group)

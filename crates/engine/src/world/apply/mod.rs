@@ -1,4 +1,4 @@
-//! Commands: what is checked before anything changes, and what then happens.
+//! Validates and applies commands.
 
 mod faults;
 mod files;
@@ -19,18 +19,18 @@ use crate::sim::{
     ClientId, CoordinatorId, DRIFT_LIMIT_PPM, NodeId, OperationId, SERVERS_LIMIT, ServerId, Time, ZoneId,
 };
 
-/// The most file names that a world has.
+/// The maximum number of file names in a world.
 pub const FILES_LIMIT: usize = 100_000;
-/// The biggest file, in bytes: 4 MiB.
+/// The maximum file size, in bytes: 4 MiB.
 pub const FILE_SIZE_LIMIT_BYTES: u64 = crate::client::CONTENT_LIMIT_BYTES;
 /// The longest file name, in characters.
 const NAME_LIMIT: usize = 60;
-/// The most that a disk or a link may be slowed down.
+/// The maximum slowdown of a disk or a link.
 pub const SLOW_FACTOR_LIMIT: u16 = 1_000;
-/// The most that a clock may be set off, in microseconds: an hour.
+/// The maximum clock offset, in microseconds: an hour.
 pub const CLOCK_OFFSET_LIMIT_US: i64 = 3_600_000_000;
 
-/// The most operations that a workload begins, in hundredths of one per second: 10,000 per second.
+/// The maximum workload rate, in hundredths of an operation per second: 10,000 per second.
 pub const WORKLOAD_RATE_LIMIT_HUNDREDTHS: u32 = 1_000_000;
 
 /// Why a command was refused; nothing was changed.
@@ -144,7 +144,7 @@ pub enum CommandError {
     NoPower(ZoneId),
 }
 
-/// What can be set of a protocol, as the end of a sentence about what can't.
+/// Lists a protocol's changeable settings, as a suffix for the error about an unknown one.
 fn instead(protocol: ProtocolKind) -> String {
     match protocol.changeable().as_slice() {
         [] => String::new(),
@@ -154,18 +154,18 @@ fn instead(protocol: ProtocolKind) -> String {
 }
 
 impl World {
-    /// Carries a command out now. Returns the operation that a client began by it, if it asks a client for one.
+    /// Applies a command now. Returns the client operation that it started, if any.
     ///
     /// # Errors
-    /// If the command can't be carried out as things stand; then nothing changes.
+    /// If the command is not possible in the current state. Nothing changes then.
     pub fn apply(&mut self, command: Command) -> Result<Option<OperationId>, CommandError> {
         self.apply_as(CLIENT, command)
     }
 
-    /// Carries a command out now; what a client is to do, this client does.
+    /// Like [`Self::apply`], with this client sending any request.
     ///
     /// # Errors
-    /// If the command can't be carried out as things stand; then nothing changes.
+    /// If the command is not possible in the current state. Nothing changes then.
     pub fn apply_as(&mut self, client: ClientId, command: Command) -> Result<Option<OperationId>, CommandError> {
         self.log.set_cause(None);
         match command {
@@ -183,10 +183,10 @@ impl World {
         }
     }
 
-    /// What operators do to the cluster, and what befalls it.
+    /// Applies an operator's action or a fault.
     fn operate(&mut self, command: Command) -> Result<(), CommandError> {
         match command {
-            // Clients do these.
+            // `apply_as` handles these.
             Command::Write { .. }
             | Command::Read { .. }
             | Command::Delete { .. }
@@ -225,31 +225,31 @@ impl World {
         }
     }
 
-    /// When something that should have been written could not be, for lack of room; none if there was room always.
+    /// When a write first exceeded the run's content budget, if one has.
     #[must_use]
     pub fn out_of_room_at(&self) -> Option<Time> {
         self.contents.ran_out_at()
     }
 
-    /// Whether something could not be written for lack of room.
+    /// Whether a write has exceeded the run's content budget.
     #[must_use]
     pub fn is_out_of_room(&self) -> bool {
         self.out_of_room_at().is_some()
     }
 
-    /// Something that should have been written could not be: the world goes on otherwise than it should.
+    /// Records that a write was skipped because of the content budget, so the run no longer follows its plan.
     pub fn run_out_of_room(&mut self) {
         self.contents.run_out(self.now);
     }
 
-    /// Records that a planned command was refused. Nobody is there to be told, so the events are the only place.
+    /// Records that a planned command was refused. There is no caller to return the error to, so it becomes an event.
     pub fn record_refusal(&mut self, command: String, reason: &CommandError) {
         self.log.set_cause(None);
         self.emit(EventKind::CommandRefused { command, reason: reason.to_string() });
     }
 
-    /// Counts a content that is about to be made, if there is room for it.
-    pub(super) fn make_room(&mut self, size_bytes: u64) -> Result<(), CommandError> {
+    /// Charges a new content to the budget, if it fits.
+    pub(super) fn reserve_bytes(&mut self, size_bytes: u64) -> Result<(), CommandError> {
         if self.contents.spend(size_bytes) { Ok(()) } else { Err(CommandError::TooManyBytes) }
     }
 

@@ -1,4 +1,4 @@
-//! Links are cut, healed, and made worse.
+//! Commands that cut, heal and degrade links.
 
 use std::collections::BTreeSet;
 
@@ -41,8 +41,8 @@ impl World {
     }
 
     pub(super) fn partition(&mut self, side: Vec<NodeId>, direction: Direction) -> Result<(), CommandError> {
-        if let Some(stranger) = side.iter().find(|node| !self.network.has(**node)) {
-            return Err(CommandError::NoSuchNode(*stranger));
+        if let Some(unknown) = side.iter().find(|node| !self.network.has(**node)) {
+            return Err(CommandError::NoSuchNode(*unknown));
         }
         let inside: BTreeSet<NodeId> = side.iter().copied().collect();
         let outside: Vec<NodeId> = self.network.nodes().filter(|node| !inside.contains(node)).collect();
@@ -74,9 +74,9 @@ impl World {
 
     pub(super) fn heal_link(&mut self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
         self.check_link(first, second)?;
-        let is_well =
+        let is_healthy =
             |from, to| !self.network.is_cut(from, to) && self.network.quality(from, to) == LinkQuality::default();
-        if is_well(first, second) && is_well(second, first) {
+        if is_healthy(first, second) && is_healthy(second, first) {
             return Err(CommandError::NotCut { first, second });
         }
         for (from, to) in [(first, second), (second, first)] {

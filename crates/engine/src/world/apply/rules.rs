@@ -1,8 +1,8 @@
-//! The rules of a running cluster change, and what its clients do in the background.
+//! Commands that change a running cluster's policy, workloads and chaos.
 //!
-//! All servers and coordinator nodes read new rules at the same moment, before any of them acts. The checker judges an
-//! acknowledgement by the rules under which its update was logged. It promises nothing for updates logged under other
-//! rules, because a failover looks for updates where the current rules put them.
+//! All servers and coordinator nodes get a new policy at the same moment, before any of them acts. The checker judges
+//! an acknowledgement by the policy under which its update was logged. It guarantees nothing for updates logged under
+//! an earlier policy, because a failover looks for updates where the current one puts them.
 
 use std::sync::Arc;
 
@@ -15,11 +15,11 @@ use crate::world::due::Due;
 use crate::world::engine::World;
 use crate::world::random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 
-/// The most faults that one order may be expected to bring.
+/// The maximum expected number of faults from one chaos command.
 const CHAOS_FAULTS_LIMIT: u64 = 10_000;
 
 impl World {
-    /// Everything reads the new rules at once: each node of the coordinator and each server, up, paused or down.
+    /// Changes the policy at once on every coordinator node and every server, whether up, paused or down.
     pub(super) fn set_policy(&mut self, changes: Vec<PolicyChange>) -> Result<(), CommandError> {
         if let Some(impossible) = changes.iter().find(|change| !change.is_possible()) {
             return Err(CommandError::BadRule(impossible.describe()));
@@ -38,7 +38,7 @@ impl World {
         self.check_acks(&policy)?;
         Arc::make_mut(&mut self.settings).policy = policy;
         self.emit_as_cause(EventKind::PolicyChanged { changes });
-        // All know the new rules before any acts on them.
+        // Every server gets the new policy before any acts on it.
         self.servers.set_policy(&policy);
         self.with_coordinators(|node, now, out| node.set_policy(now, &policy, out));
         for server in self.servers.ids().collect::<Vec<_>>() {
@@ -47,7 +47,7 @@ impl World {
         Ok(())
     }
 
-    /// Whether every file without a leader can be spread under a policy over so many servers.
+    /// Checks that `servers` servers are enough for every leaderless file under this policy.
     pub(super) fn check_spread_under(&self, policy: &Policy, servers: usize) -> Result<(), CommandError> {
         let of_group = |(_, spec): (_, &GroupSpec)| match spec.placement {
             GroupPlacement::Ring { factor, .. } => {
@@ -61,7 +61,7 @@ impl World {
             .map_or(Ok(()), |why| Err(CommandError::ImpossibleSetting(why)))
     }
 
-    /// Acks that nobody is there to give would be waited for without end.
+    /// Rejects a policy that needs more acks than there are other servers, since writes would wait forever.
     fn check_acks(&self, policy: &Policy) -> Result<(), CommandError> {
         let (acks, others) = (self.settings.replicas_needed(policy), self.servers.count().saturating_sub(1));
         if acks > others { Err(CommandError::TooManyAcks { acks, others }) } else { Ok(()) }
@@ -71,7 +71,7 @@ impl World {
         let Some(server) = self.servers.get_mut(id) else { return };
         let incarnation = server.incarnation();
         for group in server.instances().map(|(group, _)| group).collect::<Vec<_>>() {
-            if server.comes_to(|| Due::PolicyChanged { server: id, incarnation, group }) {
+            if server.runs_or_defers(|| Due::PolicyChanged { server: id, incarnation, group }) {
                 return self.with_all_instances(id, || Input::PolicyChanged);
             }
         }
@@ -111,7 +111,7 @@ impl World {
         Ok(())
     }
 
-    /// A client's background workload goes on at another rate, or begins.
+    /// Changes or starts a client's background workload.
     pub(super) fn set_workload(
         &mut self,
         id: ClientId,
@@ -128,7 +128,7 @@ impl World {
         let workload = Workload {
             rate_per_second_hundredths: rate_per_second_hundredths.unwrap_or(before.rate_per_second_hundredths),
             read_percent: read_percent.unwrap_or(before.read_percent),
-            // Who asks for another rate now is not to be told that the workload has ended.
+            // Setting a rate removes the end time, which may already have passed.
             until: before.until.filter(|_| rate_per_second_hundredths.is_none()),
             ..before
         };

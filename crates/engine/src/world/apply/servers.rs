@@ -1,4 +1,4 @@
-//! Servers come and go.
+//! Commands that add and remove servers.
 
 use std::collections::BTreeSet;
 
@@ -21,13 +21,13 @@ impl World {
         self.emit_as_cause(EventKind::ServerAdded { server, zone });
         self.with_coordinators(|node, now, out| node.add_server(now, server, zone, out));
         self.place_server(server, zone);
-        self.tell_clients_their_neighbours();
+        self.update_client_neighbours();
         self.settle_all_members();
         Ok(())
     }
 
-    /// The zone with the fewest servers among those that have power, the first of equals. A zone whose servers were all taken
-    /// out is still one.
+    /// The first of the zones with the fewest servers, preferring those that have power. An initial zone counts even if
+    /// all its servers were removed.
     fn emptiest_zone(&self) -> ZoneId {
         let at_first = self.settings.servers.iter().copied();
         let zones: BTreeSet<ZoneId> = at_first.chain(self.servers.iter().map(|(_, server)| server.zone())).collect();
@@ -69,7 +69,7 @@ impl World {
         let is_running = status == ServerStatus::Up;
         // A running server stays until the others have caught up, so updates in flight are no reason to refuse.
         let can_hand_over = |group: GroupId| is_running && self.has_other_in_sync_up(server, group);
-        if groups.into_iter().any(|group| !can_hand_over(group) && self.has_what_no_other_in_sync_has(server, group)) {
+        if groups.into_iter().any(|group| !can_hand_over(group) && self.is_ahead_of_other_in_sync(server, group)) {
             return Err(CommandError::OnlyInSync(server));
         }
         if !self.catalogue.electing_groups().is_empty() {
@@ -81,13 +81,13 @@ impl World {
             self.emit_as_cause(EventKind::ServerLeaves { server });
             self.with_coordinators(|node, now, out| node.drain_server(now, server, out));
         } else {
-            self.take_out(server);
+            self.decommission(server);
         }
         Ok(())
     }
 
-    /// Takes a server out that no group needs any more.
-    pub(in crate::world) fn take_out(&mut self, server: ServerId) {
+    /// Removes a server that no group needs any more.
+    pub(in crate::world) fn decommission(&mut self, server: ServerId) {
         self.leaving.retain(|other| *other != server);
         if !self.servers.remove(server) {
             return;
@@ -95,7 +95,7 @@ impl World {
         self.emit_as_cause(EventKind::ServerRemoved { server });
         let lost = self.network.remove(NodeId::Server(server), self.now);
         self.emit_lost(&lost);
-        self.tell_clients_their_neighbours();
+        self.update_client_neighbours();
         self.settle_all_members();
         self.with_coordinators(|node, now, out| node.remove_server(now, server, out));
     }
@@ -111,7 +111,7 @@ impl World {
         in_sync.any(|other| *other != server && self.servers.is_up(*other))
     }
 
-    pub(super) fn has_what_no_other_in_sync_has(&self, server: ServerId, group: GroupId) -> bool {
+    pub(super) fn is_ahead_of_other_in_sync(&self, server: ServerId, group: GroupId) -> bool {
         let Some(membership) = self.membership(group) else { return false };
         let instance = |id: &ServerId| self.servers.instance(*id, group);
         let on_disk = |id: &ServerId| instance(id)?.log_end_on_disk();

@@ -1,12 +1,12 @@
-//! Whether a disk has room for what a message brings.
+//! Whether a disk has room for the data in a message.
 
 use super::Server;
 use crate::replication::{Change, Instance, Packet, Request};
 use crate::sim::{Content, GroupId};
 
 impl Server {
-    /// Whether the disk has no room for what the message brings: it is full, or its files would be larger together than
-    /// its capacity, and larger than they are now. What is on its way to the disk counts as if it were there.
+    /// Whether the disk has no room for the message's data: it is marked as full, or its files would grow beyond its
+    /// capacity. Unsynced writes count as stored.
     pub fn has_no_room(&self, group: GroupId, packet: &Packet) -> bool {
         if !packet.brings_data() {
             return false;

@@ -11,7 +11,6 @@ use super::view::ServerStatus;
 use crate::replication::{Incarnation, Instance, Packet, Policy, ProtocolKind};
 use crate::sim::{Clock, Disk, DiskCondition, GroupId, Span, Stream, Time, ZoneId};
 
-/// A server.
 #[derive(Clone, Debug)]
 pub(super) struct Server {
     zone: ZoneId,
@@ -23,11 +22,11 @@ pub(super) struct Server {
     /// The groups of the records that were written and not yet synced, oldest first.
     unsynced: VecDeque<GroupId>,
     instances: BTreeMap<GroupId, Instance>,
-    /// Until when it is busy with what it has taken on.
+    /// When it finishes the work that it has accepted.
     busy_until: Time,
     /// What came due while it was paused.
     deferred: Vec<Due>,
-    /// Whether it has been killed for so long that its shards go to other servers.
+    /// Whether it has been dead long enough that its shards move to other servers.
     is_given_up: bool,
 }
 
@@ -57,12 +56,12 @@ impl Server {
         self.status
     }
 
-    /// Whether it runs; a paused one doesn't.
+    /// Whether it is running and not paused.
     pub fn is_up(&self) -> bool {
         self.status == ServerStatus::Up
     }
 
-    /// Whether its machine takes in what arrives: that of a paused server still does.
+    /// Whether its machine receives messages, which it also does while paused.
     pub fn receives(&self) -> bool {
         matches!(self.status, ServerStatus::Up | ServerStatus::Paused)
     }
@@ -72,7 +71,7 @@ impl Server {
         self.incarnation
     }
 
-    /// It starts, for the first time or again.
+    /// Starts or restarts it.
     pub fn start(&mut self) -> Incarnation {
         self.status = ServerStatus::Up;
         self.is_given_up = false;
@@ -80,7 +79,7 @@ impl Server {
         self.incarnation
     }
 
-    /// It stops, and what it has in its memory is gone. Says whether a part of that was on its way to the disk.
+    /// Stops it and clears its memory. Returns whether unsynced writes were lost.
     pub fn crash(&mut self) -> bool {
         let had_unsynced = !self.unsynced.is_empty();
         self.lose_memory();
@@ -88,7 +87,7 @@ impl Server {
         had_unsynced
     }
 
-    /// It stops, and its disk is gone.
+    /// Stops it and destroys its disk.
     pub fn kill(&mut self) {
         self.wipe();
         self.status = ServerStatus::Killed;
@@ -102,7 +101,7 @@ impl Server {
         self.is_given_up
     }
 
-    /// It gets an empty disk, and has forgotten everything.
+    /// Clears its memory and gives it an empty disk.
     pub fn wipe(&mut self) {
         self.lose_memory();
         self.instances.clear();
@@ -119,19 +118,18 @@ impl Server {
         }
     }
 
-    /// It does nothing until it is resumed.
     pub fn pause(&mut self) {
         self.status = ServerStatus::Paused;
     }
 
-    /// It goes on; returns what came due meanwhile.
+    /// Resumes it, and returns the items that were deferred.
     pub fn resume(&mut self) -> Vec<Due> {
         self.status = ServerStatus::Up;
         core::mem::take(&mut self.deferred)
     }
 
-    /// Whether it comes to what is due now. A paused server does so when it is resumed, and one that is down never.
-    pub fn comes_to(&mut self, due: impl FnOnce() -> Due) -> bool {
+    /// Whether it can handle a due item now. A paused server defers the item, and one that is down drops it.
+    pub fn runs_or_defers(&mut self, due: impl FnOnce() -> Due) -> bool {
         if self.status == ServerStatus::Paused {
             self.deferred.push(due());
         }
@@ -146,13 +144,13 @@ impl Server {
         })
     }
 
-    /// Takes on something that takes so long, after all that it has taken on before; returns when it is done.
-    pub fn take_on(&mut self, now: Time, takes: Span) -> Time {
+    /// Queues work of this duration behind all earlier work. Returns when it will be done.
+    pub fn reserve_service_time(&mut self, now: Time, takes: Span) -> Time {
         self.busy_until = self.busy_until.max(now) + takes;
         self.busy_until
     }
 
-    /// Its part in a group.
+    /// Its protocol instance for a group.
     pub fn instance(&self, group: GroupId) -> Option<&Instance> {
         self.instances.get(&group)
     }
@@ -161,28 +159,27 @@ impl Server {
         self.instances.get_mut(&group)
     }
 
-    /// Its part in a group, which begins now if there was none.
+    /// Its protocol instance for a group, created if needed.
     pub fn instance_or_new(&mut self, group: GroupId, kind: ProtocolKind) -> &mut Instance {
         self.instances.entry(group).or_insert_with(|| kind.instance())
     }
 
-    /// All groups in which it has a part, in the order of their ids.
+    /// All its instances, ordered by group.
     pub fn instances(&self) -> impl Iterator<Item = (GroupId, &Instance)> {
         self.instances.iter().map(|(group, instance)| (*group, instance))
     }
 
-    /// The first group in which it has a part, or the next one after this.
+    /// The next group after `group` for which it has an instance, or the first for `None`.
     pub fn group_after(&self, group: Option<GroupId>) -> Option<GroupId> {
         let from = group.map_or(Bound::Unbounded, Bound::Excluded);
         self.instances.range((from, Bound::Unbounded)).next().map(|(group, _)| *group)
     }
 
-    /// It has no part in the group any more.
+    /// Drops its instance for a group.
     pub fn leave(&mut self, group: GroupId) {
         self.instances.remove(&group);
     }
 
-    /// The policy is another one from now on.
     pub fn set_policy(&mut self, policy: &Policy) {
         for instance in self.instances.values_mut() {
             instance.set_policy(policy);
@@ -194,7 +191,6 @@ impl Server {
         self.instances.values().map(Instance::bytes_on_disk).sum()
     }
 
-    /// How its disk does.
     pub fn disk_condition(&self) -> DiskCondition {
         self.disk.condition()
     }
@@ -203,18 +199,18 @@ impl Server {
         self.disk.set_condition(condition);
     }
 
-    /// Its part in a group has written a record.
+    /// A group's instance has written a record.
     pub fn on_written(&mut self, group: GroupId, size_bytes: u64) {
         self.disk.on_written(size_bytes);
         self.unsynced.push_back(group);
     }
 
-    /// Begins a sync of all that is written, unless one runs or nothing is to be synced; returns how long it takes.
+    /// Starts a sync if one is needed and none is running. Returns how long it takes.
     pub fn begin_sync(&mut self) -> Option<Span> {
         self.disk.begin_sync()
     }
 
-    /// A sync has ended: the records that it covered are on disk. Returns the groups that they are of.
+    /// Applies the records that the finished sync covered. Returns their groups.
     pub fn end_sync(&mut self) -> Vec<GroupId> {
         let count = self.disk.end_sync();
         let mut groups: Vec<GroupId> = self.unsynced.drain(..count.min(self.unsynced.len())).collect();

@@ -1,4 +1,4 @@
-//! What any member does, wherever it stands.
+//! The behaviour of a member at any position in the chain.
 
 use std::sync::Arc;
 
@@ -12,50 +12,54 @@ use replicarium_engine::sim::{FileId, ServerId, Span, Time};
 use super::super::lab::{EPOCH, FILE, S4, disk, membership, place, snapshot, update};
 use super::super::{S1, S2, S3};
 use super::head::{head, head_with_entering};
-use super::{Member, S5, asks, passes, query, route};
+use super::{Member, S5, passes, probe, query, route};
 
 fn fresh(server: ServerId) -> Member {
     Member::started(server, &LogDisk::default(), |_| ())
 }
 
-/// The member between head and tail, which has passed on so many updates that nobody has acknowledged.
+/// The member between head and tail, which has forwarded `count` unacknowledged updates.
 fn middle(count: u64) -> Member {
     let (route, mut member) = (route(1, &[S1, S2, S3], None), fresh(S2));
-    member.hears(S1, asks(&route, 2, place(0, 0)), &[]);
+    member.receive(S1, probe(&route, 2, place(0, 0)), &[]);
     member.syncs(&["S3: asked at 0 on S1 S2 S3"]);
     for index in 1..=count {
         let previous = member.state.log_end().expect("it has a log");
-        member.hears(S1, passes(&route, 2, previous, index..=index), &[]);
+        member.receive(S1, passes(&route, 2, previous, index..=index), &[]);
         member.syncs(&[&format!("S3: updates {index}")]);
     }
     member
 }
 
-/// The same with apportioned reads, and with a client that reads the update that is on its way.
+/// Like `middle(1)`, with apportioned reads and a client that reads the update in flight.
 fn asking_for_version() -> Member {
     let mut member = middle(1);
     member.state.set_policy(ControlPolicy::default(), Settings { apportioned_reads: true, ..Settings::default() });
-    member.is_asked(99, Request::Read { file: FILE, any_server: true }, &["S3: which version for client of 99?"]);
+    member.request(99, Request::Read { file: FILE, any_server: true }, &["S3: which version for client of 99?"]);
     member
 }
 
 #[test]
 fn an_apportioned_read_is_answered_once_by_the_ack_if_that_comes_first() {
     let mut member = asking_for_version();
-    member.hears(S3, Message::Ack { epoch: EPOCH, route: 1, index: 1 }, &["client of 99: found v1", "S1: all have 1"]);
-    member.hears(S3, Message::VersionIs { epoch: EPOCH, index: 1, query: query(FILE) }, &[]);
+    member.receive(
+        S3,
+        Message::Ack { epoch: EPOCH, route: 1, index: 1 },
+        &["client of 99: found v1", "S1: all have 1"],
+    );
+    member.receive(S3, Message::VersionIs { epoch: EPOCH, index: 1, query: query(FILE) }, &[]);
 }
 
 #[test]
 fn only_the_tail_answers_a_read_and_only_until_it_knows_that_it_is_out() {
     let (read, refused) = (|| Request::Read { file: FILE, any_server: false }, ["client of 99: NotPrimary"]);
-    middle(0).is_asked(99, read(), &refused);
+    middle(0).request(99, read(), &refused);
     let mut tail = fresh(S3);
-    tail.is_asked(99, read(), &refused);
-    tail.takes(S2, passes(&route(1, &[S1, S2, S3], None), 2, place(0, 0), 1..=1));
-    tail.is_asked(99, read(), &["client of 99: found v1"]);
-    tail.takes_in(membership(2, &[S1, S2], &[S3]));
-    tail.is_asked(99, read(), &refused);
+    tail.request(99, read(), &refused);
+    tail.receive_and_sync(S2, passes(&route(1, &[S1, S2, S3], None), 2, place(0, 0), 1..=1));
+    tail.request(99, read(), &["client of 99: found v1"]);
+    tail.set_membership(membership(2, &[S1, S2], &[S3]));
+    tail.request(99, read(), &refused);
 }
 
 #[test]
@@ -63,11 +67,11 @@ fn a_tail_answers_reads_while_its_lease_runs() {
     let read = || Request::Read { file: FILE, any_server: false };
     let lease = |identity: &mut Identity<Settings>| identity.control.read_lease = Some(Span::from_millis(100));
     let mut tail = Member::started(S3, &LogDisk::default(), lease);
-    tail.takes(S2, passes(&route(1, &[S1, S2, S3], None), 2, place(0, 0), 1..=1));
+    tail.receive_and_sync(S2, passes(&route(1, &[S1, S2, S3], None), 2, place(0, 0), 1..=1));
     tail.state.on_lease(Time::from_millis(50));
     for (milliseconds, expected) in [(149, "client of 99: found v1"), (150, "client of 99: NotPrimary")] {
         tail.now = Time::from_millis(milliseconds);
-        tail.is_asked(99, read(), &[expected]);
+        tail.request(99, read(), &[expected]);
     }
 }
 
@@ -75,12 +79,12 @@ fn a_tail_answers_reads_while_its_lease_runs() {
 fn a_message_for_the_head_travels_back_along_the_chain() {
     let message = Box::new(Message::Learned { epoch: EPOCH, index: 0, incarnation: Incarnation::FIRST });
     let relayed = Message::ForHead { route: route(1, &[S1, S2, S3], Some(S4)), origin: S4, message };
-    middle(0).hears(S3, relayed.clone(), &["S1: learned 0, from S4 for the head"]);
-    head(0, &[S4]).hears(S2, relayed, &["S2: asked at 0 on S1 S2 S3 S4"]);
+    middle(0).receive(S3, relayed.clone(), &["S1: learned 0, from S4 for the head"]);
+    head(0, &[S4]).receive(S2, relayed, &["S2: asked at 0 on S1 S2 S3 S4"]);
 }
 
 #[test]
-fn what_is_said_about_another_epoch_counts_nothing() {
+fn messages_about_another_epoch_are_ignored() {
     const DISK: Incarnation = Incarnation { disk: 2, start: 2 };
     type Case = (Member, ServerId, fn(Epoch) -> Message, &'static str);
     let cases: [Case; 7] = [
@@ -109,77 +113,77 @@ fn what_is_said_about_another_epoch_counts_nothing() {
     ];
     for (mut member, from, message, expected) in cases {
         for other in [1, 3] {
-            member.clone().hears(from, message(Epoch(other)), &[]);
+            member.clone().receive(from, message(Epoch(other)), &[]);
         }
-        member.hears(from, message(EPOCH), &[expected]);
+        member.receive(from, message(EPOCH), &[expected]);
     }
-    // The same of another route.
-    head(0, &[]).hears(S2, Message::Silent { epoch: EPOCH, route: 0 }, &[]);
+    // A message about another route is ignored too.
+    head(0, &[]).receive(S2, Message::Silent { epoch: EPOCH, route: 0 }, &[]);
 }
 
 #[test]
-fn who_asks_whether_it_is_there_hears_by_which_route_and_which_epoch_is_over() {
+fn a_ping_is_answered_with_the_route_or_refused_as_stale() {
     let ping = |epoch| Message::Ping { epoch: Epoch(epoch) };
-    middle(0).hears(S1, ping(2), &["S1: there, on route 1"]);
-    middle(0).hears(S1, ping(3), &["S1: there, on route 0"]);
-    middle(0).hears(S1, ping(1), &["S1: epoch 2 has begun"]);
+    middle(0).receive(S1, ping(2), &["S1: there, on route 1"]);
+    middle(0).receive(S1, ping(3), &["S1: there, on route 0"]);
+    middle(0).receive(S1, ping(1), &["S1: epoch 2 has begun"]);
 }
 
-/// Its client gives up before that.
+/// Its client gives up earlier.
 #[test]
-fn a_read_waits_for_what_it_may_show_for_five_seconds() {
+fn a_read_waits_up_to_five_seconds_for_a_commit() {
     let route = route(1, &[S1, S2, S3], None);
-    let told = ["client of 21: v1 is done", "client of 99: found v1", "S2: all have 1"];
-    for (waited_ms, answered) in [(4_999, &told[..]), (5_000, &[told[0], told[2]])] {
+    let replies = ["client of 21: v1 is done", "client of 99: found v1", "S2: all have 1"];
+    for (waited_ms, answered) in [(4_999, &replies[..]), (5_000, &[replies[0], replies[2]])] {
         let mut tail = fresh(S3);
-        tail.hears(S2, passes(&route, 2, place(0, 0), 1..=1), &[]);
+        tail.receive(S2, passes(&route, 2, place(0, 0), 1..=1), &[]);
         let ask = |file| Message::Query { epoch: EPOCH, route: Arc::clone(&route), query: query(file) };
-        tail.hears(S1, ask(FileId(1)), &["client of 99: found nothing"]);
-        tail.hears(S1, ask(FILE), &[]);
+        tail.receive(S1, ask(FileId(1)), &["client of 99: found nothing"]);
+        tail.receive(S1, ask(FILE), &[]);
         tail.ticks_at(waited_ms, &[]);
         tail.syncs(answered);
     }
 }
 
 #[test]
-fn who_has_dropped_its_copies_answers_no_late_read() {
+fn a_member_that_dropped_its_copies_answers_no_late_read() {
     let (first, second) = (route(1, &[S1, S2, S3], None), route(2, &[S1, S2], Some(S3)));
     let late = Message::Query { epoch: EPOCH, route: Arc::clone(&first), query: query(FILE) };
     let version = Message::AskVersion { epoch: EPOCH, route: Arc::clone(&first), query: query(FILE) };
     let mut member = fresh(S3);
-    member.hears(S1, late.clone(), &[]);
-    // That it is wanted again it may hear before it gets anything.
-    member.takes_in(membership(2, &[S1, S2], &[S3]));
-    member.hears(S1, late.clone(), &[]);
-    member.hears(S2, version.clone(), &[]);
-    // It comes back, and has got the first of two updates by now.
-    member.hears(S2, passes(&second, 2, place(0, 0), 1..=1), &[]);
+    member.receive(S1, late.clone(), &[]);
+    // It may learn that it is rejoining before it receives any data.
+    member.set_membership(membership(2, &[S1, S2], &[S3]));
+    member.receive(S1, late.clone(), &[]);
+    member.receive(S2, version.clone(), &[]);
+    // It rejoins, and has the first of two updates so far.
+    member.receive(S2, passes(&second, 2, place(0, 0), 1..=1), &[]);
     member.syncs(&["S2: learned 1, from S3 for the head"]);
-    member.hears(S1, late, &[]);
-    member.hears(S2, version, &[]);
-    member.hears(S2, Message::VersionIs { epoch: EPOCH, index: 2, query: query(FILE) }, &[]);
+    member.receive(S1, late, &[]);
+    member.receive(S2, version, &[]);
+    member.receive(S2, Message::VersionIs { epoch: EPOCH, index: 2, query: query(FILE) }, &[]);
 }
 
 #[test]
-fn an_update_that_comes_again_is_acknowledged_again_and_answered_once() {
+fn a_repeated_update_is_acknowledged_again_and_answered_once() {
     let (route, mut tail) = (route(1, &[S1, S2, S3], None), fresh(S3));
-    tail.hears(S2, passes(&route, 2, place(0, 0), 1..=2), &[]);
+    tail.receive(S2, passes(&route, 2, place(0, 0), 1..=2), &[]);
     tail.syncs(&["client of 21: v1 is done", "client of 22: v2 is done", "S2: all have 2"]);
-    tail.hears(S2, passes(&route, 2, place(0, 0), 1..=2), &["S2: all have 2"]);
+    tail.receive(S2, passes(&route, 2, place(0, 0), 1..=2), &["S2: all have 2"]);
 }
 
 #[test]
-fn a_learner_says_how_far_it_is_and_answers_nobody_once_it_is_the_tail() {
+fn a_learner_reports_progress_and_as_tail_answers_only_new_updates() {
     let (first, second) = (route(1, &[S1, S2], Some(S3)), route(2, &[S1, S2, S3], None));
     let mut learner = fresh(S3);
-    learner.hears(S2, passes(&first, 2, place(0, 0), 1..=1), &[]);
+    learner.receive(S2, passes(&first, 2, place(0, 0), 1..=1), &[]);
     learner.syncs(&["S2: learned 1, from S3 for the head"]);
-    learner.hears(S2, asks(&second, 2, place(2, 1)), &["S2: all have 1"]);
-    learner.hears(S2, passes(&second, 2, place(2, 1), 2..=2), &[]);
+    learner.receive(S2, probe(&second, 2, place(2, 1)), &["S2: all have 1"]);
+    learner.receive(S2, passes(&second, 2, place(2, 1), 2..=2), &[]);
     learner.syncs(&["client of 22: v2 is done", "S2: all have 2"]);
-    // Who has no part in the chain says nothing at all.
+    // A server that is not in the chain sends nothing.
     let mut stranger = fresh(S4);
-    stranger.hears(S2, passes(&first, 2, place(0, 0), 1..=1), &[]);
+    stranger.receive(S2, passes(&first, 2, place(0, 0), 1..=1), &[]);
     stranger.syncs(&[]);
 }
 
@@ -187,50 +191,54 @@ fn a_learner_says_how_far_it_is_and_answers_nobody_once_it_is_the_tail() {
 fn cut_off(settled: u64) -> Member {
     let (first, second) = (route(1, &[S1, S2, S3], None), route(1, &[S3, S2], None));
     let mut member = fresh(S2);
-    member.hears(S1, passes(&first, 1, place(0, 0), 1..=3), &[]);
+    member.receive(S1, passes(&first, 1, place(0, 0), 1..=3), &[]);
     member.syncs(&["S3: updates 1 2 3"]);
-    member.hears(S3, Message::Ack { epoch: Epoch(1), route: 1, index: settled }, &[&format!("S1: all have {settled}")]);
-    member.hears(S3, asks(&second, 2, place(1, 2)), &[]);
+    member.receive(
+        S3,
+        Message::Ack { epoch: Epoch(1), route: 1, index: settled },
+        &[&format!("S1: all have {settled}")],
+    );
+    member.receive(S3, probe(&second, 2, place(1, 2)), &[]);
     assert_eq!(member.state.log_end(), Some(place(1, 2)));
     member
 }
 
 #[test]
-fn what_a_new_head_lacks_is_cut_off_and_its_client_is_told_nothing() {
+fn updates_that_a_new_head_lacks_are_truncated_without_an_answer() {
     let (chain, mut member) = (route(1, &[S3, S2], None), cut_off(1));
     member.syncs(&["client of 12: v2 is done", "S3: all have 2"]);
     assert_eq!(member.shown(), Some(2));
-    // Nobody says who waits for the next one.
+    // The next update names no client.
     let updates = vec![Passed { update: update(place(2, 3)), client: None }];
     let (epoch, membership) = (EPOCH, 1);
     let next = Message::Pass { epoch, route: chain, previous: place(1, 2), updates, end_index: 3, membership };
-    member.hears(S3, next, &[]);
+    member.receive(S3, next, &[]);
     member.syncs(&["S3: all have 3"]);
     assert_eq!(member.shown(), Some(3));
 }
 
-/// What they waited for will never be settled.
+/// The updates that they waited for will never be committed.
 #[test]
-fn reads_that_wait_for_what_is_cut_off_are_refused() {
+fn reads_that_wait_for_truncated_updates_are_refused() {
     let (first, second) = (route(1, &[S1, S2, S3], None), route(1, &[S2, S3], None));
     for full_copy in [false, true] {
         let mut tail = fresh(S3);
-        tail.hears(S2, passes(&first, 1, place(0, 0), 1..=2), &[]);
+        tail.receive(S2, passes(&first, 1, place(0, 0), 1..=2), &[]);
         let ask = Message::Query { epoch: Epoch(1), route: Arc::clone(&first), query: query(FILE) };
-        tail.hears(S1, ask, &[]);
+        tail.receive(S1, ask, &[]);
         let (epoch, route, membership) = (EPOCH, Arc::clone(&second), 2);
         let news = if full_copy {
             Message::FullCopy { epoch, route, snapshot: snapshot(place(2, 5)), membership }
         } else {
-            asks(&second, 2, place(1, 1))
+            probe(&second, 2, place(1, 1))
         };
-        tail.hears(S2, news, &["client of 99: NotPrimary"]);
+        tail.receive(S2, news, &["client of 99: NotPrimary"]);
     }
 }
 
-/// It may be the last one.
+/// It may be the last intact copy.
 #[test]
-fn a_sound_copy_stays_when_a_full_copy_has_it_corrupt() {
+fn an_intact_copy_survives_a_corrupt_full_copy() {
     let corrupt = || {
         let mut disk = disk(place(2, 5));
         assert!(disk.store.rot(FILE, 3));
@@ -242,64 +250,64 @@ fn a_sound_copy_stays_when_a_full_copy_has_it_corrupt() {
         let mut snapshot = corrupt();
         Arc::make_mut(&mut snapshot.files).get_mut(&FILE).expect("it is there").write = own.write;
         let (epoch, route, membership) = (EPOCH, route(1, &[S1, S2], None), 1);
-        member.takes(S1, Message::FullCopy { epoch, route, snapshot, membership });
+        member.receive_and_sync(S1, Message::FullCopy { epoch, route, snapshot, membership });
         assert_eq!(member.state.files().expect("it has files")[&FILE].is_sound(), checksums);
     }
 }
 
-/// An operator has named a head that lacks what all had.
+/// An operator has promoted a head that lacks committed updates.
 #[test]
-fn what_all_had_is_given_up_with_the_rest() {
+fn committed_updates_that_a_new_head_lacks_are_truncated_too() {
     let (chain, mut member) = (route(1, &[S3, S2], None), cut_off(3));
     assert_eq!(member.shown(), Some(2));
     member.syncs(&["S3: all have 2"]);
-    member.hears(S3, passes(&chain, 2, place(1, 2), 3..=3), &[]);
+    member.receive(S3, passes(&chain, 2, place(1, 2), 3..=3), &[]);
     member.syncs(&["client of 23: v3 is done", "S3: all have 3"]);
 }
 
 #[test]
-fn a_late_message_of_the_same_head_cuts_nothing_off() {
+fn a_late_message_from_the_same_head_truncates_nothing() {
     let mut member = middle(2);
-    member.hears(S1, passes(&route(1, &[S1, S2, S3], None), 2, place(0, 0), 1..=1), &["S3: updates 1"]);
+    member.receive(S1, passes(&route(1, &[S1, S2, S3], None), 2, place(0, 0), 1..=1), &["S3: updates 1"]);
     assert_eq!(member.state.log_end(), Some(place(2, 2)));
 }
 
 #[test]
-fn nothing_goes_on_before_it_is_on_this_disk() {
+fn nothing_is_forwarded_before_it_is_synced() {
     let lacks_all = || Message::Mismatch { epoch: EPOCH, agreeing: Some(place(0, 0)) };
     let mut member = middle(1);
-    member.hears(S1, passes(&route(1, &[S1, S2, S3], None), 2, place(2, 1), 2..=2), &[]);
-    member.hears(S3, lacks_all(), &["S3: updates 1"]);
-    // Nor does what took the place of something else that was there.
+    member.receive(S1, passes(&route(1, &[S1, S2, S3], None), 2, place(2, 1), 2..=2), &[]);
+    member.receive(S3, lacks_all(), &["S3: updates 1"]);
+    // Nor is an update that replaced a truncated one.
     let mut member = cut_off(1);
     member.syncs(&["client of 12: v2 is done", "S3: all have 2"]);
-    member.hears(S3, passes(&route(2, &[S3, S2, S1], None), 2, place(1, 2), 3..=3), &[]);
-    member.hears(S1, lacks_all(), &["S1: updates 1 2"]);
+    member.receive(S3, passes(&route(2, &[S3, S2, S1], None), 2, place(1, 2), 3..=3), &[]);
+    member.receive(S1, lacks_all(), &["S1: updates 1 2"]);
 }
 
 #[test]
-fn readers_see_what_all_have_and_before_that_is_known_what_was_on_the_disk() {
+fn readers_see_the_committed_version_or_initially_the_one_on_disk() {
     let (chain, mut member) = (route(1, &[S1, S2, S3], None), Member::started(S2, &disk(place(1, 1)), |_| ()));
     let all_have = |index| Message::Ack { epoch: EPOCH, route: 1, index };
     assert_eq!(member.shown(), Some(1));
-    member.hears(S1, passes(&chain, 2, place(1, 1), 2..=4), &[]);
+    member.receive(S1, passes(&chain, 2, place(1, 1), 2..=4), &[]);
     member.syncs(&["S3: updates 2 3 4"]);
     assert_eq!(member.shown(), Some(1));
     for (index, version) in [(2, 2), (2, 2), (4, 4), (3, 4)] {
-        member.hears(S3, all_have(index), &[&format!("S1: all have {index}")]);
+        member.receive(S3, all_have(index), &[&format!("S1: all have {index}")]);
         assert_eq!(member.shown(), Some(version));
     }
 }
 
 #[test]
-fn the_next_one_is_asked_after_a_fifth_of_a_second_and_given_up_after_two() {
+fn the_successor_is_pinged_after_200_ms_and_reported_after_400_ms() {
     let ask = "S3: are you there?";
     let mut member = middle(1);
     member.ticks_at(199, &[]);
     member.ticks_at(200, &[ask]);
     member.ticks_at(399, &[ask]);
     member.ticks_at(400, &["S1: the next one is silent", ask]);
-    // It is there if it says anything, and nobody else can say so for it.
+    // Any message from the successor shows that it is alive, but one from another server doesn't.
     let epoch = EPOCH;
     let signs = [
         Message::Ack { epoch, route: 1, index: 1 },
@@ -310,44 +318,44 @@ fn the_next_one_is_asked_after_a_fifth_of_a_second_and_given_up_after_two() {
         for (from, expected) in [(S3, &[][..]), (S4, &[ask])] {
             let mut member = middle(1);
             member.now = Time::from_millis(150);
-            member.takes(from, sign.clone());
+            member.receive_and_sync(from, sign.clone());
             member.ticks_at(349, expected);
         }
     }
-    // Who has just come to stand there is given time.
+    // A new successor gets a fresh timeout.
     for (next, expected) in [(S3, &["S1: the next one is silent", ask][..]), (S4, &[])] {
         let mut member = middle(0);
         member.now = Time::from_millis(390);
         let asked = format!("{next}: asked at 0 on S1 S2 {next}");
-        member.hears(S1, asks(&route(2, &[S1, S2, next], None), 2, place(0, 0)), &[&asked]);
+        member.receive(S1, probe(&route(2, &[S1, S2, next], None), 2, place(0, 0)), &[&asked]);
         member.ticks_at(400, expected);
     }
 }
 
 #[test]
-fn what_is_on_its_way_to_the_next_one_is_not_sent_twice() {
+fn updates_in_flight_to_the_successor_are_not_resent() {
     let agrees = |index| Message::Mismatch { epoch: EPOCH, agreeing: Some(place(2, index)) };
     let lost = || Message::Mismatch { epoch: EPOCH, agreeing: None };
     let mut member = middle(5);
-    member.hears(S4, agrees(3), &[]);
-    member.hears(S3, agrees(3), &["S3: updates 4 5"]);
-    member.hears(S3, agrees(3), &[]);
-    member.hears(S3, agrees(4), &[]);
-    member.hears(S3, agrees(2), &["S3: updates 3 4 5"]);
-    member.hears(S3, agrees(3), &[]);
-    member.hears(S3, agrees(5), &["S3: asked at 5 on S1 S2 S3"]);
-    member.hears(S3, lost(), &["S3: full copy up to 5"]);
-    member.hears(S3, lost(), &[]);
-    member.hears(S3, agrees(3), &[]);
-    // After a while it may have been lost.
+    member.receive(S4, agrees(3), &[]);
+    member.receive(S3, agrees(3), &["S3: updates 4 5"]);
+    member.receive(S3, agrees(3), &[]);
+    member.receive(S3, agrees(4), &[]);
+    member.receive(S3, agrees(2), &["S3: updates 3 4 5"]);
+    member.receive(S3, agrees(3), &[]);
+    member.receive(S3, agrees(5), &["S3: asked at 5 on S1 S2 S3"]);
+    member.receive(S3, lost(), &["S3: full copy up to 5"]);
+    member.receive(S3, lost(), &[]);
+    member.receive(S3, agrees(3), &[]);
+    // After a timeout it may have been lost.
     member.now = Time::from_millis(149);
-    member.hears(S3, lost(), &[]);
+    member.receive(S3, lost(), &[]);
     member.now = Time::from_millis(150);
-    member.hears(S3, lost(), &["S3: full copy up to 5"]);
+    member.receive(S3, lost(), &["S3: full copy up to 5"]);
 }
 
 #[test]
-fn a_full_copy_that_comes_late_takes_nothing_back() {
+fn a_late_full_copy_rolls_nothing_back() {
     let chain = route(1, &[S1, S2, S3], None);
     for (log, copy, is_taken) in [
         (place(2, 5), place(2, 4), false),
@@ -359,78 +367,78 @@ fn a_full_copy_that_comes_late_takes_nothing_back() {
     ] {
         let mut member = Member::started(S2, &disk(log), |_| ());
         let (epoch, route, snapshot) = (EPOCH, Arc::clone(&chain), snapshot(copy));
-        let said = member.takes(S1, Message::FullCopy { epoch, route, snapshot, membership: 1 });
-        assert_eq!(said, [format!("S3: asked at {} on S1 S2 S3", copy.index)]);
+        let output = member.receive_and_sync(S1, Message::FullCopy { epoch, route, snapshot, membership: 1 });
+        assert_eq!(output, [format!("S3: asked at {} on S1 S2 S3", copy.index)]);
         assert_eq!(member.state.log_end(), Some(if is_taken { copy } else { log }), "{log:?}, {copy:?}");
     }
 }
 
 #[test]
-fn of_two_full_copies_the_first_says_nothing_about_the_second() {
+fn syncing_one_full_copy_does_not_confirm_the_next() {
     let (first, second) = (route(1, &[S1, S2, S3], None), route(1, &[S1, S2, S3], None));
     let copy =
         |route, at| Message::FullCopy { epoch: Epoch(at), route, snapshot: snapshot(place(at, 6 - at)), membership: 1 };
     let mut member = fresh(S2);
-    member.hears(S1, copy(first, 1), &[]);
-    member.hears(S1, copy(second, 2), &[]);
-    // An epoch and a copy each.
+    member.receive(S1, copy(first, 1), &[]);
+    member.receive(S1, copy(second, 2), &[]);
+    // Each full copy writes two records: the epoch and the copy.
     member.syncs_up_to(2, &[]);
     let lacks = Message::Mismatch { epoch: EPOCH, agreeing: Some(place(2, 4)) };
-    member.hears(S3, lacks.clone(), &[]);
+    member.receive(S3, lacks.clone(), &[]);
     member.syncs(&["S3: asked at 4 on S1 S2 S3"]);
-    member.hears(S3, lacks, &["S3: asked at 4 on S1 S2 S3"]);
+    member.receive(S3, lacks, &["S3: asked at 4 on S1 S2 S3"]);
 }
 
-/// Meanwhile the others may still have a good copy; later a corrupt one is better than none.
+/// Another server may still have a good copy. After that, a corrupt one is better than none.
 #[test]
-fn a_full_copy_with_damage_is_put_off_twice() {
+fn a_corrupt_full_copy_is_postponed_twice() {
     let mut disk = disk(place(2, 5));
     assert!(disk.store.rot(FILE, 3));
     let mut member = Member::started(S2, &disk, |_| ());
-    member.hears(S1, asks(&route(1, &[S1, S2, S3], None), 2, place(2, 5)), &["S3: asked at 5 on S1 S2 S3"]);
+    member.receive(S1, probe(&route(1, &[S1, S2, S3], None), 2, place(2, 5)), &["S3: asked at 5 on S1 S2 S3"]);
     let lacks_all = || Message::Mismatch { epoch: EPOCH, agreeing: None };
     let fetches = ["S1: send a good copy", "S3: send a good copy"];
     let sends = "S3: full copy up to 5";
-    let mut mended = member.clone();
+    let mut repaired = member.clone();
     for expected in [&fetches[..], &fetches, &[fetches[0], fetches[1], sends]] {
-        member.hears(S3, lacks_all(), expected);
+        member.receive(S3, lacks_all(), expected);
     }
-    mended.hears(S3, lacks_all(), &fetches);
-    mended.hears(S1, Message::GoodCopy { file: FILE, copy: update(place(2, 5)).copy() }, &[]);
-    mended.hears(S3, lacks_all(), &[sends]);
+    repaired.receive(S3, lacks_all(), &fetches);
+    repaired.receive(S1, Message::GoodCopy { file: FILE, copy: update(place(2, 5)).copy() }, &[]);
+    repaired.receive(S3, lacks_all(), &[sends]);
 }
 
 #[test]
-fn with_apportioned_reads_the_tail_is_asked_only_about_what_is_on_its_way() {
+fn apportioned_reads_ask_the_tail_only_about_dirty_files() {
     let read = |file| Request::Read { file, any_server: true };
     let started = |server| {
         let apportioned = |identity: &mut Identity<Settings>| identity.settings.apportioned_reads = true;
         let mut member = Member::started(server, &disk(place(2, 5)), apportioned);
-        // S3 has everything, and S4 not yet.
+        // S3 has caught up, and S4 has not yet.
         let chain = Arc::new(Route { reader: Some(S3), ..(*route(1, &[S1, S2, S3, S4], None)).clone() });
-        member.takes(S1, asks(&chain, 2, place(2, 5)));
-        member.takes(S4, Message::Ack { epoch: EPOCH, route: 1, index: 5 });
-        member.hears(S1, passes(&chain, 2, place(2, 5), 6..=6), &[]);
+        member.receive_and_sync(S1, probe(&chain, 2, place(2, 5)));
+        member.receive_and_sync(S4, Message::Ack { epoch: EPOCH, route: 1, index: 5 });
+        member.receive(S1, passes(&chain, 2, place(2, 5), 6..=6), &[]);
         member
     };
     let mut member = started(S2);
-    member.is_asked(99, read(FileId(1)), &["client of 99: found nothing"]);
-    member.is_asked(99, read(FILE), &["S3: which version for client of 99?"]);
-    started(S3).is_asked(99, read(FILE), &[]);
-    started(S4).is_asked(99, read(FileId(1)), &["client of 99: NotPrimary"]);
-    // The answer is about the past, as far as the log reaches back.
+    member.request(99, read(FileId(1)), &["client of 99: found nothing"]);
+    member.request(99, read(FILE), &["S3: which version for client of 99?"]);
+    started(S3).request(99, read(FILE), &[]);
+    started(S4).request(99, read(FileId(1)), &["client of 99: NotPrimary"]);
+    // The read returns the version at that index, as far as the log reaches back.
     member.syncs(&["S3: updates 6"]);
     for (index, found) in [(4, 5), (5, 5), (6, 6)] {
         let answer = Message::VersionIs { epoch: EPOCH, index, query: query(FILE) };
-        member.clone().hears(S3, answer, &[&format!("client of 99: found v{found}")]);
+        member.clone().receive(S3, answer, &[&format!("client of 99: found v{found}")]);
     }
 }
 
 #[test]
-fn those_who_watch_see_where_it_stands_and_what_it_holds() {
+fn a_member_reports_its_position_and_its_size() {
     let station = |server| {
         let mut member = fresh(server);
-        member.takes(S5, asks(&route(1, &[S1, S2, S3], Some(S4)), 2, place(0, 0)));
+        member.receive_and_sync(S5, probe(&route(1, &[S1, S2, S3], Some(S4)), 2, place(0, 0)));
         member.state.station().map(|station| (station.title, station.next))
     };
     let expected = [Some(("head", Some(S2))), Some(("middle", Some(S3))), Some(("tail", Some(S4))), None];

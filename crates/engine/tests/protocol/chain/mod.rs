@@ -1,4 +1,5 @@
-//! A member of a chain by itself: what it hears, and what it says to whom. All of it follows from the protocol's description.
+//! Tests one chain member in isolation, by its inputs and outputs. The expectations follow from the protocol's
+//! description.
 
 mod head;
 mod member;
@@ -10,11 +11,11 @@ use replicarium_engine::replication::chain::{Chain, Link, Message, Passed, Query
 use replicarium_engine::replication::{Epoch, Position};
 use replicarium_engine::sim::{FileId, OperationId, ServerId};
 
-use super::lab::{self, CLIENT, S5, Words, place, update};
+use super::lab::{self, CLIENT, S5, Summary, place, update};
 
 type Member = lab::Member<Chain>;
 
-impl Words for Message {
+impl Summary for Message {
     fn text(&self) -> String {
         match self {
             Message::Pass { route, previous, updates, .. } if updates.is_empty() => {
@@ -50,7 +51,7 @@ impl Words for Message {
     }
 }
 
-/// A way on which the last member answers readers.
+/// A route whose last member answers reads.
 pub fn route(number: u64, servers: &[ServerId], learner: Option<ServerId>) -> Arc<Route> {
     let links = servers.iter().map(|server| Link { server: *server, disk: 1 }).collect();
     Arc::new(Route { number, links, learner, reader: servers.last().copied() })
@@ -63,8 +64,8 @@ fn passes(route: &Arc<Route>, epoch: u64, previous: Position, indices: RangeIncl
     Message::Pass { epoch: Epoch(epoch), route: Arc::clone(route), previous, updates, end_index, membership: 1 }
 }
 
-/// The head of an epoch asks whether all is there up to this place, at which its log ends.
-fn asks(route: &Arc<Route>, epoch: u64, at: Position) -> Message {
+/// The head of an epoch probes whether the receiver has everything up to `at`, the end of the head's log.
+fn probe(route: &Arc<Route>, epoch: u64, at: Position) -> Message {
     let (epoch, route, updates) = (Epoch(epoch), Arc::clone(route), Vec::new());
     Message::Pass { epoch, route, previous: at, updates, end_index: at.index, membership: 1 }
 }

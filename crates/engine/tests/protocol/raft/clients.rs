@@ -15,12 +15,12 @@ fn with_lease() -> Settings {
 #[test]
 fn a_read_waits_for_a_majority_in_a_round_that_began_after_it() {
     let mut leader = leader(5, plain());
-    leader.is_asked_to_read();
+    leader.request_read();
     for (follower, round) in [(S2, 2), (S2, 1), (S3, 1)] {
-        leader.hears(follower, ack(1, round));
+        leader.receive(follower, ack(1, round));
     }
     assert_eq!(leader.answers(), []);
-    leader.hears(S3, ack(1, 2));
+    leader.receive(S3, ack(1, 2));
     assert_eq!(leader.answers(), [Answer::Found(None)]);
 }
 
@@ -28,10 +28,10 @@ fn a_read_waits_for_a_majority_in_a_round_that_began_after_it() {
 fn a_read_waits_until_the_leader_has_committed_in_its_term() {
     for read_mode in [ReadMode::ReadIndex, ReadMode::Lease, ReadMode::Local] {
         let mut leader = new_leader(3, Settings { read_mode, ..plain() });
-        leader.is_asked_to_read();
-        leader.hears(S2, ack(0, 2));
+        leader.request_read();
+        leader.receive(S2, ack(0, 2));
         assert_eq!(leader.answers(), [], "{read_mode:?}");
-        leader.hears(S2, ack(1, 2));
+        leader.receive(S2, ack(1, 2));
         assert_eq!(leader.answers(), [Answer::Found(None)], "{read_mode:?}");
     }
 }
@@ -39,12 +39,12 @@ fn a_read_waits_until_the_leader_has_committed_in_its_term() {
 #[test]
 fn a_lease_begins_with_a_confirmed_round_and_ends_before_the_election_timeout() {
     let mut leader = new_leader(3, with_lease());
-    leader.hears(S2, ack(1, 0));
+    leader.receive(S2, ack(1, 0));
     assert!(!leader.state.answers_reads(at(0)));
     leader.now = at(1_000);
     leader.ticks();
     let matched = AppendResult::Matched { index: 1, is_heartbeat: true };
-    leader.hears(S2, reply(matched, Round { number: 2, began: at(1_000) }));
+    leader.receive(S2, reply(matched, Round { number: 2, began: at(1_000) }));
     assert_eq!([999, 1_000, 1_119, 1_120].map(|now| leader.state.answers_reads(at(now))), [false, true, true, false]);
 }
 
@@ -52,26 +52,26 @@ fn a_lease_begins_with_a_confirmed_round_and_ends_before_the_election_timeout() 
 fn a_transfer_ends_the_lease() {
     let mut leader = leader(3, with_lease());
     assert!(leader.state.answers_reads(at(0)));
-    leader.is_operated(OperatorRequest::TransferTo(S2));
+    leader.operate(OperatorRequest::TransferTo(S2));
     assert!(!leader.state.answers_reads(at(0)));
 }
 
 #[test]
 fn a_repeated_write_is_answered_only_once_it_is_committed() {
     let mut leader = leader(3, plain());
-    leader.is_asked(1, write(1));
-    leader.is_asked(1, write(1));
+    leader.request(1, write(1));
+    leader.request(1, write(1));
     assert_eq!(leader.answers(), []);
-    leader.hears(S2, ack(2, 1));
+    leader.receive(S2, ack(2, 1));
     assert_eq!(leader.answers(), [Answer::Done { version: Version(1) }]);
 }
 
 #[test]
 fn a_write_in_the_snapshot_is_not_applied_again() {
     let mut leader = leader(3, Settings { snapshot_after: 1, ..plain() });
-    leader.is_asked(1, write(1));
-    leader.hears(S2, ack(2, 1));
-    leader.is_asked(1, write(1));
+    leader.request(1, write(1));
+    leader.receive(S2, ack(2, 1));
+    leader.request(1, write(1));
     assert_eq!((leader.answers(), leader.terms()), (vec![Answer::Done { version: Version(1) }; 2], vec![]));
 }
 
@@ -79,8 +79,8 @@ fn a_write_in_the_snapshot_is_not_applied_again() {
 fn a_write_that_the_snapshot_may_have_forgotten_is_not_applied_again() {
     let mut leader = follower(&[], plain());
     let forgotten = Some(WriteId { operation: OperationId(5), attempt: 0 });
-    leader.hears(S2, install(1, Snapshot { forgotten, ..snapshot(place(1, 3)) }));
+    leader.receive(S2, install(1, Snapshot { forgotten, ..snapshot(place(1, 3)) }));
     leader.wins_election();
-    leader.is_asked(4, write(4));
+    leader.request(4, write(4));
     assert_eq!((leader.answers(), leader.terms()), (vec![Answer::NotConfirmed], vec![2]));
 }

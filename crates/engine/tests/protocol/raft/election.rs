@@ -12,7 +12,7 @@ use crate::{S1, S2, S3};
 
 fn grants(voter: &mut Server, candidate: ServerId, request: Message) -> bool {
     voter.sent.clear();
-    voter.hears(candidate, request);
+    voter.receive(candidate, request);
     match voter.rpcs(candidate)[..] {
         [Rpc::Vote { is_granted, .. }] => is_granted,
         ref other => panic!("the reply is {other:?}"),
@@ -66,7 +66,7 @@ fn a_pre_vote_is_refused_while_there_is_a_leader_and_changes_nothing_afterwards(
 fn a_clock_that_was_set_back_does_not_block_elections() {
     let mut voter = server(3, plain());
     voter.now = at(5_000);
-    voter.hears(S2, append(1, place(0, 0), &[], 0));
+    voter.receive(S2, append(1, place(0, 0), &[], 0));
     voter.now = at(1_000);
     assert!(grants(&mut voter, S3, request_vote(2, PreVote, place(0, 0))));
 }
@@ -98,11 +98,11 @@ fn a_candidate_that_hears_the_leader_of_its_term_gives_up_but_keeps_its_vote() {
     let mut candidate = server(3, plain());
     candidate.has_slow_disk = true;
     candidate.times_out();
-    candidate.hears(S2, append(1, place(0, 0), &[], 0));
+    candidate.receive(S2, append(1, place(0, 0), &[], 0));
     candidate.sync();
     assert_eq!(candidate.take(S3), []);
     for voter in [S2, S3] {
-        candidate.hears(voter, vote(1, false));
+        candidate.receive(voter, vote(1, false));
     }
     assert_eq!((candidate.raft().role, candidate.raft().voted_for), (Follower, Some(S1)));
 }
@@ -111,13 +111,13 @@ fn a_candidate_that_hears_the_leader_of_its_term_gives_up_but_keeps_its_vote() {
 fn a_candidate_needs_real_votes_from_more_than_half_of_the_voters() {
     let mut candidate = server(4, plain());
     candidate.times_out();
-    candidate.hears(S2, vote(1, false));
-    candidate.hears(S2, vote(1, false));
+    candidate.receive(S2, vote(1, false));
+    candidate.receive(S2, vote(1, false));
     assert_eq!(candidate.raft().votes, [S1, S2]);
-    candidate.hears(S3, vote(1, true));
-    candidate.hears(S4, Message { disk: 2, ..vote(1, false) });
+    candidate.receive(S3, vote(1, true));
+    candidate.receive(S4, Message { disk: 2, ..vote(1, false) });
     assert_eq!(candidate.raft().role, Candidate);
-    candidate.hears(S3, vote(1, false));
+    candidate.receive(S3, vote(1, false));
     assert_eq!(candidate.raft().role, Leader);
 }
 
@@ -125,10 +125,10 @@ fn a_candidate_needs_real_votes_from_more_than_half_of_the_voters() {
 fn a_pre_candidate_counts_only_pre_votes_for_the_next_term() {
     let mut candidate = follower(&[1], with_pre_vote());
     candidate.times_out();
-    candidate.hears(S2, vote(1, true));
-    candidate.hears(S2, vote(1, false));
+    candidate.receive(S2, vote(1, true));
+    candidate.receive(S2, vote(1, false));
     assert_eq!((candidate.raft().role, candidate.raft().term), (PreCandidate, Epoch(1)));
-    candidate.hears(S2, vote(2, true));
+    candidate.receive(S2, vote(2, true));
     assert_eq!((candidate.raft().role, candidate.raft().term), (Candidate, Epoch(2)));
 }
 
@@ -137,7 +137,7 @@ fn a_pre_candidate_that_votes_for_another_gives_up() {
     let mut candidate = follower(&[1], with_pre_vote());
     candidate.times_out();
     assert!(grants(&mut candidate, S3, request_vote(1, Election, place(1, 1))));
-    candidate.hears(S2, vote(2, true));
+    candidate.receive(S2, vote(2, true));
     assert_eq!(candidate.raft().role, Follower);
 }
 
@@ -161,9 +161,9 @@ fn a_leader_does_not_time_out() {
 #[test]
 fn only_the_leader_of_the_current_term_can_order_an_election() {
     let mut follower = follower(&[2], plain());
-    follower.hears(S3, message(1, Rpc::TimeoutNow));
+    follower.receive(S3, message(1, Rpc::TimeoutNow));
     assert_eq!(follower.raft().role, Follower);
-    follower.hears(S2, message(2, Rpc::TimeoutNow));
+    follower.receive(S2, message(2, Rpc::TimeoutNow));
     assert_eq!(follower.raft().role, Candidate);
 }
 
@@ -171,9 +171,9 @@ fn only_the_leader_of_the_current_term_can_order_an_election() {
 fn a_removed_server_campaigns_only_until_its_removal_is_committed() {
     for (commit_index, role) in [(0, Candidate), (1, Learner)] {
         let mut removed = server(3, plain());
-        removed.hears(S2, first_entry(1, Operation::Configuration(voters(&[S2, S3]))));
-        removed.hears(S2, append(1, place(1, 1), &[], commit_index));
-        removed.hears(S2, message(1, Rpc::TimeoutNow));
+        removed.receive(S2, first_entry(1, Operation::Configuration(voters(&[S2, S3]))));
+        removed.receive(S2, append(1, place(1, 1), &[], commit_index));
+        removed.receive(S2, message(1, Rpc::TimeoutNow));
         removed.times_out();
         assert_eq!(removed.raft().role, role);
     }

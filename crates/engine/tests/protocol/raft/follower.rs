@@ -26,7 +26,7 @@ fn corrupt_copy(position: Position) -> Copy {
 fn entries_beyond_those_that_match_are_neither_committed_nor_acknowledged() {
     let mut follower = follower(&[1, 1, 1], plain());
     // The leader of term 2 has committed other entries at indices 2 and 3.
-    follower.hears(S3, append(2, place(0, 0), &[1], 3));
+    follower.receive(S3, append(2, place(0, 0), &[1], 3));
     assert_eq!((follower.raft().commit_index, follower.applied()), (1, Some(1)));
     assert_eq!(follower.rpcs(S3), [matched(1, false)]);
 }
@@ -34,7 +34,7 @@ fn entries_beyond_those_that_match_are_neither_committed_nor_acknowledged() {
 #[test]
 fn entries_after_a_different_entry_are_refused() {
     let mut follower = follower(&[1, 1], plain());
-    follower.hears(S3, append(2, place(2, 2), &[2], 0));
+    follower.receive(S3, append(2, place(2, 2), &[2], 0));
     assert_eq!(follower.terms(), [1, 1]);
     assert!(matches!(follower.rpcs(S3)[..], [Rpc::AppendReply { result: AppendResult::Mismatch { .. }, .. }]));
 }
@@ -42,31 +42,31 @@ fn entries_after_a_different_entry_are_refused() {
 #[test]
 fn a_conflict_deletes_the_entry_and_all_that_follow() {
     let mut follower = follower(&[1, 1, 1], plain());
-    follower.hears(S3, append(2, place(1, 1), &[2], 0));
+    follower.receive(S3, append(2, place(1, 1), &[2], 0));
     assert_eq!(follower.terms(), [1, 2]);
 }
 
 #[test]
 fn a_deleted_update_leaves_no_copy() {
     let mut follower = follower(&[1], plain());
-    follower.hears(S3, first_entry(2, Operation::NoOp));
+    follower.receive(S3, first_entry(2, Operation::NoOp));
     assert_eq!(latest(&follower), None);
 }
 
 #[test]
 fn a_deleted_configuration_no_longer_applies() {
     let mut follower = follower(&[], plain());
-    follower.hears(S2, first_entry(1, Operation::Configuration(voters(&[S1, S2]))));
+    follower.receive(S2, first_entry(1, Operation::Configuration(voters(&[S1, S2]))));
     assert_eq!(follower.voters(), [S1, S2]);
-    follower.hears(S3, first_entry(2, Operation::NoOp));
+    follower.receive(S3, first_entry(2, Operation::NoOp));
     assert_eq!(follower.voters(), [S1, S2, S3]);
 }
 
 #[test]
 fn a_late_message_takes_back_neither_entries_nor_commits() {
     let mut follower = follower(&[1, 1, 1], plain());
-    follower.hears(S2, append(1, place(1, 3), &[], 2));
-    follower.hears(S2, append(1, place(0, 0), &[1], 1));
+    follower.receive(S2, append(1, place(1, 3), &[], 2));
+    follower.receive(S2, append(1, place(0, 0), &[1], 1));
     assert_eq!((follower.terms(), follower.raft().commit_index), (vec![1, 1, 1], 2));
 }
 
@@ -74,8 +74,8 @@ fn a_late_message_takes_back_neither_entries_nor_commits() {
 fn entries_are_acknowledged_once_they_are_on_disk() {
     let mut follower = follower(&[], plain());
     follower.has_slow_disk = true;
-    follower.hears(S2, append(1, place(0, 0), &[1], 0));
-    follower.hears(S2, append(1, place(1, 1), &[], 0));
+    follower.receive(S2, append(1, place(0, 0), &[1], 0));
+    follower.receive(S2, append(1, place(1, 1), &[], 0));
     assert_eq!(follower.rpcs(S2), []);
     follower.sync();
     assert_eq!(follower.rpcs(S2), [matched(1, false), matched(1, true)]);
@@ -84,10 +84,10 @@ fn entries_are_acknowledged_once_they_are_on_disk() {
 #[test]
 fn a_leader_of_an_earlier_term_is_refused_even_after_a_restart() {
     let mut follower = follower(&[1], plain());
-    follower.hears(S3, append(2, place(1, 1), &[], 0));
+    follower.receive(S3, append(2, place(1, 1), &[], 0));
     follower.restart();
-    follower.hears(S2, append(1, place(1, 1), &[1], 0));
-    follower.hears(S2, install(1, snapshot(place(1, 5))));
+    follower.receive(S2, append(1, place(1, 1), &[1], 0));
+    follower.receive(S2, install(1, snapshot(place(1, 5))));
     assert_eq!(follower.rpcs(S2), [Rpc::StaleTerm, Rpc::StaleTerm]);
     assert_eq!((follower.raft().term, follower.disk.log.last()), (Epoch(2), place(1, 1)));
 }
@@ -96,7 +96,7 @@ fn a_leader_of_an_earlier_term_is_refused_even_after_a_restart() {
 fn a_snapshot_replaces_the_state_machine_and_an_older_one_changes_nothing() {
     let mut follower = follower(&[1], plain());
     for index in [3, 2] {
-        follower.hears(S2, install(1, snapshot(place(1, index))));
+        follower.receive(S2, install(1, snapshot(place(1, index))));
         assert_eq!((follower.raft().commit_index, follower.applied()), (3, Some(3)));
     }
 }
@@ -104,15 +104,15 @@ fn a_snapshot_replaces_the_state_machine_and_an_older_one_changes_nothing() {
 #[test]
 fn a_snapshot_of_a_prefix_keeps_the_entries_after_it() {
     let mut follower = follower(&[1, 1, 1], plain());
-    follower.hears(S2, install(1, snapshot(place(1, 2))));
+    follower.receive(S2, install(1, snapshot(place(1, 2))));
     assert_eq!((follower.disk.log.last(), follower.raft().commit_index), (place(1, 3), 2));
 }
 
 #[test]
 fn entries_that_the_snapshot_covers_are_skipped() {
     let mut follower = follower(&[], plain());
-    follower.hears(S2, install(1, snapshot(place(1, 3))));
-    follower.hears(S2, append(1, place(1, 1), &[1, 1, 1], 0));
+    follower.receive(S2, install(1, snapshot(place(1, 3))));
+    follower.receive(S2, append(1, place(1, 1), &[1, 1, 1], 0));
     assert_eq!(follower.rpcs(S2), [matched(3, false), matched(4, false)]);
     assert_eq!((follower.terms(), follower.applied()), (vec![1], Some(3)));
 }
@@ -120,7 +120,7 @@ fn entries_that_the_snapshot_covers_are_skipped() {
 #[test]
 fn a_restart_keeps_the_voters_of_the_snapshot() {
     let mut follower = follower(&[], plain());
-    follower.hears(S2, install(1, Snapshot { voters: voters(&[S1, S2]), ..snapshot(place(1, 3)) }));
+    follower.receive(S2, install(1, Snapshot { voters: voters(&[S1, S2]), ..snapshot(place(1, 3)) }));
     follower.restart();
     assert_eq!(follower.voters(), [S1, S2]);
 }
@@ -130,7 +130,7 @@ fn a_corrupt_snapshot_does_not_replace_an_intact_copy() {
     let mut follower = follower(&[1], plain());
     let mut snapshot = snapshot(place(1, 5));
     Arc::make_mut(&mut snapshot.state.files).insert(FILE, corrupt_copy(place(1, 1)));
-    follower.hears(S2, install(1, snapshot));
+    follower.receive(S2, install(1, snapshot));
     assert_eq!(latest(&follower), Some(&update(place(1, 1)).copy()));
 }
 
@@ -140,7 +140,7 @@ fn only_an_intact_copy_of_the_same_write_repairs_rot() {
     follower.rot();
     let (older, same) = (update(place(1, 1)).copy(), update(place(1, 2)).copy());
     for (copy, repairs) in [(older, false), (corrupt_copy(place(1, 2)), false), (same, true)] {
-        follower.hears(S2, message(1, Rpc::GoodCopy(FILE, copy)));
+        follower.receive(S2, message(1, Rpc::GoodCopy(FILE, copy)));
         assert_eq!(latest(&follower).is_some_and(Copy::is_sound), repairs);
         assert_eq!(follower.notes.iter().any(|note| matches!(note, Note::RotRepaired { .. })), repairs);
     }
@@ -149,14 +149,14 @@ fn only_an_intact_copy_of_the_same_write_repairs_rot() {
 #[test]
 fn with_unchecked_heartbeats_a_follower_commits_as_far_as_its_log_goes() {
     let mut follower = follower(&[1], Settings { check_heartbeats: false, ..plain() });
-    follower.hears(S2, append(1, place(1, 5), &[], 5));
+    follower.receive(S2, append(1, place(1, 5), &[], 5));
     assert_eq!(follower.raft().commit_index, 1);
 }
 
 #[test]
 fn a_follower_that_always_truncates_takes_deleted_entries_out_of_its_state_machine() {
     let mut follower = follower(&[1, 1, 1], Settings { truncate_conflicts_only: false, ..plain() });
-    follower.hears(S2, append(1, place(1, 3), &[], 3));
-    follower.hears(S2, append(1, place(1, 1), &[1], 0));
+    follower.receive(S2, append(1, place(1, 3), &[], 3));
+    follower.receive(S2, append(1, place(1, 1), &[1], 0));
     assert_eq!((follower.raft().commit_index, follower.applied()), (1, Some(1)));
 }

@@ -15,10 +15,10 @@ fn mismatch(previous_index: u64, round_number: u64) -> Message {
 #[test]
 fn half_of_the_voters_commit_nothing() {
     let mut leader = leader(4, plain());
-    leader.is_asked(1, write(1));
-    leader.hears(S2, ack(2, 1));
+    leader.request(1, write(1));
+    leader.receive(S2, ack(2, 1));
     assert_eq!(leader.raft().commit_index, 1);
-    leader.hears(S3, ack(2, 1));
+    leader.receive(S3, ack(2, 1));
     assert_eq!(leader.raft().commit_index, 2);
 }
 
@@ -26,10 +26,10 @@ fn half_of_the_voters_commit_nothing() {
 fn a_leader_commits_and_answers_only_what_its_own_disk_has() {
     let mut leader = leader(3, plain());
     leader.has_slow_disk = true;
-    leader.is_asked(1, write(1));
-    leader.is_asked(2, write(2));
-    leader.hears(S2, ack(3, 1));
-    leader.hears(S3, ack(3, 1));
+    leader.request(1, write(1));
+    leader.request(2, write(2));
+    leader.receive(S2, ack(3, 1));
+    leader.receive(S3, ack(3, 1));
     leader.sync_one();
     assert_eq!((leader.raft().commit_index, leader.answers()), (2, vec![Answer::Done { version: Version(1) }]));
 }
@@ -37,9 +37,9 @@ fn a_leader_commits_and_answers_only_what_its_own_disk_has() {
 #[test]
 fn a_late_ack_takes_nothing_back() {
     let mut leader = leader(5, plain());
-    leader.is_asked(1, write(1));
+    leader.request(1, write(1));
     for (follower, index) in [(S2, 2), (S2, 1), (S3, 2)] {
-        leader.hears(follower, ack(index, 1));
+        leader.receive(follower, ack(index, 1));
     }
     assert_eq!(leader.raft().commit_index, 2);
 }
@@ -47,27 +47,27 @@ fn a_late_ack_takes_nothing_back() {
 #[test]
 fn an_ack_of_a_new_disk_does_not_count_for_the_old_one() {
     let mut leader = leader(3, plain());
-    leader.is_asked(1, write(1));
-    leader.hears(S2, Message { disk: 2, ..ack(2, 1) });
+    leader.request(1, write(1));
+    leader.receive(S2, Message { disk: 2, ..ack(2, 1) });
     assert_eq!(leader.raft().commit_index, 1);
 }
 
 #[test]
 fn a_mismatch_takes_back_earlier_acks() {
     let mut leader = leader(5, plain());
-    leader.is_asked(1, write(1));
-    leader.hears(S2, ack(2, 1));
-    leader.hears(S2, mismatch(2, 1));
-    leader.hears(S3, ack(2, 1));
+    leader.request(1, write(1));
+    leader.receive(S2, ack(2, 1));
+    leader.receive(S2, mismatch(2, 1));
+    leader.receive(S3, ack(2, 1));
     assert_eq!(leader.raft().commit_index, 1);
 }
 
 #[test]
 fn a_late_or_repeated_mismatch_is_ignored() {
     let mut leader = leader(3, plain());
-    leader.hears(S2, ack(1, 2));
+    leader.receive(S2, ack(1, 2));
     for (round_number, messages) in [(1, 0), (2, 1), (2, 0)] {
-        leader.hears(S2, mismatch(1, round_number));
+        leader.receive(S2, mismatch(1, round_number));
         assert_eq!(leader.take(S2).len(), messages);
     }
 }
@@ -76,15 +76,15 @@ fn a_late_or_repeated_mismatch_is_ignored() {
 #[test]
 fn an_ack_beyond_the_log_does_not_count_for_later_entries() {
     let mut leader = leader(3, Settings { ignore_stale_replies: false, ..plain() });
-    leader.hears(S2, ack(5, 1));
-    leader.is_asked(1, write(1));
+    leader.receive(S2, ack(5, 1));
+    leader.request(1, write(1));
     assert_eq!(leader.raft().commit_index, 1);
 }
 
 #[test]
 fn a_leader_that_hears_of_a_later_term_steps_down_and_refuses_its_reads() {
     let mut leader = leader(3, plain());
-    leader.is_asked_to_read();
-    leader.hears(S2, message(2, Rpc::StaleTerm));
+    leader.request_read();
+    leader.receive(S2, message(2, Rpc::StaleTerm));
     assert_eq!((leader.raft().role, leader.answers()), (ConsensusRole::Follower, vec![Answer::NotPrimary]));
 }

@@ -33,7 +33,7 @@ fn server(voters: usize, settings: Settings) -> Server {
 /// One of three voters, with uncommitted entries of these terms from S2.
 fn follower(terms: &[u64], settings: Settings) -> Server {
     let mut follower = server(3, settings);
-    follower.hears(S2, append(terms.last().copied().unwrap_or(1), place(0, 0), terms, 0));
+    follower.receive(S2, append(terms.last().copied().unwrap_or(1), place(0, 0), terms, 0));
     follower.sent.clear();
     follower
 }
@@ -49,7 +49,7 @@ fn new_leader(voters: usize, settings: Settings) -> Server {
 fn leader(voters: usize, settings: Settings) -> Server {
     let mut leader = new_leader(voters, settings);
     for follower in first_servers(voters).into_iter().skip(1) {
-        leader.hears(follower, ack(1, 1));
+        leader.receive(follower, ack(1, 1));
     }
     leader
 }
@@ -128,18 +128,18 @@ impl Server {
         self.take(to).into_iter().map(|message| message.rpc).collect()
     }
 
-    fn is_operated(&mut self, request: OperatorRequest) {
+    fn operate(&mut self, request: OperatorRequest) {
         self.input(|raft, now, out| raft.on_operator(now, request, out));
     }
 
     fn times_out(&mut self) {
-        self.is_operated(OperatorRequest::TimeOut);
+        self.operate(OperatorRequest::TimeOut);
     }
 
     fn wins_election(&mut self) {
         self.times_out();
         for voter in self.voters().into_iter().filter(|voter| *voter != S1) {
-            self.hears(voter, vote(self.raft().term.0, false));
+            self.receive(voter, vote(self.raft().term.0, false));
         }
         assert_eq!(self.raft().role, ConsensusRole::Leader);
         self.sent.clear();

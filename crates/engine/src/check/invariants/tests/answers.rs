@@ -1,8 +1,8 @@
-//! What an ok has to mean, and when nobody is to blame that it means less.
+//! What an acknowledgement must mean, and the exceptions.
 
 use std::collections::BTreeSet;
 
-use super::made_up::{CLIENT, FILE, GROUP, MadeUp, S1, S2, S3, copy, with_acks};
+use super::made_up::{CLIENT, FILE, FakeWorld, GROUP, S1, S2, S3, copy, with_acks};
 use crate::check::invariants::Invariant;
 use crate::event::{EventKind, OperationKind};
 use crate::replication::primary_replica::{SettingChange, Settings, WhenShort};
@@ -12,11 +12,11 @@ use crate::sim::{OperationId, Span};
 const FAULT: &[Invariant] = &[Invariant::AckMeansWhatItSays];
 const NOTHING: &[Invariant] = &[];
 
-fn with_policy(change: impl FnOnce(&mut Policy)) -> MadeUp {
+fn with_policy(change: impl FnOnce(&mut Policy)) -> FakeWorld {
     let mut policy =
         Policy { primary_replica: Settings { acks: Acks::Count(1), ..Settings::default() }, ..Policy::default() };
     change(&mut policy);
-    MadeUp::new(policy)
+    FakeWorld::new(policy)
 }
 
 fn goes_async(policy: &mut Policy) {
@@ -34,11 +34,11 @@ fn a_disk_that_was_lost_before_the_update_was_logged_excuses_nothing() {
 }
 
 #[test]
-fn a_crash_excuses_what_was_in_memory_and_what_was_shown_but_not_what_was_on_disk() {
+fn a_crash_excuses_in_memory_and_applied_acks_but_not_on_disk_acks() {
     for (ack_when, expected) in [(AckWhen::InMemory, NOTHING), (AckWhen::OnDisk, FAULT), (AckWhen::Applied, NOTHING)] {
         let mut world = with_policy(|policy| policy.primary_replica.ack_when = ack_when);
         world.logged(1, &[S1]);
-        world.happens(EventKind::ServerCrashed { server: S2, unsynced: true });
+        world.emit(EventKind::ServerCrashed { server: S2, unsynced: true });
         world.answered(1, 1);
         world.assert_found(expected);
     }
@@ -69,7 +69,7 @@ fn an_ack_means_what_the_policy_says_and_no_more() {
 }
 
 #[test]
-fn a_primary_has_on_its_own_disk_what_its_acks_are_to_mean_there() {
+fn on_disk_acks_require_the_write_on_the_disk_of_the_primary() {
     for (ack_when, expected) in [(AckWhen::InMemory, NOTHING), (AckWhen::OnDisk, FAULT)] {
         let mut world = with_policy(|policy| {
             (policy.primary_replica.acks, policy.primary_replica.ack_when) = (Acks::None, ack_when);
@@ -82,7 +82,7 @@ fn a_primary_has_on_its_own_disk_what_its_acks_are_to_mean_there() {
     let mut world = with_acks(Acks::None);
     world.logged(1, &[S1]);
     world.disks.remove(&S1);
-    world.happens(EventKind::DiskWiped { server: S1 });
+    world.emit(EventKind::DiskWiped { server: S1 });
     world.answered(1, 0);
     world.assert_found(NOTHING);
 }
@@ -101,7 +101,7 @@ fn the_server_of_a_single_copy_needs_no_acks_and_has_it_on_disk_whatever_the_pol
 }
 
 #[test]
-fn a_lost_disk_excuses_a_server_that_is_no_member_any_more() {
+fn a_lost_disk_excuses_a_former_member() {
     let mut world = with_acks(Acks::Count(1));
     world.logged(1, &[S1, S2]);
     world.kill(S2);
@@ -111,40 +111,40 @@ fn a_lost_disk_excuses_a_server_that_is_no_member_any_more() {
 }
 
 #[test]
-fn a_primary_that_goes_on_without_acks_needs_none_until_it_is_back_in_sync() {
+fn an_asynchronous_primary_needs_no_acks_until_it_is_back_in_sync() {
     let mut world = with_policy(goes_async);
     world.logged(1, &[S1]);
     world.answered(1, 0);
     world.assert_found(FAULT);
 
     let mut world = with_policy(goes_async);
-    world.happens(EventKind::WentAsync { server: S1, group: GROUP });
+    world.emit(EventKind::WentAsync { server: S1, group: GROUP });
     world.logged(1, &[S1]);
     world.answered(1, 0);
     world.assert_found(NOTHING);
-    world.happens(EventKind::BackInSync { server: S1, group: GROUP });
+    world.emit(EventKind::BackInSync { server: S1, group: GROUP });
     world.logged(2, &[S1]);
     world.answered(2, 0);
     world.assert_found(FAULT);
 }
 
 #[test]
-fn a_repeated_request_may_have_been_acknowledged_by_a_primary_that_went_on_alone() {
+fn a_repeated_request_may_have_been_acknowledged_asynchronously() {
     let mut world = with_policy(goes_async);
     world.logged(1, &[S1]);
-    world.told(1);
+    world.ack_received(1);
     world.assert_found(NOTHING);
 }
 
 #[test]
-fn what_was_logged_before_an_operator_stepped_in_is_judged_by_nobody() {
+fn writes_logged_before_an_operator_intervenes_are_not_checked() {
     let by_hand = EventKind::Promoted { server: S1, group: GROUP, epoch: Epoch(1), index: 0, by_hand: true };
-    let other_rules =
+    let policy_change =
         EventKind::PolicyChanged { changes: vec![PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::Count(1)))] };
-    for stepped_in in [by_hand, other_rules] {
+    for intervention in [by_hand, policy_change] {
         let mut world = with_acks(Acks::Count(1));
         world.logged(1, &[S1]);
-        world.happens(stepped_in);
+        world.emit(intervention);
         world.answered(1, 1);
         world.assert_found(NOTHING);
         world.logged(2, &[S1]);
@@ -154,14 +154,14 @@ fn what_was_logged_before_an_operator_stepped_in_is_judged_by_nobody() {
 }
 
 #[test]
-fn nobody_knows_under_which_rules_a_repeated_request_was_acknowledged() {
+fn a_repeated_request_is_not_checked_after_a_policy_change() {
     let mut world = with_acks(Acks::Count(1));
     world.on_disk(S1, 1);
-    world.happens(EventKind::PolicyChanged {
+    world.emit(EventKind::PolicyChanged {
         changes: vec![PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::Count(1)))],
     });
     world.logged(2, &[S1]);
-    world.told(2);
+    world.ack_received(2);
     world.assert_found(NOTHING);
 }
 
@@ -177,7 +177,7 @@ fn without_fencing_a_replica_may_have_lost_what_it_acknowledged() {
 }
 
 #[test]
-fn as_many_have_an_update_as_have_to_be_in_sync() {
+fn an_acknowledged_write_needs_min_in_sync_copies() {
     let least_two = || {
         let mut world =
             with_policy(|policy| (policy.primary_replica.acks, policy.primary_replica.min_in_sync) = (Acks::All, 2));
@@ -195,7 +195,7 @@ fn as_many_have_an_update_as_have_to_be_in_sync() {
     world.answered(1, 1);
     world.assert_found(NOTHING);
 
-    // What was only received may be nowhere.
+    // An update that was only received need not be stored anywhere.
     let mut world = least_two();
     world.policy.primary_replica.ack_when = AckWhen::Received;
     world.logged(1, &[S1]);
@@ -204,7 +204,7 @@ fn as_many_have_an_update_as_have_to_be_in_sync() {
 
     let mut world = least_two();
     goes_async(&mut world.policy);
-    world.happens(EventKind::WentAsync { server: S1, group: GROUP });
+    world.emit(EventKind::WentAsync { server: S1, group: GROUP });
     world.logged(1, &[S1]);
     world.answered(1, 0);
     world.assert_found(NOTHING);
@@ -212,7 +212,7 @@ fn as_many_have_an_update_as_have_to_be_in_sync() {
 
 #[test]
 fn an_in_sync_server_may_lack_an_update_only_if_it_will_not_be_promoted() {
-    let lacks = |change: fn(&mut MadeUp)| {
+    let lacks = |change: fn(&mut FakeWorld)| {
         let mut world = with_acks(Acks::All);
         world.logged(1, &[S1, S2]);
         change(&mut world);
@@ -227,15 +227,15 @@ fn an_in_sync_server_may_lack_an_update_only_if_it_will_not_be_promoted() {
 }
 
 #[test]
-fn what_a_client_does_not_wait_for_any_more_is_told_to_nobody() {
+fn an_ack_to_a_client_that_gave_up_is_not_checked() {
     let (operation, kind, version) = (OperationId(1), OperationKind::Write, Version(1));
     let mut world = with_acks(Acks::Count(1));
     world.logged(1, &[S1]);
-    world.happens(EventKind::OperationUnknown { operation, client: CLIENT, kind, file: FILE });
+    world.emit(EventKind::OperationUnknown { operation, client: CLIENT, kind, file: FILE });
     let (server, group, file) = (S1, GROUP, FILE);
-    world.happens(EventKind::UpdateAnswered { server, group, file, version, operation, acks: 1 });
+    world.emit(EventKind::UpdateAnswered { server, group, file, version, operation, acks: 1 });
     world.assert_found(NOTHING);
-    // It is no refusal either: the update may still be logged again.
-    world.happens(EventKind::UpdateLogged { server, group, file, version, operation, epoch: Epoch(2), index: 2 });
+    // A timeout is not a refusal either, so the update may still be logged again.
+    world.emit(EventKind::UpdateLogged { server, group, file, version, operation, epoch: Epoch(2), index: 2 });
     world.assert_found(NOTHING);
 }

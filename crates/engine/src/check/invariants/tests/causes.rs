@@ -1,8 +1,8 @@
-//! What may be the cause of a promotion, and what may not.
+//! Which events justify a promotion.
 
 use std::slice::from_ref;
 
-use super::made_up::{GROUP, MadeUp, S1, S2, S3, with_acks};
+use super::made_up::{FakeWorld, GROUP, S1, S2, S3, with_acks};
 use crate::check::invariants::Invariant;
 use crate::event::EventKind;
 use crate::replication::{
@@ -50,19 +50,19 @@ fn leaves(server: ServerId) -> EventKind {
     EventKind::ServerLeaves { server }
 }
 
-fn with_failover(failover: Failover) -> MadeUp {
-    MadeUp::new(Policy { control: ControlPolicy { failover, ..ControlPolicy::default() }, ..Policy::default() })
+fn with_failover(failover: Failover) -> FakeWorld {
+    FakeWorld::new(Policy { control: ControlPolicy { failover, ..ControlPolicy::default() }, ..Policy::default() })
 }
 
-/// Whether somebody is blamed for a promotion, once all this has happened.
-fn is_blamed(mut world: MadeUp, events: &[EventKind]) -> bool {
+/// Whether these events violate `PromotedForACause`.
+fn is_blamed(mut world: FakeWorld, events: &[EventKind]) -> bool {
     for kind in events {
-        world.happens(kind.clone());
+        world.emit(kind.clone());
     }
     world.checker.violations().iter().any(|violation| violation.invariant == Invariant::PromotedForACause)
 }
 
-/// Which of two kinds of failover blames a second primary, after what happened in between.
+/// Whether promoting `second` after the events in `between` is a violation under this kind of failover.
 fn blames(failover: Failover, between: &[EventKind], second: ServerId) -> bool {
     let events = [from_ref(&leads(S1, 1)), between, &[searched(2), leads(second, 2)]].concat();
     is_blamed(with_failover(failover), &events)
@@ -71,14 +71,14 @@ fn blames(failover: Failover, between: &[EventKind], second: ServerId) -> bool {
 #[test]
 fn a_primary_is_replaced_after_something_happened_to_it() {
     assert!(blames(Failover::Automatic, &[], S2));
-    assert!(blames(Failover::Automatic, &[suspected(S2)], S3), "S1 was well");
+    assert!(blames(Failover::Automatic, &[suspected(S2)], S3), "S1 was healthy");
     for failure in [suspected(S1), crashed(S1), killed(S1), wiped(S1)] {
         assert!(!blames(Failover::Automatic, from_ref(&failure), S2), "{failure:?}");
     }
 }
 
 #[test]
-fn a_new_leader_of_the_coordinator_an_operator_or_a_search_in_vain_are_causes_too() {
+fn a_new_coordinator_leader_an_operator_or_a_failed_election_are_causes_too() {
     let leader = EventKind::CoordinatorElected { node: CoordinatorId(2), term: 2 };
     for cause in [leader, asked(S3), searched(1)] {
         assert!(!blames(Failover::Automatic, from_ref(&cause), S2), "{cause:?}");
@@ -86,7 +86,7 @@ fn a_new_leader_of_the_coordinator_an_operator_or_a_search_in_vain_are_causes_to
 }
 
 #[test]
-fn what_happened_before_a_primary_was_looked_for_is_no_cause_to_replace_it() {
+fn events_before_its_election_are_no_cause_to_replace_a_primary() {
     let second = [leads(S1, 1), suspected(S2), suspected(S1), searched(2), leads(S2, 2)];
     assert!(!is_blamed(with_failover(Failover::Automatic), &second));
     let third = [&second[..], &[searched(3), leads(S3, 3)]].concat();
@@ -101,7 +101,7 @@ fn with_manual_failover_only_an_operator_replaces_a_primary_that_may_come_back()
     assert!(!blames(Failover::Manual, &[crashed(S1), asked(S2)], S2));
     assert!(blames(Failover::Manual, &[crashed(S1), asked(S3)], S2), "another one was asked for");
     assert!(!blames(Failover::Manual, &[leaves(S1)], S2), "it hands over");
-    assert!(!blames(Failover::Manual, &[asked(S3), leaves(S3)], S2), "who was asked for hands over at once");
+    assert!(!blames(Failover::Manual, &[asked(S3), leaves(S3)], S2), "the requested server hands over at once");
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn a_service_may_lead_again_without_the_disk_that_it_does_not_need() {
 }
 
 #[test]
-fn on_a_ring_a_primary_may_hand_over_until_it_is_missed() {
+fn on_a_ring_a_primary_may_hand_over_until_it_is_down_and_suspected() {
     let on_ring = |events: &[EventKind]| {
         let mut world = with_failover(Failover::Manual);
         world.spec.placement = GroupPlacement::Ring { shard: 0, factor: 3 };
@@ -129,15 +129,15 @@ fn on_a_ring_a_primary_may_hand_over_until_it_is_missed() {
     assert!(!after(&[crashed(S1)]), "nobody knows that it is down");
     assert!(after(&[crashed(S1), suspected(S1)]));
     assert!(after(&[killed(S1), suspected(S1)]));
-    assert!(!after(&[wiped(S1), suspected(S1)]), "who is wiped starts again at once");
+    assert!(!after(&[wiped(S1), suspected(S1)]), "a wiped server restarts at once");
     assert!(!after(&[crashed(S1), suspected(S1), restarted(S1)]));
-    // The second search for the same epoch may be a hand-over where the first could be none.
+    // The second election of an epoch may be a hand-over even if the first could not be.
     let missed = [leads(S1, 1), crashed(S1), suspected(S1), searched(2)];
     assert!(!on_ring(&[&missed[..], &[restarted(S1), searched(2), leads(S2, 2)]].concat()));
 }
 
 #[test]
-fn who_was_named_may_hand_over_before_it_leads() {
+fn a_promoted_server_may_hand_over_before_it_leads() {
     for (server, expected) in [(S2, false), (S3, true)] {
         let events = [leads(S1, 1), named(server, 2), leaves(S2), searched(3), leads(S3, 3)];
         assert_eq!(is_blamed(with_failover(Failover::Manual), &events), expected, "{server} was named");
@@ -145,12 +145,12 @@ fn who_was_named_may_hand_over_before_it_leads() {
 }
 
 #[test]
-fn a_search_that_began_under_other_rules_may_end_in_any_way() {
-    let other_rules =
+fn an_election_that_began_under_another_policy_is_not_checked() {
+    let policy_change =
         || EventKind::PolicyChanged { changes: vec![PolicyChange::Control(ControlChange::Failover(Failover::Manual))] };
     let current = || with_failover(Failover::Manual);
-    assert!(!is_blamed(current(), &[leads(S1, 1), searched(2), other_rules(), leads(S2, 2)]));
-    assert!(is_blamed(current(), &[leads(S1, 1), other_rules(), searched(2), leads(S2, 2)]));
+    assert!(!is_blamed(current(), &[leads(S1, 1), searched(2), policy_change(), leads(S2, 2)]));
+    assert!(is_blamed(current(), &[leads(S1, 1), policy_change(), searched(2), leads(S2, 2)]));
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn the_complaint_says_who_took_over_and_why_that_is_wrong() {
     let mut world = with_acks(Acks::All);
     world.policy.control.failover = Failover::Manual;
     for kind in [leads(S1, 1), killed(S1), searched(2), leads(S1, 2)] {
-        world.happens(kind);
+        world.emit(kind);
     }
     let sentence = &world.checker.violations()[0].sentence;
     assert!(sentence.starts_with("S1, which has lost its disk, took over from S1 "), "{sentence}");

@@ -1,6 +1,6 @@
-//! Each invariant subscribes by contract: what is said not to be promised is never found broken, and all else is.
+//! The contract decides which invariants are checked: all that it guarantees, and no others.
 
-use super::made_up::{CLIENT, FILE, MadeUp, S1, S2, S3, copy};
+use super::made_up::{CLIENT, FILE, FakeWorld, S1, S2, S3, copy};
 use crate::check::invariants::{Invariant, check_converged};
 use crate::client::Refusal;
 use crate::event::{EventKind, OperationKind};
@@ -28,8 +28,8 @@ fn contracts() -> Vec<Contract> {
     contracts
 }
 
-/// Does what an invariant forbids. None for what is asked only once faults have stopped.
-fn break_one(world: &mut MadeUp, invariant: Invariant) -> Option<()> {
+/// Violates an invariant. Returns `None` for those that are checked only once faults have stopped.
+fn break_one(world: &mut FakeWorld, invariant: Invariant) -> Option<()> {
     let all = [S1, S2, S3];
     match invariant {
         Invariant::OnePrimaryPerEpoch => [S1, S2].into_iter().for_each(|server| world.becomes_primary(server, 1)),
@@ -42,7 +42,7 @@ fn break_one(world: &mut MadeUp, invariant: Invariant) -> Option<()> {
             world.logged(1, &all);
             world.answered(1, 2);
             world.disks.clear();
-            world.happens(EventKind::ServerRestarted { server: S1, with_empty_disk: false });
+            world.emit(EventKind::ServerRestarted { server: S1, with_empty_disk: false });
         }
         Invariant::CorruptIsNotServed => world.finds(OperationId(9), 1, true),
         Invariant::ReadsNeverGoBack => {
@@ -58,7 +58,7 @@ fn break_one(world: &mut MadeUp, invariant: Invariant) -> Option<()> {
         Invariant::RefusedMeansNotDone => {
             world.logged(1, &[]);
             let (operation, kind, refusal) = (OperationId(1), OperationKind::Write, Refusal::SteppedDown);
-            world.happens(EventKind::OperationRefused { operation, client: CLIENT, kind, file: FILE, refusal });
+            world.emit(EventKind::OperationRefused { operation, client: CLIENT, kind, file: FILE, refusal });
         }
         Invariant::PromotedForACause => {
             (1..).zip([S1, S2]).for_each(|(epoch, server)| world.becomes_primary(server, epoch));
@@ -76,7 +76,7 @@ fn break_one(world: &mut MadeUp, invariant: Invariant) -> Option<()> {
 fn what_a_contract_promises_is_checked_and_nothing_else() {
     for contract in contracts() {
         for invariant in Invariant::ALL {
-            let mut world = MadeUp::under(contract);
+            let mut world = FakeWorld::under(contract);
             assert_eq!(break_one(&mut world, invariant).is_some(), invariant.holds_at_each_step());
             let found = || world.checker.violations().iter().map(|violation| violation.invariant);
             let is_checked = !invariant.holds_at_each_step() || found().any(|found| found == invariant);
@@ -91,11 +91,11 @@ fn what_a_contract_promises_is_checked_and_nothing_else() {
 }
 
 #[test]
-fn copies_have_to_become_the_same_where_replaced_primaries_are_refused() {
+fn convergence_is_required_only_with_fencing() {
     for is_fenced in [true, false] {
         let acks = AckTerms { is_fenced, ..AckTerms::ALONE };
         let contract = Contract { promises: Promises { acks, ..Promises::NONE }, ..Contract::NONE };
-        let mut world = MadeUp::under(contract);
+        let mut world = FakeWorld::under(contract);
         world.disks.extend([(S1, copy(1)), (S2, copy(2)), (S3, copy(2))]);
         assert_eq!(check_converged(&world, Time::ZERO).len(), usize::from(is_fenced));
         assert_eq!(Invariant::ReplicasConverge.is_promised(&contract), is_fenced);
@@ -103,7 +103,7 @@ fn copies_have_to_become_the_same_where_replaced_primaries_are_refused() {
 }
 
 #[test]
-fn what_is_not_promised_is_said_to_be_so() {
+fn invariants_without_a_guarantee_are_listed() {
     let unpromised = |policy: Policy| {
         let contract = ProtocolKind::default().contract(&policy);
         Invariant::ALL.into_iter().filter(|one| !one.is_promised(&contract)).collect::<Vec<Invariant>>()

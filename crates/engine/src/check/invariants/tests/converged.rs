@@ -1,25 +1,25 @@
-//! What is wrong once faults have stopped, and what is not.
+//! Convergence checks after faults have stopped.
 
 use std::collections::BTreeSet;
 
-use super::made_up::{MadeUp, S1, S2, S3, copy, with_acks, write};
+use super::made_up::{FakeWorld, S1, S2, S3, copy, with_acks, write};
 use crate::check::invariants::{Invariant, check_converged};
 use crate::replication::{Acks, Copy};
 use crate::sim::{Content, Span, Time};
 
-/// What is said of a cluster whose three servers had the same copy, before this was changed.
-fn complaint(change: impl FnOnce(&mut MadeUp)) -> Option<String> {
+/// The first violation after applying `change` to three servers with the same copy.
+fn complaint(change: impl FnOnce(&mut FakeWorld)) -> Option<String> {
     complaint_about(with_acks(Acks::All), change)
 }
 
-/// The same where nobody manages the group.
-fn complaint_of_peers(change: impl FnOnce(&mut MadeUp)) -> Option<String> {
+/// Like `complaint`, for an unmanaged group.
+fn complaint_of_peers(change: impl FnOnce(&mut FakeWorld)) -> Option<String> {
     let mut world = with_acks(Acks::All);
     world.fixed_members = vec![S1, S2, S3];
     complaint_about(world, change)
 }
 
-fn complaint_about(mut world: MadeUp, change: impl FnOnce(&mut MadeUp)) -> Option<String> {
+fn complaint_about(mut world: FakeWorld, change: impl FnOnce(&mut FakeWorld)) -> Option<String> {
     world.logged(1, &[S1, S2, S3]);
     change(&mut world);
     let violations = check_converged(&world, Time::ZERO);
@@ -38,7 +38,7 @@ fn assert_says(complaint: Option<String>, expected: &str) {
 }
 
 #[test]
-fn each_difference_is_told() {
+fn each_difference_is_reported() {
     assert_eq!(complaint(|_| ()), None);
     assert_says(complaint(|world| world.membership.primary = None), "no running primary");
     assert_says(complaint(|world| world.down = BTreeSet::from([S1])), "no running primary");
@@ -46,8 +46,8 @@ fn each_difference_is_told() {
 }
 
 #[test]
-fn members_are_compared_alike_whether_or_not_somebody_manages_them() {
-    type Change = fn(&mut MadeUp);
+fn managed_and_unmanaged_groups_are_compared_alike() {
+    type Change = fn(&mut FakeWorld);
     let cases: [(Change, &str); 6] = [
         (|world| world.down = BTreeSet::from([S2]), "S2 is a member of group 0 but is not running"),
         (|world| drop(world.disks.remove(&S3)), "S3 has 0 files of group 0, but {} has 1"),
@@ -85,7 +85,7 @@ fn copies_are_the_same_if_their_write_version_and_bytes_are() {
 }
 
 #[test]
-fn damage_is_wrong_in_the_end_only_where_somebody_looks_for_it() {
+fn remaining_corruption_is_a_violation_only_with_checksums_and_scrubbing() {
     for (checksums, scrubs, expected) in [(true, true, true), (true, false, false), (false, true, false)] {
         let found = complaint(|world| {
             world.policy.control.checksums = checksums;
@@ -94,7 +94,7 @@ fn damage_is_wrong_in_the_end_only_where_somebody_looks_for_it() {
         });
         assert_eq!(found.is_some_and(|sentence| sentence.contains("corrupt")), expected);
     }
-    // Nobody can mend what is corrupt everywhere.
+    // A file that is corrupt everywhere can't be repaired.
     let everywhere = complaint(|world| {
         world.policy.control.scrub_every = Some(Span::from_millis(10));
         world.disks.extend([S1, S2, S3].map(|server| (server, corrupt(copy(1)))));

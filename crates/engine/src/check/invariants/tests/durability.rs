@@ -1,8 +1,8 @@
-//! How long what was acknowledged has to be kept, and what ends that.
+//! How long an acknowledged write must stay durable, and what ends the guarantee.
 
 use std::collections::BTreeSet;
 
-use super::made_up::{FILE, GROUP, MadeUp, S1, S2, S3, copy, with_acks};
+use super::made_up::{FILE, FakeWorld, GROUP, S1, S2, S3, copy, with_acks};
 use crate::check::invariants::Invariant;
 use crate::event::EventKind;
 use crate::replication::primary_replica::{SettingChange, Settings};
@@ -13,7 +13,7 @@ const LOST: &[Invariant] = &[Invariant::AcknowledgedIsKept];
 const NOTHING: &[Invariant] = &[];
 
 /// A world in which S1 has acknowledged version 1, which these servers have.
-fn acknowledged(acks: Acks, servers: &[ServerId]) -> MadeUp {
+fn acknowledged(acks: Acks, servers: &[ServerId]) -> FakeWorld {
     let mut world = with_acks(acks);
     world.logged(1, servers);
     world.answered(1, servers.len() - 1);
@@ -33,12 +33,12 @@ fn in_sync(servers: &[ServerId]) -> EventKind {
     EventKind::InSyncChanged { group: GROUP, servers: servers.to_vec() }
 }
 
-impl MadeUp {
-    /// No disk has anything any more, and a server that starts again shows it.
+impl FakeWorld {
+    /// Clears all disks, and restarts a server to trigger the check.
     #[track_caller]
-    fn assert_found_once_all_is_gone(&mut self, starting: ServerId, expected: &[Invariant]) {
+    fn assert_found_after_total_loss(&mut self, starting: ServerId, expected: &[Invariant]) {
         self.disks.clear();
-        self.happens(restarted(starting));
+        self.emit(restarted(starting));
         self.assert_found(expected);
     }
 
@@ -46,12 +46,12 @@ impl MadeUp {
         let copy = self.disks.remove(&server).expect("it has a copy");
         let content = copy.content.map(|content| content.with_flipped_bit(3));
         self.disks.insert(server, Copy { content, ..copy });
-        self.happens(EventKind::CopyRotted { server, file: FILE, version: Version(1) });
+        self.emit(EventKind::CopyRotted { server, file: FILE, version: Version(1) });
     }
 }
 
 #[test]
-fn whatever_may_show_that_a_write_is_gone_is_looked_at() {
+fn every_event_that_can_reveal_a_loss_triggers_the_check() {
     let events = [
         restarted(S1),
         EventKind::GroupDropped { server: S2, group: GROUP },
@@ -61,23 +61,23 @@ fn whatever_may_show_that_a_write_is_gone_is_looked_at() {
     for event in events {
         let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
         world.disks.clear();
-        world.happens(event.clone());
+        world.emit(event.clone());
         world.assert_found(LOST);
-        // It is told once.
-        world.happens(event);
+        // The loss is reported only once.
+        world.emit(event);
         world.assert_found(LOST);
     }
     let mut world = acknowledged(Acks::All, &[S1, S2, S3]);
-    world.assert_found_once_all_is_gone(S1, LOST);
+    world.assert_found_after_total_loss(S1, LOST);
 }
 
 #[test]
-fn a_primary_that_lacks_a_write_is_told_once() {
+fn a_primary_that_lacks_a_write_is_reported_once() {
     let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
-    world.happens(EventKind::Suspected { server: S1 });
+    world.emit(EventKind::Suspected { server: S1 });
     world.becomes_primary(S3, 2);
     world.assert_found(LOST);
-    world.happens(EventKind::Suspected { server: S3 });
+    world.emit(EventKind::Suspected { server: S3 });
     world.becomes_primary(S3, 3);
     world.assert_found(LOST);
 }
@@ -85,21 +85,21 @@ fn a_primary_that_lacks_a_write_is_told_once() {
 #[test]
 fn late_news_of_a_primary_and_one_with_a_corrupt_copy_lose_nothing() {
     let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
-    world.happens(EventKind::Suspected { server: S1 });
-    world.happens(promoted(S2, 3, false));
+    world.emit(EventKind::Suspected { server: S1 });
+    world.emit(promoted(S2, 3, false));
     world.becomes_primary(S3, 2);
     world.assert_found(NOTHING);
 
     let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
     world.rots(S2);
-    world.happens(EventKind::Suspected { server: S1 });
+    world.emit(EventKind::Suspected { server: S1 });
     world.becomes_primary(S2, 2);
     world.assert_found(NOTHING);
 }
 
 #[test]
-fn damage_counts_as_much_as_a_lost_disk_from_the_logging_on_until_it_is_mended() {
-    // One of two copies is lost, and the other corrupt, before the client was told.
+fn corruption_counts_as_a_lost_disk_from_logging_until_repair() {
+    // One of two copies is corrupted before the ack, and the other is lost after it.
     let mut world = with_acks(Acks::Count(1));
     world.logged(1, &[S1, S2]);
     world.rots(S1);
@@ -107,25 +107,25 @@ fn damage_counts_as_much_as_a_lost_disk_from_the_logging_on_until_it_is_mended()
     world.kill(S2);
     world.assert_found(NOTHING);
 
-    for (is_mended, expected) in [(true, LOST), (false, NOTHING)] {
+    for (is_repaired, expected) in [(true, LOST), (false, NOTHING)] {
         let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
         world.rots(S1);
-        if is_mended {
+        if is_repaired {
             world.disks.insert(S1, copy(1));
         }
         world.kill(S2);
-        world.happens(EventKind::Suspected { server: S1 });
+        world.emit(EventKind::Suspected { server: S1 });
         world.becomes_primary(S3, 2);
         world.assert_found(expected);
     }
 
-    // The disk is mended, and the memory still has the damage.
+    // The disk is repaired, but the copy in memory is still corrupt.
     let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
     world.rots(S1);
     let corrupt = world.disks.insert(S1, copy(1));
     world.memories.insert(S1, corrupt);
     world.kill(S2);
-    world.happens(EventKind::Suspected { server: S1 });
+    world.emit(EventKind::Suspected { server: S1 });
     world.becomes_primary(S3, 2);
     world.assert_found(NOTHING);
 }
@@ -148,9 +148,9 @@ fn where_one_in_sync_server_is_enough_damage_on_all_of_them_ends_the_promise() {
 }
 
 #[test]
-fn a_full_copy_with_damage_takes_a_good_one_away_only_without_checksums() {
+fn a_corrupt_full_copy_destroys_a_good_one_only_without_checksums() {
     let with_rot = |checksums| {
-        let mut world = MadeUp::new(Policy {
+        let mut world = FakeWorld::new(Policy {
             control: ControlPolicy { checksums, ..ControlPolicy::default() },
             primary_replica: Settings { acks: Acks::Count(1), ..Settings::default() },
             ..Policy::default()
@@ -163,14 +163,14 @@ fn a_full_copy_with_damage_takes_a_good_one_away_only_without_checksums() {
     for (checksums, expected) in [(true, LOST), (false, NOTHING)] {
         let mut world = with_rot(checksums);
         world.disks.insert(S2, world.disks[&S1].clone());
-        world.happens(EventKind::FullCopyTaken { server: S2, group: GROUP, files: 1 });
-        world.happens(restarted(S2));
+        world.emit(EventKind::FullCopyTaken { server: S2, group: GROUP, files: 1 });
+        world.emit(restarted(S2));
         world.assert_found(expected);
     }
-    // One without damage takes nothing away.
+    // An intact full copy excuses nothing.
     let mut world = with_rot(false);
-    world.happens(EventKind::FullCopyTaken { server: S2, group: GROUP, files: 1 });
-    world.assert_found_once_all_is_gone(S2, LOST);
+    world.emit(EventKind::FullCopyTaken { server: S2, group: GROUP, files: 1 });
+    world.assert_found_after_total_loss(S2, LOST);
 }
 
 #[test]
@@ -186,41 +186,41 @@ fn a_single_copy_survives_crashes_and_no_lost_disk() {
     world.kill(S1);
     world.assert_found(NOTHING);
     let mut world = single();
-    world.assert_found_once_all_is_gone(S1, LOST);
+    world.assert_found_after_total_loss(S1, LOST);
 }
 
 #[test]
-fn a_server_that_left_the_in_sync_set_is_nobody_to_rely_on() {
+fn a_server_that_left_the_in_sync_set_does_not_count() {
     let mut world = with_acks(Acks::All);
     world.membership.in_sync = BTreeSet::from([S1]);
-    world.happens(in_sync(&[S1]));
+    world.emit(in_sync(&[S1]));
     world.logged(1, &[S1]);
     world.answered(1, 0);
     world.kill(S1);
-    world.happens(restarted(S2));
+    world.emit(restarted(S2));
     world.assert_found(NOTHING);
 }
 
 #[test]
-fn a_server_whose_disk_was_lost_counts_again_once_it_has_all_that_is_kept() {
+fn a_server_whose_disk_was_lost_counts_again_once_it_has_caught_up() {
     for (has_copy, expected) in [(true, LOST), (false, NOTHING)] {
         let mut world = acknowledged(Acks::All, &[S1, S2, S3]);
         world.kill(S2);
-        world.happens(in_sync(&[S1, S3]));
-        world.happens(EventKind::FullCopyTaken { server: S2, group: GROUP, files: 1 });
+        world.emit(in_sync(&[S1, S3]));
+        world.emit(EventKind::FullCopyTaken { server: S2, group: GROUP, files: 1 });
         if has_copy {
             world.disks.insert(S2, copy(1));
         }
-        world.happens(in_sync(&[S1, S2, S3]));
+        world.emit(in_sync(&[S1, S2, S3]));
         world.kill(S1);
         world.kill(S3);
         world.assert_found(NOTHING);
-        world.assert_found_once_all_is_gone(S2, expected);
+        world.assert_found_after_total_loss(S2, expected);
     }
 }
 
 #[test]
-fn a_write_that_took_the_place_of_an_acknowledged_one_is_noticed() {
+fn a_write_that_overwrites_an_unseen_acknowledged_one_is_detected() {
     let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
     world.logged(2, &[S1, S2]);
     world.answered(2, 1);
@@ -229,7 +229,7 @@ fn a_write_that_took_the_place_of_an_acknowledged_one_is_noticed() {
     world.lost_count = 1;
     world.answered(3, 1);
     world.assert_found(LOST);
-    // From then on that loss is an old one.
+    // The same loss is not reported again.
     world.logged(4, &[S1, S2]);
     world.answered(4, 1);
     world.assert_found(LOST);
@@ -240,7 +240,7 @@ fn a_primary_that_was_replaced_must_not_acknowledge_what_is_lost_already() {
     let late = |lost_count, between: &[EventKind]| {
         let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
         for kind in between {
-            world.happens(kind.clone());
+            world.emit(kind.clone());
         }
         world.logged(2, &[S1, S2]);
         world.lost_count = lost_count;
@@ -255,62 +255,62 @@ fn a_primary_that_was_replaced_must_not_acknowledge_what_is_lost_already() {
     late(1, &[killed, copied].concat()).assert_found(LOST);
     let mut world = late(1, &[]);
     world.assert_found(LOST);
-    // From then on that loss is an old one.
+    // The same loss is not reported again.
     world.logged(3, &[S1, S2]);
     world.answered_late(3, 1);
     world.assert_found(LOST);
 }
 
 #[test]
-fn an_operator_who_names_a_primary_ends_what_was_promised_before_and_by_earlier_primaries() {
+fn a_manual_promotion_voids_earlier_writes_and_those_of_earlier_primaries() {
     // Logged before, answered after.
     let mut world = with_acks(Acks::Count(1));
     world.logged(1, &[S1, S2]);
-    world.happens(promoted(S1, 1, true));
+    world.emit(promoted(S1, 1, true));
     world.answered(1, 1);
-    world.assert_found_once_all_is_gone(S1, NOTHING);
-    // Logged after it by a primary of epoch 1, in the place of which the operator has named that one, or another one.
+    world.assert_found_after_total_loss(S1, NOTHING);
+    // Logged afterwards by the primary of epoch 1. The manual promotion was for that epoch, or for a later one.
     for (epoch, expected) in [(1, LOST), (2, NOTHING)] {
         let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
-        world.happens(promoted(S1, epoch, true));
+        world.emit(promoted(S1, epoch, true));
         world.logged(2, &[S1, S2]);
         world.answered(2, 1);
-        world.assert_found_once_all_is_gone(S1, expected);
+        world.assert_found_after_total_loss(S1, expected);
     }
 }
 
 #[test]
-fn other_rules_end_the_promise_for_what_was_written_before_and_by_primaries_that_are_being_replaced() {
+fn a_policy_change_voids_earlier_writes_and_those_of_primaries_being_replaced() {
     let changed = |change| EventKind::PolicyChanged { changes: vec![change] };
     let acks = changed(PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::Count(1))));
     for (change, expected) in
         [(acks.clone(), NOTHING), (changed(PolicyChange::PrimaryReplica(SettingChange::Window(4))), LOST)]
     {
         let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
-        world.happens(change);
-        world.assert_found_once_all_is_gone(S1, expected);
+        world.emit(change);
+        world.assert_found_after_total_loss(S1, expected);
     }
     for (is_searched, expected) in [(false, LOST), (true, NOTHING)] {
         let mut world = acknowledged(Acks::Count(1), &[S1, S2]);
         if is_searched {
-            world.happens(EventKind::ElectionStarted { group: GROUP, epoch: Epoch(2), only: None });
+            world.emit(EventKind::ElectionStarted { group: GROUP, epoch: Epoch(2), only: None });
         }
-        world.happens(acks.clone());
+        world.emit(acks.clone());
         world.logged(2, &[S1, S2]);
         world.answered(2, 1);
-        world.assert_found_once_all_is_gone(S1, expected);
+        world.assert_found_after_total_loss(S1, expected);
     }
 }
 
 #[test]
-fn a_log_may_be_cut_off_and_replaced_but_have_no_hole() {
+fn truncations_and_full_copies_are_not_holes() {
     let mut world = with_acks(Acks::All);
     for index in 1..=3 {
         world.on_disk(S1, index);
     }
-    world.happens(EventKind::Truncated { server: S1, group: GROUP, from_index: 2, count: 2 });
+    world.emit(EventKind::Truncated { server: S1, group: GROUP, from_index: 2, count: 2 });
     world.on_disk(S1, 2);
-    world.happens(EventKind::FullCopyTaken { server: S1, group: GROUP, files: 1 });
+    world.emit(EventKind::FullCopyTaken { server: S1, group: GROUP, files: 1 });
     world.on_disk(S1, 81);
     // A file with one copy has no log.
     world.on_disk(S2, 0);
@@ -319,9 +319,9 @@ fn a_log_may_be_cut_off_and_replaced_but_have_no_hole() {
 }
 
 #[test]
-fn who_is_let_go_may_be_needed_by_one_whose_new_disk_nobody_knows() {
+fn removing_a_server_may_rely_on_one_whose_disk_loss_is_undetected() {
     let mut world = acknowledged(Acks::Count(1), &[S1, S3]);
     world.with_new_disk = BTreeSet::from([S2]);
-    world.happens(EventKind::Trimmed { server: S3, group: GROUP });
+    world.emit(EventKind::Trimmed { server: S3, group: GROUP });
     world.assert_found(NOTHING);
 }

@@ -1,4 +1,4 @@
-//! A world that is made up, so that it can be wrong.
+//! A fake world that tests can make misbehave.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,26 +19,26 @@ pub const S2: ServerId = ServerId(2);
 pub const S3: ServerId = ServerId(3);
 pub const CLIENT: NodeId = NodeId::Client(ClientId(1));
 
-/// A world of one group and one file whose versions follow each other, made up as a test needs it.
-pub struct MadeUp {
+/// A world with one group and one file, whose versions form a single line.
+pub struct FakeWorld {
     pub policy: Policy,
-    /// What the group is held to, where that is something else than what its protocol promises under the policy.
+    /// Overrides the contract that the protocol and the policy would give.
     pub contract: Option<Contract>,
     pub spec: GroupSpec,
-    /// Whether the file has one copy only, by choice.
+    /// Whether the file is configured with a single copy.
     pub is_one_copy: bool,
     pub membership: Membership,
-    /// Who is in the group, if nobody manages it.
+    /// The members, if the group is unmanaged.
     pub fixed_members: Vec<ServerId>,
     pub disks: BTreeMap<ServerId, Copy>,
-    /// What servers have in memory, where that is something else than on disk.
+    /// The copies in memory, where they differ from those on disk.
     pub memories: BTreeMap<ServerId, Option<Copy>>,
-    /// What servers show readers, where that is something else than in memory.
+    /// The copies visible to readers, where they differ from those in memory.
     pub shown: BTreeMap<ServerId, Option<Copy>>,
-    /// The servers with a disk of which the coordinator doesn't know yet.
+    /// The servers with a new disk that the coordinator doesn't know about yet.
     pub with_new_disk: BTreeSet<ServerId>,
     pub down: BTreeSet<ServerId>,
-    /// What was acknowledged, and no other such write has replaced.
+    /// The acknowledged writes that no other acknowledged write has replaced.
     pub frontier: Vec<Revision>,
     /// How many acknowledged versions were lost and replaced by others.
     pub lost_count: usize,
@@ -59,7 +59,7 @@ pub fn copy(version: u64) -> Copy {
     Copy { version: Version(version), epoch: Epoch(1), write: write(version), content: Some(Content::new(b"bytes")) }
 }
 
-impl Oracle for MadeUp {
+impl Oracle for FakeWorld {
     fn policy(&self) -> &ControlPolicy {
         &self.policy.control
     }
@@ -151,7 +151,7 @@ impl Oracle for MadeUp {
     }
 }
 
-impl MadeUp {
+impl FakeWorld {
     /// Three servers in sync, S1 their primary, no file yet.
     #[expect(clippy::large_types_passed_by_value, reason = "tests build the policy in place")]
     pub fn new(policy: Policy) -> Self {
@@ -181,16 +181,16 @@ impl MadeUp {
         }
     }
 
-    /// The same of a group that is held to this, whatever its protocol promises.
+    /// Like `new`, with this contract instead of the protocol's.
     pub fn under(contract: Contract) -> Self {
         Self { contract: Some(contract), ..Self::new(Policy::default()) }
     }
 
-    pub fn happens(&mut self, kind: EventKind) {
-        self.happens_because(None, kind);
+    pub fn emit(&mut self, kind: EventKind) {
+        self.emit_caused_by(None, kind);
     }
 
-    fn happens_because(&mut self, cause: Option<EventId>, kind: EventKind) {
+    fn emit_caused_by(&mut self, cause: Option<EventId>, kind: EventKind) {
         let id = EventId(self.next_event);
         self.next_event += 1;
         let event = Event { id, at: Time::from_micros(id.0), cause, kind };
@@ -204,78 +204,70 @@ impl MadeUp {
         let (version, operation) = (Version(index), OperationId(index));
         let kind =
             EventKind::UpdateOnDisk { server, group: GROUP, file: FILE, version, operation, epoch: Epoch(1), index };
-        self.happens(kind);
+        self.emit(kind);
     }
 
-    /// S1 logs version `index`, and it comes to these disks.
+    /// S1 logs version `index`, and it reaches these disks.
     pub fn logged(&mut self, index: u64, disks: &[ServerId]) {
         let (version, operation) = (Version(index), OperationId(index));
         let epoch = Epoch(1);
         let kind = OperationKind::Write;
-        self.happens(EventKind::OperationStarted { operation, client: CLIENT, kind, file: FILE });
-        self.happens(EventKind::UpdateLogged {
-            server: S1,
-            group: GROUP,
-            file: FILE,
-            version,
-            operation,
-            epoch,
-            index,
-        });
+        self.emit(EventKind::OperationStarted { operation, client: CLIENT, kind, file: FILE });
+        self.emit(EventKind::UpdateLogged { server: S1, group: GROUP, file: FILE, version, operation, epoch, index });
         for server in disks {
             self.on_disk(*server, index);
         }
     }
 
-    /// S1 answers ok, and its client hears it.
+    /// S1 acknowledges the write, and its client receives the ack.
     pub fn answered(&mut self, index: u64, acks: usize) {
         self.frontier = vec![copy(index).revision()];
         self.answered_late(index, acks);
     }
 
-    /// The same of a write that is not the last acknowledged one, since another took its place.
+    /// Like `answered`, for a write that another one has already replaced.
     pub fn answered_late(&mut self, index: u64, acks: usize) {
         let (version, operation) = (Version(index), OperationId(index));
-        self.happens(EventKind::UpdateAnswered { server: S1, group: GROUP, file: FILE, version, operation, acks });
-        self.told(index);
+        self.emit(EventKind::UpdateAnswered { server: S1, group: GROUP, file: FILE, version, operation, acks });
+        self.ack_received(index);
     }
 
-    /// A client is told ok.
-    pub fn told(&mut self, index: u64) {
+    /// A client receives an ack.
+    pub fn ack_received(&mut self, index: u64) {
         let (version, operation, kind) = (Version(index), OperationId(index), OperationKind::Write);
-        self.happens(EventKind::OperationDone { operation, client: CLIENT, kind, file: FILE, version });
+        self.emit(EventKind::OperationDone { operation, client: CLIENT, kind, file: FILE, version });
     }
 
     pub fn kill(&mut self, server: ServerId) {
         self.disks.remove(&server);
-        self.happens(EventKind::ServerKilled { server });
+        self.emit(EventKind::ServerKilled { server });
     }
 
     pub fn reads(&mut self, operation: u64, version: u64) {
         let operation = OperationId(operation);
         let kind = OperationKind::Read;
-        self.happens(EventKind::OperationStarted { operation, client: CLIENT, kind, file: FILE });
+        self.emit(EventKind::OperationStarted { operation, client: CLIENT, kind, file: FILE });
         self.finds(operation, version, false);
     }
 
     pub fn finds(&mut self, operation: OperationId, version: u64, corrupt: bool) {
         self.found = Some(Version(version));
         let version = self.found;
-        self.happens(EventKind::OperationFound { operation, client: CLIENT, file: FILE, version, corrupt });
+        self.emit(EventKind::OperationFound { operation, client: CLIENT, file: FILE, version, corrupt });
     }
 
     /// The answer to a read comes from this server.
     pub fn finds_at(&mut self, server: ServerId, operation: OperationId, version: u64) {
         let (received, cargo) = (EventId(self.next_event), Cargo::plain(MessageKind::Answer));
-        self.happens(EventKind::MessageReceived { message: MessageId(0), from: server.into(), to: CLIENT, cargo });
+        self.emit(EventKind::MessageReceived { message: MessageId(0), from: server.into(), to: CLIENT, cargo });
         self.found = Some(Version(version));
         let found =
             EventKind::OperationFound { operation, client: CLIENT, file: FILE, version: self.found, corrupt: false };
-        self.happens_because(Some(received), found);
+        self.emit_caused_by(Some(received), found);
     }
 
     pub fn becomes_primary(&mut self, server: ServerId, epoch: u64) {
-        self.happens(EventKind::BecamePrimary { server, group: GROUP, epoch: Epoch(epoch) });
+        self.emit(EventKind::BecamePrimary { server, group: GROUP, epoch: Epoch(epoch) });
     }
 
     #[track_caller]
@@ -285,6 +277,6 @@ impl MadeUp {
     }
 }
 
-pub fn with_acks(acks: Acks) -> MadeUp {
-    MadeUp::new(Policy { primary_replica: Settings { acks, ..Settings::default() }, ..Policy::default() })
+pub fn with_acks(acks: Acks) -> FakeWorld {
+    FakeWorld::new(Policy { primary_replica: Settings { acks, ..Settings::default() }, ..Policy::default() })
 }
