@@ -1,4 +1,4 @@
-//! A fixed number of acknowledgements needs as many replicas: with fewer, no write would ever be acknowledged.
+//! Checks that there are enough replicas for a fixed number of acks. With fewer, no write would ever be acknowledged.
 
 use std::collections::BTreeSet;
 
@@ -8,20 +8,21 @@ use replicarium_engine::world::{Command, FileRequest, Placement};
 use super::Scenario;
 use super::error::Problem;
 
-/// The key of the rule that demands so many replicas: without it the policy would need fewer.
-fn demanding(policy: &Policy) -> String {
-    let usual = Policy::default();
-    let is_it = |name: &&str| {
+/// The key of the setting that causes the requirement: resetting it to its default would lower the number of replicas
+/// needed.
+fn requiring_key(policy: &Policy) -> String {
+    let default = Policy::default();
+    let is_cause = |name: &&str| {
         let mut other = *policy;
-        usual.change(name).into_iter().for_each(|change| change.apply(&mut other));
+        default.change(name).into_iter().for_each(|change| change.apply(&mut other));
         other.replicas_needed() < policy.replicas_needed()
     };
-    let rule = Policy::own_names().find(is_it).and_then(|name| usual.change(name));
+    let rule = Policy::own_names().find(is_cause).and_then(|name| default.change(name));
     rule.map_or_else(|| "protocol".to_owned(), PolicyChange::key)
 }
 
-/// Finds a group of servers that can never have as many replicas as the policy demands acknowledgements. Where the
-/// policy says what happens then, or servers are added, there is nothing wrong.
+/// Finds a group that can never have as many replicas as the policy requires acks. That is fine if the policy has a
+/// fallback, and for the whole cluster if the plan adds servers.
 pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem> {
     let settings = &scenario.settings;
     let needed = settings.replicas_needed(&settings.policy);
@@ -36,9 +37,9 @@ pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
         let message = format!(
             "expected at most {most}, not {needed}, because a cluster of {cluster} has no more replicas than that"
         );
-        return Err(Problem::new(demanding(&settings.policy), message));
+        return Err(Problem::new(requiring_key(&settings.policy), message));
     }
-    let rule = demanding(&settings.policy);
+    let rule = requiring_key(&settings.policy);
     let ring = |field: String, factor: u8| {
         let replicas = usize::from(factor).saturating_sub(1);
         if replicas >= needed {
@@ -64,7 +65,7 @@ pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
         else {
             continue;
         };
-        // The copies of a file are those that it has from the beginning.
+        // Only a file's first write sets its number of copies.
         if let (true, Placement::Ring { factor }) = (known.insert(file), placement) {
             ring(format!("{field}.write.copies"), *factor)?;
         }

@@ -1,4 +1,4 @@
-//! Conditions as text: the other way round of the entries of `[[expect]]`.
+//! Converts conditions to and from the syntax of `[[expect]]` entries.
 
 use core::fmt::Write as _;
 
@@ -12,20 +12,20 @@ use super::expect::{Condition, ExpectForm, LevelWord, OperationWord};
 use super::word::{Health, StatusLabel, VerdictLabel};
 use super::written::toml_string;
 
-/// A condition by itself.
+/// A single condition, wrapped for parsing.
 #[derive(Deserialize)]
 struct Line {
     expect: ExpectForm,
 }
 
 impl Condition {
-    /// What should hold, as the end of a sentence, as in `notes.txt is safe`.
+    /// The condition as a clause, such as `notes.txt is safe`.
     #[must_use]
     pub fn says(&self) -> String {
         describe(self)
     }
 
-    /// The condition in the form of the entries of `[[expect]]`, without a time, as in `file = "a.txt", verdict = "safe"`.
+    /// The condition as an `[[expect]]` entry without a time, such as `file = "a.txt", verdict = "safe"`.
     #[must_use]
     pub fn text(&self) -> String {
         match self {
@@ -62,7 +62,7 @@ impl Condition {
                 let mut text = format!("latency = \"{}\", percentile = {percentile}", OperationWord::word_of(*kind));
                 for (name, bound) in [("least", least), ("most", most)] {
                     if let Some(bound) = bound {
-                        // Writing to a string does not fail.
+                        // Writing to a `String` can't fail.
                         let _ = write!(text, ", {name} = \"{}\"", exact(*bound));
                     }
                 }
@@ -85,7 +85,7 @@ impl Condition {
         }
     }
 
-    /// Reads one entry of `[[expect]]` in the form in which [`Self::text`] writes it; none if it is wrong.
+    /// Parses the output of [`Self::text`]. `None` if it is invalid.
     #[must_use]
     pub fn read(text: &str) -> Option<Self> {
         let line = format!("expect = {{ {text} }}");
@@ -101,7 +101,7 @@ mod tests {
     use crate::Scenario;
 
     #[test]
-    fn what_is_written_reads_as_the_same_condition() {
+    fn conditions_round_trip() {
         let own = Scenario::all().iter().flat_map(|scenario| &scenario.expectations);
         let mut conditions: Vec<Condition> = own.map(|one| one.condition.clone()).collect();
         for text in [

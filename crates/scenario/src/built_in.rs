@@ -1,4 +1,4 @@
-//! The scenarios that come with the program, from the files in `scenarios/`.
+//! The built-in scenarios, from the files in `scenarios/`.
 
 use std::sync::{Arc, LazyLock, OnceLock};
 
@@ -72,11 +72,11 @@ files![
     "first-look",
 ];
 
-/// Each is read when it is first asked for.
+/// Each is parsed on first use.
 static SCENARIOS: [OnceLock<Option<Arc<Scenario>>>; FILES.len()] = [const { OnceLock::new() }; FILES.len()];
 
 static ALL: LazyLock<Vec<Arc<Scenario>>> = LazyLock::new(|| {
-    // A test reads each of them, so that none is left out here.
+    // A test parses each of them, so none is silently dropped here.
     FILES.iter().filter_map(|(slug, _)| by_slug(slug)).cloned().collect()
 });
 
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn every_one_reads_back_from_its_text() {
+    fn every_scenario_round_trips() {
         for scenario in all() {
             let read = Scenario::parse(&scenario.file_name(), &scenario.to_toml()).unwrap();
             assert_eq!(read, **scenario, "{}", scenario.slug);
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_set_over_a_text_is_told_at_its_head() {
+    fn overrides_are_listed_in_a_header_comment() {
         let set = all()[0].set("protocol.acks", "none").unwrap();
         let text = set.to_toml();
         assert!(text.contains("#   --set 'protocol.acks=none'\n"), "{text}");

@@ -1,17 +1,15 @@
-//! Chaos: faults at random times, drawn before the run begins and so independent of the design that is run.
+//! Chaos: faults at random times, drawn before the run and so independent of the design under test.
 //!
-//! [`Chaos`] says how often each kind of fault begins and how long it lasts; [`Chaos::schedule`] draws from it
-//! the commands that make the faults and end them again. It never looks at a running world: two designs under
-//! the same seed meet the same faults at the same moments, and what a fault does to each of them is the
-//! comparison. A command that finds nothing to do when its time comes (a server that is down can't crash) is
-//! refused, and counted by `Session::refused`.
+//! [`Chaos`] gives the rate and duration of each kind of fault, and [`Chaos::schedule`] draws the commands that start
+//! and end the faults. It never looks at a running world, so two designs under the same seed face the same faults at
+//! the same times. A command that is not possible when it is due (a server that is down can't crash) is refused, and
+//! counted by `Session::refused`.
 //!
-//! **Promises**: every kind of fault and every server, zone and node of the coordinator draws from a stream of
-//! its own, so that another rate for one kind leaves the times of all others as they are, and a further server
-//! changes nothing for those before it. What begins also ends, even if that is after the last beginning. A server
-//! that is due back during an outage of its zone returns right after that outage.
-//! **Does not promise** that two faults which overlap end apart: a restart after a crash also starts a server
-//! that was killed meanwhile, and the end of a partition heals every cut and bad link.
+//! **Guarantees**: each kind of fault has its own random stream for each server, zone and coordinator node. Changing
+//! one rate leaves the times of all other kinds unchanged, and adding a server doesn't affect the existing ones. Every
+//! fault that has an end gets one, even after `until`. A server that is due back during an outage of its zone returns
+//! right after that outage. **Not guaranteed**: overlapping faults may end together. A restart after a crash also
+//! starts a server that was killed meanwhile, and the end of a partition heals every cut and bad link.
 
 mod draw;
 #[cfg(test)]
@@ -24,35 +22,34 @@ use thiserror::Error;
 
 use crate::TimedCommand;
 
-/// The most commands that one schedule may be expected to have.
+/// The maximum expected number of commands in one schedule.
 pub const CHAOS_COMMANDS_LIMIT: u64 = 100_000;
-/// The most faults per minute and owner, in hundredths: 600 in a minute.
+/// The maximum rate of a fault, in hundredths per minute and target: 600 per minute.
 pub const FAULT_RATE_LIMIT_HUNDREDTHS: u32 = 60_000;
-/// Microseconds in the hundred minutes by which a rate is told.
+/// A rate in hundredths per minute is a count per hundred minutes.
 const MICROS_PER_HUNDRED_MINUTES: u64 = 6_000_000_000;
 
 /// How often one kind of fault begins, and how long it lasts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct FaultRate {
-    /// How many of them begin in a minute at each owner (a server, a zone, a node of the coordinator; for
-    /// partitions the whole cluster) that has none of the kind, in hundredths: 250 are 2.5 per minute. The times
-    /// between are exponentially distributed. With 0 there are none; the most is
-    /// [`FAULT_RATE_LIMIT_HUNDREDTHS`], and more counts as that.
+    /// Faults per minute for each target that has none of this kind, in hundredths: 250 means 2.5. A target is a
+    /// server, a zone, a coordinator node or, for partitions, the whole cluster. The intervals are exponentially
+    /// distributed. With 0 there are none, and rates are capped at [`FAULT_RATE_LIMIT_HUNDREDTHS`].
     pub per_minute_hundredths: u32,
-    /// How long each lasts on average, in microseconds; the times are exponentially distributed, and at least a
-    /// millisecond. What has no end (an emptied disk, a corrupt copy) ignores it.
+    /// The mean duration, in microseconds. Durations are exponentially distributed, and at least a millisecond. Faults
+    /// without an end (a wiped disk, a corrupt copy) ignore it.
     pub lasts: Span,
 }
 
 impl FaultRate {
-    /// So many in a minute at each owner, each of them as long as `lasts` on average.
+    /// `count` faults per minute and target, with a mean duration of `lasts`.
     #[must_use]
     pub const fn per_minute(count: u32, lasts: Span) -> Self {
         Self { per_minute_hundredths: count.saturating_mul(100), lasts }
     }
 
-    /// The mean time from the end of one to the beginning of the next; none if there are none at all.
+    /// The mean time from the end of one fault to the start of the next. `None` if the rate is zero.
     #[must_use]
     pub const fn mean_interval(&self) -> Option<Span> {
         let rate = if self.per_minute_hundredths > FAULT_RATE_LIMIT_HUNDREDTHS {
@@ -68,17 +65,17 @@ impl FaultRate {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Chaos {
-    /// From when on faults begin, counted from when the learner enters.
+    /// The earliest start of a fault, counted from when the learner enters.
     pub from: Span,
-    /// Until when faults begin; those under way then still end later.
+    /// The latest start of a fault. Faults that are active then still end later.
     pub until: Span,
-    /// A seed of its own, so that the same faults meet different latencies; without, it is the session's.
+    /// A separate seed, so that the same faults can run with different latencies. Defaults to the session's.
     pub seed: Option<u64>,
     /// A server crashes and later starts again from its disk.
     pub crash: FaultRate,
     /// A server is lost with its disk, and another one later takes its place with an empty one.
     pub kill: FaultRate,
-    /// A server does nothing for a while.
+    /// A server is paused for a while.
     pub pause: FaultRate,
     /// A server's disk is wiped; this fault has no end.
     pub wipe: FaultRate,
@@ -86,25 +83,26 @@ pub struct Chaos {
     pub rot: FaultRate,
     /// A server's disk takes 2 to 50 times as long to sync.
     pub slow_disk: FaultRate,
-    /// A server's disk takes no more writes.
+    /// A server's disk is full and accepts no writes.
     pub full_disk: FaultRate,
-    /// A link from a server to a random other node loses up to 30 % of the messages, doubles up to 20 %, reorders
-    /// up to 30 %, and takes up to 10 times as long; one time in two the other direction too.
+    /// A link from a server to a random other node loses up to 30 % of the messages, duplicates up to 20 %, reorders up
+    /// to 30 %, and takes up to 10 times as long. Half of the time, the other direction does too.
     pub bad_link: FaultRate,
-    /// Nothing gets through any more from a server to a random other node, while the other direction works.
+    /// The link from a server to a random other node is cut in that direction only.
     pub one_way_cut: FaultRate,
-    /// Nothing gets through any more between a server and a random other node, in both directions.
+    /// The link between a server and a random other node is cut in both directions.
     pub cut: FaultRate,
-    /// A link from a server to a random other node loses 1 to 50 % of the messages; one time in two the other direction
-    /// too.
+    /// A link from a server to a random other node loses 1 to 50 % of the messages. Half of the time, the other
+    /// direction does too.
     pub loss: FaultRate,
-    /// A link from a server to a random other node takes 2 to 20 times as long; one time in two the other direction too.
+    /// A link from a server to a random other node takes 2 to 20 times as long. Half of the time, the other direction
+    /// does too.
     pub slow_link: FaultRate,
-    /// A random set of nodes is cut off from all others: two times in three in both directions, else in one.
+    /// A random set of nodes is cut off from all others: in both directions two times out of three, otherwise in one.
     pub partition: FaultRate,
     /// All servers of a zone crash, and later start again.
     pub zone_outage: FaultRate,
-    /// A server's clock is set off by up to a second and runs up to 2 % too fast or too slow.
+    /// A server's clock is offset by up to a second, and runs up to 2 % fast or slow.
     pub clock_skew: FaultRate,
     /// A node of the coordinator stops and later starts again.
     pub coordinator_crash: FaultRate,
@@ -156,7 +154,7 @@ pub enum ChaosError {
 }
 
 impl Chaos {
-    /// Whether this chaos is within the limits in a world that is set up so.
+    /// Checks that this chaos is within the limits for a world with these settings.
     ///
     /// # Errors
     /// If a rate or the expected number of commands is beyond its limit, or if it ends before it begins.
@@ -169,7 +167,7 @@ impl Chaos {
             return Err(ChaosError::Rate(kind.fault.per_minute_hundredths));
         }
         let span = self.until.as_micros() - self.from.as_micros();
-        let expected = |kind: &draw::Kind| {
+        let expected = |kind: &draw::FaultSpec| {
             let interval = kind.fault.mean_interval().map_or(u64::MAX, |interval| interval.as_micros().max(1));
             (span / interval).saturating_mul(2).saturating_mul(kind.owners.len() as u64)
         };
@@ -177,12 +175,10 @@ impl Chaos {
         if total > CHAOS_COMMANDS_LIMIT { Err(ChaosError::TooMany(total)) } else { Ok(()) }
     }
 
-    /// The commands that make these faults and end them, in the order of their times, which count from when the
-    /// learner enters. Rot meets the `files`; without any there is none. `seed` is what the streams are drawn
-    /// from, unless the chaos has a seed of its own.
+    /// The commands that start and end the faults, in time order, counted from when the learner enters. Bit rot picks
+    /// from `files`, and doesn't occur if there are none. `seed` is used unless the chaos has its own.
     ///
-    /// There are never many more than [`CHAOS_COMMANDS_LIMIT`] commands, whatever the rates are: each owner's
-    /// faults end there.
+    /// Whatever the rates, drawing stops at about [`CHAOS_COMMANDS_LIMIT`] commands.
     #[must_use]
     pub fn schedule(&self, settings: &WorldSettings, files: &[String], seed: u64) -> Vec<TimedCommand> {
         let faults = self.faults(settings, files, seed);
@@ -192,7 +188,7 @@ impl Chaos {
         commands
     }
 
-    /// The same faults, each as what begins it and, if it has an end, what ends it.
+    /// The same faults as pairs of a starting command and, if the fault has an end, an ending command.
     #[doc(hidden)]
     #[must_use]
     pub fn faults(

@@ -1,4 +1,4 @@
-//! What the plan and the expectations of a scenario speak of must exist by then.
+//! Checks that everything the plan and the expectations refer to exists at that time.
 
 use std::collections::BTreeSet;
 
@@ -13,18 +13,18 @@ use super::error::Problem;
 use super::expect::Condition;
 use super::{Scenario, acks, spread};
 
-/// What there is at some time of the plan.
+/// The servers, zones and files that exist at some point of the plan.
 struct Known<'a> {
     scenario: &'a Scenario,
-    /// How many servers there were so far; removed ones count.
+    /// The number of servers so far, including removed ones.
     servers: usize,
     zones: BTreeSet<ZoneId>,
     files: BTreeSet<&'a str>,
 }
 
-/// Finds the first thing in a scenario that can't be.
+/// Finds the first inconsistency in a scenario.
 ///
-/// `plan` are the names of the fields of the plan's entries, and `expect` is that of the expectations.
+/// `plan` has the field path of each planned command, and `expect` is that of the expectations.
 pub(super) fn check(scenario: &Scenario, plan: &[String], expect: &str) -> Result<(), Problem> {
     spread::check(scenario, plan)?;
     check_opening(scenario)?;
@@ -62,7 +62,7 @@ pub(super) fn check(scenario: &Scenario, plan: &[String], expect: &str) -> Resul
     Ok(())
 }
 
-/// The world itself is asked whether it takes the files.
+/// Checks the services, and writes the initial files to a scratch world to see whether it accepts them.
 fn check_opening(scenario: &Scenario) -> Result<(), Problem> {
     let servers = scenario.settings.servers.len();
     let mut names = BTreeSet::new();
@@ -75,8 +75,8 @@ fn check_opening(scenario: &Scenario) -> Result<(), Problem> {
         if service.servers.is_empty() || unique.len() < service.servers.len() {
             return Err(Problem::new(format!("{field}.servers"), "expected one or more servers, without duplicates"));
         }
-        if let Some(stranger) = service.servers.iter().find(|server| usize::from(server.0) > servers) {
-            let message = format!("there is no server {stranger}; the cluster has {servers}");
+        if let Some(unknown) = service.servers.iter().find(|server| usize::from(server.0) > servers) {
+            let message = format!("there is no server {unknown}; the cluster has {servers}");
             return Err(Problem::new(format!("{field}.servers"), message));
         }
     }
@@ -87,14 +87,14 @@ fn check_opening(scenario: &Scenario) -> Result<(), Problem> {
     Ok(())
 }
 
-type Fault = (&'static str, String);
+type FieldError = (&'static str, String);
 
 impl<'a> Known<'a> {
     fn learn(&mut self, command: &'a Command) {
         match command {
             Command::AddServer { zone } => {
                 self.servers += 1;
-                // Without a zone it goes to one that there is.
+                // Without a zone, it goes to an existing one.
                 self.zones.extend(*zone);
             }
             Command::Write { file, .. } | Command::ByClient { request: FileRequest::Write { file, .. }, .. } => {
@@ -159,11 +159,11 @@ impl<'a> Known<'a> {
         self.scenario.settings.services.iter().any(|service| service.name == name)
     }
 
-    fn check_command(&self, command: &Command) -> Result<(), Fault> {
+    fn check_command(&self, command: &Command) -> Result<(), FieldError> {
         let in_field = |field: &'static str, checked: Result<(), String>| checked.map_err(|message| (field, message));
         match command {
             Command::AddServer { .. } | Command::HealAll | Command::BeginChaos { .. } | Command::EndChaos => Ok(()),
-            // What a policy changes was read within its limits, and how many servers there will be nobody knows yet.
+            // The values were range-checked during parsing, and the number of servers is not known yet.
             Command::SetPolicy { changes } => {
                 let settings = &self.scenario.settings;
                 let idle = settings.idle_rule(changes).map(|idle| {
@@ -200,7 +200,7 @@ impl<'a> Known<'a> {
                 }
             }
             Command::ByClient { client, via, request } => {
-                self.check_asker(*client, *via, request)?;
+                self.check_client_and_via(*client, *via, request)?;
                 self.check_command(&command.plain())
             }
             Command::Delete { file } => in_field("delete", self.file(file)),
@@ -237,7 +237,12 @@ impl<'a> Known<'a> {
         }
     }
 
-    fn check_asker(&self, client: ClientId, via: Option<ServerId>, request: &FileRequest) -> Result<(), Fault> {
+    fn check_client_and_via(
+        &self,
+        client: ClientId,
+        via: Option<ServerId>,
+        request: &FileRequest,
+    ) -> Result<(), FieldError> {
         let (of_client, of_via) = match request {
             FileRequest::Write { .. } => ("write.client", "write.via"),
             FileRequest::Read { .. } => ("read.client", "read.via"),
@@ -251,7 +256,7 @@ impl<'a> Known<'a> {
         via.map_or(Ok(()), |server| self.server(server)).map_err(|message| (of_via, message))
     }
 
-    fn check_condition(&self, condition: &Condition) -> Result<(), Fault> {
+    fn check_condition(&self, condition: &Condition) -> Result<(), FieldError> {
         let of_file = |file: &str| self.file(file).map_err(|message| ("file", message));
         let of_server = |server: ServerId| self.server(server).map_err(|message| ("server", message));
         match condition {
@@ -267,8 +272,8 @@ impl<'a> Known<'a> {
             Condition::Status { server, .. } => of_server(*server),
             Condition::Primary(Some(server)) => self.server(*server).map_err(|message| ("primary", message)),
             Condition::InSync(servers) => {
-                let strangers = servers.iter().find_map(|server| self.server(*server).err());
-                strangers.map_or(Ok(()), |message| Err(("in_sync", message)))
+                let unknown = servers.iter().find_map(|server| self.server(*server).err());
+                unknown.map_or(Ok(()), |message| Err(("in_sync", message)))
             }
             Condition::Verdict { file: None, .. }
             | Condition::Consistency { file: None, .. }
@@ -282,7 +287,7 @@ impl<'a> Known<'a> {
     }
 }
 
-/// The world has the same rule; a plan is told before it runs.
+/// Duplicates the world's rule, so that a plan is rejected before it runs.
 fn check_name(name: &str) -> Result<(), String> {
     let length = name.chars().count();
     let is_good = (1..=60).contains(&length) && !name.trim().is_empty() && !name.chars().any(char::is_control);

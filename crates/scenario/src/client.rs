@@ -1,4 +1,4 @@
-//! The entries of `[[clients]]`: where a client is, how patient it is, and what it does in the background.
+//! The `[[clients]]` entries: a client's location, timeouts and workload.
 
 use core::fmt;
 

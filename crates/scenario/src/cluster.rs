@@ -1,4 +1,4 @@
-//! The sections `[cluster]`, `[network]`, `[disk]`, `[[services]]` and `[[files]]`: what there is at first.
+//! The sections `[cluster]`, `[network]`, `[disk]`, `[[services]]` and `[[files]]`: the initial state.
 
 use core::fmt;
 use std::collections::BTreeMap;
@@ -22,7 +22,7 @@ use super::word::ServiceModeWord;
 type ServerCount = Whole<u16, 1, { SERVERS_LIMIT as i64 }>;
 /// A number of shards or virtual nodes of a ring.
 type RingNumber = Whole<u16, 1, 1_024>;
-/// How many zones there are names for.
+/// The number of zone names, `A` to `Z`.
 const ZONES: u16 = 26;
 
 /// The servers and the coordinator.
@@ -233,7 +233,7 @@ impl ServiceForm {
     }
 }
 
-/// The bytes of a file that a scenario writes: a text, or a text that is made up, so big.
+/// A file's content: the given text, or generated text of the given size.
 pub(super) fn content(field: &str, text: Option<&str>, size: Option<Bytes>, salt: u64) -> Result<Content, Problem> {
     match (text, size) {
         (Some(text), None) => Ok(Content::new(text.as_bytes())),

@@ -88,7 +88,7 @@ pub fn percent(hundredths: u32) -> String {
     format!("{}.{:02}", hundredths / 100, hundredths % 100)
 }
 
-/// What is counted, for a sentence: in the words of the format, where they make one.
+/// The noun phrase for a counter in a sentence. Defaults to the format's keyword.
 fn counted_things(counted: Counted) -> &'static str {
     match counted {
         Counted::Done => "successful operations",

@@ -1,4 +1,4 @@
-//! The text of a scenario as a TOML document that remembers where each field stands, and what was set over it.
+//! A scenario's TOML document, with its overrides and the position of each field.
 
 use core::fmt;
 use std::borrow::Cow;
@@ -13,17 +13,17 @@ use super::older::{modern_key, modernise, modernise_override};
 use super::reader::{self, one_line};
 use super::{encoding, line_ends};
 
-/// A setting that is made over the file's own: a key such as `protocol.acks` and a value such as `none`.
+/// A setting that overrides the file's own: a key such as `protocol.acks` and a value such as `none`.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Override {
     /// The field, as in `protocol.acks` or `clients[1].workload.rate`, where entries are counted from 1.
     pub key: String,
-    /// Its value in TOML; what is no TOML counts as a text, so that `20 ms` needs no quotation marks.
+    /// Its value in TOML. Invalid TOML is taken as a string, so `20 ms` needs no quotes.
     pub value: String,
 }
 
 impl Override {
-    /// Reads the line in which one is given: a key, an equals sign and a value.
+    /// Parses a line of the form `key = value`.
     #[must_use]
     pub fn from_line(line: &str) -> Option<Self> {
         let (key, value) = line.split_once('=')?;
@@ -33,34 +33,34 @@ impl Override {
 }
 
 impl Override {
-    /// The same with its key as it is called now.
+    /// The same override with its key in the current format version.
     pub(super) fn modern(&self) -> Self {
         Self { key: modern_key(&self.key).into_owned(), value: self.value.clone() }
     }
 }
 
 impl fmt::Display for Override {
-    /// The line in which it is given, as in `protocol.acks=none`.
+    /// Formats it as `protocol.acks=none`.
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{}={}", self.key, self.value)
     }
 }
 
-/// A document.
+/// A parsed TOML document with its overrides applied.
 pub struct Document<'a> {
     file: &'a str,
     source: &'a str,
     root: Spanned<DeTable<'a>>,
-    /// Each override with the offset at which its value stands, as if it followed on the source.
+    /// Each override with the offset of its value, as if it were appended to the source.
     overrides: Vec<(usize, &'a Override)>,
 }
 
-/// The key of an override's own little document.
+/// The key in the one-line document that an override is parsed as.
 const KEY: &str = "value";
-/// The most steps of the key of an override: no field lies as deep, and each step is one of the stack's.
+/// The maximum number of segments in an override's key. No field is that deep, and each segment uses stack space.
 const STEPS_LIMIT: usize = 16;
 
-/// One step on the way to a field.
+/// One segment of a field path.
 enum Step<'a> {
     Key(&'a str),
     /// Counted from 1.
@@ -68,12 +68,12 @@ enum Step<'a> {
 }
 
 impl<'a> Document<'a> {
-    /// Reads a text and sets the overrides over it.
+    /// Parses a text and applies the overrides.
     ///
-    /// `placed` are the overrides as `place` makes them.
+    /// `placed` is the result of `place` for these overrides.
     ///
     /// # Errors
-    /// If the text is not TOML, or an override's key leads nowhere.
+    /// If the text is not TOML, or an override's key is not a valid path.
     pub fn parse(
         file: &'a str,
         source: &'a str,
@@ -110,24 +110,24 @@ impl<'a> Document<'a> {
         self.root.get_ref()
     }
 
-    /// Reads the document as a value.
+    /// Deserializes the document.
     ///
     /// # Errors
     /// If a field is unknown, missing or of the wrong form.
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, ScenarioError> {
-        reader::read(&self.root).map_err(|fault| {
-            // What has no place of its own is missing at the top.
-            let Some(offset) = fault.offset else {
+        reader::read(&self.root).map_err(|error| {
+            // An error without an offset is a missing top-level field.
+            let Some(offset) = error.offset else {
                 let (file, field) = (self.file.to_owned(), String::new());
-                return ScenarioError { file, place: ScenarioPlace::Whole, field, message: fault.explained("") };
+                return ScenarioError { file, place: ScenarioPlace::Whole, field, message: error.explained("") };
             };
             let field = self.field_at(offset).unwrap_or_default();
-            let message = fault.explained(&field);
+            let message = error.explained(&field);
             ScenarioError { file: self.file.to_owned(), place: self.place(&field, offset), field, message }
         })
     }
 
-    /// Says where the field of a problem stands.
+    /// Looks up the position of a problem's field.
     #[must_use]
     pub fn locate(&self, problem: Problem) -> ScenarioError {
         let Problem { field, message } = problem;
@@ -135,33 +135,32 @@ impl<'a> Document<'a> {
         ScenarioError { file: self.file.to_owned(), place, field, message }
     }
 
-    /// Who is to blame for what is wrong with a field that stands at this offset: an override of the field or of a
-    /// part of it, or else a line.
+    /// The origin of the field at this offset: an override of the field or of a part of it, or else a line of the file.
     fn place(&self, field: &str, offset: usize) -> ScenarioPlace {
-        let is_there = |(start, _): &&(usize, &Override)| *start <= offset;
+        let starts_before = |(start, _): &&(usize, &Override)| *start <= offset;
         let is_part = |(_, one): &&(usize, &Override)| {
             one.key.strip_prefix(field).is_some_and(|rest| !field.is_empty() && rest.starts_with(['.', '[']))
         };
-        let guilty = self.overrides.iter().rev().find(is_there);
-        match guilty.or_else(|| self.overrides.iter().rev().find(is_part)) {
+        let culprit = self.overrides.iter().rev().find(starts_before);
+        match culprit.or_else(|| self.overrides.iter().rev().find(is_part)) {
             Some((_, one)) => ScenarioPlace::Set(shown(one)),
             None => line(self.source, offset),
         }
     }
 
-    /// Whether what stands at this offset is of an override.
+    /// Whether this offset belongs to an override.
     fn is_set(&self, offset: usize) -> bool {
         self.overrides.first().is_some_and(|(first, _)| *first <= offset)
     }
 
-    /// The field that stands at this offset: the innermost whose key or value does.
+    /// The innermost field whose key or value contains this offset.
     fn field_at(&self, offset: usize) -> Option<String> {
         let mut best: Option<(usize, String)> = None;
         search_table(self.root.get_ref(), "", offset, &mut best);
         best.map(|(_, field)| field)
     }
 
-    /// Where a field stands, or the innermost field around it that there is.
+    /// The offset of a field, or of its innermost ancestor that exists.
     fn offset_of(&self, field: &str) -> Option<usize> {
         let mut offset = None;
         let mut table = Some(self.root.get_ref());
@@ -170,8 +169,8 @@ impl<'a> Document<'a> {
             let value = match step {
                 Step::Key(key) => {
                     let Some((spanned, value)) = table.and_then(|table| table.get_key_value(key)) else { break };
-                    // The key of a table stands where its header is, which is what people look for. A value that was
-                    // set over the file's own still has the file's key, which is not to blame.
+                    // Point to the key, which for a table is its header. An overridden value still has the file's key,
+                    // so point to the value instead.
                     let start = value.span().start;
                     offset = Some(if self.is_set(start) { start } else { spanned.span().start });
                     value
@@ -189,7 +188,7 @@ impl<'a> Document<'a> {
     }
 }
 
-/// Reads the text of one entry that has no time of its own, as if it were at the beginning.
+/// Parses one `[[at]]` entry that has no time, giving it the time zero.
 pub(super) fn read_entry<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     let mut root =
         line_ends::parse(text).map_err(|error| format!("this is not a command: {}", one_line(error.message())))?;
@@ -197,20 +196,21 @@ pub(super) fn read_entry<T: DeserializeOwned>(text: &str) -> Result<T, String> {
     if root.get_mut().insert(Spanned::new(0..0, Cow::Borrowed("time")), now).is_some() {
         return Err("time: an immediate command can't have a time".to_owned());
     }
-    reader::read(&root).map_err(|fault| {
+    reader::read(&root).map_err(|error| {
         let mut best = None;
-        if let Some(offset) = fault.offset {
+        if let Some(offset) = error.offset {
             search_table(root.get_ref(), "", offset, &mut best);
         }
         let field = best.map(|(_, field)| field).filter(|field| field != "time");
         field.map_or_else(
-            || one_line(&fault.message),
-            |field| format!("{field}: {}", fault.explained(&format!("at.{field}"))),
+            || one_line(&error.message),
+            |field| format!("{field}: {}", error.explained(&format!("at.{field}"))),
         )
     })
 }
 
-/// The overrides as lines of TOML, each after so many spaces that no value's span is one of the file or of another.
+/// The overrides as lines of TOML, each padded with spaces so that its spans don't overlap those of the file or of
+/// another override.
 pub(super) fn place(source: &str, overrides: &[Override]) -> Vec<String> {
     let mut offset = source.len() + 1;
     let mut placed = Vec::new();
@@ -260,7 +260,7 @@ fn consider(span: core::ops::Range<usize>, field: &str, offset: usize, best: &mu
     }
 }
 
-/// The steps to a field such as `clients[1].workload.rate`, or what is wrong with how it is written.
+/// Splits a field path such as `clients[1].workload.rate` into segments.
 fn steps(field: &str) -> Result<Vec<Step<'_>>, String> {
     let malformed = || "expected a key such as policy.failover or clients[1].zone".to_owned();
     let mut steps = Vec::new();
@@ -285,7 +285,7 @@ fn steps(field: &str) -> Result<Vec<Step<'_>>, String> {
     Ok(steps)
 }
 
-/// A value as TOML or, where it is none, as a text.
+/// Parses a value as TOML, or else takes it as a string.
 fn value(placed: &str) -> Spanned<DeValue<'_>> {
     if let Ok(table) = line_ends::parse(placed) {
         let mut table = table.into_inner();
@@ -297,7 +297,7 @@ fn value(placed: &str) -> Spanned<DeValue<'_>> {
     Spanned::new(start..placed.len(), DeValue::String(Cow::Borrowed(&placed[start..])))
 }
 
-/// Sets a field of a table, and makes the tables on the way to it.
+/// Sets a field, creating any missing tables on its path.
 fn set<'a>(root: &mut Spanned<DeTable<'a>>, key: &str, value: Spanned<DeValue<'a>>) -> Result<(), String> {
     let steps = steps(key)?;
     let span = value.span();
@@ -341,7 +341,7 @@ fn entry_of<'t, 'a>(
     name: &str,
     empty: impl FnOnce() -> Spanned<DeValue<'a>>,
 ) -> &'t mut Spanned<DeValue<'a>> {
-    // An error of an unknown field is one of its key, so the key stands where the value does.
+    // An unknown-field error points to the key, so the key gets the value's span.
     let made = empty();
     let key = Spanned::new(made.span(), Cow::Owned(name.to_owned()));
     table.entry(key).or_insert(made)

@@ -1,4 +1,4 @@
-//! Files as editors and word processors save them: other encodings than UTF-8, curly quotes, no-break spaces.
+//! Decodes files as editors and word processors save them: encodings other than UTF-8, curly quotes, no-break spaces.
 
 use toml::de::DeTable;
 
@@ -11,7 +11,7 @@ const CURLY_DOUBLE: [char; 3] = ['“', '”', '„'];
 const CURLY_SINGLE: [char; 3] = ['‘', '’', '‚'];
 const NO_BREAK: [char; 3] = ['\u{a0}', '\u{2007}', '\u{202f}'];
 
-/// The text of a TOML file, with what had to be done to read it.
+/// The decoded text of a TOML file, and what had to be corrected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decoded {
     /// The text. Every line keeps its number.
@@ -21,12 +21,12 @@ pub struct Decoded {
 }
 
 impl Decoded {
-    /// Reads the bytes of a TOML file; none if they are no text at all.
+    /// Decodes the bytes of a TOML file. `None` if they are not text.
     #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (text, encoding) = decode(bytes)?;
         let mut found: Vec<String> = encoding.map(|name| format!("is saved as {name}")).into_iter().collect();
-        // A text that is TOML as it stands means its curly quotes.
+        // If the text is already valid TOML, its curly quotes are intentional.
         let is_typeset = typography(&text).is_some() && DeTable::parse(&text).is_err();
         let (text, replaced) = if is_typeset { straighten(&text) } else { (text, Vec::new()) };
         found.extend(replaced.iter().map(|what| format!("has {what}")));
@@ -40,7 +40,7 @@ impl Decoded {
     }
 }
 
-/// What a word processor left in this line that TOML does not take, and the cure.
+/// A hint about typographic characters in this line that TOML doesn't accept.
 pub(super) fn typography(line: &str) -> Option<&'static str> {
     if line.contains(CURLY_DOUBLE) || line.contains(CURLY_SINGLE) {
         Some("the line has curly quotes; TOML needs straight ones (\")")
@@ -75,8 +75,8 @@ fn windows_1252(byte: u8) -> char {
     if (0x80..0xa0).contains(&byte) { WINDOWS_1252[usize::from(byte - 0x80)] } else { char::from(byte) }
 }
 
-/// The text with straight quotes around its strings and ordinary spaces between them, and what was replaced. What is
-/// inside a string or a comment stays.
+/// Straightens the quotes around strings and replaces no-break spaces outside them. Returns the text and what was
+/// replaced. The contents of strings and comments are unchanged.
 fn straighten(text: &str) -> (String, Vec<&'static str>) {
     let (mut plain, mut has_quotes, mut has_spaces) = (String::new(), false, false);
     let mut rest = text;
@@ -103,7 +103,7 @@ fn straighten(text: &str) -> (String, Vec<&'static str>) {
 
 /// A string of TOML, between straight or curly quotes.
 struct QuotedString {
-    /// The same between straight quotes.
+    /// The string with straight quotes.
     plain: String,
     /// Its length in the text, in bytes.
     length: usize,
@@ -133,7 +133,7 @@ impl QuotedString {
                     straight_end = Some((at, end));
                     break;
                 }
-                // A curly quote inside a string is followed by more of it, the closing one by the end of the value.
+                // A curly quote closes the string only if the value ends after it.
                 let next = text[end..].trim_start_matches(|letter| letter == ' ' || NO_BREAK.contains(&letter));
                 if next.is_empty() || next.starts_with([',', ']', '}', '=', '#', '\r', '\n']) {
                     curly_end.get_or_insert((at, end));
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_picture_and_half_a_character_are_no_text() {
+    fn binary_data_and_truncated_utf_16_are_not_text() {
         assert_eq!(Decoded::from_bytes(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR"), None);
         assert_eq!(Decoded::from_bytes(b"\xff\xfea\0b"), None);
     }

@@ -1,18 +1,18 @@
-//! What is wrong with a scenario, and where.
+//! Errors in a scenario, with their location.
 
 use core::fmt;
 
 use replicarium_engine::text::shortened;
 use thiserror::Error;
 
-/// Where in a scenario something is wrong.
+/// The location of an error in a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ScenarioPlace {
     /// In this line of the file, counted from 1.
     Line(usize),
-    /// In a setting that was made over the file's own: the key and the value as they were given.
+    /// In an override, given as its key and value.
     Set(String),
-    /// In the settings that were made over the file's own, all together.
+    /// In the overrides as a whole.
     Settings,
     /// In the scenario as a whole.
     Whole,
@@ -26,10 +26,10 @@ pub struct ScenarioError {
     pub file: String,
     /// Where in the file.
     pub place: ScenarioPlace,
-    /// The field, as in `cluster.zones` or `at[2].kill`, where entries are counted from 1; empty where the text
-    /// is no TOML at all.
+    /// The field path, such as `cluster.zones` or `at[2].kill`, with entries counted from 1. Empty if the text is not
+    /// valid TOML.
     pub field: String,
-    /// What is wrong and what was expected, as one sentence without capital and stop.
+    /// What is wrong and what was expected, in lower case and without a full stop.
     pub message: String,
 }
 
@@ -44,7 +44,7 @@ impl fmt::Display for ScenarioPlace {
     }
 }
 
-/// Something that is wrong with a field, before anybody has looked up where that field is.
+/// An error in a field whose position has not been looked up yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     /// The path of the field.

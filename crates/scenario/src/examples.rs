@@ -1,12 +1,12 @@
-//! The right form of a field, for the message about a wrong one.
+//! Examples of valid fields, for error messages.
 
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 const EXAMPLES: &str = include_str!("examples.toml");
 
-/// How the field at this path is written, or else the nearest table around it. A path such as `solution[1].at[2].cut`
-/// of an exercise is looked up from its first step that a scenario has.
+/// An example of the field at this path, or else of the nearest enclosing table. A path in an exercise, such as
+/// `solution[1].at[2].cut`, is looked up from the segment that a scenario also has.
 pub(super) fn of(field: &str) -> Option<String> {
     let root = DeTable::parse(EXAMPLES).ok()?.into_inner();
     let keys: Vec<&str> = field.split('.').map(|step| step.split('[').next().unwrap_or(step)).collect();
@@ -44,7 +44,7 @@ mod tests {
     }
 
     #[test]
-    fn a_field_is_found_wherever_its_list_stands() {
+    fn a_field_is_found_under_any_prefix() {
         for (field, expected) in [
             ("at[2].cut", "cut = [\"S1\", \"S2\"]"),
             ("try[1].at[1].cut[2]", "cut = [\"S1\", \"S2\"]"),

@@ -143,27 +143,27 @@ words!(
 /// What can be counted, from the beginning of the world.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Counted {
-    /// Operations that a client was told ok for.
+    /// Operations that succeeded.
     Done,
-    /// Operations that a client was told no for.
+    /// Operations that were refused.
     Refused,
-    /// Operations of which the client can't know the outcome.
+    /// Operations with an unknown outcome.
     Unknown,
-    /// Changes that a client sent once more.
+    /// Retries of changes.
     Retried,
-    /// Reads that were given corrupt bytes.
+    /// Reads that returned corrupt bytes.
     CorruptReads,
-    /// Reads that were given an older version than one that was acknowledged before they began.
+    /// Reads that returned an older version than one that was acknowledged before they began.
     StaleReads,
     /// Files of which an acknowledged version is lost.
     LostFiles,
     /// Updates that a primary, or the server of a single copy, put into its log.
     Logged,
-    /// Updates that a replica cut off, since its primary didn't have them.
+    /// Updates that a replica discarded because its primary didn't have them.
     CutOff,
-    /// Requests that came again and were not done again.
+    /// Duplicate requests that were not applied again.
     Repeated,
-    /// New primaries that the coordinator named.
+    /// Promotions by the coordinator.
     Promotions,
     /// Servers that became suspected.
     Suspicions,
@@ -181,13 +181,13 @@ pub enum Counted {
     RotFound,
     /// Corrupt copies that were replaced by good ones.
     RotRepaired,
-    /// Times at which a primary went on without acknowledgements.
+    /// Fallbacks to asynchronous replication.
     WentAsync,
-    /// Commands of the plan that could not be carried out as things stood.
+    /// Planned commands that were refused.
     RefusedCommands,
-    /// Times at which an invariant did not hold.
+    /// Invariant violations.
     BrokenInvariants,
-    /// Bytes that went over all links since the learner entered.
+    /// Bytes sent over all links since the learner entered.
     SentBytes,
     /// Bytes that are on all disks.
     StoredBytes,
@@ -200,7 +200,7 @@ impl Counted {
 }
 
 impl Counted {
-    /// What it counts, as in the format.
+    /// Its keyword in the file format.
     #[must_use]
     pub fn words(self) -> &'static str {
         CountWord::word_of(self)
@@ -210,43 +210,43 @@ impl Counted {
 /// Something that should hold at a time or at the end of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expectation {
-    /// When the command runs, measured from the start of the scenario.
+    /// When it is checked, measured from the start of the scenario.
     pub at: Span,
-    /// Why it should, for people; may be empty.
+    /// Why it should hold, for the reader. May be empty.
     pub because: String,
-    /// The expectations to check.
+    /// The condition to check.
     pub condition: Condition,
 }
 
-/// The expectations to check.
+/// A condition on the state or the history of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Condition {
     /// A file, or every file, has this verdict.
     Verdict {
-        /// The name of the file; without, every file.
+        /// The name of the file. `None` means every file.
         file: Option<String>,
         /// The verdict.
         verdict: Verdict,
     },
-    /// The last version that a client was told ok for.
+    /// The last acknowledged version of a file.
     Acknowledged {
         /// The name of the file.
         file: String,
         /// The version; 0 for none.
         version: u64,
     },
-    /// The last ended read of a file found this.
+    /// The version that the last finished read of a file returned.
     Read {
         /// The name of the file.
         file: String,
         /// The version; 0 for no such file.
         version: u64,
     },
-    /// So many servers have the last acknowledged version on disk, intact.
+    /// The number of servers that have the last acknowledged version on disk, intact.
     Copies {
         /// The name of the file.
         file: String,
-        /// How many.
+        /// The number of copies.
         count: u64,
     },
     /// How the copy of a file on a server compares with what was acknowledged.
@@ -258,7 +258,7 @@ pub enum Condition {
         /// The health.
         health: CopyHealth,
     },
-    /// What a server has in a file.
+    /// A file's contents on a server.
     Text {
         /// The name of the file.
         file: String,
@@ -269,47 +269,48 @@ pub enum Condition {
     },
     /// The primary that the coordinator has named.
     Primary(Option<ServerId>),
-    /// How many servers believe to be primary.
+    /// How many servers believe that they are the primary.
     Primaries(u64),
     /// The epoch of the coordinator's last decision.
     Epoch(u64),
     /// The servers in sync, in the order of their ids.
     InSync(Vec<ServerId>),
-    /// Whether a server runs.
+    /// A server's status.
     Status {
         /// The server.
         server: ServerId,
         /// The status.
         status: ServerStatus,
     },
-    /// Of ten thousand operations that ended, at least so many were told ok.
+    /// The minimum share of finished operations that succeeded.
     Availability {
-        /// How many of ten thousand.
+        /// The share, in hundredths of a percent.
         least_hundredths: u32,
     },
-    /// How long operations took that were told ok.
+    /// Bounds on a latency percentile of the successful operations.
     Latency {
-        /// What kind.
+        /// The kind of operation.
         kind: OperationKind,
         /// The percentile, from 0 to 100.
         percentile: u8,
-        /// The least time.
+        /// The lower bound.
         least: Option<Span>,
-        /// The greatest time.
+        /// The upper bound.
         most: Option<Span>,
     },
-    /// How often something happened.
+    /// Bounds on a counter.
     Count {
-        /// What.
+        /// The counter.
         counted: Counted,
         /// The minimum count.
         least: Option<u64>,
         /// The maximum count.
         most: Option<u64>,
     },
-    /// What the clients saw meets a guarantee, or violates it. If the judge can't decide, neither is so.
+    /// The clients' history meets a guarantee, or violates it. If the checker can't decide, the condition fails either
+    /// way.
     Consistency {
-        /// The name of the file; without, every file.
+        /// The name of the file. `None` means every file.
         file: Option<String>,
         /// The guarantee.
         level: Level,
@@ -319,10 +320,10 @@ pub enum Condition {
 }
 
 impl ExpectForm {
-    /// The expectation that it describes; `end` is the end of the run.
+    /// Converts it to an expectation. `end` is the end of the run.
     ///
     /// # Errors
-    /// If its fields make no condition, or its time is after the end.
+    /// If its fields don't form exactly one condition, or its time is after the end.
     pub fn expectation(&self, field: &str, end: Span) -> Result<Expectation, Problem> {
         let at = self.time.map_or(end, |time| time.0);
         if at > end {
@@ -417,7 +418,7 @@ impl ExpectForm {
         Ok(conditions)
     }
 
-    /// A field that belongs to another condition would be dropped in silence.
+    /// Rejects fields that belong to another condition, which would otherwise be silently ignored.
     fn check_no_stray(&self, field: &str, condition: &Condition) -> Result<(), Problem> {
         let of_file = matches!(
             condition,

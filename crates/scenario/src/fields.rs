@@ -1,4 +1,4 @@
-//! The fields of a scenario one by one, so that two scenarios can be compared by key.
+//! Flattens a scenario's settings, so that two scenarios can be compared by key.
 
 use replicarium_engine::notation::Value;
 use replicarium_engine::replication::{Policy, ProtocolKind};
@@ -8,20 +8,20 @@ use super::Scenario;
 use super::document::{self, Document, Override};
 use super::tries::VARIATION;
 
-/// The fields that change nothing of a run, and those that are compared as a whole.
+/// The fields that don't affect a run, and those that are compared as a whole.
 const NOT_SETTINGS: [&str; 12] =
     ["version", "title", "teaches", "story", "invitation", "seed", "until", "at", "chaos", "expect", "try", VARIATION];
 
 impl Scenario {
-    /// The settings that its text names, with what was set over it: keys such as `protocol.acks`, and values as in TOML.
-    /// What happens by itself is no setting.
+    /// The settings in its text and its overrides, as keys such as `protocol.acks` with their values. The plan is not
+    /// included.
     #[must_use]
     pub fn named_settings(&self) -> Vec<(String, String)> {
         let overrides = self.overrides_in_effect();
         let placed = document::place(&self.source, &overrides);
         let file = self.file_name();
         let mut settings = Vec::new();
-        // It was read before, so it can be read again.
+        // It has been parsed before, so this can't fail.
         if let Ok(document) = Document::parse(&file, &self.source, &overrides, &placed) {
             gather_table(document.root(), "", &mut settings);
         }
@@ -29,7 +29,7 @@ impl Scenario {
         settings
     }
 
-    /// What was set over the text, with the settings of the variation in its place.
+    /// The overrides, with `variation` expanded to that variation's settings.
     fn overrides_in_effect(&self) -> Vec<Override> {
         let varied = || self.tried().map_or_else(Vec::new, |tried| tried.settings.clone());
         let mut overrides = Vec::new();
@@ -42,8 +42,8 @@ impl Scenario {
         overrides
     }
 
-    /// The value of a rule of the policy where no text names it, in the words of a scenario; none for what has no
-    /// short one.
+    /// The effective value of a policy setting in a scenario's notation, even if the text doesn't name it. `None` for
+    /// times and tables.
     #[must_use]
     pub fn rule(&self, key: &str) -> Option<String> {
         if key == "cluster.coordinators" {
@@ -58,8 +58,8 @@ impl Scenario {
         }
     }
 
-    /// The first rule of the files' protocol with another value than it has: what is compared where nobody says what. None if
-    /// the protocol offers no rules.
+    /// The default comparison: the first setting of the files' protocol, with a different value. `None` if the protocol
+    /// offers no settings.
     #[must_use]
     pub fn another_rule(&self) -> Option<Override> {
         let policy = &self.settings.policy;
@@ -74,8 +74,8 @@ impl Scenario {
     }
 }
 
-/// A policy with another value for one setting of a protocol; none if the setting can't have it. The value is written as
-/// in a scenario, with or without its quotation marks.
+/// A policy with one setting of a protocol changed. `None` if the value is invalid. The value is written as in a
+/// scenario, with or without quotes.
 #[must_use]
 pub fn with_setting(policy: &Policy, protocol: ProtocolKind, name: &str, value: &str) -> Option<Policy> {
     [format!("{name} = {value}"), format!("{name} = \"{value}\"")]
@@ -111,7 +111,7 @@ fn has_tables(array: &DeArray<'_>) -> bool {
     array.iter().any(|entry| matches!(entry.get_ref(), DeValue::Table(_)))
 }
 
-/// A value in one line; texts without quotation marks, as settings are given.
+/// Formats a value on one line, with strings unquoted as in overrides.
 fn shown(value: &DeValue<'_>) -> String {
     match value {
         DeValue::String(text) => text.to_string(),

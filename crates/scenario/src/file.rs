@@ -1,4 +1,4 @@
-//! The whole file: its sections, read and judged.
+//! Parses and validates a whole scenario file.
 
 use std::sync::Arc;
 
@@ -24,9 +24,9 @@ use super::tries::{TryForm, TryNumber, VARIATION};
 use super::{SCENARIO_VERSION, Scenario, check, cluster, texts};
 use crate::TimedCommand;
 
-/// The seed of a scenario that names none.
+/// The default seed.
 const SEED: u64 = 61;
-/// How long a run lasts where the scenario doesn't say.
+/// The default duration of a run.
 const UNTIL: Span = Span::from_millis(5_000);
 
 /// A scenario for Replicarium: a cluster of servers that replicate files, the events that happen to it, and the
@@ -37,7 +37,7 @@ const UNTIL: Span = Span::from_millis(5_000);
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Scenario"))]
 struct ScenarioForm {
     /// The format version, currently 2. Version 1 kept the protocol's settings in `[policy]`.
-    #[expect(dead_code, reason = "reading it is what checks it")]
+    #[expect(dead_code, reason = "deserializing validates it")]
     version: Whole<u32, 1, { SCENARIO_VERSION as i64 }>,
     /// The title, of at most 80 characters. Defaults to the file name.
     title: Option<String>,
@@ -95,7 +95,7 @@ struct ScenarioForm {
 #[must_use]
 pub fn scenario_schema() -> String {
     let schema = schemars::schema_for!(ScenarioForm);
-    // A schema is plain JSON, which can always be written.
+    // Serializing a schema can't fail.
     serde_json::to_string_pretty(&schema).unwrap_or_default() + "\n"
 }
 
@@ -127,13 +127,13 @@ struct File<'a> {
 }
 
 impl File<'_> {
-    /// Reads the scenario with what is set over it, a variation too.
+    /// Parses the scenario with its overrides, including any variation.
     fn read(self, overrides: &[Override]) -> Result<Scenario, ScenarioError> {
         let placed = super::document::place(self.source, overrides);
         let document = Document::parse(self.name, self.source, overrides, &placed)?;
         let form: ScenarioForm = document.read()?;
         let Some(number) = form.variation.map(|number| number.0 as usize) else {
-            return form.judged(self, overrides, None).map_err(|problem| document.locate(problem));
+            return form.validated(self, overrides, None).map_err(|problem| document.locate(problem));
         };
         let changes = form.tries.get(number - 1).map(|form| form.overrides(number));
         let missing = || {
@@ -141,32 +141,32 @@ impl File<'_> {
             document.locate(Problem::new(VARIATION, message))
         };
         let changes = changes.ok_or_else(missing)?.map_err(|problem| document.locate(problem))?;
-        // What was set after the variation was put on is set over it.
+        // Overrides that follow the variation take precedence over its settings.
         let place = overrides.iter().rposition(|one| one.key == VARIATION).map_or(0, |index| index + 1);
         let mut all = overrides.to_vec();
         all.splice(place..place, changes);
         let placed = super::document::place(self.source, &all);
         let document = Document::parse(self.name, self.source, &all, &placed)?;
         let form: ScenarioForm = document.read()?;
-        form.judged(self, overrides, Some(number)).map_err(|problem| document.locate(problem))
+        form.validated(self, overrides, Some(number)).map_err(|problem| document.locate(problem))
     }
 
-    /// Finds what is wrong with a variation, and tells it with its place in the text.
+    /// Validates a variation, and reports an error at its position in the text.
     fn check_try(self, number: usize) -> Result<(), ScenarioError> {
         let on = [Override { key: VARIATION.to_owned(), value: number.to_string() }];
         let Err(error) = self.read(&on) else { return Ok(()) };
         if matches!(error.place, ScenarioPlace::Line(_)) && error.field.starts_with("try[") {
             return Err(error);
         }
-        // It is one of its settings that is wrong, or what the rest makes of it.
+        // One of its settings is invalid, or conflicts with the rest of the scenario.
         let document = Document::parse(self.name, self.source, &[], &[])?;
         let form: ScenarioForm = document.read()?;
         let settings = form.tries.get(number - 1).and_then(|form| form.settings(number).ok()).unwrap_or_default();
-        let is_guilty = |one: &Override| {
+        let is_cause = |one: &Override| {
             let rest = error.field.strip_prefix(&one.key);
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
         };
-        let field = match settings.iter().position(is_guilty) {
+        let field = match settings.iter().position(is_cause) {
             Some(index) => format!("try[{number}].set[{}]", index + 1),
             None => format!("try[{number}]"),
         };
@@ -174,7 +174,7 @@ impl File<'_> {
     }
 }
 
-/// Whether the text and the settings over it are more than anybody needs.
+/// Checks the size limits of the text and the overrides.
 fn check_size(source: &str, overrides: &[Override]) -> Result<(), (ScenarioPlace, String)> {
     let limit = SCENARIO_SIZE_LIMIT_BYTES;
     let (size, count) = (source.len(), overrides.len());
@@ -192,7 +192,7 @@ fn check_size(source: &str, overrides: &[Override]) -> Result<(), (ScenarioPlace
     Ok(())
 }
 
-/// The name of a file without its folder and its ending.
+/// A file's name without its folder and its `.toml` extension.
 fn slug(file_name: &str) -> String {
     let name = file_name.rsplit(['/', '\\']).next().unwrap_or(file_name);
     name.rsplit_once('.')
@@ -202,8 +202,8 @@ fn slug(file_name: &str) -> String {
 }
 
 impl ScenarioForm {
-    /// The scenario with what there is checked to exist; with the plan and the expectations of a variation, if one is on.
-    fn judged(&self, file: File<'_>, overrides: &[Override], on: Option<usize>) -> Result<Scenario, Problem> {
+    /// Builds and validates the scenario, with the plan and the expectations of the active variation, if any.
+    fn validated(&self, file: File<'_>, overrides: &[Override], on: Option<usize>) -> Result<Scenario, Problem> {
         let plan = self.plan(on)?;
         let (fields, plan): (Vec<String>, Vec<TimedCommand>) = plan.into_iter().unzip();
         let scenario = self.scenario(file, overrides, plan, on)?;
@@ -259,7 +259,7 @@ impl ScenarioForm {
         })
     }
 
-    /// What happens by itself, each with the name of its field.
+    /// The planned commands, each with its field path.
     fn plan(&self, on: Option<usize>) -> Result<Vec<(String, TimedCommand)>, Problem> {
         let mut plan = Vec::new();
         let varied = on.and_then(|number| Some((number, self.tries.get(number - 1)?)));

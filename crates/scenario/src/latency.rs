@@ -44,7 +44,8 @@ struct LatencyTable<Part> {
     others: Option<Part>,
 }
 
-/// `updates` or `others` in a place that takes one distribution. It is refused unread, so tables can't nest without end.
+/// `updates` or `others` where only one distribution is allowed. It is rejected without being read, so tables can't
+/// nest indefinitely.
 enum Misplaced {}
 
 impl<'de> Deserialize<'de> for Misplaced {
@@ -97,9 +98,9 @@ impl ParetoTable {
     }
 }
 
-/// What is written either as one time or as a table.
+/// A value that is written either as one time or as a table.
 trait Form: Sized {
-    /// What its `updates` and `others` are.
+    /// The type of its `updates` and `others`.
     type Part: DeserializeOwned;
 
     fn constant(span: Span) -> Self;

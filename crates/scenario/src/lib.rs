@@ -1,6 +1,6 @@
-//! Scenarios: a cluster, its policy, what is in it at first, what happens by itself, and what is expected of it.
+//! Scenarios: a cluster, its policy, its initial files, a plan of commands, and the expected outcome.
 //!
-//! A scenario is a text in TOML; `docs/scenarios.md` explains the format to those who write one.
+//! A scenario is a TOML file, documented for authors in `docs/scenarios.md`.
 
 mod acks;
 mod asked;
@@ -65,8 +65,7 @@ pub use tries::Try;
 pub use word::{Health, StatusLabel, VerdictLabel};
 pub use written::{command_text, toml_string};
 
-/// What sessions and exercises need of the reader and its wording. It is not part
-/// of the released interface.
+/// The parser's internals that sessions and exercises need. Not part of the released interface.
 #[doc(hidden)]
 pub mod embedding {
     pub use crate::describe::{describe, names, percent};
@@ -81,10 +80,10 @@ pub mod embedding {
 /// The version of the format.
 pub const SCENARIO_VERSION: u32 = 2;
 
-/// A scenario: what a run begins with, what is planned for it, and what is expected of it.
+/// A scenario: a run's initial state, its planned commands, and its expected outcome.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Scenario {
-    /// Its short name in links and on the command line: the name of its file without folder and ending.
+    /// Its short name in links and on the command line: the file's name without folder and extension.
     pub slug: String,
     /// Its title; the slug if the file has none.
     pub title: String,
@@ -94,27 +93,28 @@ pub struct Scenario {
     pub story: String,
     /// A question that one action answers; may be empty.
     pub invitation: String,
-    /// The seed of a run for which no other is asked.
+    /// The default seed.
     pub seed: u64,
-    /// How long a run lasts that nobody stops, counted from when the learner enters.
+    /// The duration of a run, counted from when the learner enters.
     pub until: Span,
-    /// How its world is set up.
+    /// Its world's settings.
     pub settings: WorldSettings,
     /// The files that are written before the learner enters: name, content and placement.
     pub files: Vec<(String, Content, Placement)>,
-    /// What happens by itself, in the order of its times, which count from when the learner enters.
+    /// The planned commands in time order, counted from when the learner enters.
     pub plan: Vec<TimedCommand>,
     /// The random faults, if there are any.
     pub chaos: Option<Chaos>,
-    /// What is expected of it.
+    /// Its expectations.
     pub expectations: Vec<Expectation>,
-    /// What its invitation asks for: variations that can be run.
+    /// The variations that answer its invitation.
     pub tries: Vec<Try>,
-    /// The number of the variation that is on, from 1; then plan, settings and expectations are those of it.
+    /// The number of the active variation, from 1. The plan, the settings and the expectations are then that
+    /// variation's.
     pub variation: Option<usize>,
     /// The text that it was read from.
     pub source: Arc<str>,
-    /// What was set over the text's own settings, in this order.
+    /// The overrides, in the order in which they were applied.
     pub overrides: Vec<Override>,
 }
 
@@ -137,24 +137,24 @@ impl Scenario {
         built_in::by_slug(slug)
     }
 
-    /// Reads a scenario from the text of its file. Its slug is the name of the file without folder and ending.
+    /// Parses a scenario. Its slug is the file's name without folder and extension.
     ///
     /// # Errors
-    /// If the text is not TOML, has a field that is unknown, missing or wrong, speaks of what does not exist,
-    /// or exceeds one of the limits of the format. The error names the file, the line and the field.
+    /// If the text is not TOML, has an unknown, missing or invalid field, refers to something that doesn't exist, or
+    /// exceeds a limit of the format. The error names the file, the line and the field.
     pub fn parse(file_name: &str, source: &str) -> Result<Self, ScenarioError> {
         Self::parse_with(file_name, source, &[])
     }
 
-    /// Reads a scenario and sets other values over the text's own, all before any of them is judged.
+    /// Parses a scenario with overrides. All are applied before anything is validated.
     ///
     /// # Errors
-    /// As [`Self::parse`]; an error of such a value names its key.
+    /// As [`Self::parse`]. An error in an override names its key.
     pub fn parse_with(file_name: &str, source: &str, overrides: &[Override]) -> Result<Self, ScenarioError> {
         file::parse(file_name, source, overrides)
     }
 
-    /// How to write its text anew, if it is written as an older version of the format had it.
+    /// Advice on updating its text, if it uses an older version of the format.
     #[must_use]
     pub fn advice(&self) -> Option<String> {
         older::advice(&self.source)
@@ -166,30 +166,27 @@ impl Scenario {
         older::engine_notice(&self.source)
     }
 
-    /// Whether somebody meant the text of a file as a scenario, so that what is wrong with it is worth telling; any
-    /// other file is merely a file.
+    /// Whether a file looks like an attempt at a scenario, so that its errors are worth reporting.
     #[must_use]
     pub fn is_meant(file_name: &str, source: &str) -> bool {
         recognise::is_meant(file_name, source)
     }
 
-    /// The scenario with another value for one field, such as `none` for `protocol.acks`. Entries are counted from
-    /// 1, as in `clients[1].workload.rate`. A value that is no TOML counts as a text, so that `20 ms` needs no
-    /// quotation marks.
+    /// The scenario with one field overridden, such as `none` for `protocol.acks`. Entries are counted from 1, as in
+    /// `clients[1].workload.rate`. A value that is not valid TOML is taken as a string, so `20 ms` needs no quotes.
     ///
     /// # Errors
-    /// If there is no such field or it can't have this value; the error names the key.
+    /// If the field doesn't exist or the value is invalid. The error names the key.
     pub fn set(&self, key: &str, value: &str) -> Result<Self, ScenarioError> {
         let mut overrides = self.overrides.clone();
         overrides.push(Override { key: key.to_owned(), value: value.to_owned() });
         Self::parse_with(&self.file_name(), &self.source, &overrides)
     }
 
-    /// The scenario with this variation on, counted from 1, in the place of any other; with none, as it is without. What
-    /// else was set over its text stays.
+    /// The scenario with this variation active, counted from 1, or with none for `None`. Other overrides are kept.
     ///
     /// # Errors
-    /// If there is no such variation, or it does not go together with what was set over the text.
+    /// If there is no such variation, or it conflicts with the overrides.
     pub fn varied(&self, number: Option<usize>) -> Result<Self, ScenarioError> {
         let mut overrides = self.overrides.clone();
         overrides.retain(|one| one.key != tries::VARIATION);
@@ -197,16 +194,16 @@ impl Scenario {
         Self::parse_with(&self.file_name(), &self.source, &overrides)
     }
 
-    /// The variation that is on.
+    /// The active variation.
     #[must_use]
     pub fn tried(&self) -> Option<&Try> {
         self.tries.get(self.variation?.checked_sub(1)?)
     }
 
-    /// The scenario as its text says it, with nothing set over it.
+    /// The scenario without its overrides.
     ///
     /// # Errors
-    /// If its text is no scenario by itself.
+    /// If its text is not valid without them.
     pub fn as_written(&self) -> Result<Self, ScenarioError> {
         Self::parse_with(&self.file_name(), &self.source, &[])
     }
@@ -223,8 +220,8 @@ impl Scenario {
         format!("{}.toml", self.slug)
     }
 
-    /// The text of a file with it. What was set over its own text can't stand in that and is told in comments at its head, as
-    /// the command line takes it.
+    /// Its text as a file. Overrides can't be merged into the text, so they are listed in a header comment as `--set`
+    /// arguments.
     #[must_use]
     pub fn to_toml(&self) -> String {
         let mut text = String::new();
@@ -265,7 +262,7 @@ impl Scenario {
         &self.invitation
     }
 
-    /// The names of all files that it writes: at first, as planned, and by its clients' workloads.
+    /// The names of all files that it writes: initially, in its plan, and in its clients' workloads.
     #[must_use]
     pub fn file_names(&self) -> Vec<String> {
         let at_first = self.files.iter().map(|(file, ..)| file.clone());

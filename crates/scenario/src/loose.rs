@@ -1,5 +1,5 @@
-//! Commands as people type them: `kill S1`, `acks = 1`, `fencing off`, `drop 20% S1 S2`. What is not understood gets
-//! the nearest line that is.
+//! Parses commands as people type them: `kill S1`, `acks = 1`, `fencing off`, `drop 20% S1 S2`. For a line that doesn't
+//! parse, it suggests the closest one that does.
 
 use std::borrow::Cow;
 
@@ -13,13 +13,13 @@ use replicarium_engine::world::{
 use super::named::{self, from_the_beginning, policy_rule, rest_after, value_of};
 use super::plan::command_from_text;
 
-/// For how long faults begin when nobody says it.
+/// The default duration of `chaos`.
 const CHAOS_SPAN: Span = Span::from_millis(20_000);
 
-/// A verb or two, what follows, and an example.
+/// A command's keywords, the parser of its arguments, and an example.
 type Form = (&'static str, fn(&[&str]) -> Option<Command>, &'static str);
 
-/// Every form but the settings and what takes a text.
+/// Every command except settings and those that take free text.
 const FORMS: [Form; 42] = [
     ("kill", |rest| Some(Command::Kill { server: one_server(rest)? }), "kill S1"),
     ("crash coordinator", |rest| Some(Command::CrashCoordinator { node: coordinator(rest)? }), "crash coordinator"),
@@ -77,19 +77,19 @@ const FORMS: [Form; 42] = [
     ("read", read, "read notes.txt"),
 ];
 
-/// Reads a command as people type it; `number` tells made-up contents apart, and `busy` is the client whose background
-/// workload `rate` and `reads` mean.
+/// Parses a command as people type it. `number` salts generated contents, and `busy` is the client whose workload
+/// `rate` and `reads` change.
 ///
 /// # Errors
-/// If it is not understood: what was expected, or the nearest line that would have been understood.
+/// If the line doesn't parse. The message says what was expected, or suggests the closest valid line.
 pub fn command_from_line(line: &str, number: u64, busy: ClientId) -> Result<Command, String> {
     let line = line.trim();
     if let Some(command) = loose(line, number, busy) {
         return command;
     }
-    let said = match command_from_text(line, number) {
+    let message = match command_from_text(line, number) {
         Ok(command) => return Ok(command),
-        Err(said) => said,
+        Err(message) => message,
     };
     if let Some(set) = from_the_beginning(line) {
         return Err(format!(
@@ -100,9 +100,9 @@ pub fn command_from_line(line: &str, number: u64, busy: ClientId) -> Result<Comm
     if let Some(meant) = nearest(line, number, busy) {
         return Err(format!("{} is not a command. Did you mean {meant}?", quoted(line)));
     }
-    // A field that a scenario has is told what it lacks; a list of all fields would tell nothing.
-    if line.contains('=') && !said.contains("unknown field") && !said.starts_with("this is not a command") {
-        return Err(said);
+    // For a known field, the parser's message is useful. Its list of all fields is not.
+    if line.contains('=') && !message.contains("unknown field") && !message.starts_with("this is not a command") {
+        return Err(message);
     }
     if let Some((verb, _, example)) = FORMS.iter().find(|(verb, ..)| rest_after(line, verb).is_some()) {
         return Err(format!("invalid arguments for {verb}; try {example}"));
@@ -114,7 +114,7 @@ pub fn command_from_line(line: &str, number: u64, busy: ClientId) -> Result<Comm
     })
 }
 
-/// Reads what is a command in its loose form; none if it is not.
+/// Parses the informal syntax. `None` if the line is not in it.
 fn loose(line: &str, number: u64, busy: ClientId) -> Option<Result<Command, String>> {
     if let Some(rest) = rest_after(line, "write") {
         return write(rest).map(Ok);
@@ -143,7 +143,7 @@ fn within_limits(command: Command) -> Result<Command, String> {
     Ok(command)
 }
 
-/// A rule of the policy or of the workload: `acks = 1`, `set acks 1`, `fencing off`, `rate 5`.
+/// Parses a change to the policy or the workload: `acks = 1`, `set acks 1`, `fencing off`, `rate 5`.
 fn rule(line: &str, number: u64, busy: ClientId) -> Option<Result<Command, String>> {
     if let Some((key, value)) = policy_rule(line) {
         return Some(command_from_text(&format!("policy = {{ {key} = {value} }}"), number));
@@ -163,7 +163,7 @@ fn rule(line: &str, number: u64, busy: ClientId) -> Option<Result<Command, Strin
     Some(command_from_text(&format!("workload = {{ {client}, read_percent = {} }}", number_of(reads)), number))
 }
 
-/// The words of a list, without what only joins them.
+/// Splits the arguments into words, and drops filler words.
 fn words(rest: &str) -> Vec<&str> {
     let fill = ["and", "the", "to", "from", "of", "on", "at", "in", "link", "between", "server", "for", "disk"];
     let all = rest.split([' ', ',', '\t', '–', '|']).filter(|word| !word.is_empty());
@@ -280,11 +280,11 @@ fn rot(rest: &[&str]) -> Option<Command> {
 fn read(rest: &[&str]) -> Option<Command> {
     let (file, from) = match rest {
         [file] => (file, ReadFrom::Primary),
-        [file, whom] => match whom.to_lowercase().as_str() {
+        [file, source] => match source.to_lowercase().as_str() {
             "primary" => (file, ReadFrom::Primary),
             "nearest" => (file, ReadFrom::Nearest),
             "any" | "anywhere" => (file, ReadFrom::Any),
-            _ => (file, ReadFrom::Server(server(whom)?)),
+            _ => (file, ReadFrom::Server(server(source)?)),
         },
         _ => return None,
     };
@@ -325,7 +325,7 @@ fn chaos(rest: &[&str]) -> Option<Command> {
     Some(Command::BeginChaos { faults, span })
 }
 
-/// The line that is most like this one, and understood.
+/// The closest line that parses.
 fn nearest(line: &str, number: u64, busy: ClientId) -> Option<String> {
     let verbs = FORMS.iter().map(|(verb, ..)| *verb).chain(["write"]).map(Cow::Borrowed);
     named::nearest(line, verbs.chain(named::names()), |meant| {
@@ -347,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn what_people_type_means_what_a_scenario_would_write() {
+    fn typed_commands_match_their_scenario_form() {
         for (typed, written) in [
             ("kill S1", "kill = \"S1\""),
             ("Kill s1", "kill = \"S1\""),
@@ -411,8 +411,8 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_understood_gets_the_nearest_that_is() {
-        for (typed, said) in [
+    fn an_invalid_line_gets_a_suggestion() {
+        for (typed, message) in [
             ("kil S1", "Did you mean kill S1?"),
             ("promot S2", "Did you mean promote S2?"),
             ("fencin = off", "Did you mean fencing = off?"),
@@ -428,12 +428,12 @@ mod tests {
             ("scenario = scrub", "is not a command; try kill S1"),
         ] {
             let sentence = read_line(typed).expect_err(typed);
-            assert!(sentence.contains(said) && !sentence.contains('\n'), "{typed}: {sentence}");
+            assert!(sentence.contains(message) && !sentence.contains('\n'), "{typed}: {sentence}");
         }
     }
 
     #[test]
-    fn whatever_is_typed_is_answered() {
+    fn malformed_lines_do_not_panic() {
         for line in [
             "kill S0",
             "slow",

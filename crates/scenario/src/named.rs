@@ -8,13 +8,13 @@ use strsim::normalized_damerau_levenshtein;
 
 use super::document::Override;
 
-/// How alike two words have to be, from 0 for nothing in common to 1 for the same.
-const LIKENESS_MIN: f64 = 0.7;
+/// The minimum similarity for a suggestion, from 0 for nothing in common to 1 for identical.
+const MIN_SIMILARITY: f64 = 0.7;
 
-/// A setting by its section and its name, and by which names people may call it.
+/// A setting's section, its name, and its aliases.
 type Names = (&'static str, &'static str, &'static [&'static str]);
 
-/// The rules by which failures are handled, as far as they can change while a cluster runs.
+/// The failure-handling settings that can change while a cluster runs.
 const CONTROL: [Names; 6] = [
     ("policy", "failover", &["failover"]),
     ("policy", "checksums", &["checksums", "checksum"]),
@@ -24,8 +24,8 @@ const CONTROL: [Names; 6] = [
     ("policy", "unclean_election", &["unclean_election", "unclean election"]),
 ];
 
-/// Settings that hold from the beginning of a run.
-const FROM_THE_BEGINNING: [Names; 8] = [
+/// Settings that are fixed at the start of a run.
+const STARTUP_SETTINGS: [Names; 8] = [
     ("protocol", "name", &["protocol"]),
     ("policy", "read_lease", &["read_lease", "read lease", "lease"]),
     ("policy", "heartbeat_every", &["heartbeat_every", "heartbeat every", "heartbeats", "heartbeat"]),
@@ -36,13 +36,13 @@ const FROM_THE_BEGINNING: [Names; 8] = [
     ("network", "within_zone", &["within_zone", "within zone", "latency within a zone"]),
 ];
 
-/// A setting that people may mean.
+/// A setting that can be typed.
 struct Setting {
     section: &'static str,
     name: &'static str,
-    /// What it may be called, in small letters.
+    /// Its aliases, in lower case.
     called: Vec<Cow<'static, str>>,
-    /// How the folder of its protocol offers it.
+    /// How its protocol presents it to users.
     offered: Option<&'static Offered>,
 }
 
@@ -59,7 +59,7 @@ impl From<Names> for Setting {
     }
 }
 
-/// The rules of all protocols, as their folders name and offer them: those that can change while a cluster runs, or the others.
+/// The settings of all protocols: those that can change while a cluster runs, or the others.
 fn own_rules(can_change: bool) -> impl Iterator<Item = Setting> {
     ProtocolKind::with_rules().flat_map(move |(_, protocol)| {
         let changeable = protocol.changeable();
@@ -76,17 +76,17 @@ fn own_rules(can_change: bool) -> impl Iterator<Item = Setting> {
     })
 }
 
-/// The rules that can change while a cluster runs.
+/// All settings that can change while a cluster runs.
 fn rules() -> impl Iterator<Item = Setting> {
     CONTROL.into_iter().map(Setting::from).chain(own_rules(true))
 }
 
-/// What holds from the beginning of a run.
-fn beginnings() -> impl Iterator<Item = Setting> {
-    FROM_THE_BEGINNING.into_iter().map(Setting::from).chain(own_rules(false))
+/// All settings that are fixed at the start of a run.
+fn startup_settings() -> impl Iterator<Item = Setting> {
+    STARTUP_SETTINGS.into_iter().map(Setting::from).chain(own_rules(false))
 }
 
-/// What follows a name as its value: `= 1`, ` 1`, ` to 1`.
+/// The value that follows a name: `= 1`, ` 1`, ` to 1`.
 pub(super) fn value_of<'a>(line: &'a str, name: &str) -> Option<&'a str> {
     let rest = rest_after(line, name).or_else(|| {
         line.get(..name.len())
@@ -102,7 +102,7 @@ pub(super) fn value_of<'a>(line: &'a str, name: &str) -> Option<&'a str> {
 /// The setting that a line names, and the value that follows.
 fn find(line: &str, settings: impl Iterator<Item = Setting>) -> Option<(Setting, &str)> {
     let line = rest_after(line, "set").unwrap_or(line);
-    // “ack when” is another rule than “ack”.
+    // The longest match wins, so that `ack when` is not read as `ack`.
     let found = settings.filter_map(|setting| {
         let key = setting.key();
         let called = setting.called.iter().map(|name| &**name).chain([key.as_str()]);
@@ -113,48 +113,50 @@ fn find(line: &str, settings: impl Iterator<Item = Setting>) -> Option<(Setting,
     found.max_by_key(|(length, ..)| *length).map(|(_, setting, value)| (setting, value))
 }
 
-/// A rule of the policy by its name, and its value as a scenario writes it: `failover = manual`, `set checksums off`.
+/// Parses a changeable setting, such as `failover = manual` or `set checksums off`, into its name and its value in
+/// TOML.
 pub(super) fn policy_rule(line: &str) -> Option<(&'static str, String)> {
     find(line, rules()).map(|(setting, value)| (setting.name, written(&setting, value)))
 }
 
-/// Reads a setting of the policy as people type it, such as `checksums off` or `failover = manual`; none if it is not one of these.
+/// Parses a policy setting as people type it, such as `checksums off` or `failover = manual`. `None` if the line is not
+/// one.
 #[must_use]
 pub fn setting_from_line(line: &str) -> Option<Override> {
     find(line.trim(), rules()).map(|(setting, value)| Override { key: setting.key(), value: written(&setting, value) })
 }
 
-/// Reads a setting over a scenario as people type it: any with its whole key, such as `network.between_zones = 20 ms`, and
-/// those of the policy without.
+/// Parses an override as people type it: any setting by its full key, such as `network.between_zones = 20 ms`, or a
+/// common one by its short name.
 #[must_use]
 pub fn override_from_line(line: &str) -> Option<Override> {
-    // A key with a point or a bracket is the whole name of a setting.
+    // A key with a dot or a bracket is a full key.
     let is_whole = line.split_once('=').is_some_and(|(key, _)| key.contains(['.', '[']));
     let loose = if is_whole { None } else { setting_from_line(line).or_else(|| from_the_beginning(line)) };
     loose.or_else(|| Override::from_line(line))
 }
 
-/// Reads a setting that holds from the beginning of a run, such as `lease = 150 ms`; none if it is not one of these.
+/// Parses a setting that is fixed at the start of a run, such as `lease = 150 ms`. `None` if the line is not one.
 #[must_use]
 pub fn from_the_beginning(line: &str) -> Option<Override> {
-    let (setting, value) = find(line.trim(), beginnings())?;
-    // A lease is the only one of these that there may not be.
+    let (setting, value) = find(line.trim(), startup_settings())?;
+    // The lease is the only one of these that can be turned off.
     let value = if setting.name == "read_lease" && matches!(value, "off" | "none") { "never" } else { value };
     Some(Override { key: setting.key(), value: value.to_owned() })
 }
 
-/// The setting that is most like that of a line, with the line's value; none if nothing is like it.
+/// The line with its setting's name corrected to the closest known one, if any is close.
 #[must_use]
 pub fn nearest_setting(line: &str) -> Option<String> {
     nearest(line, names(), |meant| setting_from_line(meant).or_else(|| from_the_beginning(meant)).is_some())
 }
 
-/// All names by which people may call a setting, but for whole keys.
+/// The aliases of all settings, without their full keys.
 pub(super) fn names() -> impl Iterator<Item = Cow<'static, str>> {
-    rules().chain(beginnings()).flat_map(|setting| setting.called)
+    rules().chain(startup_settings()).flat_map(|setting| setting.called)
 }
 
-/// The line that begins with one of these names, is most like this one, and is understood.
+/// The closest line that begins with one of these names and parses.
 pub(super) fn nearest(
     line: &str,
     names: impl Iterator<Item = Cow<'static, str>>,
@@ -164,20 +166,20 @@ pub(super) fn nearest(
     let mut alike: Vec<(f64, String)> = Vec::new();
     for known in names {
         let (start, rest) = typed.split_at(known.split(' ').count().min(typed.len()));
-        let likeness = normalized_damerau_levenshtein(&start.join(" ").to_lowercase(), &known);
-        if likeness < LIKENESS_MIN {
+        let similarity = normalized_damerau_levenshtein(&start.join(" ").to_lowercase(), &known);
+        if similarity < MIN_SIMILARITY {
             continue;
         }
         let with_sign = if line.contains('=') && !rest.is_empty() { " = " } else { " " };
         let meant = format!("{known}{with_sign}{}", rest.join(" ")).trim_end().to_owned();
         if meant != line && is_understood(&meant) {
-            alike.push((likeness, meant));
+            alike.push((similarity, meant));
         }
     }
     alike.into_iter().max_by(|(one, _), (other, _)| one.total_cmp(other)).map(|(_, meant)| meant)
 }
 
-/// A value as a scenario has to write it.
+/// Converts a typed value to TOML.
 fn written(setting: &Setting, value: &str) -> String {
     let plain = value.trim_matches('"');
     let choice = setting.offered.map(|offered| offered.choice);
@@ -202,7 +204,7 @@ fn written(setting: &Setting, value: &str) -> String {
     }
 }
 
-/// What follows a verb of one or several words, whatever its letters' case.
+/// The rest of the line after a verb of one or more words, ignoring case.
 pub(super) fn rest_after<'a>(line: &'a str, verb: &str) -> Option<&'a str> {
     let mut rest = line.trim_start();
     for word in verb.split(' ') {
@@ -247,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn what_holds_from_the_beginning_has_short_names_too() {
+    fn startup_settings_have_short_names_too() {
         for (line, key, value) in [
             ("lease = 150 ms", "policy.read_lease", "150 ms"),
             ("set heartbeat every 20 ms", "policy.heartbeat_every", "20 ms"),

@@ -1,5 +1,5 @@
-//! Scenarios as version 1 of the format had them: the rules of the protocol stood in `[policy]`, beside those by which
-//! failures are handled.
+//! Support for version 1 of the format, which kept the protocol's settings in `[policy]` along with those for handling
+//! failures.
 
 use std::borrow::Cow;
 
@@ -7,16 +7,16 @@ use replicarium_engine::replication::ProtocolKind;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-/// The section in which the rules of the protocol stand, and that in which they stood.
+/// The section of the protocol's settings, now and in version 1.
 const NOW: &str = "protocol";
 const BEFORE: &str = "policy";
 
-/// What was moved: the rules of the only protocol that there was for files.
+/// The settings that moved: those of primary–replica, the only file protocol in version 1.
 fn moved() -> Vec<&'static str> {
     ProtocolKind::default().names()
 }
 
-/// The key of a setting as it is called now: `protocol.acks` for `policy.acks`.
+/// The current key of a setting: `protocol.acks` for `policy.acks`.
 #[must_use]
 pub fn modern_key(key: &str) -> Cow<'_, str> {
     let name = key.strip_prefix(BEFORE).and_then(|rest| rest.strip_prefix('.'));
@@ -28,7 +28,7 @@ pub fn modern_key(key: &str) -> Cow<'_, str> {
     }
 }
 
-/// Moves what stands where version 1 had it, if the text is of that version. Returns the names of what was moved.
+/// Moves the settings of a version 1 document to their current section. Returns their names.
 pub(super) fn modernise(root: &mut DeTable<'_>) -> Vec<&'static str> {
     if is_version_1(root) { move_rules(root) } else { Vec::new() }
 }
@@ -74,7 +74,7 @@ pub(super) fn engine_notice(source: &str) -> Option<String> {
     is_version_1(DeTable::parse(source).ok()?.get_ref()).then(|| notice.to_owned())
 }
 
-/// How to write a text anew, if something in it was moved.
+/// Advice on updating a text, if it has settings that moved.
 pub(super) fn advice(source: &str) -> Option<String> {
     let mut root = DeTable::parse(source).ok()?;
     let moved = modernise(root.get_mut());
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_of_version_1_is_read_as_what_it_meant_and_says_how_to_write_it_anew() {
+    fn version_1_is_migrated_with_advice_on_updating() {
         let old = read("version = 1\n[policy]\nacks = 1\nwindow = 4\nfailover = \"manual\"\n").unwrap();
         let new = "version = 2\n[protocol]\nname = \"primary-replica\"\nacks = 1\nwindow = 4\n[policy]\nfailover = \"manual\"\n";
         let new = read(new).unwrap();
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_of_version_2_keeps_to_its_sections() {
+    fn version_2_rejects_settings_in_the_wrong_section() {
         let wrong = read("version = 2\n[policy]\nacks = 1\n").unwrap_err();
         assert!(wrong.starts_with("x.toml, line 7, policy.acks: unknown field `acks`"), "{wrong}");
         let wrong = read("version = 2\n[protocol]\nwindow = 1\nname = \"one copy\"\n").unwrap_err();
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_counted_by_another_name_is_read_and_told_by_that_of_now() {
+    fn old_counter_names_are_accepted_but_not_suggested() {
         let counts = |what: &str| {
             let expect = format!("version = 2\n[[expect]]\ncount = \"{what}\"\nat_most = 0\n");
             read(&expect).map(|scenario| scenario.expectations)
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_have_the_names_of_now() {
+    fn old_keys_map_to_current_ones() {
         for (key, expected) in [
             ("policy.acks", "protocol.acks"),
             ("policy.when_short.time_out", "protocol.when_short.time_out"),

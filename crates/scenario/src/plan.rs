@@ -1,4 +1,4 @@
-//! The entries of `[[at]]`: what happens by itself, and when.
+//! The `[[at]]` entries: the planned commands and their times.
 
 mod requests;
 mod short;
@@ -19,11 +19,11 @@ use super::shorthand::{OneOrMore, Short};
 use super::word::DirectionWord;
 use crate::TimedCommand;
 
-/// How many times as slow something is.
+/// A slowdown factor.
 type SlowFactor = Whole<u16, 1, { SLOW_FACTOR_LIMIT as i64 }>;
 /// A command for one server.
 type OnServer = fn(ServerId) -> Command;
-/// The most characters of an entry's name.
+/// The maximum length of an entry's name.
 const NAME_LIMIT: usize = 60;
 
 /// A scheduled command and its time.
@@ -130,7 +130,7 @@ struct CallForm {
     service: String,
 }
 
-/// How much faster or slower than the truth a clock runs, in parts per million.
+/// A clock's drift, in parts per million.
 type Drift = Whole<i32, { -DRIFT_LIMIT_PPM as i64 }, { DRIFT_LIMIT_PPM as i64 }>;
 
 /// Bit rot.
@@ -229,13 +229,12 @@ struct DropForm {
     id: Option<Count>,
 }
 
-/// Reads a command in the form of the entries of `[[at]]`, without a time, such as `kill = "S1"`.
+/// Parses a command in the form of an `[[at]]` entry without a time, such as `kill = "S1"`.
 ///
-/// `number` tells made-up contents apart: a write with a size writes another text under each number.
+/// `number` salts generated contents, so a write with a size gets a different text for each number.
 ///
 /// # Errors
-/// If the table names no command, more than one, or one that is not in its right form; the sentence says which
-/// field is wrong and what was expected.
+/// If the table has no command, several, or an invalid one. The message names the field and what was expected.
 pub fn parse_command(mut table: toml::Table, number: u64) -> Result<Command, String> {
     const AT: &str = "0 s";
     if table.insert("time".to_owned(), AT.into()).is_some() {
@@ -245,10 +244,10 @@ pub fn parse_command(mut table: toml::Table, number: u64) -> Result<Command, Str
     only_command(&form, number)
 }
 
-/// Reads a command as [`parse_command`] does, from its text.
+/// Like [`parse_command`], from a text.
 ///
 /// # Errors
-/// If the text is no such command; the sentence says which field is wrong and what was expected.
+/// If the text is not such a command. The message names the field and what was expected.
 pub fn command_from_text(text: &str, number: u64) -> Result<Command, String> {
     only_command(&super::document::read_entry(text)?, number)
 }
@@ -270,11 +269,11 @@ fn only_command(form: &AtForm, number: u64) -> Result<Command, String> {
 }
 
 impl AtForm {
-    /// The command with its time, counted from when the learner enters; one for each server of a list. `number` counts
-    /// the entries from 1.
+    /// The entry's command with its time, counted from when the learner enters. A list of servers gives one command
+    /// each. `number` counts the entries from 1.
     ///
     /// # Errors
-    /// If the entry names no command, several, or one that is wrong.
+    /// If the entry has no command, several, or an invalid one.
     pub fn timed_commands(&self, field: &str, number: u64) -> Result<Vec<TimedCommand>, Problem> {
         if self.name.as_ref().is_some_and(|name| name.trim().is_empty() || name.chars().count() > NAME_LIMIT) {
             let message = format!("expected a name of 1 to {NAME_LIMIT} characters");
@@ -290,7 +289,7 @@ impl AtForm {
         Ok(commands.into_iter().map(|command| TimedCommand { at: Time::ZERO + self.time.0, command }).collect())
     }
 
-    /// How many commands one field of it stands for at most.
+    /// The length of its longest list of targets, which is the number of commands that one field can expand to.
     fn longest_list(&self) -> usize {
         let servers = self.on_servers().into_iter().filter_map(|(list, _)| Some(list?.names.len()));
         let processes = [&self.crash, &self.restart].into_iter().flatten().map(|list| list.names.len());
@@ -315,7 +314,7 @@ impl AtForm {
         self.name.as_deref() == Some(name)
     }
 
-    /// All commands that the entry names: there should be one.
+    /// The commands of all fields of the entry. A valid entry has only one such field.
     fn commands(&self, field: &str, number: u64) -> Result<Vec<Command>, Problem> {
         let mut commands = Vec::new();
         commands.extend(
@@ -418,7 +417,7 @@ impl LinkForm {
     }
 }
 
-/// The rules that an operator changes in a cluster that runs; `field` is their place.
+/// The policy changes for a running cluster. `field` is their path.
 fn rules(field: &str, form: &PolicyForm) -> Result<Vec<PolicyChange>, Problem> {
     let changes = form.changes().map_err(|name| {
         let message = "this setting can't change while the cluster is running; set it before the run starts";

@@ -69,8 +69,8 @@ struct FaultForm {
     lasts: Option<Duration>,
 }
 
-/// How long a fault lasts where the scenario doesn't say.
-const LASTS: Span = Span::from_millis(1_000);
+/// The default duration of a fault.
+const DEFAULT_DURATION: Span = Span::from_millis(1_000);
 
 impl ChaosForm {
     /// The random faults that it describes; `end` is the end of the run.
@@ -114,6 +114,6 @@ fn rate(field: &str, form: Option<FaultForm>) -> Result<FaultRate, Problem> {
         let most = FAULT_RATE_LIMIT_HUNDREDTHS / 100;
         return Err(Problem::new(format!("chaos.{field}.per_minute"), format!("expected at most {most} per minute")));
     }
-    let lasts = period(&format!("chaos.{field}.lasts"), lasts)?.unwrap_or(LASTS);
+    let lasts = period(&format!("chaos.{field}.lasts"), lasts)?.unwrap_or(DEFAULT_DURATION);
     Ok(FaultRate { per_minute_hundredths, lasts })
 }

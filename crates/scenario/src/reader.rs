@@ -1,7 +1,7 @@
-//! Reads a parsed TOML document as a type.
+//! A serde deserializer for a parsed TOML document.
 //!
-//! The `toml` crate can do that too, but offers each type four ways to be read, of dates and positions among them, of
-//! which a scenario needs one; on the page that is a tenth of the program.
+//! The `toml` crate has one too, but it instantiates four ways to read each type, including those for dates and spans.
+//! A scenario needs only one, and the others would be a tenth of the page's binary.
 
 use core::fmt;
 
@@ -17,23 +17,22 @@ use toml::de::{DeString, DeTable, DeValue};
 
 use super::examples;
 
-/// What is wrong, and at which offset of the text.
+/// An error message and its offset in the text.
 #[derive(Debug)]
-pub(super) struct Fault {
+pub(super) struct ReadError {
     pub message: String,
     pub offset: Option<usize>,
-    /// If the message shows no right form: the field below the offset that needs an example, or an empty name for the
-    /// one at it.
+    /// Set if the message needs an example: the name of a field below the offset, or an empty name for the field at it.
     pub needs_example: Option<&'static str>,
 }
 
-impl Fault {
-    /// A value has the wrong form, and the message shows no right one.
+impl ReadError {
+    /// An error about a malformed value, whose message needs an example.
     fn of_form(message: impl fmt::Display) -> Self {
         Self { needs_example: Some(""), ..Self::custom(message) }
     }
 
-    /// Something was found in the place of what is expected.
+    /// An error about an unexpected type or value.
     fn mismatch(found: impl fmt::Display, expected: &dyn Expected) -> Self {
         // These are serde's own words.
         let expected = match expected.to_string().as_str() {
@@ -49,13 +48,13 @@ impl Fault {
         Self::custom(format_args!("{found}, expected {expected}"))
     }
 
-    /// The same at this offset, if it is not known yet more exactly.
+    /// Sets the offset, unless a more precise one is already known.
     fn at(mut self, offset: usize) -> Self {
         self.offset.get_or_insert(offset);
         self
     }
 
-    /// The message in one line, with an example if it needs one. `field` is the path of what stands at its offset.
+    /// The message on one line, with an example if it needs one. `field` is the path of the field at its offset.
     pub fn explained(&self, field: &str) -> String {
         let example = self.needs_example.and_then(|name| examples::of([field, name].join(".").trim_matches('.')));
         let message = one_line(&self.message);
@@ -63,21 +62,21 @@ impl Fault {
     }
 }
 
-/// An error of the parser may have several lines; ours have one.
+/// Joins the lines of a parser's error message.
 pub(super) fn one_line(message: &str) -> String {
     let parts: Vec<&str> = message.lines().map(str::trim).filter(|part| !part.is_empty()).collect();
     parts.join(", ")
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for ReadError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.message)
     }
 }
 
-impl core::error::Error for Fault {}
+impl core::error::Error for ReadError {}
 
-impl Error for Fault {
+impl Error for ReadError {
     fn custom<T: fmt::Display>(message: T) -> Self {
         Self { message: message.to_string(), offset: None, needs_example: None }
     }
@@ -107,7 +106,7 @@ impl Error for Fault {
     }
 }
 
-/// What was found in the place of something else: a long text is not repeated whole.
+/// Formats an unexpected value, truncating long strings.
 struct Found<'a>(Unexpected<'a>);
 
 impl fmt::Display for Found<'_> {
@@ -119,12 +118,12 @@ impl fmt::Display for Found<'_> {
     }
 }
 
-/// Reads a document. A fault without an offset is one of the document as a whole: a field of its top is missing.
-pub(super) fn read<T: DeserializeOwned>(root: &Spanned<DeTable<'_>>) -> Result<T, Fault> {
+/// Deserializes a document. An error without an offset is a missing top-level field.
+pub(super) fn read<T: DeserializeOwned>(root: &Spanned<DeTable<'_>>) -> Result<T, ReadError> {
     T::deserialize(MapAccessDeserializer::new(Table::of(root.get_ref())))
 }
 
-/// What kind of value it is, in a sentence.
+/// The name of a value's type, for error messages.
 fn kind(value: &DeValue<'_>) -> &'static str {
     match value {
         DeValue::String(_) => "a string",
@@ -145,7 +144,7 @@ impl Item<'_, '_> {
         self.0.span().start
     }
 
-    fn visit<'de, V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Fault> {
+    fn visit<'de, V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
         match self.0.get_ref() {
             DeValue::String(text) => visitor.visit_str(text),
             DeValue::Boolean(is_so) => visitor.visit_bool(*is_so),
@@ -154,21 +153,21 @@ impl Item<'_, '_> {
                 match (i64::from_str_radix(digits, radix), u64::from_str_radix(digits, radix)) {
                     (Ok(number), _) => visitor.visit_i64(number),
                     (_, Ok(number)) => visitor.visit_u64(number),
-                    _ => Err(Fault::invalid_value(Unexpected::Other("a number that is too big"), &visitor)),
+                    _ => Err(ReadError::invalid_value(Unexpected::Other("a number that is too big"), &visitor)),
                 }
             }
             DeValue::Float(number) => match number.as_str().parse() {
                 Ok(number) => visitor.visit_f64(number),
-                Err(_) => Err(Fault::invalid_value(Unexpected::Other("a number that is too big"), &visitor)),
+                Err(_) => Err(ReadError::invalid_value(Unexpected::Other("a number that is too big"), &visitor)),
             },
-            DeValue::Datetime(_) => Err(Fault::invalid_type(Unexpected::Other("date or time"), &visitor)),
+            DeValue::Datetime(_) => Err(ReadError::invalid_type(Unexpected::Other("date or time"), &visitor)),
             DeValue::Array(array) => {
                 let mut entries = Entries(array.iter());
                 let value = visitor.visit_seq(&mut entries)?;
-                // A pair does not ask for a third entry, which would be dropped in silence.
+                // A pair never asks for a third entry, which would be silently dropped.
                 match entries.0.len() {
                     0 => Ok(value),
-                    left => Err(Fault::of_form(format_args!(
+                    left => Err(ReadError::of_form(format_args!(
                         "expected {} entries, not {}",
                         array.len() - left,
                         array.len()
@@ -179,31 +178,31 @@ impl Item<'_, '_> {
         }
     }
 
-    fn visit_enum<'de, V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Fault> {
+    fn visit_enum<'de, V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
         match self.0.get_ref() {
             DeValue::String(text) => visitor.visit_enum(StrDeserializer::new(text)),
             DeValue::Table(table) if table.len() == 1 => {
                 visitor.visit_enum(MapAccessDeserializer::new(Table::of(table)))
             }
-            DeValue::Table(table) => Err(Fault::of_form(format_args!("expected one entry, not {}", table.len()))),
-            other => Err(Fault::of_form(format_args!("expected a string or a table, not {}", kind(other)))),
+            DeValue::Table(table) => Err(ReadError::of_form(format_args!("expected one entry, not {}", table.len()))),
+            other => Err(ReadError::of_form(format_args!("expected a string or a table, not {}", kind(other)))),
         }
     }
 }
 
 impl<'de> Deserializer<'de> for Item<'_, '_> {
-    type Error = Fault;
+    type Error = ReadError;
 
-    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Fault> {
-        self.visit(visitor).map_err(|fault| fault.at(self.start()))
+    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        self.visit(visitor).map_err(|error| error.at(self.start()))
     }
 
-    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Fault> {
-        visitor.visit_some(self).map_err(|fault| fault.at(self.start()))
+    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        visitor.visit_some(self).map_err(|error| error.at(self.start()))
     }
 
-    fn deserialize_newtype_struct<V: Visitor<'de>>(self, _: &'static str, visitor: V) -> Result<V::Value, Fault> {
-        visitor.visit_newtype_struct(self).map_err(|fault| fault.at(self.start()))
+    fn deserialize_newtype_struct<V: Visitor<'de>>(self, _: &'static str, visitor: V) -> Result<V::Value, ReadError> {
+        visitor.visit_newtype_struct(self).map_err(|error| error.at(self.start()))
     }
 
     fn deserialize_enum<V: Visitor<'de>>(
@@ -211,22 +210,22 @@ impl<'de> Deserializer<'de> for Item<'_, '_> {
         _: &'static str,
         _: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Fault> {
-        self.visit_enum(visitor).map_err(|fault| fault.at(self.start()))
+    ) -> Result<V::Value, ReadError> {
+        self.visit_enum(visitor).map_err(|error| error.at(self.start()))
     }
 
-    /// Fields have names: an array is not taken for them in their order.
+    /// Accepts only a table, where serde would also accept the fields as an array.
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         _: &'static str,
         _: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Fault> {
+    ) -> Result<V::Value, ReadError> {
         let read = match self.0.get_ref() {
             DeValue::Table(table) => visitor.visit_map(Table::of(table)),
-            other => Err(Fault::of_form(format_args!("expected a table, not {}", kind(other)))),
+            other => Err(ReadError::of_form(format_args!("expected a table, not {}", kind(other)))),
         };
-        read.map_err(|fault| fault.at(self.start()))
+        read.map_err(|error| error.at(self.start()))
     }
 
     forward_to_deserialize_any! {
@@ -239,9 +238,9 @@ impl<'de> Deserializer<'de> for Item<'_, '_> {
 struct Entries<'t, 's>(core::slice::Iter<'t, Spanned<DeValue<'s>>>);
 
 impl<'de> SeqAccess<'de> for Entries<'_, '_> {
-    type Error = Fault;
+    type Error = ReadError;
 
-    fn next_element_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<Option<T::Value>, Fault> {
+    fn next_element_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<Option<T::Value>, ReadError> {
         self.0.next().map(|entry| seed.deserialize(Item(entry))).transpose()
     }
 }
@@ -255,7 +254,7 @@ struct Table<'t, 's> {
 }
 
 impl<'t, 's> Table<'t, 's> {
-    /// What something is called comes first: which other fields it may have can depend on that.
+    /// Yields `name` first, because it can determine which other fields are allowed.
     fn of(table: &'t DeTable<'s>) -> Self {
         let is_name = |(key, _): &Field<'t, 's>| key.get_ref() == "name";
         let others = table.iter().filter(move |field| !is_name(field));
@@ -264,18 +263,18 @@ impl<'t, 's> Table<'t, 's> {
 }
 
 impl<'de> MapAccess<'de> for Table<'_, '_> {
-    type Error = Fault;
+    type Error = ReadError;
 
-    fn next_key_seed<K: DeserializeSeed<'de>>(&mut self, seed: K) -> Result<Option<K::Value>, Fault> {
+    fn next_key_seed<K: DeserializeSeed<'de>>(&mut self, seed: K) -> Result<Option<K::Value>, ReadError> {
         let Some((key, value)) = self.fields.next() else { return Ok(None) };
         self.value = Some(Item(value));
         seed.deserialize(StrDeserializer::new(key.get_ref()))
             .map(Some)
-            .map_err(|fault: Fault| fault.at(key.span().start))
+            .map_err(|error: ReadError| error.at(key.span().start))
     }
 
-    fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Fault> {
-        let value = self.value.take().ok_or_else(|| Fault::custom("a value is read before its key"))?;
-        seed.deserialize(value).map_err(|fault| fault.at(value.start()))
+    fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, ReadError> {
+        let value = self.value.take().ok_or_else(|| ReadError::custom("a value is read before its key"))?;
+        seed.deserialize(value).map_err(|error| error.at(value.start()))
     }
 }

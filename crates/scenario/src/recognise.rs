@@ -1,7 +1,6 @@
-//! Whether a file is meant as a scenario, whatever is wrong with it.
+//! Recognizes a file that is meant to be a scenario, even if it is invalid.
 
-/// Whether somebody meant this text as a scenario: a TOML file that names the version of its format before any
-/// section, as scenarios begin, or that has a section `cluster`.
+/// Whether this is a TOML file with a `version` before any section, or with a `cluster` section.
 pub(super) fn is_meant(file_name: &str, source: &str) -> bool {
     if !file_name.to_ascii_lowercase().ends_with(".toml") {
         return false;
@@ -34,7 +33,7 @@ mod tests {
     }
 
     #[test]
-    fn other_files_are_files() {
+    fn other_files_are_not_scenarios() {
         assert!(!is_meant("Cargo.toml", "[package]\nname = \"x\"\nversion = \"0.1.0\"\n"));
         assert!(!is_meant("notes.txt", "version = 1\n"));
         assert!(!is_meant("rustfmt.toml", "max_width = 120\n"));

@@ -1,4 +1,4 @@
-//! Quorums and shards have to fit the cluster, and the number of copies that a file asks for.
+//! Checks that quorums and shards fit the cluster, and each file's number of copies.
 
 use replicarium_engine::replication::ProtocolKind;
 use replicarium_engine::world::{Command, Placement};

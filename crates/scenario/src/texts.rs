@@ -1,11 +1,11 @@
-//! The texts of a scenario, which people read on a page and in a terminal.
+//! Validates the texts of a scenario, which are shown on the page and in terminals.
 
 use replicarium_engine::text::turns_direction;
 
 use super::error::Problem;
 
-/// Whether a text is there, is not too long, and is read as it is written: with characters that turn the direction of
-/// writing, `exe.png` could stand where `gnp.exe` is meant.
+/// Checks that a text is not blank, not too long, and has no bidirectional controls, which could make `gnp.exe` look
+/// like `exe.png`.
 pub fn check(field: &str, text: &str, limit: usize) -> Result<(), Problem> {
     if text.trim().is_empty() || text.chars().count() > limit {
         return Err(Problem::new(field, format!("expected a text of 1 to {limit} characters")));
@@ -25,7 +25,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_turns_the_direction_of_writing_is_refused_and_a_script_from_right_to_left_is_not() {
+    fn bidirectional_controls_are_refused_but_right_to_left_scripts_are_not() {
         assert!(check("title", "Safe \u{202e}gnp.exe", 80).is_err());
         assert!(check("title", "\u{2067}notes\u{2069}", 80).is_err());
         assert!(check("title", "שלום, world", 80).is_ok());

@@ -1,11 +1,11 @@
-//! Times that the fields of a scenario name, judged by how long they may be.
+//! Range checks for the times in a scenario's fields.
 
 use replicarium_engine::notation::{Duration, PERIOD_MIN, WAIT_LIMIT};
 use replicarium_engine::sim::Span;
 
 use super::error::Problem;
 
-/// Takes over what was said.
+/// Overwrites a default with the value, if one was given.
 pub(super) fn set<T>(target: &mut T, value: Option<T>) {
     if let Some(value) = value {
         *target = value;
@@ -20,7 +20,7 @@ pub(super) fn setting(field: &str, time: Option<Duration>) -> Result<Option<Span
     }
 }
 
-/// A time after which something comes round again.
+/// A period, which must be from 1 ms to a day.
 pub(super) fn period(field: &str, time: Option<Duration>) -> Result<Option<Span>, Problem> {
     match time {
         Some(Duration(span)) if !(PERIOD_MIN..=WAIT_LIMIT).contains(&span) => {

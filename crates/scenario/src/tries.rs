@@ -1,8 +1,8 @@
-//! The entries of `[[try]]`: variations of a scenario, each of which a button runs.
+//! The `[[try]]` entries: variations of a scenario, each run by a button.
 //!
-//! A variation is no scenario of its own but what it sets over one: the override `variation = 2` stands for the settings
-//! of the second entry, in the place where it was set, and for the changes of the plan that it names. So a link, a command
-//! line or a page that carries overrides carries variations too.
+//! A variation is an override, not a separate scenario. `variation = 2` expands in place to the second entry's
+//! settings, and applies its changes to the plan. So a link, a command line or a page that carries overrides carries
+//! variations too.
 
 use replicarium_engine::notation::{Natural, Whole};
 use replicarium_engine::sim::Span;
@@ -19,13 +19,13 @@ use super::plan::AtForm;
 use super::texts;
 use crate::TimedCommand;
 
-/// The key of the override that puts a variation on.
+/// The key of the override that activates a variation.
 pub(super) const VARIATION: &str = "variation";
-/// What a variation leaves as it is: what says what the scenario is, and what there is to try.
+/// The fields that a variation can't set.
 const FIXED: [&str; 9] = ["version", "title", "teaches", "story", "invitation", "expect", "at", "try", VARIATION];
 
-/// The limit as a number of the format.
-// It is small.
+/// The limit, in the type that `Whole` needs.
+// The limit is small.
 #[allow(clippy::cast_possible_wrap)]
 const TRIES_LIMIT_NUMBER: i64 = super::limits::TRIES_LIMIT as i64;
 
@@ -59,14 +59,14 @@ pub(super) struct TryForm {
     pub expect: Vec<ExpectForm>,
 }
 
-/// A variation of a scenario: what its invitation asks for.
+/// A variation of a scenario that answers its invitation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Try {
-    /// The sentence on its button.
+    /// The label of its button.
     pub title: String,
     /// What stays the same, or what to watch.
     pub note: String,
-    /// What it shows, told once its expectations have come true.
+    /// Its lesson, shown once its expectations are met.
     pub answer: String,
     /// The settings that it changes.
     pub settings: Vec<Override>,
@@ -76,13 +76,13 @@ pub struct Try {
     pub without: Vec<String>,
     /// The commands that it adds to the plan.
     pub added: Vec<TimedCommand>,
-    /// What should hold then.
+    /// Its expectations.
     pub expectations: Vec<Expectation>,
 }
 
 impl TryForm {
-    /// The variation that it describes, entry `number` from 1, of a scenario whose plan has `planned` entries and whose
-    /// run ends at `end`.
+    /// Converts entry `number` (from 1) to a variation. `planned` is the number of entries in the scenario's plan, and
+    /// `end` is the end of its run.
     pub fn described(&self, number: usize, planned: usize, end: Span) -> Result<Try, Problem> {
         let field = format!("try[{number}]");
         let texts = [
@@ -123,12 +123,12 @@ impl TryForm {
         })
     }
 
-    /// The settings that it makes, as overrides.
+    /// Its settings, as overrides.
     pub fn settings(&self, number: usize) -> Result<Vec<Override>, Problem> {
         (1..).zip(&self.set).map(|(index, line)| setting(line, &format!("try[{number}].set[{index}]"))).collect()
     }
 
-    /// Everything that it sets over the scenario's own, its seed too.
+    /// Its settings and its seed, as overrides.
     pub fn overrides(&self, number: usize) -> Result<Vec<Override>, Problem> {
         let mut overrides = self.settings(number)?;
         overrides.extend(self.seed.map(|seed| Override { key: "seed".to_owned(), value: seed.0.to_string() }));
@@ -146,13 +146,13 @@ impl TryForm {
         Ok(added)
     }
 
-    /// What should hold; `end` is the end of the run.
+    /// Its expectations. `end` is the end of the run.
     pub fn expectations(&self, number: usize, end: Span) -> Result<Vec<Expectation>, Problem> {
         let entries = (1..).zip(&self.expect);
         entries.map(|(index, expect)| expect.expectation(&format!("try[{number}].expect[{index}]"), end)).collect()
     }
 
-    /// Finds the first name that no entry of the plan has.
+    /// Checks that each name in `without` belongs to an entry of the plan.
     pub fn check_names(&self, number: usize, plan: &[AtForm]) -> Result<(), Problem> {
         for (index, name) in (1..).zip(&self.without) {
             if !plan.iter().any(|at| at.is_named(name)) {

@@ -1,4 +1,4 @@
-//! The words of the format: one of a few, each for one value of the engine.
+//! The format's keywords, each for one value of an engine type.
 
 use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::client::{Arrivals, ReadTarget};
@@ -71,7 +71,7 @@ read_labels!(
     "killed" => Killed,
 );
 
-/// Which instances of a service serve. The protocols that run services have the words.
+/// Which instances of a service serve. The service protocols define the keywords.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ServiceModeWord(pub ProtocolKind);
 

@@ -1,4 +1,4 @@
-//! Commands as text: the other way round of the entries of `[[at]]`.
+//! Formats commands in the syntax of `[[at]]` entries.
 
 use core::fmt::Write as _;
 
@@ -8,10 +8,10 @@ use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 
 use super::word::DirectionWord;
 
-/// The command in the form of the entries of `[[at]]`, without a time, such as `kill = "S1"`: one line that
-/// [`super::command_from_text`] reads as the same command.
+/// Formats a command as an `[[at]]` entry without a time, such as `kill = "S1"`. [`super::command_from_text`] parses
+/// the line back to the same command.
 ///
-/// None for what the format has no form for: random faults, and bytes that are no text.
+/// `None` for what the format can't express: random faults, and contents that are not UTF-8.
 #[must_use]
 pub fn command_text(command: &Command) -> Option<String> {
     let text = match command {
@@ -110,7 +110,7 @@ fn on_server(command: &str, server: ServerId) -> String {
     format!("{command} = \"{server}\"")
 }
 
-/// A text as TOML writes it, with its quotation marks.
+/// Quotes and escapes a string for TOML.
 #[must_use]
 pub fn toml_string(text: &str) -> String {
     let mut quoted = String::from("\"");
@@ -122,7 +122,7 @@ pub fn toml_string(text: &str) -> String {
             '\t' => quoted.push_str("\\t"),
             '\r' => quoted.push_str("\\r"),
             control if control.is_control() => {
-                // Writing to a string does not fail.
+                // Writing to a `String` can't fail.
                 let _ = write!(quoted, "\\u{:04x}", u32::from(control));
             }
             other => quoted.push(other),
@@ -182,7 +182,7 @@ mod tests {
     use crate::command_from_text;
 
     #[test]
-    fn what_is_written_reads_as_the_same_command() {
+    fn commands_round_trip() {
         for text in [
             "add_server = {}",
             "add_server = { zone = \"B\" }",

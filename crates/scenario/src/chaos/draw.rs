@@ -1,4 +1,4 @@
-//! How the faults are drawn: for each kind and each owner, one after the other.
+//! Draws the faults, for each kind and each target in turn.
 
 use std::collections::BTreeMap;
 
@@ -14,9 +14,9 @@ use crate::TimedCommand;
 /// The shortest fault that has an end.
 const SHORTEST: Span = Span::from_millis(1);
 
-/// What kind of fault it is. The number of a kind is part of the name of its streams and never changes.
+/// The kind of a fault. Its number is part of the key of its random streams, and must never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum What {
+pub(super) enum FaultKind {
     Crash = 1,
     Kill = 2,
     Pause = 3,
@@ -36,65 +36,66 @@ pub(super) enum What {
     Removal = 17,
 }
 
-/// What begins a fault, and what ends it, if it has an end.
+/// The command that starts a fault, and the one that ends it, if any.
 pub(super) type Fault = (TimedCommand, Option<TimedCommand>);
 
-/// A kind of fault, how often it comes, and whom it can meet.
+/// A kind of fault, with its rate and its possible targets.
 #[derive(Clone, Debug)]
-pub(super) struct Kind {
-    what: What,
+pub(super) struct FaultSpec {
+    what: FaultKind,
     pub(super) fault: FaultRate,
     pub(super) owners: Vec<u64>,
 }
 
-/// Who and what there is to be broken.
-struct Scene<'a> {
+/// The nodes, files and zones that faults can hit.
+struct Targets<'a> {
     nodes: Vec<NodeId>,
     files: &'a [String],
     zones: &'a [ZoneId],
 }
 
 /// All kinds, in the order of their numbers.
-pub(super) fn kinds(chaos: &Chaos, settings: &WorldSettings) -> Vec<Kind> {
+pub(super) fn kinds(chaos: &Chaos, settings: &WorldSettings) -> Vec<FaultSpec> {
     let servers: Vec<u64> = (1..).zip(&settings.servers).map(|(number, _)| number).collect();
     let mut zones: Vec<u64> = settings.servers.iter().map(|zone| u64::from(zone.0)).collect();
     zones.sort_unstable();
     zones.dedup();
     let coordinators = (1..=u64::from(settings.coordinators)).collect();
-    let of_servers = |what, fault| Kind { what, fault, owners: servers.clone() };
+    let of_servers = |what, fault| FaultSpec { what, fault, owners: servers.clone() };
     vec![
-        of_servers(What::Crash, chaos.crash),
-        of_servers(What::Kill, chaos.kill),
-        of_servers(What::Pause, chaos.pause),
-        of_servers(What::Wipe, chaos.wipe),
-        of_servers(What::Rot, chaos.rot),
-        of_servers(What::SlowDisk, chaos.slow_disk),
-        of_servers(What::FullDisk, chaos.full_disk),
-        of_servers(What::BadLink, chaos.bad_link),
-        of_servers(What::OneWayCut, chaos.one_way_cut),
-        Kind { what: What::Partition, fault: chaos.partition, owners: vec![0] },
-        Kind { what: What::ZoneOutage, fault: chaos.zone_outage, owners: zones },
-        of_servers(What::ClockSkew, chaos.clock_skew),
-        Kind { what: What::CoordinatorCrash, fault: chaos.coordinator_crash, owners: coordinators },
-        of_servers(What::Cut, chaos.cut),
-        of_servers(What::Loss, chaos.loss),
-        of_servers(What::SlowLink, chaos.slow_link),
-        of_servers(What::Removal, chaos.removal),
+        of_servers(FaultKind::Crash, chaos.crash),
+        of_servers(FaultKind::Kill, chaos.kill),
+        of_servers(FaultKind::Pause, chaos.pause),
+        of_servers(FaultKind::Wipe, chaos.wipe),
+        of_servers(FaultKind::Rot, chaos.rot),
+        of_servers(FaultKind::SlowDisk, chaos.slow_disk),
+        of_servers(FaultKind::FullDisk, chaos.full_disk),
+        of_servers(FaultKind::BadLink, chaos.bad_link),
+        of_servers(FaultKind::OneWayCut, chaos.one_way_cut),
+        FaultSpec { what: FaultKind::Partition, fault: chaos.partition, owners: vec![0] },
+        FaultSpec { what: FaultKind::ZoneOutage, fault: chaos.zone_outage, owners: zones },
+        of_servers(FaultKind::ClockSkew, chaos.clock_skew),
+        FaultSpec { what: FaultKind::CoordinatorCrash, fault: chaos.coordinator_crash, owners: coordinators },
+        of_servers(FaultKind::Cut, chaos.cut),
+        of_servers(FaultKind::Loss, chaos.loss),
+        of_servers(FaultKind::SlowLink, chaos.slow_link),
+        of_servers(FaultKind::Removal, chaos.removal),
     ]
 }
 
-/// The commands of all faults, kind by kind and owner by owner.
+/// The commands of all faults, ordered by kind and then by target.
 pub(super) fn draw(chaos: &Chaos, settings: &WorldSettings, files: &[String], seed: u64) -> Vec<Fault> {
     let streams = Streams::new(seed);
     let servers = (1..).map(ServerId).zip(&settings.servers).map(|(id, _)| NodeId::Server(id));
     let coordinators = (1..=settings.coordinators).map(|number| NodeId::Coordinator(CoordinatorId(number)));
     let clients = (1..).map(ClientId).zip(&settings.clients).map(|(id, _)| NodeId::Client(id));
-    let scene = Scene { nodes: servers.chain(coordinators).chain(clients).collect(), files, zones: &settings.servers };
+    let targets =
+        Targets { nodes: servers.chain(coordinators).chain(clients).collect(), files, zones: &settings.servers };
     let mut faults: Vec<Fault> = Vec::new();
     for kind in kinds(chaos, settings) {
         for owner in &kind.owners {
             let stream = streams.stream(Purpose::Chaos, (kind.what as u64, *owner));
-            draw_for_owner(chaos, &kind, *owner, stream, &scene, &mut faults);
+            draw_for_owner(chaos, &kind, *owner, stream, &targets, &mut faults);
         }
     }
     wait_for_power(&mut faults, &settings.servers);
@@ -123,10 +124,10 @@ fn wait_for_power(faults: &mut [Fault], zones: &[ZoneId]) {
 
 fn draw_for_owner(
     chaos: &Chaos,
-    kind: &Kind,
+    kind: &FaultSpec,
     owner: u64,
     mut stream: Stream,
-    scene: &Scene<'_>,
+    targets: &Targets<'_>,
     faults: &mut Vec<Fault>,
 ) {
     let Some(mean_interval) = kind.fault.mean_interval() else { return };
@@ -140,8 +141,8 @@ fn draw_for_owner(
         if at >= until || 2 * faults.len() as u64 >= CHAOS_COMMANDS_LIMIT {
             return;
         }
-        let (begin, end) = scene.fault(kind.what, owner, &mut stream);
-        // A set of nodes that is nobody, or everybody, is no partition, and has no end either.
+        let (begin, end) = targets.fault(kind.what, owner, &mut stream);
+        // Skip a fault that has no valid target, such as a partition with an empty side.
         let Some(begin) = begin else { continue };
         let begin = TimedCommand { at, command: begin };
         let end = end.map(|command| TimedCommand { at: ends, command });
@@ -150,69 +151,69 @@ fn draw_for_owner(
     }
 }
 
-impl Scene<'_> {
-    /// The command that makes the fault, and the one that ends it.
-    fn fault(&self, what: What, owner: u64, stream: &mut Stream) -> (Option<Command>, Option<Command>) {
+impl Targets<'_> {
+    /// The command that starts the fault, and the one that ends it.
+    fn fault(&self, what: FaultKind, owner: u64, stream: &mut Stream) -> (Option<Command>, Option<Command>) {
         let server = ServerId(u16::try_from(owner).unwrap_or(u16::MAX));
         let both = |begin, end| (Some(begin), Some(end));
         match what {
-            What::Crash => both(Command::Crash { server }, Command::Restart { server }),
-            What::Kill => both(Command::Kill { server }, Command::Restart { server }),
-            What::Pause => both(Command::Pause { server }, Command::Resume { server }),
-            What::Wipe => (Some(Command::Wipe { server }), None),
-            What::Rot => (self.rot(server, stream), None),
-            What::SlowDisk => {
+            FaultKind::Crash => both(Command::Crash { server }, Command::Restart { server }),
+            FaultKind::Kill => both(Command::Kill { server }, Command::Restart { server }),
+            FaultKind::Pause => both(Command::Pause { server }, Command::Resume { server }),
+            FaultKind::Wipe => (Some(Command::Wipe { server }), None),
+            FaultKind::Rot => (self.rot(server, stream), None),
+            FaultKind::SlowDisk => {
                 let condition = DiskCondition { slow_factor: up_to(stream, 2, 50), ..DiskCondition::default() };
-                both(Command::SetDisk { server, condition }, well_disk(server))
+                both(Command::SetDisk { server, condition }, healthy_disk(server))
             }
-            What::FullDisk => {
+            FaultKind::FullDisk => {
                 let condition = DiskCondition { full: true, ..DiskCondition::default() };
-                both(Command::SetDisk { server, condition }, well_disk(server))
+                both(Command::SetDisk { server, condition }, healthy_disk(server))
             }
-            What::BadLink => self.bad_link(server, stream, |stream| LinkQuality {
+            FaultKind::BadLink => self.bad_link(server, stream, |stream| LinkQuality {
                 loss_per_mille: up_to(stream, 0, 300),
                 duplicate_per_mille: up_to(stream, 0, 200),
                 reorder_per_mille: up_to(stream, 0, 300),
                 slow_factor: up_to(stream, 1, 10),
             }),
-            What::Loss => self.bad_link(server, stream, |stream| LinkQuality {
+            FaultKind::Loss => self.bad_link(server, stream, |stream| LinkQuality {
                 loss_per_mille: up_to(stream, 10, 500),
                 ..LinkQuality::default()
             }),
-            What::SlowLink => self.bad_link(server, stream, |stream| LinkQuality {
+            FaultKind::SlowLink => self.bad_link(server, stream, |stream| LinkQuality {
                 slow_factor: up_to(stream, 2, 20),
                 ..LinkQuality::default()
             }),
-            What::Cut => match self.peer(server, stream) {
+            FaultKind::Cut => match self.peer(server, stream) {
                 Some(second) => {
                     let first = NodeId::Server(server);
                     both(Command::CutLink { first, second }, Command::HealLink { first, second })
                 }
                 None => (None, None),
             },
-            What::Removal => {
+            FaultKind::Removal => {
                 let zone = owner.checked_sub(1).and_then(|index| self.zones.get(usize::try_from(index).ok()?)).copied();
                 both(Command::RemoveServer { server }, Command::AddServer { zone })
             }
-            What::OneWayCut => match self.peer(server, stream) {
+            FaultKind::OneWayCut => match self.peer(server, stream) {
                 Some(to) => {
                     let from = NodeId::Server(server);
                     both(Command::CutOneWay { from, to }, Command::HealLink { first: from, second: to })
                 }
                 None => (None, None),
             },
-            What::Partition => (self.partition(stream), Some(Command::HealAll)),
-            What::ZoneOutage => {
+            FaultKind::Partition => (self.partition(stream), Some(Command::HealAll)),
+            FaultKind::ZoneOutage => {
                 let zone = ZoneId(u8::try_from(owner).unwrap_or(u8::MAX));
                 both(Command::ZoneOutage { zone }, Command::ZoneReturn { zone })
             }
-            What::ClockSkew => {
+            FaultKind::ClockSkew => {
                 let offset_us = i64::from(up_to(stream, 0, 2_000)) * 1_000 - 1_000_000;
                 let drift_ppm = i32::from(up_to(stream, 0, 40_000)) - 20_000;
-                let well = Command::SkewClock { server, offset_us: 0, drift_ppm: 0 };
-                both(Command::SkewClock { server, offset_us, drift_ppm }, well)
+                let reset = Command::SkewClock { server, offset_us: 0, drift_ppm: 0 };
+                both(Command::SkewClock { server, offset_us, drift_ppm }, reset)
             }
-            What::CoordinatorCrash => {
+            FaultKind::CoordinatorCrash => {
                 let node = CoordinatorId(u8::try_from(owner).unwrap_or(u8::MAX));
                 both(Command::CrashCoordinator { node }, Command::RestartCoordinator { node })
             }
@@ -226,7 +227,7 @@ impl Scene<'_> {
         Some(Command::Rot { server, file, bit })
     }
 
-    /// Another node than the server.
+    /// A random node other than the server.
     fn peer(&self, server: ServerId, stream: &mut Stream) -> Option<NodeId> {
         let others: Vec<NodeId> = self.nodes.iter().copied().filter(|node| *node != NodeId::Server(server)).collect();
         let index = usize::try_from(stream.below(others.len() as u64)).ok()?;
@@ -247,7 +248,7 @@ impl Scene<'_> {
         (Some(set(quality)), Some(set(LinkQuality::default())))
     }
 
-    /// Each node is on the one side or on the other; nobody is alone with nobody.
+    /// Puts each node on a random side. `None` if one side is empty.
     fn partition(&self, stream: &mut Stream) -> Option<Command> {
         let side: Vec<NodeId> = self.nodes.iter().copied().filter(|_| stream.below(2) == 0).collect();
         let direction = match stream.below(6) {
@@ -260,7 +261,7 @@ impl Scene<'_> {
     }
 }
 
-fn well_disk(server: ServerId) -> Command {
+fn healthy_disk(server: ServerId) -> Command {
     Command::SetDisk { server, condition: DiskCondition::default() }
 }
 

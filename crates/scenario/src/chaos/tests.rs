@@ -60,7 +60,7 @@ fn the_schedule_is_in_order_and_nothing_begins_outside_its_time() {
 }
 
 #[test]
-fn one_rate_leaves_the_times_of_all_other_kinds_and_a_further_server_those_of_the_first() {
+fn changing_one_rate_or_adding_a_server_does_not_move_other_faults() {
     let three = WorldSettings::with_servers(3);
     let before = everything().schedule(&three, &files(), 5);
     let without_kills = Chaos { kill: FaultRate::default(), ..everything() }.schedule(&three, &files(), 5);
@@ -86,7 +86,7 @@ fn the_number_of_faults_is_what_the_rate_says() {
 }
 
 #[test]
-fn every_command_is_about_somebody_who_is_there() {
+fn every_command_targets_something_that_exists() {
     let settings = WorldSettings { coordinators: 3, ..WorldSettings::with_servers(2) };
     let commands = everything().schedule(&settings, &files(), 11);
     for timed in &commands {
@@ -104,7 +104,7 @@ fn every_command_is_about_somebody_who_is_there() {
 }
 
 #[test]
-fn too_much_is_refused_with_a_sentence() {
+fn chaos_beyond_the_limits_is_refused() {
     let settings = WorldSettings::with_servers(3);
     assert_eq!(everything().check(&settings), Ok(()));
     let too_often = Chaos { crash: FaultRate::per_minute(601, Span::ZERO), ..Chaos::default() };

@@ -75,7 +75,7 @@ pub(super) struct MergeForm {
     via: Option<ServerName>,
 }
 
-/// Whom a client asks.
+/// Which server a client reads from.
 #[derive(Clone, Copy, Debug)]
 struct ReadFromForm(ReadFrom);
 
@@ -97,7 +97,7 @@ fn command(
 impl WriteForm {
     pub fn command(&self, field: &str, number: u64) -> Result<Command, Problem> {
         let field = format!("{field}.write");
-        // Salted apart from the files of the opening, so that a write writes something else.
+        // Use different salts than the initial files, so that a write changes the content.
         let content = content(&field, self.text.as_deref(), self.size, 1_000_000 + number)?;
         let placement = self.copies.map_or(Placement::EveryServer, |copies| copies.0);
         command(&field, self.client, self.via, FileRequest::Write { file: self.file.clone(), content, placement })
@@ -154,9 +154,9 @@ impl Shorthand for MergeForm {
 
 impl<'de> Deserialize<'de> for ReadFromForm {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Whom;
+        struct SourceVisitor;
 
-        impl Visitor<'_> for Whom {
+        impl Visitor<'_> for SourceVisitor {
             type Value = ReadFromForm;
 
             fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -174,7 +174,7 @@ impl<'de> Deserialize<'de> for ReadFromForm {
             }
         }
 
-        deserializer.deserialize_str(Whom)
+        deserializer.deserialize_str(SourceVisitor)
     }
 }
 

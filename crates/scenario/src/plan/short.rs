@@ -62,8 +62,8 @@ impl Shorthand for PartitionForm {
         Ok(Self { side: vec![NodeName::deserialize(StrDeserializer::<E>::new(text))?], direction: None })
     }
 
-    /// A list of nodes is one side. Of two lists the shorter one is cut off, so that the nodes which neither names, the
-    /// coordinator and the clients above all, stay with the majority.
+    /// A flat list of nodes is one side. Of two lists, the shorter one is cut off, so that unlisted nodes, such as the
+    /// coordinator and the clients, stay with the majority.
     fn from_list<'de, A: SeqAccess<'de>>(list: A) -> Result<Self, A::Error> {
         let mut groups: Vec<OneOrMore<NodeName>> = Vec::deserialize(SeqAccessDeserializer::new(list))?;
         if groups.iter().all(|group| !group.is_list) {
@@ -90,7 +90,7 @@ impl Shorthand for PartitionForm {
     }
 }
 
-/// What can crash and restart.
+/// A node that can crash and restart.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Process {
     Server(ServerId),
