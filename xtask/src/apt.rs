@@ -1,4 +1,4 @@
-//! Packages of the operating system, where it is Debian or one of its family.
+//! System packages on Debian and its derivatives.
 
 use std::process::Command;
 
@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, bail};
 
 use crate::process::{command, find, output, stream};
 
-/// Installs packages, or does nothing when all of them are there.
+/// Installs packages, unless all of them are already installed.
 pub fn install(packages: &[&str]) -> Result<()> {
     if find("apt-get").is_none() {
         bail!("this system has no apt-get");
@@ -17,18 +17,18 @@ pub fn install(packages: &[&str]) -> Result<()> {
     update()?;
     let install = || stream(apt_get()?.args(["install", "-y"]).args(packages), None);
     install().or_else(|error| {
-        // An install that was cut short earlier leaves packages to configure, and apt-get refuses until they are.
+        // An interrupted install leaves unconfigured packages, and apt-get refuses to run until they are configured.
         stream(privileged("dpkg")?.args(["--configure", "-a"]), None)?;
         install().context(error)
     })
 }
 
-/// Refreshes what apt-get knows about packages.
+/// Refreshes the package lists.
 pub fn update() -> Result<()> {
     stream(apt_get()?.arg("update"), None)
 }
 
-/// A command with the rights to change the system: as it is for root, else through `sudo` where it asks for nothing.
+/// A command with root privileges: direct for root, and otherwise through a passwordless `sudo`.
 pub fn privileged(program: &str) -> Result<Command> {
     if output(command("id").arg("-u")).as_deref() == Some("0") {
         return Ok(command(program));
@@ -41,7 +41,7 @@ pub fn privileged(program: &str) -> Result<Command> {
     Ok(sudo)
 }
 
-/// The number of the LLVM that a package depends on, such as 22 for `llvm-22`.
+/// The LLVM version that a package depends on, such as 22 for `llvm-22`.
 pub fn llvm_of(package: &str) -> Result<u32> {
     let depends = output(command("apt-cache").args(["depends", package]))
         .with_context(|| format!("apt-cache knows no package {package}"))?;
@@ -50,7 +50,7 @@ pub fn llvm_of(package: &str) -> Result<u32> {
 
 fn apt_get() -> Result<Command> {
     let mut command = privileged("env")?;
-    // Two set-ups at once wait for each other instead of failing.
+    // Concurrent setups wait for the lock instead of failing.
     command.args(["DEBIAN_FRONTEND=noninteractive", "apt-get", "-o", "DPkg::Lock::Timeout=300"]);
     Ok(command)
 }

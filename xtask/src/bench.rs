@@ -1,4 +1,4 @@
-//! The benchmarks: rates natively and in Node side by side, and instructions per event, which are repeatable.
+//! The benchmarks: native and Node rates side by side, and instruction counts, which are repeatable.
 
 use std::process::Command;
 
@@ -11,13 +11,13 @@ use crate::project::Project;
 use crate::setup::{self, Scope};
 use crate::test::wasm;
 
-/// What a line with a rate begins with.
+/// The prefix of a line with a rate.
 const MARK: &str = "rate: ";
-/// How many events callgrind counts the instructions of: twice, so that the start can be taken off.
+/// The event counts of two callgrind runs. Their difference excludes the startup cost.
 const COUNTED_EVENTS: [u64; 2] = [50_000, 150_000];
 
-/// How many servers and events the rings have whose instructions are counted, from the first event on: to make the groups
-/// is a part of the load.
+/// The ring sizes and the event count for callgrind. Startup is included, since creating the groups is part of the
+/// load.
 const COUNTED_RINGS: ([u16; 2], u64) = ([5, 1_000], 400_000);
 
 /// One measured rate.
@@ -85,7 +85,7 @@ fn instructions_per_event(project: &Project) -> Result<f64> {
     Ok(per_event)
 }
 
-/// The instructions that it takes to run until there were so many events: of the steady load, or of a ring.
+/// The instruction count for running `events` events of the steady load, or of a ring.
 fn instructions(project: &Project, events: u64, ring_servers: Option<u16>) -> Result<u64> {
     let host = host_triple().context("rustc does not tell its host")?;
     let runner = format!("CARGO_TARGET_{}_RUNNER", host.to_uppercase().replace('-', "_"));
@@ -98,14 +98,14 @@ fn instructions(project: &Project, events: u64, ring_servers: Option<u16>) -> Re
         cargo.env("REPLICARIUM_RING_SERVERS", servers.to_string());
     }
     let output = cargo.output().context("valgrind can't be started")?;
-    let told = String::from_utf8_lossy(&output.stderr);
-    let collected = told.lines().find_map(|line| line.split_once("Collected :")?.1.trim().parse().ok());
+    let text = String::from_utf8_lossy(&output.stderr);
+    let collected = text.lines().find_map(|line| line.split_once("Collected :")?.1.trim().parse().ok());
     collected.with_context(|| format!("callgrind did not tell its count ({})", output.status))
 }
 
 pub fn host_triple() -> Option<String> {
-    let told = crate::process::output(command("rustc").arg("-vV"))?;
-    told.lines().find_map(|line| line.strip_prefix("host: ")).map(str::to_owned)
+    let text = crate::process::output(command("rustc").arg("-vV"))?;
+    text.lines().find_map(|line| line.strip_prefix("host: ")).map(str::to_owned)
 }
 
 #[cfg(test)]

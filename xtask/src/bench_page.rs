@@ -1,4 +1,4 @@
-//! How fast the built page is, and how big: each figure beside what it is to be at most.
+//! Measures the built page's speed and size, and prints each figure with its limit.
 
 use anyhow::{Context as _, Result, bail};
 
@@ -8,7 +8,7 @@ use crate::project::Project;
 use crate::setup::Scope;
 use crate::{build, node, sizes, test};
 
-/// What a line with a figure has in it.
+/// The marker of a line with a figure.
 const MARK: &str = "figure: ";
 
 /// One measured figure.
@@ -20,9 +20,9 @@ struct Figure {
     at_most: Option<f64>,
 }
 
-/// Builds the page, measures it in the browser, and prints a table; tells whether all could be measured.
+/// Builds the page, measures it in the browser, and prints a table. Returns whether every measurement succeeded.
 ///
-/// What is too slow is told and fails nothing: the machine is shared.
+/// A figure over its limit is reported but is not a failure, because the machine may be busy.
 pub fn bench(project: &Project) -> Result<bool> {
     let ready = build::set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
@@ -51,8 +51,8 @@ pub fn bench(project: &Project) -> Result<bool> {
 
 /// The figure in a line such as `figure: seek = 12.5 ms (at most 50)`.
 fn figure(line: &str) -> Option<Figure> {
-    let (name, told) = line.split_once(MARK)?.1.trim_end().split_once(" = ")?;
-    let (value, rest) = told.split_once(' ')?;
+    let (name, text) = line.split_once(MARK)?.1.trim_end().split_once(" = ")?;
+    let (value, rest) = text.split_once(' ')?;
     let (unit, limit) = rest.split_once(" (at most ").map_or((rest, None), |(unit, limit)| (unit, Some(limit)));
     let at_most = match limit {
         Some(limit) => Some(limit.strip_suffix(')')?.parse().ok()?),
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_figure_is_read_from_its_line_and_told_with_its_limit() {
+    fn a_figure_is_parsed_and_printed_with_its_limit() {
         let read = figure("test speed ... figure: 100,000 events: seek, median = 12.5 ms (at most 50)\n");
         let read = read.expect("the line has a figure");
         assert_eq!((read.name.as_str(), read.unit.as_str()), ("100,000 events: seek, median", "ms"));

@@ -1,4 +1,4 @@
-//! The browser the tests run in, and the driver that speaks for it.
+//! Finds the Chrome that the tests run in, and its driver.
 
 use std::env;
 use std::fs;
@@ -36,10 +36,10 @@ pub fn find() -> Result<Browser> {
     let chromes = candidates("CHROME", CHROMES);
     let drivers = candidates("CHROMEDRIVER", DRIVERS);
     if chromes.is_empty() {
-        bail!("{}", nothing("CHROME", "neither Chrome nor Chromium is found"));
+        bail!("{}", not_found_message("CHROME", "neither Chrome nor Chromium is found"));
     }
     if drivers.is_empty() {
-        bail!("{}", nothing("CHROMEDRIVER", "ChromeDriver is not found"));
+        bail!("{}", not_found_message("CHROMEDRIVER", "ChromeDriver is not found"));
     }
     for (driver, major) in &drivers {
         if let Some((chrome, _)) = chromes.iter().find(|(_, version)| version == major) {
@@ -53,7 +53,7 @@ pub fn find() -> Result<Browser> {
 }
 
 impl Browser {
-    /// Writes the capabilities for wasm-bindgen's test runner: the project's own, with this very browser.
+    /// Writes the capabilities for wasm-bindgen's test runner: the project's own, plus this browser's path.
     pub fn capabilities(&self, project: &Project) -> Result<PathBuf> {
         let path = project.root().join("webdriver.json");
         let text = fs::read_to_string(&path).with_context(|| format!("{} can't be read", path.display()))?;
@@ -74,28 +74,34 @@ fn candidates(variable: &str, names: &[&str]) -> Vec<(PathBuf, u32)> {
     paths
         .into_iter()
         .filter_map(|path| {
-            let said = output(command(&path).arg("--version"))?;
-            Some((path, major(&said)?))
+            let version_output = output(command(&path).arg("--version"))?;
+            Some((path, major(&version_output)?))
         })
         .collect()
 }
 
-/// What the user named in an environment variable.
+/// The path in an environment variable, if it is set.
 fn chosen(variable: &str) -> Option<PathBuf> {
     env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from)
 }
 
-/// Why nothing was found, which is the user's own choice where there was one.
-fn nothing(variable: &str, usually: &str) -> String {
+/// The message for a missing program. It blames the environment variable if that is set.
+fn not_found_message(variable: &str, usually: &str) -> String {
     match chosen(variable) {
         Some(path) => format!("the variable {variable} names {}, which does not start", path.display()),
         None => usually.into(),
     }
 }
 
-/// The major version in what a browser or its driver says of itself.
-fn major(said: &str) -> Option<u32> {
-    said.split_whitespace().find(|word| word.starts_with(|c: char| c.is_ascii_digit()))?.split('.').next()?.parse().ok()
+/// The major version in the output of `--version`.
+fn major(version_output: &str) -> Option<u32> {
+    version_output
+        .split_whitespace()
+        .find(|word| word.starts_with(|c: char| c.is_ascii_digit()))?
+        .split('.')
+        .next()?
+        .parse()
+        .ok()
 }
 
 /// Adds the browser's path to the Chrome options of a capabilities file.

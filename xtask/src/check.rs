@@ -12,7 +12,7 @@ use crate::{javascript, setup};
 /// Fetches the advisory database.
 const DATABASE: [&str; 3] = ["deny", "fetch", "db"];
 
-/// How long that may take.
+/// The time limit for that.
 const DATABASE_LIMIT: Duration = Duration::from_secs(60);
 
 /// Runs every check, or only those of JavaScript, and continues when one fails. Returns whether all passed.
@@ -70,7 +70,7 @@ fn check_rust(project: &Project, failed: &mut Vec<&str>) {
     if find("cargo-deny").is_some() {
         let deny = &["deny", "check", "licenses", "bans", "sources"];
         note("licences", under("licences", || cargo(project, deny)).0, failed);
-        // Their database comes over the network; a machine that can't reach it is no project at fault.
+        // The advisory database needs the network, and an offline machine must not fail the check.
         let fetch = || stream(command("cargo").current_dir(project.root()).args(DATABASE), Some(DATABASE_LIMIT));
         if under("advisory database", fetch).0.is_err() {
             println!("advisories are not checked: their database can't be fetched");

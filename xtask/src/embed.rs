@@ -1,4 +1,4 @@
-//! The tests of what the page tells those who embed it, in a real browser: `tests/embed/`.
+//! Runs `tests/embed/`, which tests the embedded page in a real browser.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use crate::project::Project;
 use crate::tally::Tally;
 use crate::{native, setup};
 
-/// What the packages hold with which the tests begin: a lesson, and the whole course.
+/// The SCORM packages that the tests use, with their exercises: one lesson, and the whole course.
 const PACKAGES: [(&str, &[&str]); 2] = [("lesson", &["waiting-for-some"]), ("course", &[])];
 
 /// Runs the tests on the built page.
@@ -50,7 +50,7 @@ fn package(project: &Project, folder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// The files with tests.
+/// The test files, sorted.
 fn suites(folder: &Path) -> Result<Vec<PathBuf>> {
     let entries = fs::read_dir(folder).with_context(|| format!("{} can't be read", folder.display()))?;
     let mut paths: Vec<PathBuf> = entries.filter_map(|entry| entry.ok().map(|entry| entry.path())).collect();

@@ -15,8 +15,8 @@ use crate::process::{command, output, run};
 use crate::project::Project;
 use crate::{corpus, native};
 
-/// Has the compiler count which code runs. None of it needs a nightly one. Comparisons are not traced: the engine
-/// makes too many, and the dictionary has the words that the readers compare with.
+/// Coverage instrumentation, which works on stable Rust. Comparisons are not traced: the engine makes too many, and the
+/// dictionary has the parsers' keywords.
 const FLAGS: &str = "--cfg fuzzing --cfg fuzzing_libfuzzer -Cpasses=sancov-module \
     -Cllvm-args=-sanitizer-coverage-inline-8bit-counters -Cllvm-args=-sanitizer-coverage-level=3 \
     -Cllvm-args=-sanitizer-coverage-pc-table";
@@ -27,7 +27,7 @@ const OPTIMIZED: &str = r#"profile.test.package."*".opt-level=2"#;
 /// The longest input, in bytes.
 const LENGTH_LIMIT: u32 = 8_192;
 
-/// A fuzz target, as its test program tells it.
+/// A fuzz target, as its test program lists it.
 struct Target {
     program: String,
     test: String,
@@ -56,8 +56,8 @@ impl Target {
         command
     }
 
-    /// Unpacks the corpus, looks for new inputs for so many seconds, and packs the fewest inputs that reach the same
-    /// code as all of them. After a crash the archive is left as it was.
+    /// Unpacks the corpus, fuzzes for `seconds`, and packs the smallest set of inputs with the same coverage. After a
+    /// crash, the archive is left unchanged.
     fn run(&self, project: &Project, words: &Path, seconds: u32) -> Result<()> {
         let folder = Path::new(&self.folder);
         let name = folder.file_name().context("a target has a folder")?;
@@ -80,10 +80,10 @@ impl Target {
         let artifacts = format!("-artifact_prefix={}/", crashes.display());
         // To libFuzzer, a time of 0 means no limit.
         let duration = if seconds == 0 { "-runs=0".to_owned() } else { format!("-max_total_time={seconds}") };
-        // The entropic schedule searches a list for each place that an input reaches, and a run reaches thousands.
+        // The entropic schedule searches a list for each feature that an input covers, and a run covers thousands.
         let search = format!("-entropic=0 {duration} -max_len={LENGTH_LIMIT} -timeout=10 -dict={}", words.display());
         run(&mut self.fuzzer(project, &format!("{inputs} {search} {artifacts}")))?;
-        // How often an input comes to a place guides the search, but would make the corpus several times as big.
+        // Hit counts guide the search, but would make the corpus several times as big.
         let merge = format!("-set_cover_merge=1 -use_counters=0 {artifacts} {} {inputs}", minimized.display());
         run(&mut self.fuzzer(project, &merge))?;
         let after = corpus::pack(&minimized, &archive)?;
@@ -92,7 +92,7 @@ impl Target {
     }
 }
 
-/// Writes the words of the scenario format as libFuzzer reads them, so that it needn't find them letter by letter.
+/// Writes the scenario format's keywords as a libFuzzer dictionary, so that it needn't find them letter by letter.
 fn write_words(project: &Project) -> Result<PathBuf> {
     let schema = fs::read_to_string(project.root().join("scenarios/schema.json"))?;
     let is_word =
@@ -104,7 +104,7 @@ fn write_words(project: &Project) -> Result<PathBuf> {
     Ok(file)
 }
 
-/// Runs all fuzz targets whose name has `filter` in it, one after the other; tells whether all inputs passed.
+/// Runs each fuzz target whose name contains `filter`. Returns whether all inputs passed.
 pub fn fuzz(project: &Project, filter: &str, seconds: u32) -> Result<bool> {
     let host = host_triple().context("rustc does not tell its host")?;
     let mut cargo = native::cargo_test(project);
@@ -116,10 +116,10 @@ pub fn fuzz(project: &Project, filter: &str, seconds: u32) -> Result<bool> {
         .env("RUSTFLAGS", FLAGS)
         .env("REPLICARIUM_FUZZ_EXAMPLES", project.target().join("fuzz/examples"))
         .env("CARGO_BOLERO_SELECT", "all");
-    let told = under("compile the targets", || output(&mut cargo)).0.context("the targets can't be compiled")?;
+    let text = under("compile the targets", || output(&mut cargo)).0.context("the targets can't be compiled")?;
     let words = write_words(project)?;
     let mut passes = true;
-    for target in told.lines().filter_map(Target::of_line).filter(|target| target.test.contains(filter)) {
+    for target in text.lines().filter_map(Target::of_line).filter(|target| target.test.contains(filter)) {
         let (outcome, _) = under(&target.test, || target.run(project, &words, seconds));
         if let Err(error) = outcome {
             eprintln!("error: {error:#}");

@@ -1,4 +1,4 @@
-//! The headings and times between a command's parts.
+//! Prints headings and times for the parts of a command.
 
 use std::io::Write as _;
 use std::time::{Duration, Instant};
@@ -15,7 +15,7 @@ pub fn under<T>(heading: &str, part: impl FnOnce() -> T) -> (T, Duration) {
     (result, took)
 }
 
-/// A duration the way people say it: `0.4 s`, `12.3 s`, `2 min 05 s`.
+/// A readable duration: `0.4 s`, `12.3 s`, `2 min 05 s`.
 pub fn human(time: Duration) -> String {
     let seconds = time.as_secs();
     if seconds < 60 {
@@ -25,7 +25,7 @@ pub fn human(time: Duration) -> String {
     }
 }
 
-/// Makes what was printed visible before a child process prints on its own.
+/// Flushes the standard output, so that it appears before a child's output.
 pub fn flush() {
     // A closed standard output is no reason to stop the work.
     let _ = std::io::stdout().flush();
@@ -36,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_are_said_in_minutes_from_one_minute_on() {
+    fn durations_of_a_minute_or_more_use_minutes() {
         assert_eq!(human(Duration::from_millis(12_340)), "12.3 s");
         assert_eq!(human(Duration::from_secs(125)), "2 min 05 s");
     }

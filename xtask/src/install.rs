@@ -1,4 +1,4 @@
-//! The test of what a user without a checkout gets from cargo.
+//! Tests that the crates can be packaged and installed.
 
 use std::path::Path;
 use std::process::Command;
@@ -23,7 +23,7 @@ const INSTALL: &str = "install --path . --locked --no-default-features --feature
 /// How the packages are checked.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Packages {
-    /// By the files in them.
+    /// By listing their files.
     Listed,
     /// By compiling each one alone as well, which takes minutes.
     Compiled,
@@ -31,7 +31,7 @@ pub enum Packages {
 
 /// Packages every crate, and installs the last commit the way the README says, both outside the checkout.
 pub fn test(project: &Project, packages: Packages) -> Result<Tally> {
-    // A new folder each time: cargo keeps the crates that it packaged under the folder's name and their version.
+    // Use a new folder each time, because cargo caches packaged crates by folder name and version.
     let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
     let folder = temporary.path();
     let mut tally = Tally::default();
@@ -52,7 +52,7 @@ pub fn test(project: &Project, packages: Packages) -> Result<Tally> {
     Ok(tally)
 }
 
-/// Cargo with a build folder of its own, and without the debug information that nobody will read.
+/// Cargo with its own build folder, and without debug information.
 fn cargo(folder: &Path) -> Command {
     let mut cargo = command("cargo");
     cargo.env("CARGO_TARGET_DIR", folder.join("target"));
@@ -91,7 +91,7 @@ fn install(project: &Project, folder: &Path) -> Result<()> {
     let installed: Vec<_> = fs::read_dir(&bin)?.map(|entry| Ok(entry?.file_name())).collect::<Result<_>>()?;
     ensure!(installed == [name.as_str()], "it installed {installed:?}");
 
-    // They need the built-in scenarios and the built-in exercises.
+    // These commands need the built-in scenarios and exercises.
     let submission = project.root().join("tests/fixtures/released/fa610d4f/submissions/lose-an-ok.toml");
     fs::copy(&submission, folder.join("mine.toml"))
         .with_context(|| format!("{} can't be copied", submission.display()))?;

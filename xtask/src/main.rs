@@ -1,7 +1,7 @@
 //! The project's own tool: `cargo xtask setup | serve | build | npm | scorm | test | student | bench | check | shots`.
 //!
-//! It finds out what the machine already has, gets only what is missing, and runs every build and every test in the
-//! same way on a laptop, on a build server and in a closed lab.
+//! It installs only the tools that are missing, and runs every build and test in the same way on a laptop, on a build
+//! server and on a machine that reaches only package registries.
 
 mod animation;
 mod apt;

@@ -1,4 +1,4 @@
-//! The one build of the tests that run on this machine itself.
+//! The single build that all native tests share.
 
 use std::env;
 use std::path::PathBuf;
@@ -9,8 +9,8 @@ use anyhow::{Context as _, Result, bail};
 use crate::process::{command, run};
 use crate::project::Project;
 
-/// What all native tests are built with, so that each crate is compiled once. The tests of `student` judge blanks that
-/// are not filled yet.
+/// The cargo arguments of all native tests, so that each crate is compiled once. `student` is excluded, because its
+/// tests fail until the blanks are filled.
 pub const ONE_BUILD: [&str; 4] = ["--workspace", "--exclude", "student", "--all-features"];
 
 /// `cargo test` for this machine.
@@ -28,7 +28,7 @@ pub fn tests(project: &Project) -> Command {
     cargo
 }
 
-/// The command line, of the build that the native tests have.
+/// Builds the command line as part of the native build, and returns its path.
 pub fn command_line(project: &Project) -> Result<PathBuf> {
     run(tests(project).args(["--test", "cli", "--no-run"])).context("there is no command line")?;
     let program = project.target().join("debug").join(format!("replicarium{}", env::consts::EXE_SUFFIX));

@@ -8,15 +8,15 @@ use anyhow::{Context as _, Result, bail};
 use crate::process::{command, find, output, stream};
 use crate::{apt, project};
 
-/// The folder below which the cached npm packages are.
+/// The folder whose `node_modules` has the cached npm packages.
 pub fn folder() -> PathBuf {
     project::npm_prefix()
 }
 
-/// The folder of a cached npm package, once it is wholly installed.
+/// The folder of a cached npm package, if it is completely installed.
 pub fn package(name: &str) -> Option<PathBuf> {
     let modules = folder().join("node_modules");
-    // npm writes this list last, so that half an install is never taken for a whole one.
+    // npm writes this list last, so a partial install is never mistaken for a complete one.
     let list = fs::read_to_string(modules.join(".package-lock.json")).ok()?;
     let folder = modules.join(name);
     (list.contains(&format!("\"node_modules/{name}\"")) && folder.is_dir()).then_some(folder)
@@ -28,7 +28,7 @@ pub fn version() -> Option<String> {
     output(command("node").arg("--version"))
 }
 
-/// Gets Node and npm from the operating system.
+/// Installs Node and npm from the system's packages, if they are missing.
 pub fn install_node() -> Result<()> {
     if version().is_none() {
         apt::install(&["nodejs", "npm"])?;
@@ -39,7 +39,7 @@ pub fn install_node() -> Result<()> {
     Ok(())
 }
 
-/// Installs an npm package into the project's cache, getting Node first where it is missing.
+/// Installs an npm package into the project's cache, and Node first if it is missing.
 pub fn install(name: &str, version: &str) -> Result<()> {
     install_node()?;
     let folder = folder();

@@ -1,4 +1,4 @@
-//! Child processes: their environment, their output, their end.
+//! Starts child processes, forwards their output, and stops them.
 
 use std::collections::VecDeque;
 use std::env;
@@ -19,10 +19,10 @@ use crate::project;
 /// How many of a failed child's last lines its error shows.
 const LAST_LINES: usize = 12;
 
-/// A command whose environment is the user's own, not that of the `cargo run` this tool was started by.
+/// A command with the user's own environment, without what `cargo run` added for this tool.
 ///
-/// Cargo tells its children which cargo, which package and which libraries they belong to. Builds started from here
-/// choose their own, so those are taken out; rustup's choice of toolchain stays.
+/// Cargo's variables name its own executable, package and libraries, and would mislead the builds that start here. Only
+/// rustup's choice of toolchain is kept.
 pub fn command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(find(program.as_ref()).unwrap_or_else(|| program.as_ref().into()));
     if let Ok(path) = env::join_paths(search_path()) {
@@ -48,13 +48,13 @@ pub fn find(program: impl AsRef<OsStr>) -> Option<PathBuf> {
     which::which_in(program, Some(path), env::current_dir().ok()?).ok()
 }
 
-/// Runs a quick command and gives back what it said on standard output; `None` when it can't run or fails.
+/// Runs a quick command and returns its standard output, or `None` if it fails.
 pub fn output(command: &mut Command) -> Option<String> {
     let output = command.stdin(Stdio::null()).stderr(Stdio::null()).output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-/// Runs a command with the terminal to itself.
+/// Runs a command that inherits the terminal.
 pub fn run(command: &mut Command) -> Result<()> {
     flush();
     let what = describe(command);
@@ -65,7 +65,7 @@ pub fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// Runs a command, passing its output on indented; a failure tells its last lines.
+/// Runs a command and prints its output indented. The error for a failure includes the last lines.
 ///
 /// With a `limit` the command is stopped once it has taken that long.
 pub fn stream(command: &mut Command, limit: Option<Duration>) -> Result<()> {
@@ -74,9 +74,9 @@ pub fn stream(command: &mut Command, limit: Option<Duration>) -> Result<()> {
     Beside::start(command)?.finish(limit)
 }
 
-/// A command that runs beside other work. What it says is kept until somebody waits for it.
+/// A command that runs in the background. Its output is buffered until [`Self::finish`].
 ///
-/// It is stopped when nobody waits for it any more.
+/// Dropping it kills the process.
 pub struct Beside {
     what: String,
     child: Child,
@@ -84,7 +84,7 @@ pub struct Beside {
 }
 
 impl Beside {
-    /// Starts a command, with nothing to read from.
+    /// Starts a command without standard input.
     pub fn start(command: &mut Command) -> Result<Self> {
         let what = describe(command);
         let mut child = command
@@ -103,9 +103,9 @@ impl Beside {
         Ok(Self { what, child, lines })
     }
 
-    /// Passes on what it said and goes on saying, indented, until it ends; a failure tells its last lines.
+    /// Prints its output, indented, until it exits. The error for a failure includes the last lines.
     ///
-    /// With a `limit` it is stopped once that has passed from now on.
+    /// With a `limit`, it is killed once that much more time has passed.
     pub fn finish(mut self, limit: Option<Duration>) -> Result<()> {
         let what = &self.what;
         let deadline = limit.map(|limit| Instant::now() + limit);
@@ -148,10 +148,10 @@ impl Drop for Beside {
     }
 }
 
-/// Runs a command whose standard output is shown and handed, line by line, to `look`.
+/// Runs a command, prints its standard output, and passes each line to `on_line`.
 ///
 /// Standard error goes to the terminal untouched, which keeps cargo's progress bar.
-pub fn tee(command: &mut Command, mut look: impl FnMut(&str)) -> Result<ExitStatus> {
+pub fn tee(command: &mut Command, mut on_line: impl FnMut(&str)) -> Result<ExitStatus> {
     let what = describe(command);
     println!("$ {what}");
     flush();
@@ -165,17 +165,17 @@ pub fn tee(command: &mut Command, mut look: impl FnMut(&str)) -> Result<ExitStat
         let mut line = Vec::new();
         while stdout.read_until(b'\n', &mut line).with_context(|| format!("the output of `{what}` can't be read"))? > 0
         {
-            // Whoever reads along may go away; the tests still run to their end.
+            // The tests must run to their end even if our output is closed.
             let _ = std::io::stdout().write_all(&line);
             flush();
-            look(&String::from_utf8_lossy(&line));
+            on_line(&String::from_utf8_lossy(&line));
             line.clear();
         }
     }
     child.wait().with_context(|| format!("the end of `{what}` can't be awaited"))
 }
 
-/// Ends a child and collects it.
+/// Kills a child and reaps it.
 pub fn stop(child: &mut Child) {
     // Both fail only when the child has already ended.
     let _ = child.kill();
@@ -203,13 +203,13 @@ fn send_lines(from: impl Read + Send + 'static, to: mpsc::Sender<String>) {
     });
 }
 
-/// What a terminal would still show of a line that was written over by carriage returns.
+/// The part of a line that remains visible after carriage returns.
 fn last_shown(line: &str) -> &str {
     let line = line.trim_end();
     line.rsplit('\r').next().unwrap_or(line)
 }
 
-/// The folders programs are looked up in: cargo's own, the project's tools from conda and npm, then the user's path.
+/// The search path for programs: cargo's own, the project's tools from conda and npm, and then the user's path.
 fn search_path() -> Vec<PathBuf> {
     let own = [
         project::cargo_home().map(|home| home.join("bin")),
@@ -249,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_cargo_run_sets_is_known() {
+    fn variables_set_by_cargo_run_are_recognized() {
         assert!(is_set_by_cargo("CARGO"));
         assert!(is_set_by_cargo("CARGO_PKG_NAME"));
         assert!(!is_set_by_cargo("CARGO_HOME"));
@@ -257,14 +257,14 @@ mod tests {
     }
 
     #[test]
-    fn a_line_written_over_shows_its_last_state() {
+    fn an_overwritten_line_shows_its_last_state() {
         assert_eq!(last_shown("10%\r50%\r100%\n"), "100%");
         assert_eq!(last_shown("plain\r\n"), "plain");
     }
 
     #[cfg(unix)]
     #[test]
-    fn a_failed_command_tells_its_last_lines() {
+    fn a_failed_command_reports_its_last_lines() {
         let mut shell = command("sh");
         shell.args(["-c", "for n in $(seq 20); do echo line $n; done; exit 3"]);
         let error = Beside::start(&mut shell).unwrap().finish(None).unwrap_err().to_string();
@@ -275,7 +275,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn a_command_that_nobody_waits_for_is_stopped() {
+    fn a_dropped_background_command_is_stopped() {
         let beside = Beside::start(command("sleep").arg("600")).unwrap();
         let process = beside.child.id().to_string();
         let runs = || output(command("kill").args(["-0", &process])).is_some();
@@ -294,7 +294,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn toolchain_libraries_are_taken_out_of_a_library_path() {
+    fn toolchain_libraries_are_removed_from_a_library_path() {
         let path = OsStr::new("/home/me/toolchains/stable/lib:/opt/lib");
         assert_eq!(without_toolchain_libraries(path), Some("/opt/lib".into()));
         assert_eq!(without_toolchain_libraries(OsStr::new("/home/me/toolchains/stable/lib")), None);

@@ -45,7 +45,7 @@ impl Project {
     }
 }
 
-/// The project's folder for tools that are not on the machine itself.
+/// The cache for the tools that the project installs for itself.
 pub fn cache() -> PathBuf {
     let base = env::var_os("XDG_CACHE_HOME")
         .filter(|dir| !dir.is_empty())
@@ -55,7 +55,7 @@ pub fn cache() -> PathBuf {
     base.join("replicarium")
 }
 
-/// The environment in that folder for programs from conda-forge, which are in its `bin`.
+/// The conda environment in the cache. Its programs are in `bin`.
 pub fn conda_environment() -> PathBuf {
     cache().join("conda")
 }
@@ -65,7 +65,7 @@ pub fn npm_prefix() -> PathBuf {
     cache().join("npm")
 }
 
-/// The folder where cargo keeps what it gets, and in `bin` the programs that it installs.
+/// Cargo's home folder. The programs that cargo installs are in its `bin`.
 pub fn cargo_home() -> Option<PathBuf> {
     env::var_os("CARGO_HOME").map(PathBuf::from).or_else(|| env::home_dir().map(|home| home.join(".cargo")))
 }
@@ -99,7 +99,7 @@ version = "0.2.130"
 "#;
 
     #[test]
-    fn a_locked_version_is_that_of_the_exact_name() {
+    fn a_locked_version_is_found_by_the_exact_name() {
         assert_eq!(locked_version(LOCK, "wasm-bindgen").unwrap(), "0.2.130");
     }
 

@@ -1,4 +1,4 @@
-//! From the path of a request to a path below the served folder, and nowhere else.
+//! Maps a request's path to a path inside the served folder.
 
 use std::path::PathBuf;
 
@@ -47,7 +47,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_leads_out_of_the_folder() {
+    fn no_path_escapes_the_folder() {
         for target in
             ["/../secret", "/a/../../secret", "/%2e%2e/secret", "/..%2fsecret", "/..%5csecret", "/c:/x", "/%00"]
         {

@@ -1,4 +1,4 @@
-//! SCORM packages of the built page, by the command line that anybody can use.
+//! Builds SCORM packages of the page with the public command line.
 
 use std::fs;
 
@@ -8,11 +8,11 @@ use crate::headings::under;
 use crate::process::{command, run};
 use crate::project::Project;
 
-/// How the command line is started: packing takes a moment, so nothing of it is optimized.
+/// The cargo arguments that run the command line. Packaging is quick, so the build is not optimized.
 const REPLICARIUM: [&str; 9] =
     ["run", "--quiet", "--no-default-features", "--features", "cli", "--bin", "replicarium", "--", "package"];
 
-/// The versions that platforms speak.
+/// The SCORM versions.
 const VERSIONS: [&str; 2] = ["1.2", "2004"];
 
 /// Makes a package for each version in `dist-scorm/`, of these exercises or of the whole course.

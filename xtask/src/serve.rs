@@ -16,7 +16,7 @@ use crate::{content_type, open, request_path};
 /// How many requests are answered at the same time.
 const WORKERS: usize = 4;
 
-/// How many ports are tried from the wished one upwards.
+/// How many further ports are tried if the requested one is in use.
 const PORTS: u16 = 100;
 
 /// A site being served; it stops when this is dropped.
@@ -40,7 +40,7 @@ impl Site {
                 let (server, folder, prefix) = (Arc::clone(&server), folder.clone(), prefix.to_owned());
                 thread::spawn(move || {
                     while let Ok(request) = server.recv() {
-                        // A visitor who has gone away is no fault of the server's.
+                        // A client that has disconnected is not an error.
                         let _ = answer(request, &folder, &prefix);
                     }
                 })
@@ -57,7 +57,7 @@ impl Site {
     /// Serves for as long as the process lives.
     fn wait(mut self) {
         for worker in self.workers.drain(..) {
-            // A worker that panicked has already said so.
+            // A worker that panicked has already printed its message.
             let _ = worker.join();
         }
     }
@@ -65,12 +65,12 @@ impl Site {
 
 impl Drop for Site {
     fn drop(&mut self) {
-        // Any worker may take any of these, so all are sent before the first one is awaited.
+        // Each call may wake any worker, so make all of them before joining the first.
         for _ in &self.workers {
             self.server.unblock();
         }
         for worker in self.workers.drain(..) {
-            // A worker that panicked has already said so.
+            // A worker that panicked has already printed its message.
             let _ = worker.join();
         }
     }
@@ -111,7 +111,7 @@ fn answer(request: Request, folder: &Path, prefix: &str) -> io::Result<()> {
         return request.respond(answer.with_header(location));
     };
     let mut response = Response::from_file(File::open(&file)?);
-    // A rebuilt page must not meet the style sheet of the one before it.
+    // A rebuilt page must not use a cached style sheet from the previous build.
     for (name, value) in [("Content-Type", content_type::of(&file)), ("Cache-Control", "no-cache")] {
         if let Ok(header) = Header::from_bytes(name, value) {
             response.add_header(header);
@@ -137,13 +137,13 @@ fn file_for(target: &str, folder: &Path, prefix: &str) -> Option<PathBuf> {
     (file.starts_with(folder) && file.is_file()).then_some(file)
 }
 
-/// Where a request for a folder without the slash at its end is sent on to.
+/// The redirect for a folder that is requested without its trailing slash.
 ///
-/// The page's relative addresses would point next to the folder otherwise, not into it.
+/// Without the slash, the page's relative addresses would resolve against the parent folder.
 fn location_of_folder(target: &str, folder: &Path, prefix: &str) -> Option<Header> {
     let path = path_of(target);
     file_for(&format!("{path}/"), folder, prefix)?;
-    // Relative to what was asked for, so that a path which starts with two slashes does not name another host.
+    // Use a relative location, so that a path with two leading slashes can't name another host.
     let name = path.rsplit('/').next().filter(|name| !name.is_empty())?;
     let query = target[path.len()..].split('#').next()?;
     Header::from_bytes("Location", format!("{name}/{query}")).ok()
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn a_taken_port_gives_way_to_a_later_one() {
+    fn the_next_port_is_used_if_one_is_taken() {
         let folder = std::env::temp_dir();
         let first = Site::serve(&folder, "/", 48_731).unwrap();
         let second = Site::serve(&folder, "/", 48_731).unwrap();

@@ -1,4 +1,4 @@
-//! Pictures of the built page.
+//! Screenshots of the built page.
 
 use std::env;
 use std::fs;
@@ -11,9 +11,9 @@ use crate::project::Project;
 use crate::setup::Scope;
 use crate::{build, test};
 
-/// Builds the page and saves pictures of its views in `out`; tells whether all could be taken.
+/// Builds the page and saves screenshots of its views in `out`. Returns whether all succeeded.
 ///
-/// The views are listed where the page is driven: in the tests of the page whose names contain `shots`.
+/// The page tests whose names contain `shots` define the views.
 pub fn shots(project: &Project, out: &Path) -> Result<bool> {
     let ready = build::set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
-/// The first line by which the lint knows that they are missing on purpose.
+/// This first line tells the lint that the sections are missing on purpose.
 const HEADER: &str = "# Student copy\n";
 /// These sections come last in every built-in exercise; `tests/portable/exercises` checks that.
 const PRIVATE: [&str; 3] = ["\n[[solution]]", "\n[[wrong]]", "\n[teacher]"];

@@ -46,7 +46,7 @@ impl Suite {
         }
     }
 
-    /// The tools that it needs beside Rust.
+    /// The tools that it needs in addition to Rust.
     pub fn scope(self) -> Option<Scope> {
         (!matches!(self, Self::Native | Self::Install)).then_some(Scope::Everything)
     }

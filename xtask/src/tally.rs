@@ -28,7 +28,7 @@ impl Tally {
         Some(Self { passed: count("passed")?, failed: count("failed")?, ignored: count("ignored").unwrap_or(0) })
     }
 
-    /// The count that a closing line of Node's test runner tells in the form of TAP, as in `# pass 3`.
+    /// Parses one of the TAP summary lines of Node's test runner, such as `# pass 3`.
     pub fn of_node_line(line: &str) -> Option<Self> {
         let (what, count) = line.trim_end().strip_prefix("# ")?.split_once(' ')?;
         let count = count.parse().ok()?;
@@ -40,12 +40,12 @@ impl Tally {
         }
     }
 
-    /// What a suite counts as, once its process has ended well or not.
+    /// The final tally of a suite, given whether its process succeeded.
     ///
     /// A process that failed without naming a test, and a suite that ran none, are failures too.
-    pub fn of_suite(mut self, ended_well: bool) -> Self {
+    pub fn of_suite(mut self, succeeded: bool) -> Self {
         let silent = self.passed == 0 && self.failed == 0;
-        if self.failed == 0 && (silent || !ended_well) {
+        if self.failed == 0 && (silent || !succeeded) {
             self.failed = 1;
         }
         self

@@ -1,4 +1,4 @@
-//! Every test, in one go.
+//! Runs the test suites.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -23,8 +23,8 @@ use crate::{build, embed, install, native, npm};
 /// The built page is tested below a path like this one, since a static host may serve it from any.
 const SUB_PATH: &str = "/some/sub/path/";
 
-/// What all tests in Wasm are built with, so that each crate is compiled once. With `mutations` the page can be seen to
-/// report a broken invariant.
+/// The cargo arguments of all Wasm tests, so that each crate is compiled once. `mutations` lets a test check that the
+/// page reports a broken invariant.
 const WASM_BUILD: [&str; 7] = [
     "--package",
     "replicarium",
@@ -38,7 +38,7 @@ const WASM_BUILD: [&str; 7] = [
 /// The engine's tests that run on every target, and those of the protocol that students write.
 const PORTABLE: [&str; 4] = ["--test", "portable", "--test", "solution"];
 
-/// The tests of the page that are no pictures and no measurements.
+/// Selects the page tests, without the screenshots and the measurements.
 const PAGE_TESTS: [&str; 5] = ["--include-ignored", "--skip", "shots", "--skip", "speed"];
 
 const NOT_SET_UP: &str = "the set-up failed; above it says what is missing and how to get it";
@@ -60,9 +60,9 @@ struct Outcome {
     took: Duration,
 }
 
-/// Sets up and runs the suites, continuing when one fails; tells whether all passed.
+/// Sets up and runs the suites, and continues when one fails. Returns whether all passed.
 ///
-/// When the set-up fails, the suites that can do with what is there are run nevertheless.
+/// If the setup fails, the suites whose tools are installed still run.
 pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, how: How) -> bool {
     let start = Instant::now();
     let mut steps = Vec::new();
@@ -128,10 +128,10 @@ fn run_suite(project: &Project, suite: Suite, filter: Option<&str>, ready: Optio
     }
 }
 
-/// Runs the tests that are too long for CI; tells whether all passed.
+/// Runs the tests that are too long for CI. Returns whether all passed.
 ///
-/// These are new random seeds for so many seconds, the search for a run that notices each broken rule, the layout of
-/// every scenario at every size, and a build of each crate from its package.
+/// These are new random seeds for `seconds`, the search for a run that detects each disabled rule, the layout of every
+/// scenario at every size, and a build of each crate from its package.
 pub fn deep(project: &Project, seconds: u32) -> Result<bool> {
     let mut random = native::tests(project);
     random.args(["--test", "random", "--", "--include-ignored", "--nocapture"]);
@@ -146,10 +146,10 @@ pub fn deep(project: &Project, seconds: u32) -> Result<bool> {
     Ok(tally.failed == 0)
 }
 
-/// Judges the protocol that a student has written, as Wasm in Node or in Chrome; tells whether it keeps every promise.
+/// Judges a student's protocol as Wasm, in Node or in Chrome. Returns whether it keeps every guarantee.
 pub fn student(project: &Project, ready: &Ready, in_chrome: bool) -> Result<bool> {
     let mut cargo = wasm(project, ready);
-    // Who reads what the judge says is not helped by where in the Wasm it says so.
+    // A Wasm stack trace would only bury the judge's report.
     cargo.args(["--package", "student"]).env("NODE_OPTIONS", "--stack-trace-limit=0").env("RUST_BACKTRACE", "0");
     let tally = if in_chrome {
         in_browser(&mut cargo, project, ready.browser.as_ref().context("there is no browser with its driver")?)?;
@@ -190,9 +190,9 @@ fn summary(outcomes: &[Outcome], steps: &[(&str, Duration)]) -> (String, bool) {
     (lines, total.failed == 0 && not_run.is_empty())
 }
 
-/// Serves the built page, starts a driver, and runs the tests of the page in that company.
+/// Serves the built page, starts a driver, and runs the page tests.
 ///
-/// `filter` are the arguments for the test program; with `shots` the tests save pictures in that folder.
+/// `filter` has the test program's arguments. With `shots`, the tests save screenshots in that folder.
 pub fn page(project: &Project, browser: &Browser, filter: &[&str], shots: Option<&Path>) -> Result<Tally> {
     let mut page = page_command(project, browser, filter)?;
     if let Some(shots) = shots {
@@ -201,7 +201,7 @@ pub fn page(project: &Project, browser: &Browser, filter: &[&str], shots: Option
     cargo_test(&mut page.command)
 }
 
-/// The tests of the page as a command, and what they need while it runs.
+/// The command for the page tests, with the server and the driver that must outlive it.
 pub struct PageCommand {
     /// The command.
     pub command: Command,
@@ -209,7 +209,7 @@ pub struct PageCommand {
     _driver: Driver,
 }
 
-/// Serves the built page, starts a driver, and gives the command that runs the tests of the page in that company.
+/// Serves the built page, starts a driver, and returns the command that runs the page tests against them.
 pub fn page_command(project: &Project, browser: &Browser, filter: &[&str]) -> Result<PageCommand> {
     let site = Site::serve(&project.dist(), SUB_PATH, 0)?;
     let driver = Driver::start(browser)?;
@@ -250,7 +250,7 @@ pub fn wasm(project: &Project, ready: &Ready) -> Command {
     cargo
 }
 
-/// Makes wasm-bindgen's test runner use this very browser and driver.
+/// Makes wasm-bindgen's test runner use this browser and driver.
 fn in_browser(cargo: &mut Command, project: &Project, browser: &Browser) -> Result<()> {
     // The runner would prefer any of these.
     for name in ["GECKODRIVER", "SAFARIDRIVER", "CHROMEDRIVER", "MSEDGEDRIVER"] {
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_line_names_what_could_not_be_run() {
+    fn the_last_line_names_the_suites_that_could_not_run() {
         let (lines, clean) =
             summary(&[outcome("native", Some((3, 0))), outcome("Node", None), outcome("page", None)], &[]);
         assert!(!clean);

@@ -11,7 +11,7 @@ use anyhow::{Context as _, Result, bail};
 use crate::browser::Browser;
 use crate::process::{command, stop};
 
-/// How long the driver may take to answer at first.
+/// How long the driver may take to start.
 const START: Duration = Duration::from_secs(30);
 
 /// How long it may take to close its browsers.
@@ -55,7 +55,8 @@ impl Driver {
 
 impl Drop for Driver {
     fn drop(&mut self) {
-        // Asked politely it closes the browsers that failed tests left open; killed, it would leave them running.
+        // A shutdown request closes the browsers that failed tests left open. Killing the driver would leave them
+        // running.
         if ask(self.port, "/shutdown").is_some() {
             let start = Instant::now();
             while start.elapsed() < END && matches!(self.child.try_wait(), Ok(None)) {
@@ -71,7 +72,7 @@ fn free_port() -> Result<u16> {
     Ok(listener.local_addr().context("no port is free")?.port())
 }
 
-/// Sends a bare GET and gives back the answer's first bytes.
+/// Sends a bare GET and returns the first bytes of the response.
 fn ask(port: u16, path: &str) -> Option<Vec<u8>> {
     let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).ok()?;
     stream.set_read_timeout(Some(END)).ok()?;

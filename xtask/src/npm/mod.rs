@@ -1,5 +1,4 @@
-//! The npm package: one file of Wasm, a way in for Node and one for browsers, the types, and the built site
-//! with the commands that serve it.
+//! The npm package: one Wasm file, entry points for Node and browsers, the types, and the built site with its commands.
 
 mod pack;
 pub mod test;
@@ -16,13 +15,13 @@ use crate::setup::{self, TARGET, Toolchain};
 
 const PROFILE: &str = "release";
 
-/// Builds the package with the site that is in `dist/`, and gives back its folder.
+/// Builds the package with the site in `dist/`, and returns its folder.
 pub fn build(project: &Project, toolchain: Toolchain) -> Result<PathBuf> {
     let wasm = under("build the engine for npm", || compile(project, toolchain)).0?;
     under("make the npm package", || make(project, &wasm)).0
 }
 
-/// Compiles the engine with its interface for JavaScript, for speed.
+/// Compiles the engine with its JavaScript interface, optimized for speed.
 fn compile(project: &Project, toolchain: Toolchain) -> Result<PathBuf> {
     let mut cargo = command("cargo");
     cargo
@@ -54,7 +53,7 @@ fn make(project: &Project, wasm: &Path) -> Result<PathBuf> {
     }
     let packaged = package.join("replicarium_bg.wasm");
     if setup::has_wasm_opt() {
-        // No feature is enabled beyond those that the file lists, since not every Node and browser has more.
+        // Enable only the features that the file lists, since not every Node and browser supports more.
         run(command("wasm-opt").arg("-O2").arg(&one).arg("-o").arg(packaged)).context("the Wasm can't be optimized")?;
     } else {
         fs::copy(&one, packaged).with_context(|| format!("{} can't be copied", one.display()))?;

@@ -1,4 +1,4 @@
-//! The files of the package beside the Wasm.
+//! The package's files other than the Wasm.
 
 use std::fs;
 use std::path::Path;
@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, bail};
 
 use crate::project::Project;
 
-/// The files that are copied as they are, from where and to where.
+/// The files that are copied unchanged, each with its name in the package.
 const COPIES: [(&str, &str); 6] = [
     ("npm/figure.d.ts", "figure.d.ts"),
     ("npm/node.js", "node.js"),
@@ -17,17 +17,17 @@ const COPIES: [(&str, &str); 6] = [
     ("LICENSE-MIT", "LICENSE-MIT"),
 ];
 
-/// What wasm-bindgen made, and what it is called in the package.
+/// wasm-bindgen's glue code, each file with its name in the package.
 const GLUE: [(&str, &str); 2] = [("nodejs/replicarium.js", "node.cjs"), ("web/replicarium.js", "web.js")];
 
-/// The types that wasm-bindgen made, and what they are called in the package.
+/// wasm-bindgen's type declarations, each with its name in the package.
 const TYPES: [(&str, &str); 3] = [
     ("nodejs/replicarium.d.ts", "replicarium.d.ts"),
     ("nodejs/replicarium.d.ts", "replicarium.d.cts"),
     ("web/replicarium.d.ts", "web.d.ts"),
 ];
 
-/// A session can be freed by `using`, whose symbol is in no edition of the language's own library yet.
+/// A session supports `using`, whose symbol is only in TypeScript's `esnext` library.
 const LIBRARY: &str = "/// <reference lib=\"esnext.disposable\" />\n";
 
 /// Puts all files but the Wasm into the package.
@@ -82,7 +82,7 @@ fn version(cargo_toml: &str) -> Result<String> {
     version.map(str::to_owned).context("Cargo.toml names no version")
 }
 
-/// The package's manifest, with the version in the place that the template leaves for it.
+/// The package's manifest, with the version in place of the template's placeholder.
 fn with_version(template: &str, version: &str) -> Result<String> {
     const PLACE: &str = "\"version\": \"0.0.0\"";
     if template.matches(PLACE).count() != 1 {
@@ -96,13 +96,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_version_is_that_of_the_workspace() {
+    fn the_version_is_the_workspaces() {
         assert_eq!(version("[workspace.package]\nversion = \"1.2.3\"\n").unwrap(), "1.2.3");
         assert!(version("[workspace]\n").is_err());
     }
 
     #[test]
-    fn the_version_has_one_place() {
+    fn the_template_needs_a_version_placeholder() {
         assert_eq!(with_version(r#"{ "version": "0.0.0" }"#, "1.2.3").unwrap(), r#"{ "version": "1.2.3" }"#);
         assert!(with_version("{}", "1.2.3").is_err());
     }

@@ -28,7 +28,7 @@ const TESTS: &[&str] = &[
 
 /// Installs the package as a user would, and tests what was installed.
 pub fn test(project: &Project, package: &Path) -> Result<Tally> {
-    // Outside the checkout, so that nothing works only because the sources are near.
+    // Install outside the checkout, so that nothing works only because the sources are nearby.
     let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
     let folder = temporary.path().to_owned();
     let tarball = pack(package, &folder)?;
@@ -68,7 +68,7 @@ pub fn test(project: &Project, package: &Path) -> Result<Tally> {
     Ok(tally)
 }
 
-/// Packs the package, and gives back the tarball.
+/// Packs the package, and returns the tarball's path.
 fn pack(package: &Path, folder: &Path) -> Result<PathBuf> {
     let mut npm = command("npm");
     npm.current_dir(package).args(["pack", "--pack-destination"]).arg(folder);
@@ -78,12 +78,12 @@ fn pack(package: &Path, folder: &Path) -> Result<PathBuf> {
     paths.find(|path| path.extension().is_some_and(|extension| extension == "tgz")).context("npm packed no tarball")
 }
 
-/// What each built-in scenario comes to natively, as a JSON array of the command line's reports.
+/// The native command line's report for each built-in scenario, as a JSON array.
 fn native_runs(project: &Project, program: &Path) -> Result<String> {
     let replicarium = |arguments: &[&str]| {
         let what = || format!("`replicarium {}` failed", arguments.join(" "));
         let output = command(program).current_dir(project.root()).args(arguments).output().with_context(what)?;
-        // With 1 it tells what a failed expectation comes to, which is compared like anything else.
+        // Exit code 1 means a failed expectation. Its report is compared like any other.
         if !matches!(output.status.code(), Some(0 | 1)) || output.stdout.is_empty() {
             bail!("{}: {}", what(), String::from_utf8_lossy(&output.stderr).trim());
         }

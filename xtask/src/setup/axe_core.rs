@@ -1,4 +1,4 @@
-//! Step: axe-core, which the end-to-end tests look for accessibility faults with.
+//! Step: axe-core, which the end-to-end tests use to check accessibility.
 
 use std::path::PathBuf;
 
@@ -20,11 +20,11 @@ impl Step for AxeCore {
         "axe-core".into()
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "5 s"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         Ok(script().context("axe-core is not installed")?.display().to_string())
     }
 
@@ -32,7 +32,7 @@ impl Step for AxeCore {
         vec![Way::new("npm", || node::install("axe-core", "4"))]
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         "install Node with npm".into()
     }
 }

@@ -11,14 +11,13 @@ use crate::setup::conda;
 use crate::setup::release::Release;
 use crate::setup::step::Way;
 
-/// How long the download of a ready-made program may take.
+/// The time limit for downloading a prebuilt program.
 const BINSTALL_LIMIT: Duration = Duration::from_secs(180);
 
-/// The release profile of the tools: they only bundle and convert, so that building them fast matters more than their
-/// own speed.
+/// The release profile for the tools. They only bundle and convert, so their build time matters more than their speed.
 ///
-/// It is the very profile that build scripts and macros have, so that what both need is built once.
-const QUICKLY_BUILT: [(&str, &str); 5] = [
+/// It matches the profile of build scripts and macros, so shared dependencies are built once.
+const FAST_BUILD_PROFILE: [(&str, &str); 5] = [
     ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0"),
     ("CARGO_PROFILE_RELEASE_LTO", "false"),
     ("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "256"),
@@ -34,13 +33,13 @@ pub struct Tool {
     pub version: String,
     /// Further options for `cargo install`.
     pub options: &'static [&'static str],
-    /// Where it is to be had ready-made for this machine.
+    /// Its prebuilt release for this machine, if there is one.
     pub release: Option<Release>,
     /// Whether conda-forge has it under the same name.
     pub is_in_conda: bool,
 }
 
-/// The ways to a program: ready-made where that can be reached, else from source.
+/// The ways to install a program: prebuilt if possible, and otherwise from source.
 pub fn ways(tool: impl Fn() -> Tool) -> Vec<Way> {
     let mut ways = Vec::new();
     if let Some(release) = tool().release
@@ -71,7 +70,7 @@ fn install(tool: &Tool) -> Result<()> {
     if find("cargo").is_none() {
         bail!("there is no cargo");
     }
-    // A folder of its own, so that an install that was cut short goes on where it stopped.
+    // A persistent build folder lets an interrupted install resume.
     let build = project::cache().join("build").join(tool.package);
     let mut cargo = command("cargo");
     cargo
@@ -79,9 +78,9 @@ fn install(tool: &Tool) -> Result<()> {
         .arg(format!("{}@{}", tool.package, tool.version))
         .args(tool.options)
         .env("CARGO_TARGET_DIR", &build)
-        .envs(QUICKLY_BUILT);
+        .envs(FAST_BUILD_PROFILE);
     stream(&mut cargo, None)?;
-    // The tool is in place; its intermediate files are only in the way.
+    // The tool is installed, so its intermediate files are no longer needed.
     let _ = fs::remove_dir_all(&build);
     Ok(())
 }

@@ -13,11 +13,11 @@ impl Step for Chrome {
         "Chrome or Chromium with ChromeDriver".into()
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "1 min"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         let found = browser::find()?;
         Ok(format!("version {}, {} and {}", found.major, found.chrome.display(), found.driver.display()))
     }
@@ -29,7 +29,7 @@ impl Step for Chrome {
         ]
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         "install Chrome or Chromium and a ChromeDriver of the same major version, and put both on the path or name \
          them in the variables CHROME and CHROMEDRIVER"
             .into()

@@ -1,4 +1,4 @@
-//! Ready-made programs from conda-forge, on a machine that has micromamba.
+//! Prebuilt programs from conda-forge, if micromamba is installed.
 
 use std::fs;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use crate::setup::step::Way;
 /// How long the download may take.
 const LIMIT: Duration = Duration::from_secs(180);
 
-/// The way to this version of a package; none without micromamba.
+/// The way to install this version of a package; `None` without micromamba.
 pub fn way(package: &str, version: &str) -> Option<Way> {
     find("micromamba")?;
     let wanted = format!("{package}={version}");

@@ -50,11 +50,11 @@ impl Step for JavaScriptTools {
         "ESLint and tsc".into()
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "15 s"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         ensure!(modules().is_dir(), "they are not installed");
         Ok(folder().display().to_string())
     }
@@ -63,7 +63,7 @@ impl Step for JavaScriptTools {
         vec![Way::new("npm", install)]
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         format!("run `npm install --prefix \"{}\" {}`", folder().display(), PACKAGES.join(" "))
     }
 }

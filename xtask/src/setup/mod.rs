@@ -1,4 +1,4 @@
-//! What the builds and tests need, found or got step by step.
+//! Finds or installs the tools that the builds and tests need, step by step.
 
 mod axe_core;
 mod cargo_install;
@@ -30,58 +30,58 @@ use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
 pub use crate::setup::typescript::compiler as typescript_compiler;
 
-/// Whether there is a wasm-opt that can optimize the page. Without one the page is built all the same.
+/// Whether a usable wasm-opt is installed. The page also builds without one.
 pub fn has_wasm_opt() -> bool {
-    wasm_opt::WasmOpt.look().is_ok()
+    wasm_opt::WasmOpt.detect().is_ok()
 }
 
 /// Gets Node and the tools that check JavaScript, and returns the folder with their packages.
 pub fn javascript_tools() -> Result<PathBuf> {
     let steps: [Box<dyn Step>; 2] = [Box::new(node_step::Node), Box::new(javascript_tools::JavaScriptTools)];
-    step::take_those(&steps, 0..steps.len())?;
+    step::run_range(&steps, 0..steps.len())?;
     Ok(javascript_tools::modules())
 }
 
-/// How much is needed.
+/// Which tools are needed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Scope {
-    /// What building the page takes.
+    /// The tools for building the page.
     Build,
-    /// What a test in a browser takes on top of that.
+    /// Those, and a browser with its driver.
     Browser,
-    /// What all tests take.
+    /// The tools for all suites.
     Everything,
 }
 
-/// What the set-up found or made.
+/// The result of the setup.
 pub struct Ready {
     /// The toolchain to build Wasm with.
     pub toolchain: Toolchain,
-    /// The browser to test with, where the scope asked for one and there is one.
+    /// The browser to test with, if the scope needs one and it is installed.
     pub browser: Option<Browser>,
 }
 
-/// Goes through the steps, getting only what is missing.
+/// Runs the steps, and installs only what is missing.
 ///
-/// A step that is there costs a moment, so every command starts with this. Interrupting it leaves nothing half done
-/// that a later run would take for whole.
+/// Checking a step is quick, so every command starts with this. An interruption leaves no partial installation that a
+/// later run would mistake for a complete one.
 pub fn setup(project: &Project, scope: Scope) -> Result<Ready> {
     setup_beside(project, scope, None)
 }
 
-/// Work that needs nothing but a toolchain for Wasm, and is started with it.
+/// Starts background work that needs only the Wasm toolchain.
 pub type Work<'a> = &'a dyn Fn(Toolchain) -> Result<Beside>;
 
-/// Like [`setup`], with some work that is done beside the other steps, when one of them has something to get.
+/// Like [`setup`], but runs `work` in the background if a step has something to install.
 ///
-/// Much of the set-up occupies one processor or waits for a server, so that the work costs little time there.
+/// Much of the setup uses one core or waits for a server, so the work adds little time.
 pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Result<Ready> {
     let mut steps: Vec<Box<dyn Step>> = vec![
         Box::new(wasm_target::WasmTarget),
         Box::new(wasm_bindgen::WasmBindgen::of(project)?),
         Box::new(trunk::Trunk),
     ];
-    // Node comes before all that npm installs, so that a machine without it is told so.
+    // Node comes before the npm packages, so that the error names it if it is missing.
     if scope == Scope::Everything {
         steps.push(Box::new(node_step::Node));
     }
@@ -94,15 +94,15 @@ pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Resu
     if scope != Scope::Build {
         steps.push(Box::new(chrome::Chrome));
     }
-    step::take_those(&steps, 0..1)?;
+    step::run_range(&steps, 0..1)?;
     let beside = match work {
-        Some(work) if steps.iter().any(|step| step.without().is_none() && step.look().is_err()) => {
+        Some(work) if steps.iter().any(|step| step.without().is_none() && step.detect().is_err()) => {
             println!("      the page is compiled beside the next steps");
             Some(work(Toolchain::find()?)?)
         }
         _ => None,
     };
-    step::take_those(&steps, 1..steps.len())?;
+    step::run_range(&steps, 1..steps.len())?;
     if let Some(beside) = beside {
         println!("      what compiling the page said:");
         beside.finish(None).context("the page can't be compiled")?;
@@ -114,7 +114,7 @@ pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Resu
     Ok(ready)
 }
 
-/// What is there already, without getting anything.
+/// The tools that are already installed.
 pub fn present(scope: Scope) -> Result<Ready> {
     let toolchain = Toolchain::find().context("no toolchain builds for Wasm")?;
     let browser = if scope == Scope::Build { None } else { browser::find().ok() };

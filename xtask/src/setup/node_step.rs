@@ -13,11 +13,11 @@ impl Step for Node {
         "Node".into()
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "30 s"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         node::version().context("node or npm is not installed")
     }
 
@@ -25,7 +25,7 @@ impl Step for Node {
         vec![Way::new("apt-get", node::install_node)]
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         "install Node 20 or later with npm: from https://nodejs.org, or by `brew install node`, \
          `winget install OpenJS.NodeJS.LTS` or `sudo dnf install nodejs npm`"
             .into()

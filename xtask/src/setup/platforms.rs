@@ -1,4 +1,4 @@
-//! Step: what others wrote for learning platforms, against which the tests hold what the page tells those.
+//! Step: third-party implementations of the learning platforms' protocols, which the page is tested against.
 
 use std::path::PathBuf;
 
@@ -7,8 +7,8 @@ use anyhow::{Context as _, Result};
 use crate::node;
 use crate::setup::step::{Step, Way};
 
-/// The packages with their versions: a driver for the browser, a platform for SCORM with the schemas of its manifests, a
-/// checker of xAPI statements, and a reader of packages.
+/// The packages with their versions: a browser driver, a SCORM runtime, the schemas of SCORM manifests, an XML
+/// validator, an xAPI validator and a zip reader.
 const PACKAGES: [(&str, &str); 6] = [
     ("playwright-core", "1"),
     ("scorm-again", "3"),
@@ -18,7 +18,7 @@ const PACKAGES: [(&str, &str); 6] = [
     ("fflate", "0.8"),
 ];
 
-/// The packages for the tests of what is embedded.
+/// The packages for the embedding tests.
 pub struct Platforms;
 
 /// The folder that has all the packages below its `node_modules`.
@@ -32,11 +32,11 @@ impl Step for Platforms {
         "platforms to test with".into()
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "30 s"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         Ok(packages().context("the packages are not installed")?.display().to_string())
     }
 
@@ -44,7 +44,7 @@ impl Step for Platforms {
         vec![Way::new("npm", || PACKAGES.iter().try_for_each(|(name, version)| node::install(name, version)))]
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         "install Node with npm".into()
     }
 }

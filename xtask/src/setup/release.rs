@@ -1,4 +1,4 @@
-//! Programs that come ready-made from a project's page of releases.
+//! Prebuilt programs from a project's releases page.
 
 use std::env;
 use std::fmt::Write as _;
@@ -12,10 +12,10 @@ use sha2::{Digest as _, Sha256};
 use crate::process::{command, output, stream};
 use crate::project;
 
-/// How long a server may take to answer, and may then stay silent, in seconds: a closed machine is not to wait long.
+/// The seconds that a server may take to connect, or may stall. It is short, so that an offline machine fails quickly.
 const SILENCE_SECONDS_MAX: u32 = 4;
 
-/// How long one file may take.
+/// The time limit for one download.
 const DOWNLOAD_LIMIT: Duration = Duration::from_secs(120);
 
 /// The file of a release for this machine.
@@ -23,13 +23,13 @@ const DOWNLOAD_LIMIT: Duration = Duration::from_secs(120);
 pub struct Release {
     /// The archive's address, for tar to unpack.
     pub archive: String,
-    /// What the address of the file with the archive's SHA-256 has at its end on top of that.
+    /// Appended to the archive's address, this gives the address of its SHA-256 file.
     pub checksum_suffix: &'static str,
-    /// The programs to take out of it.
+    /// The programs to extract.
     pub programs: &'static [&'static str],
 }
 
-/// The machine that this tool was built for, as releases name it; `None` where hardly any project has a file for it.
+/// This machine's target triple as releases name it; `None` for platforms that rarely have prebuilt files.
 ///
 /// `linux` is the C library that the release is linked with, `musl` or `gnu`.
 pub fn platform(linux: &str) -> Option<String> {
@@ -42,15 +42,15 @@ pub fn platform(linux: &str) -> Option<String> {
 }
 
 impl Release {
-    /// Downloads the archive, compares it with its published checksum, and puts its programs into cargo's own folder.
+    /// Downloads the archive, verifies its published checksum, and installs its programs into cargo's `bin` folder.
     ///
-    /// Nothing is put there before all of them were seen to start.
+    /// Nothing is installed unless every program starts.
     pub fn install(&self) -> Result<()> {
         let bin = project::cargo_home().context("there is no folder for cargo's programs")?.join("bin");
         let name = self.file_name();
         let work = project::cache().join("download").join(format!("{}-{name}", std::process::id()));
         let result = self.install_into(&bin, &work, SILENCE_SECONDS_MAX);
-        // What stays behind in the cache harms nothing.
+        // Leftovers in the cache are harmless.
         let _ = fs::remove_dir_all(&work);
         result
     }
@@ -59,20 +59,20 @@ impl Release {
         self.archive.rsplit('/').next().unwrap_or(&self.archive)
     }
 
-    /// Installs into the folder `bin`, by way of the folder `work`.
+    /// Installs into `bin`, with `work` as the scratch folder.
     fn install_into(&self, bin: &Path, work: &Path, silence_seconds_max: u32) -> Result<()> {
-        put_in_place(&self.unpack(work, silence_seconds_max)?, bin)
+        install_atomically(&self.unpack(work, silence_seconds_max)?, bin)
     }
 
-    /// Gets the programs into the folder `work`.
+    /// Downloads and unpacks the programs into `work`.
     fn unpack(&self, work: &Path, silence_seconds_max: u32) -> Result<Vec<PathBuf>> {
         let name = self.file_name();
         fs::create_dir_all(work).with_context(|| format!("{} can't be created", work.display()))?;
-        // The small file comes first, since its absence tells soonest that there is nothing to be had here.
+        // Download the small file first, since it fails soonest if the release is unreachable.
         let checksum_file = work.join("checksum");
         download(&format!("{}{}", self.archive, self.checksum_suffix), &checksum_file, silence_seconds_max)?;
-        let told = fs::read_to_string(&checksum_file).context("the checksum can't be read")?;
-        let expected = checksum(&told).context("the file with the checksum holds no SHA-256")?;
+        let text = fs::read_to_string(&checksum_file).context("the checksum can't be read")?;
+        let expected = checksum(&text).context("the file with the checksum holds no SHA-256")?;
         let archive = work.join(name);
         download(&self.archive, &archive, silence_seconds_max)?;
         let bytes = fs::read(&archive).with_context(|| format!("{} can't be read", archive.display()))?;
@@ -87,7 +87,7 @@ impl Release {
     }
 }
 
-/// The program in an unpacked archive, at its top or in a folder there, once it was seen to start.
+/// Finds a program at the top of an unpacked archive or one folder down, and checks that it starts.
 fn working(program: &str, unpacked: &Path) -> Result<PathBuf> {
     let entries = fs::read_dir(unpacked).with_context(|| format!("{} can't be read", unpacked.display()))?;
     let folders = entries.flatten().map(|entry| entry.path()).filter(|path| path.is_dir());
@@ -98,8 +98,8 @@ fn working(program: &str, unpacked: &Path) -> Result<PathBuf> {
     Ok(path)
 }
 
-/// Copies programs beside their places and renames them, so that half a copy is never taken for a whole.
-fn put_in_place(programs: &[PathBuf], bin: &Path) -> Result<()> {
+/// Copies each program under a temporary name and then renames it, so that a partial copy is never used.
+fn install_atomically(programs: &[PathBuf], bin: &Path) -> Result<()> {
     fs::create_dir_all(bin).with_context(|| format!("{} can't be created", bin.display()))?;
     for program in programs {
         let name = program.file_name().context("a program without a name")?;
@@ -111,20 +111,20 @@ fn put_in_place(programs: &[PathBuf], bin: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Downloads one file by curl; what is asked for safely is not redirected to where it is not safe.
+/// Downloads one file with curl. A redirect can't change the scheme, so HTTPS is never downgraded.
 fn download(address: &str, to: &Path, silence_seconds_max: u32) -> Result<()> {
     let scheme = address.split(':').next().unwrap_or_default();
     let silence = silence_seconds_max.to_string();
     let mut curl = command("curl");
     curl.args(["--fail", "--silent", "--show-error", "--location", "--proto"]).arg(format!("={scheme}"));
-    // Less than a byte a second for so long is silence.
+    // Less than one byte per second for that long counts as a stall.
     curl.args(["--connect-timeout", &silence, "--speed-limit", "1", "--speed-time", &silence]);
     stream(curl.arg("--output").arg(to).arg(address), Some(DOWNLOAD_LIMIT))
 }
 
 /// The SHA-256 at the beginning of a checksum file, alone or followed by a name.
-fn checksum(told: &str) -> Option<String> {
-    let word = told.split_whitespace().next()?;
+fn checksum(text: &str) -> Option<String> {
+    let word = text.split_whitespace().next()?;
     (word.len() == 64 && word.bytes().all(|byte| byte.is_ascii_hexdigit())).then(|| word.to_ascii_lowercase())
 }
 
@@ -147,7 +147,7 @@ mod tests {
 
     const PROGRAMS: &[&str] = &["some-tool"];
 
-    /// A folder of the test's own, emptied.
+    /// An empty folder for one test.
     fn folder(name: &str) -> PathBuf {
         let folder = env::temp_dir().join(format!("replicarium-release-{}-{name}", std::process::id()));
         let _ = fs::remove_dir_all(&folder);
@@ -155,7 +155,7 @@ mod tests {
         folder
     }
 
-    /// The bytes of a release whose program is this script, in a folder as wasm-bindgen's releases have it.
+    /// A release archive with this script as its program, inside a folder as in wasm-bindgen's releases.
     fn archive(folder: &Path, program: &str, script: &str) -> Vec<u8> {
         let inside = folder.join("tool-1.0");
         fs::create_dir_all(&inside).unwrap();
@@ -166,7 +166,7 @@ mod tests {
         fs::read(path).unwrap()
     }
 
-    /// Serves an archive with its checksum on this machine; anything else is not found.
+    /// Serves an archive and its checksum on loopback. Any other path is a 404.
     fn serve(archive: Vec<u8>, checksum: String) -> String {
         let server = tiny_http::Server::http((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let address = format!("http://{}", server.server_addr());
@@ -182,7 +182,7 @@ mod tests {
         address
     }
 
-    /// Installs `file` from a server into a folder; gives back what became of it, and whether the program is there.
+    /// Installs `file` from a server. Returns the result, and whether the program was installed.
     fn install(address: &str, file: &str, name: &str) -> (Result<()>, bool) {
         let folder = folder(name);
         let bin = folder.join("bin");
@@ -200,7 +200,7 @@ mod tests {
     const WORKS: &str = "#!/bin/sh\necho some-tool 1.0\n";
 
     #[test]
-    fn the_right_file_is_put_in_place() {
+    fn a_valid_release_is_installed() {
         let bytes = archive(&folder("right-file"), PROGRAMS[0], WORKS);
         let checksum = format!("{}  tool.tar.gz\n", sha256(&bytes));
         let address = serve(bytes, checksum);
@@ -220,24 +220,24 @@ mod tests {
     }
 
     #[test]
-    fn a_checksum_that_is_none_is_an_error() {
+    fn an_invalid_checksum_file_is_an_error() {
         let address = serve(Vec::new(), "<html>please sign in</html>".to_owned());
         let error = error_of(install(&address, "tool.tar.gz", "sign-in"));
         assert!(error.contains("no SHA-256"), "{error}");
     }
 
     #[test]
-    fn a_file_that_is_not_there_is_an_error() {
+    fn a_missing_file_is_an_error() {
         let address = serve(Vec::new(), String::new());
         let error = error_of(install(&address, "other.tar.gz", "absent"));
         assert!(error.contains("404"), "{error}");
     }
 
     #[test]
-    fn a_server_that_stays_silent_is_given_up() {
+    fn a_silent_server_times_out() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let address = format!("http://{}", listener.local_addr().unwrap());
-        // It accepts, and says nothing for as long as somebody waits.
+        // The server accepts connections but never answers.
         thread::spawn(move || listener.incoming().collect::<Vec<_>>());
         let error = error_of(install(&address, "tool.tar.gz", "silent"));
         assert!(error.contains("curl"), "{error}");

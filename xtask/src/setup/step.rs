@@ -1,4 +1,4 @@
-//! One step of the set-up: what it is, whether it is there, and the ways to get it.
+//! One step of the setup: a tool, how to detect it, and the ways to install it.
 
 use std::ops::Range;
 use std::time::Instant;
@@ -9,45 +9,45 @@ use crate::headings::{flush, human};
 
 /// Something the builds or tests need on this machine.
 pub trait Step {
-    /// What the step gets.
+    /// The name of the tool.
     fn name(&self) -> String;
 
-    /// How long getting it usually takes.
-    fn usually(&self) -> &'static str;
+    /// How long the installation usually takes.
+    fn usual_duration(&self) -> &'static str;
 
-    /// Says what is there, or why it can't be used.
-    fn look(&self) -> Result<String>;
+    /// Describes the installed tool, or explains why it can't be used.
+    fn detect(&self) -> Result<String>;
 
-    /// The ways to get it, the most ordinary first.
+    /// The ways to install it, in order of preference.
     fn ways(&self) -> Vec<Way>;
 
-    /// What to do when no way worked.
-    fn by_hand(&self) -> String;
+    /// Manual instructions, for when no way works.
+    fn manual_instructions(&self) -> String;
 
-    /// What happens without it, if the work can continue without it.
+    /// For an optional step, the consequence of skipping it.
     fn without(&self) -> Option<&'static str> {
         None
     }
 }
 
-/// One way to get what a step needs.
+/// One way to install a tool.
 pub struct Way {
-    /// The way in a few words.
+    /// A short name for the output.
     pub name: &'static str,
-    /// Walks it.
-    pub go: Box<dyn Fn() -> Result<()>>,
+    /// Installs the tool.
+    pub install: Box<dyn Fn() -> Result<()>>,
 }
 
 impl Way {
-    /// A way by its name and what it does.
-    pub fn new(name: &'static str, go: impl Fn() -> Result<()> + 'static) -> Self {
-        Self { name, go: Box::new(go) }
+    /// A way with this name and installer.
+    pub fn new(name: &'static str, install: impl Fn() -> Result<()> + 'static) -> Self {
+        Self { name, install: Box::new(install) }
     }
 }
 
-/// Takes the steps of these places in order and stops at the first that can't be taken.
-pub fn take_those(steps: &[Box<dyn Step>], places: Range<usize>) -> Result<()> {
-    for (index, step) in steps.iter().enumerate().take(places.end).skip(places.start) {
+/// Runs the steps in a range of indices, and stops at the first that fails.
+pub fn run_range(steps: &[Box<dyn Step>], range: Range<usize>) -> Result<()> {
+    for (index, step) in steps.iter().enumerate().take(range.end).skip(range.start) {
         take(step.as_ref(), &format!("[{}/{}]", index + 1, steps.len()))?;
     }
     Ok(())
@@ -58,18 +58,18 @@ fn take(step: &dyn Step, number: &str) -> Result<()> {
     let start = Instant::now();
     print!("{number} {name} … ");
     flush();
-    let mut reasons = match step.look() {
+    let mut reasons = match step.detect() {
         Ok(found) => {
             println!("present ({found})");
             return Ok(());
         }
         Err(reason) => vec![format!("at first: {reason:#}")],
     };
-    println!("usually {}", step.usually());
+    println!("usually {}", step.usual_duration());
     for way in step.ways() {
         println!("    by {}", way.name);
         flush();
-        let outcome = (way.go)().and_then(|()| step.look());
+        let outcome = (way.install)().and_then(|()| step.detect());
         match outcome {
             Ok(found) => {
                 println!("    done in {} ({found})", human(start.elapsed()));
@@ -82,7 +82,7 @@ fn take(step: &dyn Step, number: &str) -> Result<()> {
         }
     }
     if let Some(consequence) = step.without() {
-        println!("    {consequence}\n    to get it: {}", step.by_hand());
+        println!("    {consequence}\n    to get it: {}", step.manual_instructions());
         return Ok(());
     }
     bail!(
@@ -90,7 +90,7 @@ fn take(step: &dyn Step, number: &str) -> Result<()> {
          what is done stays done",
         human(start.elapsed()),
         reasons.join("\n  "),
-        step.by_hand()
+        step.manual_instructions()
     )
 }
 
@@ -113,10 +113,10 @@ mod tests {
         fn name(&self) -> String {
             "switch".into()
         }
-        fn usually(&self) -> &'static str {
+        fn usual_duration(&self) -> &'static str {
             "a moment"
         }
-        fn look(&self) -> Result<String> {
+        fn detect(&self) -> Result<String> {
             if self.on.get() { Ok("on".into()) } else { Err(anyhow!("it is off")) }
         }
         fn ways(&self) -> Vec<Way> {
@@ -129,7 +129,7 @@ mod tests {
                 }),
             ]
         }
-        fn by_hand(&self) -> String {
+        fn manual_instructions(&self) -> String {
             "press harder".into()
         }
         fn without(&self) -> Option<&'static str> {
@@ -138,18 +138,18 @@ mod tests {
     }
 
     #[test]
-    fn only_the_steps_of_the_places_are_taken() {
+    fn only_the_steps_in_the_range_run() {
         let switches: Vec<Rc<Cell<bool>>> = (0..3).map(|_| Rc::default()).collect();
         let steps: Vec<Box<dyn Step>> = switches
             .iter()
             .map(|on| Box::new(Switch { on: Rc::clone(on), works: true, without: None }) as Box<dyn Step>)
             .collect();
-        take_those(&steps, 1..3).unwrap();
+        run_range(&steps, 1..3).unwrap();
         assert_eq!(switches.iter().map(|on| on.get()).collect::<Vec<_>>(), [false, true, true]);
     }
 
     #[test]
-    fn the_second_way_is_taken_when_the_first_fails() {
+    fn the_second_way_is_tried_when_the_first_fails() {
         let on = Rc::new(Cell::new(false));
         take(&Switch { on: Rc::clone(&on), works: true, without: None }, "[1/1]").unwrap();
         assert!(on.get());
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_says_the_step_the_reasons_and_what_to_do() {
+    fn a_failure_names_the_step_the_reasons_and_the_manual_fix() {
         let error = take(&Switch { on: Rc::default(), works: false, without: None }, "[1/1]").unwrap_err().to_string();
         for part in ["[1/1] switch", "wishes move nothing", "it is off", "by hand: press harder"] {
             assert!(error.contains(part), "{part} is missing in: {error}");

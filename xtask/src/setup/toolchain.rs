@@ -19,7 +19,7 @@ pub const LINKED: &str = "wasm";
 /// A toolchain that can build for Wasm.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Toolchain {
-    /// The one the user works with.
+    /// The user's default toolchain.
     Default,
     /// The operating system's, linked into rustup, with a standard library that was built here.
     Linked,
@@ -35,7 +35,7 @@ impl Toolchain {
         }
     }
 
-    /// What it is, for the user.
+    /// A description for the output.
     pub fn describe(self) -> String {
         let version = self.rustc().and_then(|mut rustc| output(rustc.arg("--version")));
         let version = version.unwrap_or_else(|| "rustc".into());
@@ -49,7 +49,7 @@ impl Toolchain {
     pub fn choose_for(self, command: &mut Command, project: &Project) {
         if self == Self::Linked {
             command.env("RUSTUP_TOOLCHAIN", LINKED);
-            // Two toolchains in one target folder would throw away each other's work on every switch.
+            // Two toolchains in one target folder would invalidate each other's builds on every switch.
             command.env("CARGO_TARGET_DIR", self.target(project));
         }
     }
@@ -62,14 +62,14 @@ impl Toolchain {
         }
     }
 
-    /// Whether the source of its standard library is there to be compiled.
+    /// Whether its standard library's source is installed.
     pub fn has_std_source(self) -> bool {
         let sysroot = self.rustc().and_then(|mut rustc| output(rustc.args(["--print", "sysroot"])));
         sysroot.is_some_and(|root| Path::new(&root).join("lib/rustlib/src/rust/library/std/Cargo.toml").is_file())
     }
 
-    /// Compiles and links a few lines, which shows a missing, a stale and a half installed standard library alike, and
-    /// a missing linker too.
+    /// Compiles and links a tiny crate. That detects a missing, stale or partial standard library, and a missing
+    /// linker.
     fn probe(self) -> Result<()> {
         let folder = env::temp_dir().join(format!("replicarium-probe-{}", process::id()));
         fs::create_dir_all(&folder).with_context(|| format!("{} can't be created", folder.display()))?;
@@ -82,7 +82,7 @@ impl Toolchain {
             .arg(folder.join("probe.wasm"))
             .arg(&source)
             .output();
-        // What stays behind in the temporary folder harms nothing.
+        // Leftovers in the temporary folder are harmless.
         let _ = fs::remove_dir_all(&folder);
         let output = output.context("rustc can't be started")?;
         if !output.status.success() {

@@ -7,7 +7,7 @@ use crate::setup::cargo_install::{self, Tool};
 use crate::setup::release::{self, Release};
 use crate::setup::step::{Step, Way};
 
-/// The version that is installed; the next one wants a newer Rust than some systems have.
+/// The version to install. The next one needs a newer Rust than some systems have.
 const VERSION: &str = "0.21.14";
 
 const RELEASES: &str = "https://github.com/trunk-rs/trunk/releases/download";
@@ -20,24 +20,24 @@ impl Step for Trunk {
         "trunk".into()
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "10 s ready-made, 5 min from source"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         let path = find("trunk").context("trunk is not installed")?;
-        let said = output(command("trunk").arg("--version")).context("trunk does not start")?;
-        if !is_recent(&said) {
-            bail!("trunk is too old: {said}");
+        let version_output = output(command("trunk").arg("--version")).context("trunk does not start")?;
+        if !is_recent(&version_output) {
+            bail!("trunk is too old: {version_output}");
         }
-        Ok(format!("{said}, {}", path.display()))
+        Ok(format!("{version_output}, {}", path.display()))
     }
 
     fn ways(&self) -> Vec<Way> {
         cargo_install::ways(|| Tool {
             package: "trunk",
             version: VERSION.into(),
-            // Its builds are offline here, so that it needs no way to a server.
+            // Trunk runs offline here, so it needs no TLS support.
             options: &["--locked", "--no-default-features"],
             release: release::platform("gnu").map(|platform| Release {
                 archive: format!("{RELEASES}/v{VERSION}/trunk-{platform}.tar.gz"),
@@ -48,14 +48,15 @@ impl Step for Trunk {
         })
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         format!("run `cargo install trunk@{VERSION} --locked`")
     }
 }
 
-/// Whether `trunk --version` tells 0.21 or later.
-fn is_recent(said: &str) -> bool {
-    let mut numbers = said.split_whitespace().nth(1).unwrap_or_default().split('.').map_while(|n| n.parse().ok());
+/// Whether the output of `trunk --version` shows 0.21 or later.
+fn is_recent(version_output: &str) -> bool {
+    let mut numbers =
+        version_output.split_whitespace().nth(1).unwrap_or_default().split('.').map_while(|n| n.parse().ok());
     let version: (u32, u32) = (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0));
     version >= (0, 21)
 }

@@ -20,11 +20,11 @@ impl Step for TypeScript {
         "TypeScript".into()
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "10 s"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         Ok(compiler().context("TypeScript is not installed")?.display().to_string())
     }
 
@@ -32,7 +32,7 @@ impl Step for TypeScript {
         vec![Way::new("npm", || node::install("typescript", "5"))]
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         "install Node with npm".into()
     }
 }

@@ -29,8 +29,8 @@ impl WasmBindgen {
         Tool {
             package: "wasm-bindgen-cli",
             version: version.clone(),
-            // A registry's mirror can lag behind the lock file inside the package, so that one is not used. The tests'
-            // driver is on this machine and is spoken to without TLS.
+            // No `--locked`, because a registry mirror can lag behind the package's lock file. No TLS, because the
+            // tests' driver is local.
             options: &["--no-default-features"],
             release: release::platform("musl").map(|platform| Release {
                 archive: format!("{RELEASES}/{version}/wasm-bindgen-{version}-{platform}.tar.gz"),
@@ -47,17 +47,17 @@ impl Step for WasmBindgen {
         format!("wasm-bindgen-cli {}", self.version)
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "10 s ready-made, 2 min from source"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         let path = find("wasm-bindgen").context("wasm-bindgen is not installed")?;
         find("wasm-bindgen-test-runner").context("wasm-bindgen-test-runner is not installed")?;
         for program in PROGRAMS {
-            let said = output(command(program).arg("--version")).unwrap_or_default();
-            if said.split_whitespace().nth(1) != Some(self.version.as_str()) {
-                bail!("{program} is of another version: {said}");
+            let version_output = output(command(program).arg("--version")).unwrap_or_default();
+            if version_output.split_whitespace().nth(1) != Some(self.version.as_str()) {
+                bail!("{program} is of another version: {version_output}");
             }
         }
         Ok(path.display().to_string())
@@ -67,7 +67,7 @@ impl Step for WasmBindgen {
         cargo_install::ways(|| self.tool())
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         format!("run `cargo install wasm-bindgen-cli@{} --force`", self.version)
     }
 }

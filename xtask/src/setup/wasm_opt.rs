@@ -7,7 +7,7 @@ use crate::process::{command, find, output};
 use crate::setup::conda;
 use crate::setup::step::{Step, Way};
 
-/// Older ones reject what today's rustc writes.
+/// Older versions reject the output of a current rustc.
 const OLDEST: u32 = 116;
 
 /// The version of the npm package that is installed.
@@ -24,17 +24,17 @@ impl Step for WasmOpt {
         "wasm-opt".into()
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "10 s"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         let path = find("wasm-opt").context("wasm-opt is not installed")?;
-        let said = output(command("wasm-opt").arg("--version")).context("wasm-opt does not start")?;
-        if version(&said).is_none_or(|version| version < OLDEST) {
-            bail!("wasm-opt is older than {OLDEST}: {said}");
+        let version_output = output(command("wasm-opt").arg("--version")).context("wasm-opt does not start")?;
+        if version(&version_output).is_none_or(|version| version < OLDEST) {
+            bail!("wasm-opt is older than {OLDEST}: {version_output}");
         }
-        Ok(format!("{said}, {}", path.display()))
+        Ok(format!("{version_output}, {}", path.display()))
     }
 
     fn ways(&self) -> Vec<Way> {
@@ -50,14 +50,14 @@ impl Step for WasmOpt {
         Some("the page is built without it, and is somewhat larger")
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         format!("install Node with npm, or put a wasm-opt (binaryen) of at least version {OLDEST} on the path")
     }
 }
 
 /// The number in `wasm-opt version 132 (version_132)`.
-fn version(said: &str) -> Option<u32> {
-    said.split_whitespace().skip_while(|word| *word != "version").nth(1)?.parse().ok()
+fn version(version_output: &str) -> Option<u32> {
+    version_output.split_whitespace().skip_while(|word| *word != "version").nth(1)?.parse().ok()
 }
 
 #[cfg(test)]
@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_version_is_read_from_what_wasm_opt_says() {
+    fn the_version_is_parsed_from_wasm_opts_output() {
         assert_eq!(version("wasm-opt version 132 (version_132)"), Some(132));
         assert_eq!(version("wasm-opt version 108"), Some(108));
         assert_eq!(version("wasm-opt"), None);

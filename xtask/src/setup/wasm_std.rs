@@ -1,4 +1,4 @@
-//! The second way to the Wasm target: the operating system's Rust, with a standard library built from its source.
+//! The fallback for the Wasm target: the operating system's Rust, with a standard library built from its source.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,15 +19,15 @@ const CARGO: &str = "/usr/bin/cargo";
 /// Where that compiler looks for the standard libraries of its targets.
 const TARGETS: &str = "/usr/lib/rustlib";
 
-/// Installs the system's Rust, builds the standard library for Wasm once, and makes it known to rustup.
+/// Installs the system's Rust, builds its standard library for Wasm once, and links the toolchain into rustup.
 pub fn install() -> Result<()> {
     install_packages()?;
     let built = build()?;
-    put_in_place(&built.join("target").join(TARGET).join("release").join("deps"))?;
+    install_atomically(&built.join("target").join(TARGET).join("release").join("deps"))?;
     if find("rustup").is_some() {
         stream(command("rustup").args(["toolchain", "link", LINKED, "/usr"]), None)?;
     }
-    // All is in place; what stays behind here is only in the way.
+    // The library is installed, so its build folder is no longer needed.
     let _ = fs::remove_dir_all(&built);
     Ok(())
 }
@@ -36,16 +36,16 @@ fn install_packages() -> Result<()> {
     if find("apt-get").is_none() {
         bail!("this system has no apt-get");
     }
-    // Only the package lists tell which LLVM the compiler was built with, and a bare machine has no lists yet.
+    // The compiler's LLVM version comes from the package lists, which a fresh machine doesn't have yet.
     let llvm = apt::llvm_of("rust-web-llvm").or_else(|_| apt::update().and_then(|()| apt::llvm_of("rust-web-llvm")))?;
-    // Without the linker of that very LLVM, `rust-lld` is a link to nothing.
+    // Without the linker of the same LLVM version, `rust-lld` is a dangling link.
     let lld = format!("lld-{llvm}");
     apt::install(&["rustc-web", "cargo-web", "rust-web-src", "rust-web-llvm", &lld])
 }
 
-/// Builds the standard library by building an empty crate with it, and gives back that crate's folder.
+/// Builds the standard library by building an empty crate with it, and returns that crate's folder.
 ///
-/// It is kept until all is done, so that a build that was cut short goes on where it stopped.
+/// The folder is kept until the installation is complete, so that an interrupted build can resume.
 fn build() -> Result<PathBuf> {
     let version = output(command(RUSTC).arg("--version")).context("the system's rustc can't be started")?;
     let number = version.split_whitespace().nth(1).unwrap_or("unknown");
@@ -70,8 +70,8 @@ fn build() -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// Copies the libraries next to their place and renames the folder, so that half a copy is never taken for a whole.
-fn put_in_place(built: &Path) -> Result<()> {
+/// Copies the libraries into a temporary folder and then renames it, so that a partial copy is never used.
+fn install_atomically(built: &Path) -> Result<()> {
     let libraries = libraries(built)?;
     if libraries.is_empty() {
         bail!("the build of the standard library left no libraries in {}", built.display());

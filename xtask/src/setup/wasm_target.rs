@@ -9,7 +9,7 @@ use crate::setup::step::{Step, Way};
 use crate::setup::toolchain::{TARGET, Toolchain};
 use crate::setup::wasm_std;
 
-/// How long rustup may try: where it can reach its server it takes seconds.
+/// The time limit for rustup, which takes seconds if it can reach its server.
 const RUSTUP_LIMIT: Duration = Duration::from_secs(120);
 
 /// The standard library for Wasm, in a toolchain that can use it.
@@ -20,11 +20,11 @@ impl Step for WasmTarget {
         format!("Rust target {TARGET}")
     }
 
-    fn usually(&self) -> &'static str {
+    fn usual_duration(&self) -> &'static str {
         "10 s by rustup, 3 min from the system's packages"
     }
 
-    fn look(&self) -> Result<String> {
+    fn detect(&self) -> Result<String> {
         Toolchain::find().map(Toolchain::describe)
     }
 
@@ -32,7 +32,7 @@ impl Step for WasmTarget {
         vec![Way::new("rustup", add_by_rustup), Way::new("the system's Rust packages", wasm_std::install)]
     }
 
-    fn by_hand(&self) -> String {
+    fn manual_instructions(&self) -> String {
         format!("run `rustup target add {TARGET}` where rustup's server can be reached")
     }
 }
