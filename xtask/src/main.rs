@@ -12,6 +12,7 @@ mod build;
 mod check;
 mod content_type;
 mod corpus;
+mod cross_browser;
 mod embed;
 mod fuzz;
 mod headings;
@@ -107,9 +108,15 @@ enum Task {
         /// Test a page that is built incrementally and hardly optimized.
         #[arg(long)]
         quick: bool,
-        /// Run the long tests instead: new random seeds for this many seconds, every rule taken out, every layout.
+        /// Run the long tests instead: new random seeds for this many seconds, every rule taken out, every layout,
+        /// and the front page in Firefox and WebKit.
         #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "3600", conflicts_with = "suite")]
         deep: Option<u32>,
+    },
+    /// Test the front page of an already built site in Firefox and WebKit, as `test --deep` does.
+    Browsers {
+        /// The folder with the built site, instead of `dist/`.
+        site: Option<PathBuf>,
     },
     /// Judge the protocol in `examples/student/` as Wasm, in Node. Natively `cargo test -p student` does it.
     Student {
@@ -204,6 +211,7 @@ fn run(task: Task) -> Result<ExitCode> {
             if quick { How::Quick } else { How::Small },
         ),
         Task::Test { deep: Some(seconds), .. } => test::deep(&project, seconds)?,
+        Task::Browsers { site } => cross_browser::test(&project, &site.unwrap_or_else(|| project.dist()))?.failed == 0,
         Task::Student { chrome } => {
             let ready = setup::setup(&project, if chrome { Scope::Browser } else { Scope::Build })?;
             if !chrome {

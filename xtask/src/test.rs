@@ -18,7 +18,7 @@ use crate::setup::{self, Ready, Scope, TARGET};
 use crate::suite::Suite;
 use crate::tally::Tally;
 use crate::webdriver::Driver;
-use crate::{build, embed, install, native, npm};
+use crate::{build, cross_browser, embed, install, native, npm};
 
 /// The built page is tested below a path like this one, since a static host may serve it from any.
 const SUB_PATH: &str = "/some/sub/path/";
@@ -131,7 +131,7 @@ fn run_suite(project: &Project, suite: Suite, filter: Option<&str>, ready: Optio
 /// Runs the tests that are too long for CI. Returns whether all passed.
 ///
 /// These are new random seeds for `seconds`, the search for a run that detects each disabled rule, the layout of every
-/// scenario at every size, and a build of each crate from its package.
+/// scenario at every size, a build of each crate from its package, and the front page in Firefox and WebKit.
 pub fn deep(project: &Project, seconds: u32) -> Result<bool> {
     let mut random = native::tests(project);
     random.args(["--test", "random", "--", "--include-ignored", "--nocapture"]);
@@ -142,6 +142,9 @@ pub fn deep(project: &Project, seconds: u32) -> Result<bool> {
     let mut layouts = page_command(project, browser, &["boxes", "--ignored", PAGE_WORKERS])?;
     tally.add(cargo_test(layouts.command.env("REPLICARIUM_ALL_LAYOUTS", "1"))?);
     tally.add(install::test(project, Packages::Compiled)?);
+    // A machine that can't install these browsers still gets the totals of the other tests.
+    let browsers = cross_browser::test(project, &project.dist()).inspect_err(|error| eprintln!("error: {error:#}"));
+    tally.add(browsers.unwrap_or(Tally { failed: 1, ..Tally::default() }));
     println!("\n{} passed, {} failed", tally.passed, tally.failed);
     Ok(tally.failed == 0)
 }

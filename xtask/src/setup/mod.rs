@@ -6,6 +6,7 @@ mod chrome;
 mod conda;
 mod javascript_tools;
 mod node_step;
+mod other_browsers;
 mod platforms;
 mod release;
 mod step;
@@ -25,6 +26,7 @@ use crate::browser::{self, Browser};
 use crate::process::Beside;
 use crate::project::Project;
 pub use crate::setup::axe_core::script as axe_script;
+use crate::setup::other_browsers::{Firefox, OtherBrowsers, Puppeteer, WebKit};
 pub use crate::setup::platforms::packages as platform_packages;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
@@ -40,6 +42,14 @@ pub fn javascript_tools() -> Result<PathBuf> {
     let steps: [Box<dyn Step>; 2] = [Box::new(node_step::Node), Box::new(javascript_tools::JavaScriptTools)];
     step::run_range(&steps, 0..steps.len())?;
     Ok(javascript_tools::modules())
+}
+
+/// Installs Node, Firefox and WebKit if they are missing. They are in no [`Scope`], because CI doesn't need them.
+pub fn other_browsers() -> Result<OtherBrowsers> {
+    let steps: [Box<dyn Step>; 4] =
+        [Box::new(node_step::Node), Box::new(Firefox), Box::new(Puppeteer), Box::new(WebKit)];
+    step::run_range(&steps, 0..steps.len())?;
+    OtherBrowsers::find()
 }
 
 /// Which tools are needed.

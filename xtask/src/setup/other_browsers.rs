@@ -1,0 +1,122 @@
+//! Steps: Firefox and WebKit, with the tools that drive them.
+
+use std::env;
+use std::path::PathBuf;
+
+use anyhow::{Context as _, Result};
+
+use crate::process::find;
+use crate::setup::step::{Step, Way};
+use crate::{apt, node};
+
+const PACKAGES: [(&str, &str); 2] = [("puppeteer-core", "24"), ("pngjs", "7")];
+
+/// The paths that the tests in `tests/browsers/` need.
+pub struct OtherBrowsers {
+    /// The Firefox executable.
+    pub firefox: PathBuf,
+    /// The `WebKitWebDriver` executable.
+    pub webkit_driver: PathBuf,
+    /// The virtual X server, since `WebKitGTK` has no headless mode.
+    pub xvfb: PathBuf,
+}
+
+impl OtherBrowsers {
+    /// Finds the installed programs.
+    pub fn find() -> Result<Self> {
+        Ok(Self { firefox: firefox()?, webkit_driver: webkit_driver()?, xvfb: xvfb()? })
+    }
+}
+
+fn firefox() -> Result<PathBuf> {
+    match env::var_os("FIREFOX") {
+        Some(path) => find(&path).with_context(|| format!("FIREFOX is {}, which is not a program", path.display())),
+        None => find("firefox-esr").or_else(|| find("firefox")).context("Firefox is not installed"),
+    }
+}
+
+fn webkit_driver() -> Result<PathBuf> {
+    find("WebKitWebDriver").context("WebKitWebDriver is not installed")
+}
+
+fn xvfb() -> Result<PathBuf> {
+    find("Xvfb").context("Xvfb is not installed")
+}
+
+/// The Firefox browser.
+pub struct Firefox;
+
+impl Step for Firefox {
+    fn name(&self) -> String {
+        "Firefox".into()
+    }
+
+    fn usual_duration(&self) -> &'static str {
+        "30 s"
+    }
+
+    fn detect(&self) -> Result<String> {
+        Ok(firefox()?.display().to_string())
+    }
+
+    fn ways(&self) -> Vec<Way> {
+        vec![Way::new("apt-get", || apt::install(&["firefox-esr"]))]
+    }
+
+    fn manual_instructions(&self) -> String {
+        "install Firefox, and put it on the path or name it in the variable FIREFOX".into()
+    }
+}
+
+/// The npm packages that drive Firefox and decode screenshots.
+pub struct Puppeteer;
+
+impl Step for Puppeteer {
+    fn name(&self) -> String {
+        "puppeteer-core and pngjs".into()
+    }
+
+    fn usual_duration(&self) -> &'static str {
+        "15 s"
+    }
+
+    fn detect(&self) -> Result<String> {
+        for (name, _) in PACKAGES {
+            node::package(name).with_context(|| format!("{name} is not installed"))?;
+        }
+        Ok(node::folder().display().to_string())
+    }
+
+    fn ways(&self) -> Vec<Way> {
+        vec![Way::new("npm", || PACKAGES.iter().try_for_each(|(name, version)| node::install(name, version)))]
+    }
+
+    fn manual_instructions(&self) -> String {
+        "install Node with npm".into()
+    }
+}
+
+/// `WebKitGTK` with its driver, and a virtual display to run it on.
+pub struct WebKit;
+
+impl Step for WebKit {
+    fn name(&self) -> String {
+        "WebKit with WebKitWebDriver and Xvfb".into()
+    }
+
+    fn usual_duration(&self) -> &'static str {
+        "1 min"
+    }
+
+    fn detect(&self) -> Result<String> {
+        Ok(format!("{} and {}", webkit_driver()?.display(), xvfb()?.display()))
+    }
+
+    fn ways(&self) -> Vec<Way> {
+        vec![Way::new("apt-get", || apt::install(&["webkit2gtk-driver", "xvfb"]))]
+    }
+
+    fn manual_instructions(&self) -> String {
+        "on Linux, install WebKitGTK's WebKitWebDriver and Xvfb, and put both on the path".into()
+    }
+}
