@@ -1,11 +1,11 @@
-//! Files as people save them, and what a report says about a plan or a chaos that did nothing.
+//! Files in the encodings that editors save, and reports about refused commands and about chaos without faults.
 
 use std::fs;
 
 use crate::{replicarium, replicarium_reading, scratch};
 
-/// The same text as editors and word processors save it, each with what the note says of it.
-fn saved_otherwise(text: &str) -> [(Vec<u8>, &'static str); 4] {
+/// The same text as various editors and word processors save it, each with the expected note.
+fn saved_variants(text: &str) -> [(Vec<u8>, &'static str); 4] {
     let mut is_open = false;
     let curly = |letter| {
         is_open ^= letter == '"';
@@ -37,7 +37,7 @@ fn a_scenario_and_a_submission_mean_the_same_however_they_are_saved() {
         fs::write(&path, text).unwrap();
         let clean = replicarium(arguments);
         assert!(clean.out.contains(name), "{}{}", clean.out, clean.err);
-        for (bytes, said) in saved_otherwise(text) {
+        for (bytes, said) in saved_variants(text) {
             fs::write(&path, bytes).unwrap();
             let ended = replicarium(arguments);
             assert_eq!((ended.code, &ended.out), (clean.code, &clean.out), "{said}: {}", ended.err);

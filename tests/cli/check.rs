@@ -40,7 +40,7 @@ fn a_bad_file_does_not_hide_the_others() {
 }
 
 #[test]
-fn a_picture_keeps_the_names_of_a_history_as_text() {
+fn an_svg_escapes_the_names_in_a_history() {
     let history = r#"{"client":"<script>","key":"x","op":"read","value":"a&b","start":0,"end":1}"#;
     let ended = replicarium_reading(&["check", "-", "--format", "svg"], history);
     assert_eq!(ended.code, Some(1));
@@ -103,7 +103,7 @@ fn a_log_may_be_larger_than_the_limit_on_operations() {
 }
 
 #[test]
-fn another_model_is_bad_input_and_gets_no_verdict() {
+fn a_history_of_another_model_is_rejected_without_a_verdict() {
     let ended = replicarium_reading(&["check", "-"], &LOG.replace(":cas", ":transfer"));
     assert!(ended.refusal().contains("Line 3: This looks like a history of a bank"));
 }

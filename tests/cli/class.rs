@@ -131,7 +131,7 @@ fn without_a_platform_a_folder_is_one_student_unless_it_holds_several() {
 }
 
 #[test]
-fn a_roster_names_the_students_and_those_who_submitted_nothing() {
+fn a_roster_identifies_students_and_missing_submissions() {
     let roster = "ID;Name;E-mail\n61;Sample, Zoë;zoe@example.org\n100002;Student B;\n100003;Student C;\n\
                   100004;Twin;\n100005;Twin;\n";
     let roster = file("roster-plain.csv", roster.as_bytes());
@@ -162,7 +162,7 @@ fn neither_an_equal_name_nor_an_unrelated_id_merges_two_students() {
 }
 
 #[test]
-fn an_archive_past_a_limit_is_refused_and_a_student_s_affects_only_that_student() {
+fn an_oversized_archive_is_rejected_and_a_students_archive_affects_only_that_student() {
     let huge = file("huge.zip", b"");
     fs::File::options().write(true).open(&huge).unwrap().set_len((512 << 20) + 1).unwrap();
     assert!(grade(&huge, &[]).refusal().contains("limit of 512 MiB"));
@@ -193,7 +193,7 @@ fn an_archive_past_a_limit_is_refused_and_a_student_s_affects_only_that_student(
 
 #[cfg(unix)]
 #[test]
-fn an_autograder_does_not_follow_a_student_s_link() {
+fn an_autograder_does_not_follow_a_students_symlink() {
     let (target, repository) = (file("link-target.toml", PASS), folder("link", &[(".git/HEAD", b"x")]));
     std::os::unix::fs::symlink(target, format!("{repository}/a.toml")).unwrap();
     assert_mentions(&grade(&repository, &["--autograder", "--format", "json"]).json()[0]["error"], "symbolic link");

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::{replicarium, replicarium_reading, scratch};
 
-/// The second of two writes in a row waits at the primary alone, which is then killed.
+/// The second of two consecutive writes is only on the primary, which is then killed.
 const TWO_WRITES_AND_A_KILL: &str = r#"
 version = 1
 title = "Two writes and a kill"
@@ -40,14 +40,14 @@ fn a_scenario_is_compared_with_its_variation() {
     let path = scratch("compare.toml");
     fs::write(&path, TWO_WRITES_AND_A_KILL).unwrap();
     let path = path.to_str().unwrap();
-    let told = replicarium(&["compare", path, "--set", "protocol.acks=all"]);
-    assert_eq!(told.code, Some(0), "{}", told.err);
-    let line = |start: &str| told.out.lines().find(|line| line.trim_start().starts_with(start)).unwrap().to_owned();
-    assert!(line("protocol.acks").ends_with("none  all"), "{}", told.out);
-    assert!(line("Acknowledged files lost").ends_with("better"), "{}", told.out);
-    assert!(line("Writes acknowledged").ends_with("worse"), "{}", told.out);
-    assert!(line("Same in both").contains("seed 61, plan (3 steps"), "{}", told.out);
-    assert!(line("A: C1 received the ack for v3 at ").ends_with(" later, S1 was killed."), "{}", told.out);
+    let ended = replicarium(&["compare", path, "--set", "protocol.acks=all"]);
+    assert_eq!(ended.code, Some(0), "{}", ended.err);
+    let line = |start: &str| ended.out.lines().find(|line| line.trim_start().starts_with(start)).unwrap().to_owned();
+    assert!(line("protocol.acks").ends_with("none  all"), "{}", ended.out);
+    assert!(line("Acknowledged files lost").ends_with("better"), "{}", ended.out);
+    assert!(line("Writes acknowledged").ends_with("worse"), "{}", ended.out);
+    assert!(line("Same in both").contains("seed 61, plan (3 steps"), "{}", ended.out);
+    assert!(line("A: C1 received the ack for v3 at ").ends_with(" later, S1 was killed."), "{}", ended.out);
     let report = replicarium(&["compare", path, "--set-b", "protocol.acks=all", "--json"]).json();
     assert_eq!(report["lengthMs"], 1_000.0);
     assert_eq!(report["different"], serde_json::json!([{ "key": "protocol.acks", "a": "none", "b": "all" }]));
@@ -64,10 +64,10 @@ fn a_scenario_is_compared_with_its_variation() {
     let (first, differences) = (&report["firstDifference"], report["differences"].as_array().unwrap());
     assert!(first["atMs"].as_f64().is_some_and(|at| at > 100.0 && at < 130.0), "{first}");
     assert!(differences.iter().any(|one| one["mark"] == "acknowledged write lost" && one["world"] == "A"));
-    // Either world is the one that a run of its own has.
+    // Each side has the same trace as a separate run.
     let run = replicarium(&["run", path, "--json"]).json();
     assert_eq!(run["traceHash"], report["a"]["traceHash"]);
-    // The same from the standard input, with A and B the other way round.
+    // The same comparison from standard input, with A and B swapped.
     let swapped =
         replicarium_reading(&["compare", "-", "--set-a", "protocol.acks=all", "--json"], TWO_WRITES_AND_A_KILL).json();
     assert_eq!(swapped["b"]["traceHash"], report["a"]["traceHash"]);
@@ -75,7 +75,7 @@ fn a_scenario_is_compared_with_its_variation() {
 }
 
 #[test]
-fn two_scenarios_have_one_seed_and_a_scenario_is_the_same_as_itself() {
+fn two_scenarios_share_a_seed_and_a_scenario_equals_itself() {
     let report = replicarium(&["compare", "lone-coordinator", "three-coordinators", "--seed", "7", "--json"]).json();
     assert_eq!((&report["a"]["seed"], &report["b"]["seed"]), (&7.into(), &7.into()));
     assert!(report["different"].as_array().unwrap().iter().any(|one| one["key"] == "cluster.coordinators"));
@@ -86,7 +86,7 @@ fn two_scenarios_have_one_seed_and_a_scenario_is_the_same_as_itself() {
 }
 
 #[test]
-fn what_cannot_be_compared_is_refused_in_one_sentence() {
+fn invalid_comparisons_are_rejected_in_one_sentence() {
     let refusal = |arguments: &[&str]| replicarium(arguments).refusal().to_owned();
     assert!(refusal(&["compare", "three-copies"]).contains("nothing to compare \"three-copies\" with"));
     assert!(refusal(&["compare", "-", "-"]).contains("only one scenario can come from standard input"));

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::replicarium;
 
-/// A write that only the primary has, which goes on alone in a partition and is killed.
+/// A partitioned primary falls back to asynchronous replication, acknowledges a write, and is killed.
 const PARTITIONED: &str = r#"
 version = 1
 title = "t"
@@ -32,7 +32,7 @@ heal_all = true
 "#;
 
 #[test]
-fn an_audit_tells_single_points_of_failure() {
+fn an_audit_reports_single_points_of_failure() {
     let report = replicarium(&["audit", "three-copies", "--json"]).json();
     let sentences: Vec<&str> =
         report["findings"].as_array().unwrap().iter().map(|finding| finding["sentence"].as_str().unwrap()).collect();
@@ -45,7 +45,7 @@ fn an_audit_tells_single_points_of_failure() {
 }
 
 #[test]
-fn an_audit_tells_of_services_and_of_waits_that_are_too_long() {
+fn an_audit_reports_services_and_unsettled_clusters() {
     let text = replicarium(&["audit", "active-standby", "--pairs"]).out;
     assert!(text.contains("Crashing S1 together with crashing S2 stops the service clock"), "{text}");
     assert!(!text.contains("a new file"), "{text}");
@@ -56,7 +56,7 @@ fn an_audit_tells_of_services_and_of_waits_that_are_too_long() {
 }
 
 #[test]
-fn why_tells_the_steps_and_a_remedy() {
+fn why_reports_the_steps_and_a_remedy() {
     let scenario = crate::scratch("killed.toml");
     std::fs::write(&scenario, crate::input::KILLED).unwrap();
     let path = scenario.to_str().unwrap();
@@ -74,7 +74,7 @@ fn why_tells_the_steps_and_a_remedy() {
     assert_ne!(report["remedy"]["changes"], Value::Array(Vec::new()));
     let text = replicarium(&["why", path, "only.txt"]).out;
     assert!(text.contains("How to prevent it"), "{text}");
-    // The remedy is a line that the same program takes, and with it the file is kept as was claimed.
+    // The remedy is a valid `--set` option, and it keeps the file as claimed.
     let setting = report["remedy"]["settings"][0].as_str().unwrap();
     assert_eq!(setting, "files[1].copies=2");
     assert!(text.contains(&format!("  --set '{setting}'\n")), "{text}");
@@ -86,7 +86,7 @@ fn why_tells_the_steps_and_a_remedy() {
 }
 
 #[test]
-fn why_tells_a_refusal_as_what_it_is() {
+fn why_says_when_a_remedy_withholds_the_ack() {
     let scenario = crate::scratch("partitioned.toml");
     std::fs::write(&scenario, PARTITIONED).unwrap();
     let path = scenario.to_str().unwrap();
@@ -120,7 +120,7 @@ fn why_names_the_faults_that_a_loss_needs_and_how_the_remedy_was_confirmed() {
 }
 
 #[test]
-fn why_tells_that_nothing_is_wrong() {
+fn why_reports_that_nothing_is_wrong() {
     let ended = replicarium(&["why", "three-copies", "notes.txt"]);
     assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));
     let sentence = "Nothing is wrong with notes.txt; no copy is stale or corrupt, its last operation succeeded, and no read was out of order.";
@@ -132,7 +132,7 @@ fn why_tells_that_nothing_is_wrong() {
 }
 
 #[test]
-fn why_refuses_a_file_that_there_is_not() {
+fn why_rejects_an_unknown_file() {
     let ended = replicarium(&["why", "three-copies", "other.txt"]);
     assert_eq!(ended.refusal(), "no file named \"other.txt\" was ever written, so there is nothing to explain");
     let ended = replicarium(&["why", "three-copies", "note.txt"]);
@@ -142,7 +142,7 @@ fn why_refuses_a_file_that_there_is_not() {
 }
 
 #[test]
-fn the_schema_is_that_of_scenarios() {
+fn the_schema_describes_scenarios() {
     let schema = replicarium(&["schema"]).json();
     assert_eq!(schema["title"], "Scenario");
     assert!(schema["properties"]["version"].is_object());

@@ -1,4 +1,4 @@
-//! What a run is saved as, and what is said in the words of the page: `--json-lines`, `--csv`, `--do`, loose settings.
+//! Exports of a run (`--json-lines`, `--csv`), and the page's syntax for commands and settings (`--do`, `--set`).
 
 use std::fs;
 
@@ -28,7 +28,7 @@ fn a_run_is_saved_as_json_lines_and_its_figures_as_csv() {
 }
 
 #[test]
-fn figures_replace_no_scenario_and_take_no_output() {
+fn the_csv_cannot_overwrite_the_scenario_or_go_to_stdout() {
     let path = scratch("mine.toml");
     fs::write(&path, include_str!("../../scenarios/three-copies.toml")).expect("a file");
     let path = path.to_str().expect("a path");
@@ -38,7 +38,7 @@ fn figures_replace_no_scenario_and_take_no_output() {
 }
 
 #[test]
-fn the_text_of_a_built_in_scenario_runs_as_it_does() {
+fn an_exported_built_in_scenario_has_the_same_trace() {
     let text = replicarium(&["scenarios", "stale-reads"]);
     assert_eq!((text.code, text.out.as_str()), (Some(0), include_str!("../../scenarios/stale-reads.toml")));
     let path = scratch("stale-reads.toml");
@@ -50,20 +50,20 @@ fn the_text_of_a_built_in_scenario_runs_as_it_does() {
 }
 
 #[test]
-fn commands_and_settings_are_taken_as_the_page_takes_them() {
-    let told = |arguments: &[&str]| replicarium(&[&["run", "three-copies", "--json"], arguments].concat());
-    let killed = told(&["--do", "0.5 s: kill S1"]);
+fn commands_and_settings_accept_the_pages_syntax() {
+    let run = |arguments: &[&str]| replicarium(&[&["run", "three-copies", "--json"], arguments].concat());
+    let killed = run(&["--do", "0.5 s: kill S1"]);
     let rows = killed.json()["ledger"]["rows"].clone();
     let draft = rows.as_array().expect("rows").iter().find(|row| row["file"] == "draft.txt").cloned();
     assert_eq!(draft.expect("a row")["verdict"], "lost after it was acknowledged", "{rows}");
-    let loose = told(&["--set", "acks = none", "--set", "fencing off"]).json();
-    let exact = told(&["--set", "protocol.acks=none", "--set", "protocol.fencing=false"]).json();
+    let loose = run(&["--set", "acks = none", "--set", "fencing off"]).json();
+    let exact = run(&["--set", "protocol.acks=none", "--set", "protocol.fencing=false"]).json();
     assert_eq!(loose["traceHash"], exact["traceHash"]);
-    assert!(told(&["--do", "0.5 s: kil S1"]).refusal().contains("Did you mean kill S1?"));
-    assert!(told(&["--do", "0.5 s: kill S9"]).refusal().contains("S9"));
-    assert!(told(&["--do", "9 s: kill S1"]).refusal().contains("after the run ends"));
-    // What is wrong with the form of an option is told as for every other one.
-    let formless = told(&["--do", "kill S1"]);
+    assert!(run(&["--do", "0.5 s: kil S1"]).refusal().contains("Did you mean kill S1?"));
+    assert!(run(&["--do", "0.5 s: kill S9"]).refusal().contains("S9"));
+    assert!(run(&["--do", "9 s: kill S1"]).refusal().contains("after the run ends"));
+    // A malformed value is reported like that of any other option.
+    let formless = run(&["--do", "kill S1"]);
     assert_eq!(formless.code, Some(2));
     assert!(formless.err.contains("expected a time and a command"), "{}", formless.err);
 }

@@ -1,4 +1,4 @@
-//! `grade` gives the same design the same score, and knows whose variant and which revision a submission is.
+//! `grade` gives the same design the same score, and checks a submission's variant and revision.
 
 use replicarium::exercise::{Attempt, Exercise, Submission, assigned_seed, text_of};
 use serde_json::Value;
@@ -10,7 +10,7 @@ fn submission(exercise: &str, seed: u64, rest: &str) -> String {
     format!("submission = 1\nexercise = \"{exercise}\"\nrevision = 1\nengine = \"0.1.0\"\nseed = {seed}\n{rest}")
 }
 
-/// The right answers to an exercise in the variant of a seed, after these further fields.
+/// A correct submission for a seed's variant of an exercise, with `fields` prepended.
 fn solved(text: &str, id: &str, seed: u64, fields: &str) -> String {
     let exercise = Exercise::parse(&format!("{id}.toml"), text).and_then(|one| one.drawn(seed)).expect("it reads");
     let (run, mut submission) = (Attempt::run(&exercise.scenario, seed, &[]), Submission::new(&exercise));
@@ -157,7 +157,7 @@ fn an_assignment_key_ties_each_variant_to_a_student() {
 }
 
 #[test]
-fn a_variant_whose_answers_were_shown_is_no_first_try() {
+fn a_variant_with_revealed_answers_is_not_a_first_try() {
     let id = "whose-ack-is-late";
     let path =
         file("revealed.toml", solved(text_of(id).expect("it is built in"), id, 4, "revealed = true\n").as_bytes());

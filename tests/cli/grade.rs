@@ -1,4 +1,4 @@
-//! `grade` and `lint`: what submissions are worth, in every form, and what is refused.
+//! `grade` and `lint`: scores in every output format, and rejected input.
 
 use std::fs;
 
@@ -9,7 +9,7 @@ pub(crate) const GOOD: &str = "submission = 1\nexercise = \"lose-an-ok\"\nrevisi
                     [[at]]\ntime = \"305 ms\"\nwrite = { file = \"notes.txt\", text = \"Two.\" }\n\n\
                     [[at]]\ntime = \"338 ms\"\nkill = \"S1\"\n";
 
-/// A file of this name with this text, and its path.
+/// Writes a scratch file and returns its path.
 fn file(folder: &str, name: &str, text: &str) -> String {
     let folder = scratch(folder);
     fs::create_dir_all(&folder).expect("a folder can be made");
@@ -19,7 +19,7 @@ fn file(folder: &str, name: &str, text: &str) -> String {
 }
 
 #[test]
-fn a_submission_is_graded_in_every_form() {
+fn a_submission_is_graded_in_every_format() {
     let path = file("grade-forms", "ada.toml", GOOD);
     let graded = |format: &str| {
         let ended = replicarium(&["grade", "lose-an-ok", &path, "--format", format]);
@@ -29,7 +29,7 @@ fn a_submission_is_graded_in_every_form() {
     assert!(graded("table").out.contains("3 of 3 points: passed (seed 61)"));
     let json = graded("json").json();
     assert_eq!((&json[0]["grade"]["score"], &json[0]["grade"]["passed"]), (&3.into(), &true.into()));
-    // A name that begins like a formula is none in a spreadsheet.
+    // A name that begins like a formula is escaped for spreadsheets.
     let csv = graded("csv").out;
     assert!(csv.lines().nth(1).is_some_and(|line| line.contains(",'=Ada,61,3,3,true,2,1,")), "{csv}");
     let junit = graded("junit").out;
@@ -46,7 +46,7 @@ fn a_submission_is_graded_in_every_form() {
 }
 
 #[test]
-fn a_class_is_graded_at_once_and_who_is_wrong_is_told_why() {
+fn a_class_is_graded_at_once_with_a_reason_for_each_invalid_submission() {
     file("grade-class", "a.toml", GOOD);
     file("grade-class", "b.toml", &GOOD.replace("338 ms", "900 ms"));
     file("grade-class", "c.toml", &GOOD.replace("lose-an-ok", "another"));
@@ -65,7 +65,7 @@ fn a_class_is_graded_at_once_and_who_is_wrong_is_told_why() {
     assert!(error(3).contains("missing field"), "{}", error(3));
     let refusal = json[4]["grade"]["refusal"].as_str().unwrap_or_default();
     assert!(refusal.starts_with("Nothing is graded: the command wipe is locked"), "{refusal}");
-    // Whoever has only the table can answer the student who asks, too.
+    // The CSV and the table give the reasons too.
     let csv = replicarium(&["grade", "lose-an-ok", &folder, "--format", "csv"]).out;
     let line = |name: &str| csv.lines().find(|line| line.contains(name)).unwrap_or_default().to_owned();
     assert!(line("e.toml").contains("the command wipe is locked"), "{csv}");
@@ -75,7 +75,7 @@ fn a_class_is_graded_at_once_and_who_is_wrong_is_told_why() {
 }
 
 #[test]
-fn what_can_t_be_graded_is_not_gradable() {
+fn an_invalid_submission_is_marked_as_not_gradable() {
     let forged = GOOD.to_owned() + "\n[[at]]\ntime = \"0.5 s\"\nwipe = \"S1\"\n";
     let path = file("grade-wrong", "forged.toml", &forged);
     let ended = replicarium(&["grade", "lose-an-ok", &path, "--format", "prairielearn"]).json();
@@ -104,7 +104,7 @@ fn wrong_usage_is_refused_in_one_sentence() {
     assert!(refusal(&["grade", "lose-an-ok", &path, "--secret", &secret]).contains("expected 1 to 1000 seeds, not 0"));
 }
 
-/// A folder is looked at with its map, which may name only what is there.
+/// The lint checks a folder's `course.toml`, which may only list exercises that exist.
 #[test]
 fn the_lint_reads_the_map_of_a_course() {
     let map = "version = 1\ntitle = \"Two\"\nabout = \"Two.\"\n\n[[exercise]]\nid = \"{id}\"\nkind = \"break\"\ntitle = \"One\"\nsummary = \"One.\"\nminutes = 5\n";
@@ -120,9 +120,9 @@ fn the_lint_reads_the_map_of_a_course() {
     }
 }
 
-/// Each of these breakages of a sound exercise is found.
+/// The lint detects each of these defects in an otherwise valid exercise.
 #[test]
-fn the_lint_finds_what_is_wrong() {
+fn the_lint_detects_each_defect() {
     let sound = include_str!("../fixtures/released/fa610d4f/exercises/lose-an-ok.toml");
     let lesson = include_str!("../../exercises/revisions/2/waiting-for-some.toml");
     let long = "long and longer ";
@@ -144,7 +144,7 @@ fn the_lint_finds_what_is_wrong() {
         (lesson.replace("see = \"333 ms\"\n", ""), "needs `see`"),
         (lesson.replace("see = \"333 ms\"\n", "see = \"100 s\"\n"), "outside the run"),
         (sound.replace("Lose a write for", "<b>Lose</b> a write for"), "HTML such as \"<b>\" is left out"),
-        // Each of these values goes well with most others.
+        // Most combinations of these values are valid.
         (sound.replace("title = \"", "title = \"{{a}}{{b}}{{c}}") + &draws, "expected a text of 1 to 60 characters"),
     ];
     for (number, (text, said)) in breakages.iter().enumerate() {

@@ -16,7 +16,7 @@ fn lines(csv: &str) -> Vec<&str> {
 }
 
 #[test]
-fn the_moodle_file_is_a_grading_worksheet_on_the_assignment_s_scale() {
+fn the_moodle_file_is_a_grading_worksheet_on_the_assignments_scale() {
     let worksheet = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum Grade\",\"Last modified (grade)\"\n\
                      \"Participant 11\",\"Zoë Sample\",zoe@example.org,Submitted,,100.00,-\n\
                      \"Participant 12\",\"Student B\",b@example.org,Submitted,,100.00,-\n\
@@ -43,7 +43,7 @@ fn the_moodle_file_is_a_grading_worksheet_on_the_assignment_s_scale() {
 }
 
 #[test]
-fn the_canvas_file_has_the_assignment_s_column_and_points() {
+fn the_canvas_file_has_the_assignments_column_and_points() {
     let export = "Student,ID,SIS User ID,SIS Login ID,Section,Week 3 (417),Current Score\n,,,,,Manual Posting,\n\
                   \x20   Points Possible,,,,,6.00,(read only)\n\"Sample, Zoë\",21,007,zoe,Lab 1,,\n\"B, Student\",22,008,b,Lab 2,,\n";
     let roster = file("canvas-export.csv", export.as_bytes());
@@ -56,7 +56,7 @@ fn the_canvas_file_has_the_assignment_s_column_and_points() {
         "\"B, Student\",22,008,b,Lab 2,",
     ];
     assert_eq!(lines(&ended.out), expected);
-    // Canvas would take a number in the column ID for one of its own users.
+    // Canvas would treat a number in the ID column as one of its own user IDs.
     let own = file("canvas-own.csv", "name,id\nZoë Sample,007\nStudent B,21\n".as_bytes());
     let ended = grade(&download, &["--roster", &own, "--format", "canvas"]);
     assert_eq!(lines(&ended.out)[2..], ["Zoë Sample,21,007,,,1", "Student B,,21,,,"]);
@@ -90,7 +90,7 @@ fn section<'a>(page: &'a str, heading: &str) -> &'a str {
 }
 
 #[test]
-fn the_teacher_s_page_has_scores_mistakes_and_a_replay_of_each_attempt() {
+fn the_teachers_page_has_scores_mistakes_and_a_replay_of_each_attempt() {
     let hostile = GOOD.replace("=Ada", "<script>alert(1)</script>");
     let files: &Files<'_> =
         &[("a.toml", hostile.as_bytes()), ("b.toml", &partial()), ("c.toml", &partial()), ("d.pdf", PDF)];
@@ -115,7 +115,7 @@ fn the_teacher_s_page_has_scores_mistakes_and_a_replay_of_each_attempt() {
 }
 
 #[test]
-fn the_teacher_s_page_names_the_belief_behind_a_wrong_answer() {
+fn the_teachers_page_names_the_belief_behind_a_wrong_answer() {
     let exercise = Exercise::parse("one-copy.toml", text_of("one-copy").unwrap()).unwrap();
     let question = exercise.asked().next().unwrap();
     let answered = |id: &str| {

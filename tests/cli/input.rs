@@ -1,4 +1,4 @@
-//! Wrong usage and wrong input: one sentence, exit code 2.
+//! Invalid usage and invalid input give a one-sentence error and exit code 2.
 
 use std::fs;
 
@@ -71,7 +71,7 @@ fn wrong_usage_is_refused() {
 }
 
 #[test]
-fn a_failed_expectation_ends_with_one() {
+fn a_failed_expectation_exits_with_1() {
     let ended = replicarium_reading(&["run", "-", "--json"], KILLED);
     assert_eq!(ended.code, Some(1), "{}", ended.err);
     let report = ended.json();
@@ -86,7 +86,7 @@ fn a_failed_expectation_ends_with_one() {
 }
 
 #[test]
-fn a_sweep_over_a_scenario_that_fails_names_seeds_and_the_command_that_repeats_one() {
+fn a_failing_sweep_names_its_seeds_and_the_command_to_repeat_each() {
     let path = scratch("fails.toml");
     fs::write(&path, KILLED).unwrap();
     let path = path.to_str().unwrap();
@@ -117,7 +117,7 @@ fn wrong_toml_is_refused_with_file_line_and_field() {
 }
 
 #[test]
-fn a_folder_and_what_is_no_text_are_refused() {
+fn folders_and_binary_files_are_rejected() {
     let folder = replicarium(&["run", "src"]);
     assert_eq!(folder.refusal(), "the scenario \"src\" can't be read: is a directory");
     let path = scratch("bytes.toml");
@@ -134,9 +134,9 @@ fn a_folder_and_what_is_no_text_are_refused() {
 }
 
 #[test]
-fn a_text_that_is_too_big_is_told_as_that() {
+fn an_oversized_scenario_is_rejected_with_the_limit() {
     let path = scratch("big.toml");
-    // Of two bytes a letter, so that the limit cuts one in half.
+    // Each letter has two bytes, so the limit falls in the middle of one.
     fs::write(&path, format!("{KILLED}# {}", "é".repeat(500_000))).unwrap();
     let big = replicarium(&["run", path.to_str().unwrap()]);
     let sentence = "exceeds the size limit of 262144 bytes";
@@ -154,7 +154,7 @@ fn a_text_that_is_too_big_is_told_as_that() {
 }
 
 #[test]
-fn too_many_settings_are_told_as_that() {
+fn too_many_settings_are_rejected_with_the_limit() {
     let settings = |count: usize| {
         ["run", "three-copies", "--until", "1 ms"]
             .into_iter()
@@ -166,7 +166,7 @@ fn too_many_settings_are_told_as_that() {
 }
 
 #[test]
-fn numbers_out_of_range_are_told_with_the_range() {
+fn numbers_out_of_range_are_rejected_with_the_range() {
     for (option, value, range) in [
         ("--seed", "-1", "0 to 18446744073709551615"),
         ("--seed", "18446744073709551616", "0 to 18446744073709551615"),
@@ -185,7 +185,7 @@ fn numbers_out_of_range_are_told_with_the_range() {
         assert_eq!(ended.code, Some(2));
         assert!(ended.err.contains(&format!("\"{value}\" is not a whole number from {range}")), "{}", ended.err);
     }
-    // The greatest of them is a seed like any other, and no time is a length like any other.
+    // The largest seed and a length of zero are both valid.
     let ended = replicarium(&["run", "three-copies", "--seed", "18446744073709551615", "--until", "0 s", "--json"]);
     assert_eq!((ended.code, &ended.json()["ranMs"]), (Some(0), &0.0.into()));
     let ended = replicarium(&[
@@ -202,7 +202,7 @@ fn numbers_out_of_range_are_told_with_the_range() {
 }
 
 #[test]
-fn a_setting_is_made_over_the_scenario_or_refused_with_its_key() {
+fn a_setting_overrides_the_scenario_or_is_rejected_with_its_key() {
     let plain = replicarium(&["run", "three-copies", "--json"]).json();
     let set = replicarium(&["run", "three-copies", "--set", "protocol.acks=none", "--json"]).json();
     assert_ne!(plain["traceHash"], set["traceHash"]);

@@ -1,4 +1,4 @@
-//! Ctrl+C and the signal TERM: what was found so far is told, and marked as that.
+//! After Ctrl+C or SIGTERM, the program reports its partial results and marks them as interrupted.
 
 use std::io::{Read as _, Write as _};
 use std::process::{Child, Command, Stdio};
@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::{Ended, ended, program};
 
-/// A server with the only copy of a file is killed, and everything goes on for an hour.
+/// A server with the only copy of a file is killed, and the run continues for an hour.
 const LONG: &str = r#"
 version = 2
 title = "Long"
@@ -36,7 +36,7 @@ time = "1 s"
 kill = "S1"
 "#;
 
-/// Starts the program, and waits until it watches for signals: before, there is nothing that it could tell.
+/// Starts the program, and waits until it has installed its signal handlers.
 fn started(arguments: &[&str]) -> Child {
     let mut child = program(arguments)
         .stdin(Stdio::piped())
@@ -45,15 +45,14 @@ fn started(arguments: &[&str]) -> Child {
         .spawn()
         .expect("the program can be started");
     child.stdin.take().expect("it reads").write_all(LONG.as_bytes()).expect("it reads to the end");
-    while !watches(&child) {
+    while !handles_signals(&child) {
         sleep(Duration::from_millis(2));
     }
     child
 }
 
-/// Whether both signals are caught, the last one registered too, as the system tells; where it doesn't, a second is
-/// long enough.
-fn watches(child: &Child) -> bool {
+/// Whether the process handles both SIGINT and SIGTERM. Without `/proc`, waits a second and assumes that it does.
+fn handles_signals(child: &Child) -> bool {
     let Ok(status) = std::fs::read_to_string(format!("/proc/{}/status", child.id())) else {
         sleep(Duration::from_secs(1));
         return true;
@@ -69,7 +68,7 @@ fn send(child: &Child, signal: &str) {
     assert!(sent.success());
 }
 
-/// Waits until the program has ended, and ends it where it doesn't, so that a test fails and nothing is left behind.
+/// Waits for the program to exit. If it doesn't, kills it and fails, so that no process is left behind.
 #[track_caller]
 fn assert_ends(child: &mut Child) {
     for _ in 0..600 {
@@ -99,7 +98,7 @@ fn interrupted(signal: &str, arguments: &[&str]) -> Ended {
 }
 
 #[test]
-fn an_interrupted_sweep_tells_of_the_seeds_that_were_run() {
+fn an_interrupted_sweep_reports_the_completed_seeds() {
     let ended = interrupted("-INT", &["sweep", "three-copies", "--seeds", "10000000", "--json"]);
     assert_eq!((ended.code, ended.err.as_str()), (Some(130), ""));
     let report = ended.json();
@@ -108,12 +107,12 @@ fn an_interrupted_sweep_tells_of_the_seeds_that_were_run() {
     assert_eq!(report["passed"]["of"], report["seeds"]);
     let ended = interrupted("-TERM", &["sweep", "three-copies", "--seeds", "10000000"]);
     assert_eq!(ended.code, Some(143), "{}", ended.err);
-    let told = ended.out.lines().nth(1).unwrap();
-    assert!(told.starts_with("Interrupted after ") && told.ends_with(" of 10000000 seeds."), "{told}");
+    let line = ended.out.lines().nth(1).unwrap();
+    assert!(line.starts_with("Interrupted after ") && line.ends_with(" of 10000000 seeds."), "{line}");
 }
 
 #[test]
-fn an_interrupted_run_tells_how_far_it_came() {
+fn an_interrupted_run_reports_its_progress() {
     let ended = interrupted("-INT", &["run", "-", "--json"]);
     assert_eq!((ended.code, ended.err.as_str()), (Some(130), ""));
     let report = ended.json();
@@ -122,12 +121,12 @@ fn an_interrupted_run_tells_how_far_it_came() {
     assert!(report["ranMs"].as_f64().unwrap() < 3_600_000.0);
     let ended = interrupted("-INT", &["run", "-"]);
     assert_eq!(ended.code, Some(130), "{}", ended.err);
-    let told = ended.out.lines().nth(1).unwrap();
-    assert!(told.starts_with("Interrupted after ") && told.contains(" s of 3600.000 s. "), "{told}");
+    let line = ended.out.lines().nth(1).unwrap();
+    assert!(line.starts_with("Interrupted after ") && line.contains(" s of 3600.000 s. "), "{line}");
 }
 
 #[test]
-fn an_interrupted_audit_tells_which_cases_were_tried() {
+fn an_interrupted_audit_reports_the_completed_cases() {
     let ended = interrupted("-INT", &["audit", "-", "--pairs", "--json"]);
     assert_eq!((ended.code, ended.err.as_str()), (Some(130), ""));
     let report = ended.json();
@@ -137,8 +136,8 @@ fn an_interrupted_audit_tells_which_cases_were_tried() {
     assert!(cases("singlesTried") + cases("pairsTried") <= cases("casesTried"));
     let ended = interrupted("-INT", &["audit", "-", "--pairs"]);
     assert_eq!(ended.code, Some(130), "{}", ended.err);
-    let told = ended.out.lines().nth(1).unwrap();
-    assert!(told.starts_with("Interrupted after ") && told.ends_with(" cases."), "{told}");
+    let line = ended.out.lines().nth(1).unwrap();
+    assert!(line.starts_with("Interrupted after ") && line.ends_with(" cases."), "{line}");
 }
 
 #[test]
@@ -153,7 +152,7 @@ fn an_interrupted_why_says_so() {
 }
 
 #[test]
-fn what_was_not_interrupted_says_that_too() {
+fn a_completed_command_reports_that_it_was_not_interrupted() {
     for arguments in [
         &["sweep", "three-copies", "--seeds", "1", "--until", "1 s", "--json"][..],
         &["run", "three-copies", "--until", "1 s", "--json"],
@@ -167,16 +166,16 @@ fn what_was_not_interrupted_says_that_too() {
 
 #[test]
 fn the_second_signal_ends_the_program_at_once() {
-    // Nobody reads what it writes, so that after the first signal it waits for room in the pipe.
+    // Its output is not read, so after the first signal it blocks on the full pipe.
     let mut child = program(&["run", "three-copies", "--until", "60 s", "--trace", "-"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .expect("the program can be started");
-    while !watches(&child) {
+    while !handles_signals(&child) {
         sleep(Duration::from_millis(2));
     }
-    // Once it has begun to write, the run is over, and its trace is longer than a pipe has room for.
+    // Once output begins, the run is over. Its trace is longer than a pipe's buffer.
     let mut out = child.stdout.take().expect("it is piped");
     out.read_exact(&mut [0]).expect("it writes");
     send(&child, "-INT");

@@ -1,4 +1,4 @@
-//! A link in the place of a scenario.
+//! Links as input instead of a scenario.
 
 use std::sync::Arc;
 
@@ -47,7 +47,7 @@ fn every_form_of_a_link_replays_its_run_to_its_moment() {
 }
 
 #[test]
-fn a_link_from_the_very_start_runs_for_the_time_of_its_scenario() {
+fn a_link_to_the_start_runs_for_its_scenarios_length() {
     let link = Session::new(Scenario::by_slug("ack-one").expect("it is built in"), 9).to_link();
     assert_eq!(hash(&[&link]), hash(&["ack-one", "--seed", "9"]));
 }
@@ -62,7 +62,7 @@ fn another_seed_or_setting_keeps_the_commands_and_the_links_own_settings() {
 }
 
 #[test]
-fn commands_that_are_not_given_are_named() {
+fn skipped_commands_are_reported() {
     let early = replicarium(&["run", &link(), "--until", "500 ms"]);
     assert_eq!(early.err, "note: the run ends at 0.500 s, so 1 of the link's 2 commands won't be applied\n");
 
@@ -73,7 +73,7 @@ fn commands_that_are_not_given_are_named() {
 }
 
 #[test]
-fn a_sweep_gives_the_commands_under_every_seed() {
+fn a_sweep_applies_the_commands_under_every_seed() {
     let ended = replicarium(&["sweep", &link(), "--seeds", "3", "--json"]);
     assert_eq!(ended.json()["lostAcknowledged"]["count"], 3);
     assert_eq!(ended.err, "note: the sweep replays the link with seeds 1 to 3 instead of its own seed, 7\n");
@@ -111,7 +111,7 @@ fn the_scenario_of_a_link_can_be_written_out() {
 }
 
 #[test]
-fn a_damaged_link_and_an_address_without_one_are_refused() {
+fn a_damaged_link_and_an_address_without_one_are_rejected() {
     let link = link();
     assert!(replicarium(&["run", &link[..link.len() / 2]]).refusal().starts_with("the link is damaged"));
     assert!(replicarium(&["run", "r9.AAAA"]).refusal().contains("or from another version"));

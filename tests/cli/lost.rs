@@ -1,4 +1,4 @@
-//! Outputs that take nothing: what can't be told is no success.
+//! Outputs that are closed, full or abandoned by their reader.
 
 use std::process::Stdio;
 
@@ -16,7 +16,7 @@ const TASKS: [&[&str]; 9] = [
     &["--help"],
 ];
 
-/// Runs the program by a shell, with its output redirected.
+/// Runs the program through a shell, with its output redirected.
 fn redirected(arguments: &[&str], redirection: &str) -> Ended {
     let mut command = std::process::Command::new("sh");
     command.args(["-c", &format!("exec \"$0\" \"$@\" {redirection}"), env!("CARGO_BIN_EXE_replicarium")]);
@@ -25,7 +25,7 @@ fn redirected(arguments: &[&str], redirection: &str) -> Ended {
 }
 
 #[test]
-fn an_output_that_is_closed_or_thrown_away_is_no_error() {
+fn closed_or_discarded_output_is_not_an_error() {
     for nowhere in [">&-", "> /dev/null", "<> /dev/null 1>&0", "<&- 2>&-"] {
         let ended = redirected(&["run", "three-copies", "--until", "1 s"], nowhere);
         assert_eq!(ended.code, Some(0), "{nowhere}: {}", ended.err);
@@ -34,7 +34,7 @@ fn an_output_that_is_closed_or_thrown_away_is_no_error() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_is_told() {
+fn a_full_disk_is_reported() {
     for task in TASKS {
         let ended = redirected(task, "> /dev/full");
         assert_eq!(ended.code, Some(2), "{task:?}: {}", ended.err);
@@ -48,7 +48,7 @@ fn a_full_disk_is_told() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_trace_that_is_lost_takes_no_report_with_it() {
+fn the_report_is_printed_even_if_the_trace_cannot_be_written() {
     let ended = replicarium(&["run", "three-copies", "--until", "1 s", "--trace", "/dev/full"]);
     assert_eq!(ended.code, Some(2));
     assert!(ended.out.contains("Trace hash"), "{}", ended.out);
@@ -56,7 +56,7 @@ fn a_trace_that_is_lost_takes_no_report_with_it() {
 }
 
 #[test]
-fn a_reader_that_has_left_is_no_error_and_hides_no_failure() {
+fn a_closed_pipe_is_not_an_error_and_hides_no_failure() {
     for (task, code) in [
         (&["run", "three-copies", "--until", "1 s"][..], 0),
         (&["run", "three-copies", "--set", "expect[1]={epoch = 99}", "--json"], 1),

@@ -1,4 +1,4 @@
-//! The command line, by running its program: what it writes, where, and how it ends.
+//! Runs the command-line program, and checks its output and exit codes.
 
 mod authoring;
 mod check;
@@ -29,7 +29,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
-/// What the program came to.
+/// The program's exit code and output.
 struct Ended {
     code: Option<i32>,
     out: String,
@@ -42,7 +42,7 @@ impl Ended {
         serde_json::from_str(&self.out).unwrap_or_else(|error| panic!("{error} in: {}", self.out))
     }
 
-    /// The one sentence with which wrong input is refused.
+    /// Asserts that the input was rejected with a one-line error, and returns that line.
     #[track_caller]
     fn refusal(&self) -> &str {
         assert_eq!(self.code, Some(2), "{}{}", self.out, self.err);

@@ -1,17 +1,17 @@
-//! Texts from outside: whatever is in them, a terminal shows them and does nothing else.
+//! Untrusted text is escaped, so that it can't control the terminal.
 
 use std::fs;
 
 use crate::{Ended, replicarium, replicarium_reading, scratch};
 
-/// What moves the cursor, sets the title of the window, turns the writing, breaks the line.
+/// Control sequences that clear the screen, set the window's title, reverse the text direction and break the line.
 const NASTY: &str = "a\u{1b}[2J\u{1b}]0;b\u{7}\u{9b}31m\u{202e}c\r\nd\u{2028}e";
 const SHOWN: &str = r"a\u{1b}[2J\u{1b}]0;b\u{7}\u{9b}31m\u{202e}c\r\nd\u{2028}e";
 
-/// A scenario whose title, files, services and texts are nasty as far as they may be.
+/// A scenario with control sequences in every title, name and text that allows them.
 fn nasty() -> String {
     let text = "a\\u001B[2J\\u001B]0;b\\u0007\\u009B31m\\u202Ec\\r\\nd\\u2028e";
-    // What turns the writing is refused in what the scenario says of itself.
+    // A scenario's own descriptions may not contain bidirectional overrides.
     let told = text.replace("\\u202E", "");
     format!(
         r#"
@@ -57,7 +57,7 @@ fn assert_plain(ended: &Ended) {
 }
 
 #[test]
-fn nothing_from_a_scenario_comes_raw_to_a_terminal() {
+fn text_from_a_scenario_is_escaped() {
     let path = scratch("nasty\u{1b}[31m\n\u{202e}.toml");
     fs::write(&path, nasty()).unwrap();
     let path = path.to_str().unwrap();
@@ -77,7 +77,7 @@ fn nothing_from_a_scenario_comes_raw_to_a_terminal() {
     for ended in [run, sweep, audit, why, well] {
         assert_plain(&ended);
     }
-    // JSON has it as it is, escaped by its own rules.
+    // JSON keeps the original text, with its own escaping.
     assert_eq!(replicarium(&["run", path, "--json"]).json()["title"], NASTY.replace('\u{202e}', ""));
 }
 
@@ -94,7 +94,7 @@ fn the_command_that_repeats_a_run_can_be_pasted() {
 }
 
 #[test]
-fn nothing_from_an_argument_comes_raw_to_a_terminal() {
+fn text_from_an_argument_is_escaped() {
     let wrong = format!("{NASTY}=1");
     let file = format!("{NASTY}.jsonl/");
     for (arguments, shown) in [
@@ -116,7 +116,7 @@ fn nothing_from_an_argument_comes_raw_to_a_terminal() {
 }
 
 #[test]
-fn a_long_quotation_is_cut_and_its_length_told() {
+fn a_long_quotation_is_truncated_and_shows_its_length() {
     let long = "x".repeat(5_000);
     let cut = format!("{}…", "x".repeat(80));
     let key = format!("{long}=1");
@@ -148,7 +148,7 @@ fn a_long_quotation_is_cut_and_its_length_told() {
 }
 
 #[test]
-fn a_long_text_of_a_file_is_not_told_whole() {
+fn a_long_file_content_is_truncated() {
     let text = "y".repeat(5_000);
     let expected =
         format!("{}\n[[expect]]\nfile = \"only.txt\"\nserver = \"S1\"\ntext = \"{text}\"\n", crate::input::KILLED);

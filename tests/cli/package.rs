@@ -1,4 +1,4 @@
-//! `package`: a built page as a file for learning platforms.
+//! `package`: the built site as a package for learning platforms.
 
 use std::fs::{self, File};
 use std::io::Read as _;
@@ -8,7 +8,7 @@ use zip::ZipArchive;
 
 use crate::{replicarium, scratch};
 
-/// A folder like that of a built page, with the real map of the course.
+/// A stand-in for the built site, with the real `course.toml`.
 fn site(name: &str) -> PathBuf {
     let folder = scratch(name);
     fs::create_dir_all(folder.join("embed")).expect("a folder can be made");
@@ -35,7 +35,7 @@ fn contents(path: &Path) -> Vec<(String, String)> {
 }
 
 #[test]
-fn a_lesson_is_packed_with_the_challenge_to_which_it_leads_and_no_other() {
+fn a_lesson_is_packed_with_only_its_own_challenge() {
     let site = site("package-lesson");
     let path = site.with_extension("zip");
     let (site, to) = (site.display().to_string(), path.display().to_string());
@@ -62,7 +62,7 @@ fn a_lesson_is_packed_with_the_challenge_to_which_it_leads_and_no_other() {
 }
 
 #[test]
-fn what_is_no_built_page_or_no_exercise_is_refused_and_nothing_is_written() {
+fn an_invalid_site_or_exercise_is_rejected_and_nothing_is_written() {
     let site = site("package-refused").display().to_string();
     let to = scratch("package-refused.zip");
     let target = to.display().to_string();

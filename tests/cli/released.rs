@@ -9,8 +9,8 @@ use serde_json::Value;
 
 use crate::{Ended, ended, program, replicarium};
 
-/// What f00cbcb wrote into traces, and what has taken its place. One field can't have both values, so
-/// `docs/compatibility.md` has an upgrade step for each.
+/// Names in the traces of f00cbcb, and their replacements. A field can't have both values, so `docs/compatibility.md`
+/// has an upgrade step for each.
 const UPGRADES: [(&str, &str); 3] = [
     ("LeadsCouncil", "CoordinatorElected"),
     ("MessageDoubled", "MessageDuplicated"),
@@ -170,7 +170,7 @@ fn the_whole_policy_can_be_set_with_a_rule_of_the_protocol() {
 }
 
 #[test]
-fn what_an_earlier_engine_made_runs_with_a_notice() {
+fn files_of_an_earlier_engine_run_with_a_notice() {
     for file in ["scenarios/split-brain.toml", "links/split-brain.txt"] {
         let ended = call("f00cbcb", &["run", file, "--json"]);
         let report = ended.json();

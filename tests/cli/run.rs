@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::{program, replicarium, scratch};
 
 #[test]
-fn a_run_tells_the_ledger_and_ends_well() {
+fn a_run_prints_the_ledger_and_exits_with_0() {
     let ended = replicarium(&["run", "three-copies", "--seed", "61", "--until", "3 s"]);
     assert_eq!(ended.code, Some(0), "{}", ended.err);
     assert!(ended.out.contains("Three copies, and one (three-copies), seed 61"), "{}", ended.out);
@@ -20,7 +20,7 @@ fn a_run_tells_the_ledger_and_ends_well() {
 }
 
 #[test]
-fn a_run_says_what_is_intact_and_reachable_and_that_a_loss_was_not_promised() {
+fn a_run_reports_intact_and_reachable_files_and_losses_that_the_policy_allows() {
     let faults = ["--do", "0.1 s: kill S1", "--do", "0.1 s: cut C1 S2"];
     let run = |more: &[&str]| replicarium(&[&["run", "three-copies", "--until", "1 s"], &faults[..], more].concat());
     let out = run(&[]).out;
@@ -67,7 +67,7 @@ fn a_trace_has_an_event_with_its_sentence_on_each_line() {
 }
 
 #[test]
-fn a_trace_on_the_standard_output_sends_the_report_to_the_standard_error() {
+fn a_trace_on_stdout_sends_the_report_to_stderr() {
     let ended = replicarium(&["run", "three-copies", "--until", "1 s", "--trace", "-"]);
     assert_eq!(ended.code, Some(0));
     assert!(ended.out.lines().all(|line| line.starts_with('{')));
@@ -75,7 +75,7 @@ fn a_trace_on_the_standard_output_sends_the_report_to_the_standard_error() {
 }
 
 #[test]
-fn a_reader_that_leaves_early_is_no_error() {
+fn a_pipe_that_closes_early_is_not_an_error() {
     let mut child = program(&["run", "three-copies", "--until", "60 s", "--trace", "-"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -86,12 +86,12 @@ fn a_reader_that_leaves_early_is_no_error() {
     assert!(first.starts_with('{'), "{first}");
     let output = child.wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(0));
-    // It has read enough of the trace; the report is for somebody else.
+    // The trace's reader has gone, but the report still goes to standard error.
     assert!(String::from_utf8_lossy(&output.stderr).starts_with("Three copies, and one"), "{output:?}");
 }
 
 #[test]
-fn a_variation_is_run_by_its_number_or_by_how_its_title_begins() {
+fn a_variation_is_selected_by_number_or_by_title_prefix() {
     let fenced = replicarium(&["run", "split-brain", "--try", "1"]);
     assert_eq!(fenced.code, Some(0), "{}", fenced.out);
     assert!(fenced.out.contains("\nTurn fencing on. Same seed"), "{}", fenced.out);

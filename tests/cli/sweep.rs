@@ -3,10 +3,10 @@
 use crate::replicarium;
 
 #[test]
-fn a_sweep_tells_shares_with_their_intervals() {
+fn a_sweep_reports_proportions_with_confidence_intervals() {
     let ended = replicarium(&["sweep", "three-copies", "--seeds", "20", "--until", "1 s", "--json"]);
     assert_eq!(ended.code, Some(0), "{}", ended.err);
-    // The standard error is no terminal here.
+    // Standard error is not a terminal, so there is no progress bar.
     assert_eq!(ended.err, "");
     let report = ended.json();
     assert_eq!(report["passed"]["count"], 20);
@@ -16,7 +16,7 @@ fn a_sweep_tells_shares_with_their_intervals() {
 }
 
 #[test]
-fn the_threads_change_nothing_but_the_time() {
+fn the_number_of_threads_does_not_change_the_result() {
     let arguments = ["sweep", "three-copies", "--seeds", "9", "--first-seed", "5", "--until", "500 ms", "--threads"];
     let one = replicarium(&[&arguments[..], &["1"]].concat());
     let four = replicarium(&[&arguments[..], &["4"]].concat());

@@ -1,6 +1,6 @@
-//! Sound inputs from which a fuzzer sets out, made of the built-in scenarios and exercises.
+//! Valid seed inputs for the fuzzer, generated from the built-in scenarios and exercises.
 //!
-//! `cargo xtask fuzz` has them written anew each time, so they keep up with the formats.
+//! `cargo xtask fuzz` regenerates them each time, so they follow changes of the formats.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -83,7 +83,7 @@ fn add_exercises(examples: &mut Examples) {
     }
 }
 
-/// The text without comments and with short sentences: a fuzzer would spend most of its changes on them.
+/// Removes comments and shortens long strings, since a fuzzer would waste most of its mutations on them.
 fn without_prose(source: &str) -> Vec<u8> {
     let shorten = |line: &str| match line.split_once(" = \"") {
         Some((key, text)) if !key.contains(' ') && text.len() > 30 && text.ends_with('"') => {

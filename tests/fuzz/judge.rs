@@ -1,30 +1,30 @@
-//! What the targets ask of an error, and of a run that an input describes.
+//! The checks that all targets apply to errors and to runs.
 
 use std::sync::Arc;
 
 use replicarium::session::{Opening, Scenario, Session};
 use replicarium::sim::Span;
 
-/// How many steps the opening of a run gets: enough for the commands of its first seconds.
+/// The most steps for opening a run: enough for the commands of its first seconds.
 const STEPS_LIMIT: usize = 400;
-/// A run goes no further once it has this many events, so that a busy cluster takes no more time than a quiet one.
+/// A run stops at this many events, so that a busy cluster takes no longer than a quiet one.
 const EVENTS_LIMIT: usize = 4_000;
-/// How far a scenario runs at most.
+/// The longest time that a scenario runs.
 const SCENARIO_LIMIT: Span = Span::from_millis(4_000);
-/// How much time passes between two counts of the events.
+/// The interval between checks of the event limit.
 const SLICE: Span = Span::from_millis(20);
 
-/// An error is one sentence that says something.
+/// Asserts that a message is neither empty nor huge.
 #[track_caller]
-pub fn is_a_sentence(error: &impl ToString) {
+pub fn assert_usable_message(error: &impl ToString) {
     let text = error.to_string();
     assert!(!text.trim().is_empty() && text.len() < 10_000, "no sentence: {text:?}");
 }
 
-/// The value, if there is one; an error has to be a sentence.
+/// The value, if there is one. An error must have a usable message.
 #[track_caller]
 pub fn accepted<T>(result: Result<T, impl ToString>) -> Option<T> {
-    result.inspect_err(is_a_sentence).ok()
+    result.inspect_err(assert_usable_message).ok()
 }
 
 /// The run, if it opens within a few steps.
@@ -37,7 +37,7 @@ pub fn open(mut opening: Opening) -> Option<Session> {
     None
 }
 
-/// Lets this much time pass, or less if the cluster is busy.
+/// Advances by `span`, or until the run reaches a limit.
 pub fn advance(session: &mut Session, span: Span) {
     let until = session.now() + span;
     while session.now() < until && session.events().len() < EVENTS_LIMIT && session.check_room().is_ok() {
@@ -45,23 +45,23 @@ pub fn advance(session: &mut Session, span: Span) {
     }
 }
 
-/// Runs the first seconds of a scenario, with what it plans for them, and judges them.
+/// Runs the first seconds of a scenario with its plan, and checks the result.
 pub fn run(scenario: Scenario) {
     let (seed, length) = (scenario.seed, scenario.until.min(SCENARIO_LIMIT));
     let Some(mut session) = open(Opening::new(&Arc::new(scenario), seed)) else { return };
     advance(&mut session, length);
     judge(&session);
     for expectation in session.check_expectations() {
-        is_a_sentence(&expectation.sentence);
+        assert_usable_message(&expectation.sentence);
     }
 }
 
-/// Every invariant has held, and the run can be shown, measured and explained.
+/// Asserts that every invariant held, and that the run can be shown, measured and explained.
 pub fn judge(session: &Session) {
     assert!(session.violations().is_empty(), "{:?} in the run #{}", session.violations(), session.to_link());
     let _ = session.metrics();
     for event in session.events().incidents() {
-        is_a_sentence(&session.sentence(event));
+        assert_usable_message(&session.sentence(event));
     }
     for row in session.view().ledger.rows.iter().take(2) {
         accepted(session.why(&row.name));

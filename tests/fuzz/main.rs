@@ -1,4 +1,4 @@
-//! Whatever comes from outside is read or refused with a sentence, and what is read runs without breaking a promise.
+//! External input is either accepted or rejected with a message, and accepted input runs without breaking an invariant.
 //!
 //! Each target replays its crashes in `__fuzz__/` and then tries some random inputs, and `corpus` replays its archive.
 //! docs/testing.md says how to let a fuzzer look for more.

@@ -1,4 +1,4 @@
-//! Links and stored branches. An input is what they unpack to, since no fuzzer guesses a checksum.
+//! Links and stored branches. An input is the unpacked payload, since a fuzzer can't guess a checksum.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -10,19 +10,19 @@ use super::judge::{accepted, advance, judge, open};
 
 const LINK_PREFIXES: [&str; 2] = ["r3.", "r2."];
 
-/// The checksum of a payload, and the payload as one block that is not compressed (RFC 1951, section 3.2.4).
+/// A payload's checksum, followed by the payload as one uncompressed block (RFC 1951, section 3.2.4).
 fn pack(payload: &[u8]) -> Vec<u8> {
     let length = u16::try_from(payload.len()).expect("inputs are short");
     [&crc32fast::hash(payload).to_le_bytes()[..], &[1], &length.to_le_bytes(), &(!length).to_le_bytes(), payload]
         .concat()
 }
 
-/// What stored branches unpack to.
+/// The payload of stored branches.
 pub fn payload(packed: &[u8]) -> Vec<u8> {
     miniz_oxide::inflate::decompress_to_vec(&packed[size_of::<u32>()..]).expect("the engine has packed it")
 }
 
-/// What a link unpacks to.
+/// The payload of a link.
 pub fn payload_of_link(link: &str) -> Vec<u8> {
     payload(&URL_SAFE_NO_PAD.decode(&link[LINK_PREFIXES[0].len()..]).expect("the engine has made the link"))
 }

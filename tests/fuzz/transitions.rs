@@ -1,4 +1,4 @@
-//! A cluster under commands that the input chooses, byte by byte: where random runs draw, a fuzzer can look for a way.
+//! A cluster under commands that the input encodes, so that coverage guides the search instead of chance.
 
 use std::sync::{Arc, OnceLock};
 
@@ -11,12 +11,12 @@ use super::judge::judge;
 
 /// The most commands of one run.
 const COMMANDS_LIMIT: usize = 60;
-/// How long a healed cluster has to come right.
+/// How long a healed cluster has to recover.
 const PATIENCE: Span = Span::from_millis(20_000);
 
 #[test]
 fn every_invariant_holds_whatever_is_done() {
-    // Here a test is to do the same each time; only a fuzzer goes on from the corpus.
+    // No random inputs, so that the test is deterministic. Only a fuzzer goes beyond the corpus.
     check!(name = "transitions").with_iterations(0).for_each(transitions);
 }
 
@@ -24,17 +24,17 @@ pub fn transitions(input: &[u8]) {
     let Some((first, transitions)) = input.split_first() else { return };
     let mut session = Session::new(scenario(*first), 1);
     for transition in transitions.chunks_exact(3).take(COMMANDS_LIMIT) {
-        // What can't be done as things stand is refused.
+        // Commands that don't apply in the current state are refused.
         let _ = session.apply(command(transition[0], transition[1]));
         session.advance(session.now() + Span::from_millis(u64::from(transition[2]) * 4));
     }
     judge(&session);
     heal(&mut session);
-    comes_to_rest(&mut session);
+    assert_recovers(&mut session);
     judge(&session);
 }
 
-/// Ends every fault. The session refuses to end what has not begun.
+/// Ends every fault. The session refuses the commands that have nothing to heal.
 fn heal(session: &mut Session) {
     let view = session.view();
     let mut commands = vec![Command::HealAll];
@@ -52,8 +52,8 @@ fn heal(session: &mut Session) {
     }
 }
 
-/// Sooner or later a client can read what the ledger calls safe.
-fn comes_to_rest(session: &mut Session) {
+/// Asserts that a client can eventually read every file that the ledger calls safe.
+fn assert_recovers(session: &mut Session) {
     let deadline = session.now() + PATIENCE;
     loop {
         session.advance(session.now() + Span::from_millis(1_000));
@@ -65,7 +65,8 @@ fn comes_to_rest(session: &mut Session) {
     }
 }
 
-/// A cluster of three with the settings that the bits of `choice` stand for. It is read from a text, so that a link repeats its run.
+/// A cluster of three servers, with settings chosen by the bits of `choice`. It is parsed from text, so that a link can
+/// replay its run.
 fn scenario(choice: u8) -> &'static Arc<Scenario> {
     static READ: [OnceLock<Arc<Scenario>>; 256] = [const { OnceLock::new() }; 256];
     READ[usize::from(choice)].get_or_init(|| {
@@ -94,7 +95,7 @@ fn scenario(choice: u8) -> &'static Arc<Scenario> {
     })
 }
 
-/// One of the kinds of commands, and whom it concerns.
+/// Decodes a command from one byte for its kind and one for its target.
 fn command(kind: u8, about: u8) -> Command {
     let server = ServerId(1 + u16::from(about % 4));
     let other = ServerId(1 + u16::from(about / 4 % 4));

@@ -1,4 +1,4 @@
-//! What an author would guess is read, and what is wrong is told with the right form.
+//! The parser accepts the forms that an author would guess, and its errors show the correct form.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ fn planned(commands: &str) -> Result<Scenario, String> {
 }
 
 #[test]
-fn a_shorter_spelling_plans_what_the_long_one_does() {
+fn a_short_form_gives_the_same_plan_as_the_long_one() {
     for (short, long) in [
         (r#"read = "a""#, r#"read = { file = "a" }"#),
         (r#"delete = { file = "a" }"#, r#"delete = "a""#),
@@ -41,7 +41,7 @@ fn a_shorter_spelling_plans_what_the_long_one_does() {
 }
 
 #[test]
-fn what_is_ambiguous_or_too_much_is_refused_with_the_right_form() {
+fn invalid_input_is_rejected_with_the_correct_form() {
     for (wrong, said) in vec![
         (planned(r#"partition = [["S1"], ["S2"]]"#), "two sides of the same size"),
         (planned(r#"partition = [["S1"], ["S2"], ["S3"]]"#), "a partition has two sides"),
@@ -63,7 +63,7 @@ fn what_is_ambiguous_or_too_much_is_refused_with_the_right_form() {
 }
 
 #[test]
-fn a_scenario_needs_no_texts() {
+fn a_scenarios_descriptions_are_optional() {
     let scenario = read("").unwrap();
     assert_eq!([scenario.title(), &scenario.teaches, scenario.story(), scenario.invitation()], ["mine", "", "", ""]);
 }
@@ -73,7 +73,7 @@ mod every_field {
     use replicarium::session::{Override, Scenario, scenario_schema};
     use serde_json::Value;
 
-    /// The keys of all fields below this part of the schema.
+    /// Collects the keys of all fields below this part of the schema.
     fn gather(root: &Value, schema: &Value, key: &str, keys: &mut Vec<String>) {
         if let Some(name) = schema["$ref"].as_str() {
             gather(root, root.pointer(&name[1..]).expect("it is defined"), key, keys);
@@ -91,9 +91,9 @@ mod every_field {
         }
     }
 
-    /// No field takes a date, so one has the wrong form everywhere.
+    /// No field takes a date, so a date is invalid everywhere.
     #[test]
-    fn shows_a_right_value_when_it_has_the_wrong_form() {
+    fn shows_a_valid_example_when_it_has_the_wrong_type() {
         let schema: Value = serde_json::from_str(&scenario_schema()).unwrap();
         let mut keys = Vec::new();
         gather(&schema, &schema, "", &mut keys);
@@ -111,7 +111,7 @@ mod every_field {
 }
 
 #[test]
-fn a_refused_command_of_the_plan_is_an_event_with_its_reason_that_a_seek_takes_back() {
+fn a_refused_planned_command_is_an_event_that_a_seek_undoes() {
     let scenario = Arc::new(planned("crash = \"S2\"\ncrash = \"S2\"").unwrap());
     let mut session = Session::new(&scenario, 1);
     session.advance(session.start() + Span::from_millis(2_000));
@@ -124,7 +124,7 @@ fn a_refused_command_of_the_plan_is_an_event_with_its_reason_that_a_seek_takes_b
 }
 
 #[test]
-fn chaos_that_drew_no_fault_says_so() {
+fn chaos_without_any_fault_has_a_notice() {
     let notice = |text: &str| Session::new(&Arc::new(read(text).unwrap()), 1).chaos_notice(Span::from_millis(5_000));
     let chaos = |rate| {
         format!("[[at]]\ntime = \"1 s\"\nread = \"a\"\n[chaos]\ncrash = {{ per_minute = {rate}, lasts = \"1 s\" }}")

@@ -1,5 +1,5 @@
-//! What happened before what: a partial order, as Lamport defines it, on small runs by reasoning and on many by chance;
-//! what is found in the past of an event; and the two marks of a loss.
+//! Tests Lamport's happened-before order on small scripted runs and on random ones, the findings about an event's past,
+//! and the two moments of a loss: when it became unavoidable and when it happened.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -59,8 +59,8 @@ fn past(session: &Session, event: EventId) -> Cone {
     causality(session).past(session, event, FIRST, Heartbeats::Counted)
 }
 
-/// A client is told ok before any replica has the write, and the only server that has it is killed.
-fn told_too_early() -> Session {
+/// A write is acknowledged before any replica has it, and then the only server that has it is killed.
+fn lost_async_write() -> Session {
     let mut session = session(
         Policy { primary_replica: Settings { acks: Acks::None, ..Settings::default() }, ..Policy::default() },
         61,
@@ -81,8 +81,8 @@ fn told_too_early() -> Session {
 }
 
 #[test]
-fn a_message_orders_its_sending_before_its_arrival_and_a_lost_one_orders_nothing() {
-    let session = told_too_early();
+fn a_send_happens_before_its_delivery_and_a_lost_message_orders_nothing() {
+    let session = lost_async_write();
     let (mut arrived, mut lost) = (0, 0);
     for event in session.events() {
         match (&event.kind, event.cause) {
@@ -112,7 +112,7 @@ fn a_message_orders_its_sending_before_its_arrival_and_a_lost_one_orders_nothing
 }
 
 #[test]
-fn what_two_replicas_do_with_the_same_update_is_unrelated() {
+fn two_replicas_store_the_same_update_concurrently() {
     let mut session = session(
         Policy { primary_replica: Settings { acks: Acks::All, ..Settings::default() }, ..Policy::default() },
         61,
@@ -131,7 +131,7 @@ fn what_two_replicas_do_with_the_same_update_is_unrelated() {
 }
 
 #[test]
-fn a_server_that_lost_its_disk_remembers_nothing_and_one_that_crashed_does() {
+fn a_kill_erases_a_servers_past_but_a_crash_does_not() {
     for (command, remembers) in [(Command::Kill { server: S3 }, false), (Command::Crash { server: S3 }, true)] {
         let mut session = session(Policy::default(), 61);
         run(&mut session, 100);
@@ -146,8 +146,8 @@ fn a_server_that_lost_its_disk_remembers_nothing_and_one_that_crashed_does() {
     }
 }
 
-/// A run with faults, by a seed.
-fn stormy(seed: u64) -> Session {
+/// A run with random faults.
+fn with_random_faults(seed: u64) -> Session {
     let mut session = session(Policy::default(), seed);
     let mut pick = seed;
     for step in 0..12_u64 {
@@ -160,7 +160,7 @@ fn stormy(seed: u64) -> Session {
             4 => Command::CutLink { first: server.into(), second: NodeId::Coordinator(CoordinatorId(1)) },
             _ => Command::HealLink { first: server.into(), second: NodeId::Coordinator(CoordinatorId(1)) },
         };
-        // What can't be done as things stand is not done.
+        // Commands that don't apply in the current state are refused.
         let _ = session.apply(command);
         write(&mut session, &format!("text {step}"));
         run(&mut session, 60 + (pick >> 50) % 90);
@@ -171,7 +171,7 @@ fn stormy(seed: u64) -> Session {
 #[test]
 fn happened_before_is_a_partial_order_that_agrees_with_time_and_with_its_definition() {
     for seed in [1, 2, 3, 5, 8] {
-        let session = stormy(seed);
+        let session = with_random_faults(seed);
         let causality = causality(&session);
         let events: Vec<Event> = session.events().iter().collect();
         let sample: Vec<EventId> = events.iter().step_by(events.len() / 40).map(|event| event.id).collect();
@@ -199,8 +199,8 @@ fn happened_before_is_a_partial_order_that_agrees_with_time_and_with_its_definit
 }
 
 #[test]
-fn a_diagram_has_each_message_once_and_what_is_quiet_has_nothing_but_heartbeats() {
-    let session = stormy(13);
+fn a_diagram_has_each_message_once_and_only_heartbeats_in_quiet_periods() {
+    let session = with_random_faults(13);
     let causality = causality(&session);
     let (from, to) = (session.start(), session.now());
     let diagram = causality.diagram(&session, from, to, to, usize::MAX);
@@ -222,8 +222,8 @@ fn a_diagram_has_each_message_once_and_what_is_quiet_has_nothing_but_heartbeats(
 }
 
 #[test]
-fn looking_ahead_shows_what_then_happens_and_changes_nothing() {
-    let mut session = told_too_early();
+fn looking_ahead_matches_the_future_and_changes_nothing() {
+    let mut session = lost_async_write();
     let (from, to) = (session.start(), session.end());
     let whole = causality(&session).diagram(&session, from, to, to, usize::MAX);
     let hash = session.trace_hash();
@@ -238,8 +238,8 @@ fn looking_ahead_shows_what_then_happens_and_changes_nothing() {
 }
 
 #[test]
-fn another_command_in_the_past_makes_another_diagram() {
-    let mut session = told_too_early();
+fn a_new_command_in_the_past_invalidates_the_diagram() {
+    let mut session = lost_async_write();
     let mut kept = causality(&session);
     let to = session.end();
     session.seek(session.start() + Span::from_millis(20));
@@ -254,8 +254,8 @@ fn another_command_in_the_past_makes_another_diagram() {
 }
 
 #[test]
-fn an_ok_without_acks_rests_on_its_primary_alone() {
-    let session = told_too_early();
+fn an_asynchronous_ack_depends_only_on_the_primary() {
+    let session = lost_async_write();
     let ok = last(&session, is_ok).id;
     let found = causality(&session).finding(&session, ok);
     assert!(found.headline.ends_with(", only C1 and S1 could have influenced this event."), "{}", found.headline);
@@ -265,7 +265,7 @@ fn an_ok_without_acks_rests_on_its_primary_alone() {
 }
 
 #[test]
-fn an_ok_with_all_acks_has_them_in_its_past() {
+fn a_synchronous_ack_has_all_replicas_in_its_past() {
     let mut session = session(
         Policy { primary_replica: Settings { acks: Acks::All, ..Settings::default() }, ..Policy::default() },
         61,
@@ -278,8 +278,8 @@ fn an_ok_with_all_acks_has_them_in_its_past() {
 }
 
 #[test]
-fn a_stale_read_and_a_promotion_say_what_they_could_not_know() {
-    let session = told_too_early();
+fn findings_explain_a_stale_read_and_an_uninformed_promotion() {
+    let session = lost_async_write();
     let causality = causality(&session);
     let promoted = last(&session, |kind| matches!(kind, EventKind::Promoted { .. })).id;
     let found = causality.finding(&session, promoted);
@@ -291,8 +291,8 @@ fn a_stale_read_and_a_promotion_say_what_they_could_not_know() {
 }
 
 #[test]
-fn a_copy_that_went_with_a_killed_server_is_missed_when_another_becomes_primary() {
-    let session = told_too_early();
+fn a_loss_is_unavoidable_at_the_kill_and_happens_at_the_promotion() {
+    let session = lost_async_write();
     let losses = session.losses();
     let [loss] = losses.as_slice() else { panic!("one write is lost, but there are {losses:?}") };
     assert_eq!(loss.certain, last(&session, |kind| matches!(kind, EventKind::ServerKilled { .. })).id);
@@ -301,13 +301,13 @@ fn a_copy_that_went_with_a_killed_server_is_missed_when_another_becomes_primary(
 }
 
 #[test]
-fn a_copy_on_a_replaced_primary_is_lost_with_the_promotion_and_cut_off_when_it_returns() {
+fn a_deposed_primarys_write_is_doomed_at_the_promotion_and_truncated_on_its_return() {
     let mut session = session(
         Policy { primary_replica: Settings { acks: Acks::None, ..Settings::default() }, ..Policy::default() },
         61,
     );
     run(&mut session, 100);
-    // The client still reaches it.
+    // The client can still reach S1.
     for other in [S2.into(), S3.into(), NodeId::Coordinator(CoordinatorId(1))] {
         give(&mut session, Command::CutLink { first: S1.into(), second: other });
     }
@@ -329,7 +329,7 @@ fn a_copy_on_a_replaced_primary_is_lost_with_the_promotion_and_cut_off_when_it_r
     );
 }
 
-/// How many messages, heartbeats aside, the window around an event has.
+/// The number of messages other than heartbeats in the window around an event, and that window.
 fn messages_around(session: &Session, event: EventId, most: usize) -> (usize, (Time, Time)) {
     let known = causality(session);
     let (from, to) = known.window(session, event, most).expect("the event is known");
@@ -339,8 +339,8 @@ fn messages_around(session: &Session, event: EventId, most: usize) -> (usize, (T
 }
 
 #[test]
-fn the_diagram_opens_at_the_ok_that_was_broken_and_shows_what_broke_it() {
-    let session = told_too_early();
+fn the_diagram_opens_at_the_lost_writes_ack_and_shows_the_cause() {
+    let session = lost_async_write();
     let opened = causality(&session).highlight(&session).expect("there is something to see");
     let broken = last(&session, |kind| matches!(kind, EventKind::OperationDone { version, .. } if version.0 == 3)).id;
     assert_eq!(opened, broken);
@@ -350,7 +350,7 @@ fn the_diagram_opens_at_the_ok_that_was_broken_and_shows_what_broke_it() {
 }
 
 #[test]
-fn without_a_loss_it_opens_at_the_last_failover_and_without_one_at_the_last_ok() {
+fn without_a_loss_the_diagram_opens_at_the_last_failover_or_else_the_last_ack() {
     let mut session = session(
         Policy { primary_replica: Settings { acks: Acks::All, ..Settings::default() }, ..Policy::default() },
         61,
@@ -367,13 +367,13 @@ fn without_a_loss_it_opens_at_the_last_failover_and_without_one_at_the_last_ok()
     run(&mut session, 200);
     let promoted = last(&session, |kind| matches!(kind, EventKind::Promoted { .. })).id;
     assert_eq!(causality(&session).highlight(&session), Some(promoted));
-    // Whoever goes back in time finds what had happened by then.
+    // After a seek, only the events up to that time count.
     session.seek(ok.at + Span::from_millis(1));
     assert_eq!(causality(&session).highlight(&session), Some(ok.id));
 }
 
 #[test]
-fn a_window_of_a_busy_run_has_no_more_messages_than_can_be_told_apart() {
+fn the_window_of_a_busy_run_limits_the_number_of_messages() {
     let busy = "version = 1\ntitle = \"Busy\"\nteaches = \"Load.\"\nstory = \"Load.\"\ninvitation = \"Look.\"\n\
                 [[clients]]\nzone = \"A\"\nworkload = { rate = 1000, read_percent = 0 }\n";
     let mut session = Session::new(&Arc::new(Scenario::parse("busy.toml", busy).expect("a scenario")), 61);
@@ -384,7 +384,7 @@ fn a_window_of_a_busy_run_has_no_more_messages_than_can_be_told_apart() {
 }
 
 #[test]
-fn a_point_is_named_as_its_event_is_and_so_is_what_only_one_protocol_has_to_tell() {
+fn points_are_labelled_by_their_events_including_protocol_specific_ones() {
     let scenario = Scenario::by_slug("chain-gap").expect("a built-in scenario");
     let mut session = Session::new(scenario, scenario.seed);
     run(&mut session, 2_800);

@@ -26,7 +26,7 @@ fn assert_kept(session: &Session, name: &str) {
     }
 }
 
-fn told(session: &Session) -> Vec<String> {
+fn sentences(session: &Session) -> Vec<String> {
     session.events().iter().map(|event| session.sentence(&event)).collect()
 }
 
@@ -70,14 +70,14 @@ primaries = 1
 "#;
 
 #[test]
-fn a_chain_keeps_its_promise_under_all_faults_and_is_whole_again_afterwards() {
+fn a_chain_keeps_its_guarantees_under_all_faults_and_recovers() {
     for seed in 1..=12 {
         assert_kept(&run(scenario(STORM), seed), &format!("seed {seed}"));
     }
 }
 
 #[test]
-fn files_of_two_protocols_live_in_one_cluster_each_with_its_own_rules() {
+fn files_with_different_protocols_share_a_cluster() {
     let scenario = scenario(
         r#"
 until = "1 s"
@@ -104,13 +104,13 @@ copies = 3
     assert_kept(&session, "both");
     let is_of_chain = |kind: &EventKind| matches!(kind, EventKind::Protocol { fact: ProtocolFact::Chain(_), .. });
     assert!(session.events().iter().any(|event| is_of_chain(&event.kind)));
-    assert!(told(&session).iter().any(|sentence| sentence.contains("is S1 → S2 → S3.")), "the order is told");
+    assert!(sentences(&session).iter().any(|sentence| sentence.contains("is S1 → S2 → S3.")), "the order is told");
     let groups = session.view().coordinator.groups;
     assert_eq!(groups.iter().map(|group| group.in_sync.len()).collect::<Vec<_>>(), [3, 3]);
 }
 
 #[test]
-fn a_file_on_one_server_has_no_protocol_to_name() {
+fn a_file_on_one_server_cannot_have_a_protocol() {
     let text =
         format!("{HEAD}[[files]]\nname = \"a\"\ntext = \"a\"\ncopies = \"one server S1\"\nprotocol = \"chain\"\n");
     let error = Scenario::parse("x.toml", &text).expect_err("there is nothing to replicate").to_string();
@@ -118,9 +118,9 @@ fn a_file_on_one_server_has_no_protocol_to_name() {
 }
 
 #[test]
-fn who_comes_back_is_the_new_tail() {
+fn a_returning_server_becomes_the_tail() {
     let scenario = Scenario::by_slug("chain-gap").expect("a built-in scenario");
     let session = run((**scenario).clone(), scenario.seed);
-    let orders: Vec<String> = told(&session).into_iter().filter(|sentence| sentence.contains(" → ")).collect();
+    let orders: Vec<String> = sentences(&session).into_iter().filter(|sentence| sentence.contains(" → ")).collect();
     assert_eq!(orders, ["The chain is S1 → S2 → S3.", "The chain is S1 → S3.", "The chain is S1 → S3 → S2."]);
 }

@@ -31,7 +31,7 @@ fn everything() -> Chaos {
 }
 
 #[test]
-fn a_session_lives_through_it_and_counts_what_could_not_be_done() {
+fn a_chaos_run_is_deterministic_and_counts_refused_commands() {
     let mut scenario = Scenario::clone(Scenario::by_slug("three-copies").expect("a built-in scenario"));
     scenario.chaos = Some(Chaos { until: Span::from_millis(5_000), ..everything() });
     let scenario = std::sync::Arc::new(scenario);

@@ -1,4 +1,4 @@
-//! The ledger's verdicts in whole clusters, beside what clients get there.
+//! The ledger's verdicts in whole clusters, compared with what clients can read.
 
 use std::sync::Arc;
 
@@ -39,7 +39,7 @@ fn state(session: &Session) -> (Verdict, bool, bool) {
     (row.verdict, row.verdict.is_intact(), row.is_reachable)
 }
 
-/// What the first client gets: a version, or that there is no such file.
+/// What the first client reads: a version, or `None` if there is no such file.
 fn read(session: &mut Session) -> Result<Option<u64>, OutcomeView> {
     let id = session.apply(Command::Read { file: "a".to_owned(), from: ReadFrom::Primary }).expect("the file exists");
     session.advance(session.now() + Span::from_millis(1_000));
@@ -142,7 +142,7 @@ fn a_file_that_no_client_can_reach_is_intact_and_unavailable() {
 }
 
 #[test]
-fn a_primary_that_hears_nothing_or_loses_every_request_serves_nobody() {
+fn a_primary_that_receives_no_requests_makes_the_file_unavailable() {
     let faults = [
         r#"partition = { side = ["S1"], direction = "into" }"#,
         r#"link = { from = "client 1", to = "S1", loss_percent = 100 }"#,
@@ -183,7 +183,7 @@ fn without_the_coordinator_a_primary_serves_until_its_read_lease_expires() {
 }
 
 #[test]
-fn a_primary_that_the_coordinator_has_given_up_may_still_serve() {
+fn a_primary_that_the_coordinator_suspects_may_still_serve() {
     let mut session = run("", &[(100, r#"partition = { side = ["coordinator"] }"#)]);
     assert_eq!((state(&session), read(&mut session)), ((Verdict::AtRisk, true, true), Ok(Some(1))));
 }
@@ -213,7 +213,7 @@ fn a_write_that_is_only_in_memory_is_at_risk_and_not_yet_lost() {
 }
 
 #[test]
-fn a_loss_that_breaks_no_invariant_is_said_to_be_unpromised() {
+fn a_loss_that_breaks_no_invariant_is_reported_as_not_guaranteed() {
     let session = run_until(start(ASYNCHRONOUS, &[&LONE_DELETION[..], &[(250, r#"kill = "S1""#)]].concat()), 240);
     assert_eq!(session.ledger().unpromised_loss(), None);
     let clause = run_until(session, 4_000).ledger().unpromised_loss();

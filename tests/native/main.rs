@@ -1,4 +1,4 @@
-//! The tests of the analyses, of changing policies and of the code's layers, which run natively only.
+//! Tests that only run natively: the analyses, policy changes, whole clusters and the code's layers.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod audit;

@@ -12,7 +12,7 @@ fn write(file: usize) -> Command {
     Command::Write { file: format!("file {file}"), content: Content::new(b"text"), placement: Placement::EveryServer }
 }
 
-/// A cluster at rest in which each of so many files was written and read.
+/// An idle cluster in which each of `files` files was written and read.
 fn cluster(protocol: &str, files: usize) -> Session {
     let text = format!("version = 2\n[cluster]\nservers = 6\n[protocol]\nname = \"{protocol}\"\n");
     let mut session = Session::new(&Arc::new(Scenario::parse("a.toml", &text).expect("it is sound")), 1);

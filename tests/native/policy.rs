@@ -1,4 +1,4 @@
-//! The policy changes while the cluster runs: it holds at once, is recorded, and nothing is promised that isn't kept.
+//! Policy changes in a running cluster take effect at once, are recorded, and break no guarantee.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ fn session(text: &str, seed: u64) -> Session {
     Session::new(&Arc::new(Scenario::parse("rules.toml", text).expect("the scenario is right")), seed)
 }
 
-fn ahead(session: &mut Session, milliseconds: u64) {
+fn advance(session: &mut Session, milliseconds: u64) {
     session.advance(session.now() + Span::from_millis(milliseconds));
 }
 
@@ -43,19 +43,19 @@ fn done(session: &Session) -> usize {
 }
 
 #[test]
-fn a_write_that_waits_for_a_replica_is_told_ok_as_soon_as_the_policy_waits_for_nobody() {
+fn a_waiting_write_is_acknowledged_when_the_policy_needs_fewer_acks() {
     let text = TEXT.replace("[[files]]", "[policy]\nacks = 2\n[[clients]]\ntime_out = \"9 s\"\n[[files]]");
     let mut session = session(&text, 1);
     session.apply(Command::Crash { server: ServerId(3) }).unwrap();
     session.apply(write("again")).unwrap();
-    ahead(&mut session, 2_000);
+    advance(&mut session, 2_000);
     let before = done(&session);
     assert_eq!(session.view().policy.primary_replica.acks, Acks::Count(2));
     session.apply(set(PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::Count(1))))).unwrap();
-    ahead(&mut session, 100);
+    advance(&mut session, 100);
     assert_eq!((done(&session), session.view().policy.primary_replica.acks), (before + 1, Acks::Count(1)));
-    let told = session.events().iter().find(|event| matches!(event.kind, EventKind::PolicyChanged { .. })).unwrap();
-    assert_eq!(session.sentence(&told), "An operator set acks to 1.");
+    let event = session.events().iter().find(|event| matches!(event.kind, EventKind::PolicyChanged { .. })).unwrap();
+    assert_eq!(session.sentence(&event), "An operator set acks to 1.");
     assert_eq!(
         session.apply(set(PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::Count(1))))),
         Err(CommandError::SamePolicy)
@@ -64,31 +64,31 @@ fn a_write_that_waits_for_a_replica_is_told_ok_as_soon_as_the_policy_waits_for_n
 }
 
 #[test]
-fn with_automatic_failover_nobody_waits_for_the_operator_any_more() {
+fn switching_to_automatic_failover_ends_the_wait_for_an_operator() {
     let mut session = session(&TEXT.replace("[[files]]", "[policy]\nfailover = \"manual\"\n[[files]]"), 1);
     session.apply(Command::Crash { server: ServerId(1) }).unwrap();
-    ahead(&mut session, 1_000);
+    advance(&mut session, 1_000);
     assert_eq!(session.view().coordinator.primary, Some(ServerId(1)));
     session.apply(set(PolicyChange::Control(ControlChange::Failover(Failover::Automatic)))).unwrap();
-    ahead(&mut session, 1_000);
+    advance(&mut session, 1_000);
     assert_ne!(session.view().coordinator.primary, Some(ServerId(1)));
     assert_eq!(session.violations(), []);
 }
 
 #[test]
-fn acks_that_are_to_mean_applied_are_asked_for_anew() {
+fn a_write_in_flight_completes_after_a_switch_to_acks_when_applied() {
     let mut session = session(&TEXT.replace("[[files]]", "[policy]\napply_time = \"30 ms\"\n[[files]]"), 1);
     session.apply(write("one")).unwrap();
-    ahead(&mut session, 35);
+    advance(&mut session, 35);
     session.apply(set(PolicyChange::PrimaryReplica(SettingChange::AckWhen(AckWhen::Applied)))).unwrap();
     let before = done(&session);
-    ahead(&mut session, 1_500);
+    advance(&mut session, 1_500);
     assert_eq!(done(&session), before + 1);
     assert_eq!(session.violations(), []);
 }
 
 #[test]
-fn a_workload_begins_and_goes_faster_and_a_seek_and_a_link_repeat_it() {
+fn workload_changes_take_effect_and_replay_after_a_seek_or_from_a_link() {
     let mut session = session(TEXT, 5);
     let client = ClientId(1);
     let at_rate = |rate, read_percent| Command::SetWorkload {
@@ -96,19 +96,19 @@ fn a_workload_begins_and_goes_faster_and_a_seek_and_a_link_repeat_it() {
         rate_per_second_hundredths: Some(rate),
         read_percent: Some(read_percent),
     };
-    ahead(&mut session, 1_000);
+    advance(&mut session, 1_000);
     assert_eq!(done(&session), 1);
     session.apply(at_rate(200, 0)).unwrap();
-    ahead(&mut session, 4_000);
+    advance(&mut session, 4_000);
     let slow = done(&session);
     session.apply(at_rate(600, 0)).unwrap();
-    ahead(&mut session, 4_000);
+    advance(&mut session, 4_000);
     let fast = done(&session) - slow;
     assert!((2..=16).contains(&(slow - 1)) && fast > slow * 2, "{slow} and {fast}");
     session.apply(at_rate(0, 0)).unwrap();
-    ahead(&mut session, 2_000);
+    advance(&mut session, 2_000);
     let quiet = done(&session);
-    ahead(&mut session, 2_000);
+    advance(&mut session, 2_000);
     assert_eq!(done(&session), quiet);
     assert!(session.apply(at_rate(0, 101)).is_err() && session.apply(at_rate(u32::MAX, 0)).is_err());
     let (hash, now) = (session.trace_hash(), session.now());
@@ -119,7 +119,7 @@ fn a_workload_begins_and_goes_faster_and_a_seek_and_a_link_repeat_it() {
 }
 
 #[test]
-fn a_plan_and_the_command_line_change_rules_in_the_words_of_a_scenario() {
+fn plans_and_commands_change_the_policy_in_scenario_syntax() {
     let changes = vec![
         PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::Count(1))),
         PolicyChange::PrimaryReplica(SettingChange::Fencing(false)),
@@ -132,11 +132,11 @@ fn a_plan_and_the_command_line_change_rules_in_the_words_of_a_scenario() {
     assert_eq!(command_from_text("workload = { client = \"client 2\", rate = 2.5 }", 1), Ok(workload));
     let text = format!("{TEXT}\n[[at]]\ntime = \"1 s\"\npolicy = {{ acks = \"none\", scrub_every = \"never\" }}\n");
     let mut session = session(&text, 1);
-    ahead(&mut session, 1_100);
+    advance(&mut session, 1_100);
     assert_eq!(session.view().policy.primary_replica.acks, Acks::None);
 }
 
-/// Any rule that a running cluster can change.
+/// A random policy change that a running cluster accepts.
 fn rule(stream: &mut Stream) -> PolicyChange {
     let number = usize::try_from(1 + stream.below(3)).expect("it is small");
     let is_on = stream.below(2) == 0;
@@ -186,9 +186,9 @@ fn random_faults(seed: u64) -> Chaos {
     }
 }
 
-/// What is promised is kept, whatever rules change while faults strike; and the same run comes again.
+/// The guarantees hold under any mix of policy changes and faults, and the run replays identically.
 #[test]
-fn under_changing_rules_and_random_faults_no_promise_is_broken() {
+fn no_guarantee_breaks_under_policy_changes_and_random_faults() {
     let seeds = std::env::var("REPLICARIUM_SEEDS").ok().and_then(|count| count.parse().ok()).unwrap_or(300);
     for seed in 0..seeds {
         let mut stream = Streams::new(seed).stream(Purpose::Chaos, (2, 77));
@@ -224,7 +224,7 @@ fn under_changing_rules_and_random_faults_no_promise_is_broken() {
         if seed.is_multiple_of(10) {
             assert_eq!(Session::from_link(&session.to_link()).unwrap().trace_hash(), hash, "seed {seed}");
         }
-        // With the usual rules everything comes right again.
+        // With the default policy, the cluster recovers.
         drop(session.apply(Command::HealAll));
         for server in session.view().servers {
             drop(session.apply(Command::Restart { server: server.id }));
@@ -245,9 +245,9 @@ fn under_changing_rules_and_random_faults_no_promise_is_broken() {
         let client = ClientId(2);
         let still = Command::SetWorkload { client, rate_per_second_hundredths: Some(0), read_percent: None };
         session.apply(still).unwrap();
-        ahead(&mut session, 3_000);
+        advance(&mut session, 3_000);
         session.apply(write("in the end")).unwrap();
-        ahead(&mut session, 3_000);
+        advance(&mut session, 3_000);
         assert_eq!(session.violations(), [], "seed {seed}, in the end");
         assert!(session.view().coordinator.primary.is_some(), "seed {seed}");
     }
@@ -275,11 +275,11 @@ fn more_acks_than_there_are_replicas_are_refused_unless_the_primary_gives_up_wai
 }
 
 #[test]
-fn chaos_that_is_let_loose_comes_again_and_ends_what_it_began() {
+fn live_chaos_is_reproducible_and_heals_its_faults_when_it_ends() {
     let text =
         TEXT.replace("[[files]]", "[[clients]]\n[[clients]]\nworkload = { rate = 10, read_percent = 50 }\n[[files]]");
     let mut session = session(&text, 9);
-    ahead(&mut session, 1_300);
+    advance(&mut session, 1_300);
     let fault = |kind, lasts| RandomFault { kind, per_minute_hundredths: 2_500, lasts: Span::from_millis(lasts) };
     let faults = vec![
         fault(RandomFaultKind::Crash, 600),
@@ -288,25 +288,25 @@ fn chaos_that_is_let_loose_comes_again_and_ends_what_it_began() {
     ];
     let begin = Command::BeginChaos { faults, span: Span::from_millis(20_000) };
     session.apply(begin.clone()).unwrap();
-    ahead(&mut session, 8_000);
+    advance(&mut session, 8_000);
     let tally = session.chaos();
     assert!(tally.total() > 5 && tally.struck.len() == 3, "{tally:?}");
     assert_eq!(session.violations(), []);
     session.apply(Command::EndChaos).unwrap();
     assert_eq!(session.apply(Command::EndChaos), Err(CommandError::NoChaos));
     let struck = session.chaos().total();
-    ahead(&mut session, 9_000);
+    advance(&mut session, 9_000);
     let view = session.view();
     assert_eq!(session.chaos().total(), struck);
     assert!(view.servers.iter().all(|server| server.status == ServerStatus::Up), "what was crashed starts again");
     let said = session.chaos().sentence();
     assert!(said.starts_with("Survived ") && said.contains(&format!(" of {struck} faults: ")), "{said}");
-    // What a person destroys after it, it has not destroyed.
+    // Damage that the user causes afterwards is not attributed to chaos.
     let alive = session.clone();
     for server in 1..=3 {
         session.apply(Command::Kill { server: ServerId(server) }).unwrap();
     }
-    ahead(&mut session, 500);
+    advance(&mut session, 500);
     assert!(session.ledger().rows.iter().any(|row| row.verdict == Verdict::LostAcknowledged));
     assert_eq!(session.chaos(), alive.chaos());
     let mut session = alive;
@@ -316,16 +316,16 @@ fn chaos_that_is_let_loose_comes_again_and_ends_what_it_began() {
     session.seek(session.start() + Span::from_millis(4_700));
     session.seek(now);
     assert_eq!((session.trace_hash(), session.chaos()), (hash, tally));
-    // An action in the past replaces the chaos that was to come.
+    // An action in the past discards the later chaos.
     session.seek(session.start());
     session.apply(write("anew")).unwrap();
-    ahead(&mut session, 8_000);
+    advance(&mut session, 8_000);
     assert_eq!(session.chaos().total(), 0);
     assert!(session.apply(Command::BeginChaos { faults: Vec::new(), span: Span::from_millis(1) }).is_err());
 }
 
 #[test]
-fn a_rule_that_nothing_in_the_cluster_keeps_to_is_refused_with_what_there_is_instead() {
+fn a_setting_that_no_protocol_uses_is_refused_with_the_valid_ones() {
     let scenario = Scenario::by_slug("chain").expect("a built-in scenario");
     let mut session = Session::new(scenario, 61);
     let mut set = |line: &str| {

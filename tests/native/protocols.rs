@@ -184,13 +184,14 @@ fn a_server_joins_a_chain_without_a_link_to_the_head() {
 }
 
 #[test]
-fn the_head_hears_of_a_silent_tail_without_a_link_to_the_server_before_it() {
+fn the_head_learns_of_a_silent_tail_without_a_link_to_its_predecessor() {
     let four = format!("[cluster]\nservers = 4\n{CHAIN}");
     let plan = [(100, "cut = [\"S1\", \"S3\"]"), (200, "cut = [\"S3\", \"S4\"]"), (2_000, WRITE)];
     assert_holds(&scenario(&four, &plan, &["file = \"a\"\nacknowledged = 2"]), 10);
 }
 
-/// The paper assumes that a server that is taken out has stopped. This one runs, and the client hears of no other tail.
+/// The paper assumes that a removed server has stopped. This one keeps running, and the client never learns of the new
+/// tail.
 #[test]
 fn a_deposed_tail_serves_stale_reads_unless_it_needs_a_lease() {
     let plan = [

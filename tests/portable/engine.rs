@@ -1,4 +1,4 @@
-//! The engine through its only door: the same tests run natively, in Node and in Chrome.
+//! The engine through its public interface. The same tests run natively, in Node and in Chrome.
 
 use replicarium::check::Verdict;
 use replicarium::replication::Version;
@@ -22,7 +22,7 @@ fn run(session: &mut Session, milliseconds: u64) {
     session.advance(session.now() + Span::from_millis(milliseconds));
 }
 
-/// Gives a command; returns the operation that a client began by it.
+/// Applies a command, and returns the client operation that it started.
 fn give(session: &mut Session, command: Command) -> Option<OperationId> {
     session.apply(command).expect("the command can be carried out")
 }
@@ -38,7 +38,7 @@ fn read(session: &mut Session, file: &str, from: ReadFrom) -> OutcomeView {
     operation(session, asked).outcome
 }
 
-/// What the client of an operation knows of it.
+/// An operation as its client sees it.
 fn operation(session: &Session, id: Option<OperationId>) -> OperationView {
     session.view().operations.into_iter().find(|found| Some(found.id) == id).expect("it was begun a short time ago")
 }
@@ -62,7 +62,7 @@ fn print_trace(session: &Session) -> String {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn the_opening_is_replicated_and_its_single_copy_is_at_risk() {
+fn the_initial_files_are_written_and_the_single_copy_is_at_risk() {
     let view = opened("three-copies", 61).view();
     assert_eq!(role(&view, S1), Role::Primary);
     assert_eq!((role(&view, S2), role(&view, S3)), (Role::Replica, Role::Replica));
@@ -87,7 +87,7 @@ fn killing_the_primary_fails_over_and_loses_only_the_single_copy() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_killed_server_that_returns_is_caught_up_and_let_in() {
+fn a_killed_server_catches_up_and_rejoins_after_a_restart() {
     let mut session = opened("three-copies", 7);
     give(&mut session, Command::Kill { server: S1 });
     run(&mut session, 600);
@@ -116,7 +116,7 @@ fn with_a_window_of_one_the_ack_allows_the_next_update() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn one_ack_is_enough_where_the_policy_says_so() {
+fn one_ack_is_enough_if_the_policy_says_so() {
     for (slug, expected) in [("ack-one", Some(Version(2))), ("three-copies", Some(Version(1)))] {
         let mut session = opened(slug, 13);
         give(&mut session, Command::CutLink { first: NodeId::Server(S1), second: NodeId::Server(S3) });
@@ -140,7 +140,7 @@ fn the_most_up_to_date_replica_is_promoted() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn without_acks_a_failover_loses_what_was_acknowledged() {
+fn without_acks_a_failover_loses_an_acknowledged_write() {
     let mut session = opened("ack-none", 5);
     write(&mut session, "notes.txt", "the first waits for nobody");
     write(&mut session, "notes.txt", "the second waits for the ack of the first");
@@ -155,7 +155,7 @@ fn without_acks_a_failover_loses_what_was_acknowledged() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn the_old_primary_cuts_off_its_unacknowledged_tail() {
+fn the_old_primary_truncates_its_unacknowledged_tail() {
     let mut session = opened("three-copies", 11);
     for other in [NodeId::Server(S2), NodeId::Server(S3), COORDINATOR] {
         give(&mut session, Command::CutLink { first: NodeId::Server(S1), second: other });
@@ -221,7 +221,7 @@ fn deleting_is_replicated_too() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn servers_come_and_go() {
+fn servers_can_be_added_and_removed() {
     let mut session = opened("three-copies", 21);
     give(&mut session, Command::AddServer { zone: None });
     run(&mut session, 600);
@@ -237,7 +237,7 @@ fn servers_come_and_go() {
     assert_eq!(verdict(&session.view(), "notes.txt"), Verdict::Safe);
 }
 
-/// A run with everything in it, for the hash.
+/// A run with many kinds of events, for the golden hash.
 fn eventful(seed: u64) -> Session {
     let mut session = opened("three-copies", seed);
     write(&mut session, "notes.txt", "one");
@@ -273,16 +273,16 @@ fn the_engine_version_changes_with_the_golden_traces() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_link_leads_to_the_same_moment() {
+fn a_link_restores_the_same_moment() {
     let session = eventful(61);
     let reopened = Session::from_link(&session.to_link()).expect("the link opens");
     assert_eq!(reopened.trace_hash(), session.trace_hash());
     assert_eq!(reopened.view(), session.view());
 }
 
-/// A server that goes on has to do at once what came due meanwhile, and the next command is of the same moment.
+/// A resumed server handles its overdue work at once, and the next commands come at the same instant.
 #[wasm_bindgen_test(unsupported = test)]
-fn commands_of_one_moment_have_the_same_effect_when_they_are_repeated() {
+fn simultaneous_commands_replay_identically() {
     let mut session = opened("three-copies", 61);
     run(&mut session, 100);
     give(&mut session, Command::Pause { server: S1 });
@@ -319,11 +319,11 @@ fn damaged_links_are_refused_with_a_sentence() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_run_that_no_link_can_hold_is_told_rather_than_given_a_wrong_link() {
+fn a_run_that_does_not_fit_a_link_gives_an_error() {
     let mut session = opened("three-copies", 61);
     let link = session.to_checked_link().expect("a fresh run has a link");
     assert_eq!(link, session.to_link());
-    // Just small enough to travel as they are, and too many of them.
+    // Each file is just small enough to be stored in the link, but together they exceed its limit.
     let text = "x".repeat(8 * 1024);
     for number in 0..260 {
         write(&mut session, &format!("{number}.txt"), &text);

@@ -1,4 +1,4 @@
-//! What is measured on a run comes out as computed by hand, and what is checked finds nothing where nothing is wrong.
+//! A run's metrics match the values calculated for it, and the checks raise no false alarms.
 
 use std::sync::Arc;
 
@@ -15,14 +15,14 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 const S1: ServerId = ServerId(1);
 const S3: ServerId = ServerId(3);
-/// One way between two servers, which are in different zones.
+/// The one-way latency between two servers, which are in different zones.
 const BETWEEN: Span = Span::from_millis(14);
-/// One way between a server and the client or the coordinator.
+/// The one-way latency between a server and the client or the coordinator.
 const OUTSIDE: Span = Span::from_millis(8);
 const SYNC: Span = Span::from_millis(2);
 const FILE: &str = "w0001.txt";
 
-/// Three servers, and times without any randomness.
+/// Three servers with constant latencies.
 fn settings() -> WorldSettings {
     let bandwidth_bytes_per_second = 1_000_000_000_000;
     let network = NetworkSettings {
@@ -71,7 +71,7 @@ fn a_write_takes_the_sum_of_its_parts() {
     write(&mut session);
     write(&mut session);
     let latency = session.metrics().writes.latency;
-    // To the primary; to a replica, onto its disk and back, while the primary syncs; to the client.
+    // Client to primary, primary to replica, the replica's sync, its ack, and the reply. The primary syncs in parallel.
     let expected = sum(&[OUTSIDE, BETWEEN, SYNC, BETWEEN, OUTSIDE]);
     assert_eq!((latency.count, latency.least, latency.mean, latency.most), (2, expected, expected, expected));
     assert_eq!(latency.p999, expected, "one value only is all percentiles");
@@ -95,7 +95,7 @@ fn without_acks_a_write_waits_for_no_replica_and_service_time_adds_to_it() {
     assert_eq!(busy.metrics().writes.latency.most, expected);
 }
 
-/// Reads per second at servers that take 5 ms for each, when 550 are asked for.
+/// The reads served per second, if each takes a server 5 ms and the client sends 550.
 fn reads_per_second(read_from: ReadTarget) -> u64 {
     let workload = Workload {
         rate_per_second_hundredths: 55_000,
@@ -114,7 +114,7 @@ fn reads_per_second(read_from: ReadTarget) -> u64 {
     };
     let service_time = Span::from_millis(5);
     let mut session = session(WorldSettings { service_time, clients: vec![client], ..settings() });
-    // The queue of what was asked before the measuring began is done first.
+    // Warm up before measuring.
     run(&mut session, 2_000);
     let before = session.metrics().reads.ok;
     run(&mut session, 2_000);
@@ -129,7 +129,7 @@ fn reads_spread_over_replicas_raise_throughput() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_failover_takes_the_detector_and_the_election() {
+fn failover_time_is_detection_plus_election() {
     let mut session = session(settings());
     give(&mut session, Command::Crash { server: S1 });
     let crashed = session.now();
@@ -139,7 +139,7 @@ fn a_failover_takes_the_detector_and_the_election() {
     assert_eq!((metrics.failover_count, metrics.failovers.len()), (1, 1));
     let failover = metrics.failovers[0];
     assert_eq!((failover.fault, failover.server), (Some(crashed), ServerId(2)));
-    // To prepare, onto the disk, to promise, to tell the new primary.
+    // The prepare message, the replica's sync, its promise, and the message to the new primary.
     assert_eq!(failover.from_suspicion(), sum(&[OUTSIDE, SYNC, OUTSIDE, OUTSIDE]));
     let suspected = failover.suspected.expect("the coordinator suspected it");
     assert_eq!(failover.until_primary(), suspected.since(crashed) + failover.from_suspicion());
@@ -160,7 +160,7 @@ fn a_failover_takes_the_detector_and_the_election() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_failover_is_measured_from_whatever_made_it_necessary() {
+fn a_failover_is_measured_from_the_fault_that_caused_it() {
     let (one, coordinator) = (NodeId::Server(S1), NodeId::Coordinator(CoordinatorId(1)));
     for fault in [
         Command::Kill { server: S1 },
@@ -186,7 +186,7 @@ fn a_fault_that_is_over_is_not_the_cause_of_a_later_hand_over() {
         (Command::Pause { server: S1 }, Command::Resume { server: S1 }),
         (Command::CutLink { first, second }, Command::HealLink { first, second }),
         (Command::CutOneWay { from: second, to: first }, Command::HealAll),
-        // It is suspected meanwhile, and with manual failover it goes on once it is heard again.
+        // S1 is suspected while it is down. With manual failover, it remains primary once it is back.
         (Command::Crash { server: S1 }, Command::Restart { server: S1 }),
     ] {
         let is_down = matches!(fault, Command::Crash { .. });
@@ -204,7 +204,7 @@ fn a_fault_that_is_over_is_not_the_cause_of_a_later_hand_over() {
     }
 }
 
-/// It was restarted before anybody missed it.
+/// S1 restarts before it is suspected.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_crash_long_ago_is_not_the_cause_of_a_later_hand_over() {
     let mut session = session(settings());
@@ -221,7 +221,7 @@ fn a_crash_long_ago_is_not_the_cause_of_a_later_hand_over() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn bytes_are_counted_to_the_last_one() {
+fn byte_counts_are_exact() {
     let mut three = session(settings());
     let mut one = session_with(settings(), Placement::OneServer(S1));
     for _ in 0..4 {
@@ -249,7 +249,7 @@ fn every_message_is_counted_once() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn availability_is_the_share_that_was_told_ok() {
+fn availability_is_the_share_of_successful_operations() {
     let policy = Policy {
         control: ControlPolicy { failover: Failover::Manual, ..ControlPolicy::default() },
         ..Policy::default()
@@ -286,7 +286,7 @@ fn a_read_of_an_old_version_is_counted_as_stale() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn the_copies_of_a_file_are_seen_to_go_and_to_come_back() {
+fn the_copy_count_drops_and_recovers() {
     let mut session = session(settings());
     run(&mut session, 100);
     give(&mut session, Command::Kill { server: S3 });
@@ -301,7 +301,7 @@ fn the_copies_of_a_file_are_seen_to_go_and_to_come_back() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn each_copy_that_is_made_anew_elsewhere_is_one_repair() {
+fn each_re_replicated_copy_is_one_repair() {
     let mut repairs = Vec::new();
     for server in [S1, ServerId(2), S3] {
         let mut session = session_with(settings(), Placement::Ring { factor: 2 });
@@ -317,7 +317,7 @@ fn each_copy_that_is_made_anew_elsewhere_is_one_repair() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_corrupt_copy_is_mended_after_a_question_and_its_answer() {
+fn repairing_a_corrupt_copy_takes_one_round_trip() {
     let mut session = session(settings());
     give(&mut session, Command::Rot { server: S3, file: FILE.to_owned(), bit: 3 });
     give(&mut session, Command::Read { file: FILE.to_owned(), from: ReadFrom::Server(S3) });
@@ -327,7 +327,7 @@ fn a_corrupt_copy_is_mended_after_a_question_and_its_answer() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn after_a_seek_the_same_was_measured_and_checked() {
+fn seeking_preserves_metrics_and_violations() {
     let mut session = session(settings());
     for server in [S1, ServerId(2)] {
         write(&mut session);
@@ -350,7 +350,7 @@ fn after_a_seek_the_same_was_measured_and_checked() {
 
 #[cfg(not(target_arch = "wasm32"))]
 #[test]
-fn metrics_and_violations_are_told_as_json() {
+fn metrics_and_invariants_serialize_to_json() {
     use replicarium::check::Invariant;
     use replicarium::sim::Time;
 

@@ -1,4 +1,4 @@
-//! What is computed through floats or hashes comes out the same on every target: natively, in Node and in Chrome.
+//! Results that depend on floats or hashes are bit-identical natively, in Node and in Chrome.
 
 use replicarium::client::{Arrivals, Generator, Planned, Popularity, Size, Workload, content_bytes};
 use replicarium::replication::{HeartbeatHistory, Ring, RingSettings};
@@ -41,7 +41,7 @@ fn the_suspicion_of_a_silent_peer() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn the_places_of_all_shards_and_a_made_up_text() {
+fn shard_placement_and_generated_content() {
     let servers = (1..=9).map(ServerId).zip((0..3).cycle().map(ZoneId));
     let ring = Ring::new(RingSettings::default(), servers);
     let members: Vec<Vec<ServerId>> = (0..64).map(|shard| ring.members(shard, 5)).collect();

@@ -1,5 +1,5 @@
-//! How often each rule decides something: a rule that no run needs is tested by none, but for those of which the state
-//! machine has tests of its own.
+//! Counts how often each safety rule affects a run. A rule that never does is untested, unless it has a state machine
+//! test.
 
 use replicarium::replication::mutation::{Mutation, times_decided};
 
@@ -8,7 +8,7 @@ use super::options::{Family, Options};
 use super::run::generate;
 use super::seeds::number_from_environment;
 
-/// How often a rule decided something, in how many runs, and in runs of which family mostly.
+/// How often a rule took effect, in how many runs, and the family with the most such runs.
 #[derive(Clone, Copy, Default)]
 struct Count {
     times: u64,

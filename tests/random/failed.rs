@@ -1,21 +1,21 @@
-//! Runs that have failed once, each for a reason of its own: they are run ever after.
+//! Regression seeds: runs that once failed, each for a different reason.
 
 use replicarium::replication::mutation::Mutation;
 
 use super::options::Family;
 
-/// A run, by its family and seed; and a rule that it needs, with the check that is meant to see it fail without that rule. Some
-/// need none of the rules that can be taken out: what they failed by was a fault of its own.
+/// A run's family and seed, and a mutation with the check that must then fail. Some runs have no mutation, because
+/// their bug corresponds to none.
 pub type Failed = (Family, u64, Option<(Mutation, &'static str)>);
 
-/// How many of the first entries failed before timers were drawn. They keep the default heartbeats.
+/// The number of leading entries that predate random timers. They keep the default heartbeat interval.
 const BEFORE_DRAWN_TIMERS: usize = 111;
 
 pub fn is_from_before_drawn_timers(family: Family, seed: u64) -> bool {
     FAILED[..BEFORE_DRAWN_TIMERS].iter().any(|failed| (failed.0, failed.1) == (family, seed))
 }
 
-/// All of them. Add new ones at the end.
+/// Add new entries at the end.
 pub const FAILED: [Failed; 111] = [
     (Family::Calm, 2_505, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Calm, 1_004_261, Some((Mutation::AnswerWithoutAcks, "ack-means-what-it-says"))),

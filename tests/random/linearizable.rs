@@ -1,4 +1,4 @@
-//! Holds every protocol to the consistency that its contract promises.
+//! Checks that every protocol provides the consistency that its contract promises.
 
 use replicarium::consistency::{Answer, Level};
 use replicarium::session::Session;

@@ -1,4 +1,4 @@
-//! Links of random runs lead to the same trace.
+//! The link of a random run replays to the same trace.
 
 use replicarium::session::{Scenario, Session};
 use replicarium::sim::{Content, CoordinatorId, NodeId, Purpose, ServerId, Span, Stream, Streams};
@@ -30,13 +30,13 @@ fn random_command(stream: &mut Stream, view: &View) -> Command {
 }
 
 #[test]
-fn links_of_random_runs_lead_to_the_same_trace() {
+fn links_of_random_runs_replay_the_same_trace() {
     for seed in 0..30 {
         let mut stream = Streams::new(seed).stream(Purpose::LinkLatency, (u64::MAX, 1));
         let mut session = Session::new(&Scenario::all()[0], seed);
         for _ in 0..COMMANDS {
             let command = random_command(&mut stream, &session.view());
-            // A command that can't be carried out as things stand is refused: that is part of the test.
+            // Commands that don't apply in the current state are refused, which is part of the test.
             session.apply(command).ok();
             session.advance(session.now() + Span::from_micros(stream.below(150_000)));
         }

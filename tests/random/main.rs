@@ -1,12 +1,11 @@
-//! Random faults against what the protocols promise: many seeds, every invariant after every event.
+//! Tests the protocols' guarantees under random faults, with many seeds and every invariant after every event.
 //!
-//! A run is drawn from one seed ([`options`]). In its first phase faults and operations happen while a reference
-//! model ([`model`]) watches, and another that knows only what clients know ([`registers`]). Now and then real clients test the ledger's
-//! verdicts on a copy of the world ([`verdicts`]). In its second phase everything is
-//! healed and must come right ([`settle`]). A failure
-//! prints its seed, is made small ([`shrink`]) and written as a scenario ([`scenario_file`]). So is a failure of
-//! Raft, quorums or erasure coding, whose runs are [`scripted`]. What the product says about such runs is checked in [`claims`].
-//! docs/testing.md tells how to run it.
+//! One seed determines a run ([`options`]). In the first phase, faults and operations happen while two reference models
+//! check the results: [`model`] reads events, and [`registers`] knows only what clients see. At intervals, real clients
+//! test the ledger's verdicts on a copy of the world ([`verdicts`]). In the second phase, all faults are healed and the
+//! cluster must recover ([`settle`]). A failing run prints its seed, is shrunk ([`shrink`]) and is saved as a scenario
+//! ([`scenario_file`]). The same goes for Raft, quorums and erasure coding, whose runs are [`scripted`]. [`claims`]
+//! checks what the product says about such runs. See docs/testing.md for the commands.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod claims;
@@ -106,7 +105,7 @@ fn chains_anything() {
 }
 
 #[test]
-fn what_has_failed_once() {
+fn seeds_that_once_failed() {
     for (family, seed, _) in failed::FAILED {
         run(family, seed);
     }

@@ -1,5 +1,5 @@
-//! Liveness of a core: some servers and, of three nodes of the coordinator, one stay broken. All else is healed, and the
-//! cluster has to go on without them.
+//! Partial recovery: some servers, and one of three coordinator nodes, stay down. Everything else is healed, and the
+//! cluster must accept writes without them.
 
 use std::collections::BTreeSet;
 
@@ -9,16 +9,16 @@ use replicarium::world::{Command, OutcomeView, Placement, ServerStatus, View};
 
 use super::model::Failure;
 use super::options::Family;
-use super::run::{Runner, not_yet};
+use super::run::{Runner, not_recovered};
 use super::settle;
 
-/// How long the others may take to take writes again, once they do no more of the work that waits.
+/// How long the remaining servers may take to accept writes, counted from their last progress on the backlog.
 const PATIENCE: Span = Span::from_millis(30_000);
-/// How long a client waits before it writes anew.
+/// How long a client waits before it writes again.
 const PAUSE: Span = Span::from_millis(2_000);
 
-/// Heals a core, where the policy promises that it goes on by itself, and checks that it does.
-pub fn goes_on(runner: &mut Runner) -> Result<(), Failure> {
+/// Heals only some servers, if the policy promises that they suffice, and checks that they accept a write.
+pub fn check_progress(runner: &mut Runner) -> Result<(), Failure> {
     let view = runner.session.view();
     let broken = servers_that_are_not_needed(runner, &view);
     if broken.is_empty() {
@@ -30,13 +30,13 @@ pub fn goes_on(runner: &mut Runner) -> Result<(), Failure> {
             runner.give(Command::Crash { server: server.id })?;
         }
     }
-    // A decision that was under way may have left a broken server as the only one that has everything.
+    // A decision in progress may have left a broken server as the only up-to-date one.
     let patient_until = runner.session.now() + runner.scaled(PATIENCE);
     let mut view = runner.wait(Span::from_millis(1_000))?;
     while !view.coordinator.nodes.iter().any(|node| node.is_up && node.leads) && view.now < patient_until {
         view = runner.wait(Span::from_millis(1_000))?;
     }
-    // What the leader has accepted may be news, and is decided now.
+    // The new leader may have accepted a decision that is only committed now.
     view = runner.wait(Span::from_millis(500))?;
     if is_needed(runner, &view, &broken) {
         return Ok(());
@@ -51,24 +51,23 @@ pub fn goes_on(runner: &mut Runner) -> Result<(), Failure> {
             return Ok(());
         }
         let view = runner.session.view();
-        let done_now = settle::done_by(&view);
-        if done_now > done && view.now < runner.session.start() + runner.scaled(settle::PATIENCE_AT_MOST) {
+        let done_now = settle::progress_of(&view);
+        if done_now > done && view.now < runner.session.start() + runner.scaled(settle::BACKLOG_LIMIT) {
             done = done_now;
             deadline = view.now + runner.scaled(PATIENCE);
         }
         if view.now >= deadline {
-            return not_yet(format!("with only {broken:?} broken, a write ends in {outcome:?}"));
+            return not_recovered(format!("with only {broken:?} broken, a write ends in {outcome:?}"));
         }
-        // Who asks again and again can keep a slow cluster busy with what nobody waits for any more.
+        // Constant retries could keep a slow cluster busy with requests that have already timed out.
         runner.wait(PAUSE)?;
     }
 }
 
-/// Servers without which the policy promises that writes go on: some, drawn from the seed, in half of the runs rather
-/// those that are broken by now.
+/// A random set of servers that the policy can do without. Half of the runs prefer servers that are already down.
 ///
-/// Where disks were lost, or the only in-sync server is a broken one, waiting for it is right. Disks that can be full are
-/// left out.
+/// Empty if disks may have been lost or can fill up. The last in-sync server is never chosen, since the cluster is
+/// right to wait for it.
 fn servers_that_are_not_needed(runner: &Runner, view: &View) -> BTreeSet<ServerId> {
     let settings = &runner.options.settings;
     let terms = runner.options.ack_terms();
@@ -85,7 +84,7 @@ fn servers_that_are_not_needed(runner: &Runner, view: &View) -> BTreeSet<ServerI
     let count = view.servers.len();
     let most = match terms.by {
         Acks::None | Acks::All => count - terms.in_sync_min.max(1),
-        // A failover hears all but as many servers as acknowledge, and then as many have to acknowledge.
+        // A failover must hear from all but `acks` servers, and the new primary then needs `acks` replicas.
         Acks::Count(acks) => acks.min(count.saturating_sub(1 + acks)).min(count.saturating_sub(terms.in_sync_min)),
     };
     if most == 0 {
@@ -108,7 +107,7 @@ fn servers_that_are_not_needed(runner: &Runner, view: &View) -> BTreeSet<ServerI
     chosen
 }
 
-/// Whether others can't go on without these servers: they may be the only ones that have all acknowledged updates.
+/// Whether the cluster needs these servers, because they may be the only ones with all acknowledged updates.
 fn is_needed(runner: &Runner, view: &View, servers: &BTreeSet<ServerId>) -> bool {
     match runner.options.ack_terms().by {
         Acks::None | Acks::All => view.coordinator.in_sync.iter().all(|one| servers.contains(one)),

@@ -1,7 +1,7 @@
-//! A simple reference model: it hears what happened, event by event, and says what may not have happened.
+//! A simple reference model that reads the events one by one and reports those that must not happen.
 //!
-//! It knows nothing of the engine's state. What it takes to be promised is `Policy::disk_losses_survived`, and with
-//! `Acks::All` not more than the in-sync set can keep: who is left alone in it takes everything along.
+//! It knows nothing of the engine's state. It takes the durability guarantee from `disk_losses_survived`. With
+//! `Acks::All`, the in-sync set limits that guarantee: if it shrinks to one server, one lost disk can lose everything.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,8 +24,8 @@ pub fn failure<T>(invariant: &'static str, detail: impl Into<String>) -> Result<
     Err(Failure { invariant, detail: detail.into() })
 }
 
-/// What the coordinator of a log position is: group, epoch, index.
-type Place = (GroupId, Epoch, u64);
+/// A log position: group, epoch and index.
+type LogPosition = (GroupId, Epoch, u64);
 
 /// A logged update.
 #[derive(Clone, Copy, Debug)]
@@ -33,71 +33,71 @@ struct Logged {
     group: GroupId,
     /// How many disks had been lost when it was first logged.
     losses_before: u64,
-    /// The fewest in-sync servers since.
+    /// The smallest size of the in-sync set since then.
     least_in_sync: usize,
-    /// How many replicas had acknowledged it when its client was told.
+    /// How many replicas had acknowledged it when the client got its reply.
     acks: Option<usize>,
 }
 
 /// A file's last acknowledged write.
 #[derive(Clone, Copy, Debug)]
-struct Kept {
+struct LastAcknowledged {
     operation: OperationId,
     version: Version,
     deletes: bool,
-    /// The latest epoch of its group when its client was told: what primaries of earlier ones do is fenced.
+    /// The group's latest epoch when the client got its reply. Primaries of earlier epochs are fenced.
     epoch: Epoch,
-    /// Whether nothing is promised any more.
+    /// Whether its guarantee no longer applies.
     is_void: bool,
 }
 
-/// What a read must find at least.
+/// The oldest version that a read may return.
 #[derive(Clone, Copy, Debug)]
 struct Floor {
     file: FileId,
     voided: u64,
-    kept: Option<Kept>,
+    kept: Option<LastAcknowledged>,
 }
 
 /// A log on a disk: the epoch and the operation of each index.
 #[derive(Clone, Debug, Default)]
 struct DiskLog {
     entries: BTreeMap<u64, (Epoch, OperationId)>,
-    /// How many full copies were taken over: after each the log may begin anew anywhere, once.
+    /// The number of full copies installed. Each allows the log to restart once, at any index.
     jumps: u32,
-    /// The index at which it began after the last full copy.
+    /// The first index after the last full copy.
     begins_at: Option<u64>,
 }
 
 pub struct Model {
     options: Options,
     primaries: BTreeMap<(GroupId, Epoch), ServerId>,
-    positions: BTreeMap<Place, (OperationId, FileId, Version)>,
-    predecessors: BTreeMap<Place, Epoch>,
+    positions: BTreeMap<LogPosition, (OperationId, FileId, Version)>,
+    predecessors: BTreeMap<LogPosition, Epoch>,
     disks: BTreeMap<(ServerId, GroupId), DiskLog>,
     logged: BTreeMap<OperationId, Logged>,
     versions: BTreeMap<(FileId, Version), BTreeSet<OperationId>>,
     deletions: BTreeSet<OperationId>,
     contents: BTreeMap<OperationId, Content>,
-    kept: BTreeMap<FileId, Kept>,
+    kept: BTreeMap<FileId, LastAcknowledged>,
     floors: BTreeMap<OperationId, Floor>,
     seen_reads: BTreeSet<OperationId>,
-    /// Reads that need not ask the primary.
+    /// Reads that may go to any server.
     reads_anywhere: BTreeSet<OperationId>,
-    /// The files of which an acknowledged write may have been lost some time, for which the ledger remembers it.
+    /// Files that may have lost an acknowledged write at some point, which the ledger remembers.
     ever_void: BTreeSet<FileId>,
-    /// How often nothing was promised any more of what had been promised.
+    /// How many times a write's guarantee was voided.
     voided: u64,
-    /// The groups in which an operator promoted a server, whatever it lacked.
+    /// The groups in which an operator promoted a server, which may have lacked updates.
     promoted_by_hand: BTreeSet<GroupId>,
-    /// The updates that each primary has under way, and their indices.
-    under_way: BTreeMap<(ServerId, GroupId), BTreeMap<(OperationId, Version), u64>>,
+    /// Each primary's in-flight updates, with their indices.
+    in_flight: BTreeMap<(ServerId, GroupId), BTreeMap<(OperationId, Version), u64>>,
     in_sync: BTreeMap<GroupId, BTreeSet<ServerId>>,
     losses: u64,
-    /// How many events were heard, and by that count when each server lost a disk and came into each in-sync set.
-    heard: u64,
+    /// The number of events observed. It is the clock of `disk_lost` and `joined_at`.
+    observed: u64,
     disk_lost: BTreeMap<ServerId, u64>,
-    came_in: BTreeMap<(GroupId, ServerId), u64>,
+    joined_at: BTreeMap<(GroupId, ServerId), u64>,
     clocks_were_set: bool,
     groups: BTreeMap<FileId, GroupId>,
     pub rotted: bool,
@@ -122,12 +122,12 @@ impl Model {
             ever_void: BTreeSet::new(),
             voided: 0,
             promoted_by_hand: BTreeSet::new(),
-            under_way: BTreeMap::new(),
+            in_flight: BTreeMap::new(),
             in_sync: BTreeMap::new(),
             losses: 0,
-            heard: 0,
+            observed: 0,
             disk_lost: BTreeMap::new(),
-            came_in: BTreeMap::new(),
+            joined_at: BTreeMap::new(),
             clocks_were_set: false,
             groups: BTreeMap::new(),
             rotted: false,
@@ -138,27 +138,27 @@ impl Model {
         matches!(self.options.settings.policy.files, ProtocolKind::Chain(()))
     }
 
-    /// The group of a file, once it was logged.
+    /// The group of a file, known once an update of the file was logged.
     pub fn group_of(&self, file: FileId) -> Option<GroupId> {
         self.groups.get(&file).copied()
     }
 
-    /// What a write of the test writes.
+    /// Records the content of one of the test's writes.
     pub fn note_content(&mut self, operation: OperationId, content: Content) {
         self.contents.insert(operation, content);
     }
 
-    /// A read of the test that need not ask the primary.
+    /// Records that one of the test's reads may go to any server.
     pub fn note_read_anywhere(&mut self, operation: OperationId) {
         self.reads_anywhere.insert(operation);
     }
 
-    /// Hears one event.
+    /// Checks one event and updates the model.
     pub fn observe(&mut self, event: &Event) -> Result<(), Failure> {
-        self.heard += 1;
+        self.observed += 1;
         match event.kind {
             EventKind::BecamePrimary { server, group, epoch } => {
-                self.under_way.remove(&(server, group));
+                self.in_flight.remove(&(server, group));
                 let known = *self.primaries.entry((group, epoch)).or_insert(server);
                 if known != server {
                     return failure(
@@ -170,12 +170,12 @@ impl Model {
             }
             EventKind::UpdateLogged { server, group, file, version, operation, epoch, index } => {
                 self.on_logged((group, epoch, index), operation, file, version)?;
-                self.on_under_way(server, (group, epoch, index), operation, version)
+                self.check_window(server, (group, epoch, index), operation, version)
             }
             EventKind::UpdateNotConfirmed { server, operation, version, .. } => {
-                for ((primary, _), under_way) in &mut self.under_way {
+                for ((primary, _), in_flight) in &mut self.in_flight {
                     if *primary == server {
-                        under_way.remove(&(operation, version));
+                        in_flight.remove(&(operation, version));
                     }
                 }
                 Ok(())
@@ -186,9 +186,9 @@ impl Model {
             EventKind::FullCopyTaken { server, group, .. } => {
                 self.disks.entry((server, group)).or_default().jumps += 1;
                 if self.rotted && !self.options.settings.policy.control.checksums {
-                    // Nobody sees the damage that comes with it and takes a good copy away.
+                    // Without checksums, a full copy can silently replace an intact copy with a corrupt one.
                     self.losses += 1;
-                    self.void_what_is_lost();
+                    self.void_lost_guarantees();
                 }
                 Ok(())
             }
@@ -200,15 +200,15 @@ impl Model {
             | EventKind::DiskWiped { server }
             | EventKind::ServerRemoved { server } => {
                 self.losses += 1;
-                self.disk_lost.insert(server, self.heard);
+                self.disk_lost.insert(server, self.observed);
                 self.disks.retain(|(owner, _), _| *owner != server);
-                self.void_what_is_lost();
+                self.void_lost_guarantees();
                 Ok(())
             }
             EventKind::CopyRotted { .. } => {
                 self.losses += 1;
                 self.rotted = true;
-                self.void_what_is_lost();
+                self.void_lost_guarantees();
                 Ok(())
             }
             EventKind::InSyncChanged { group, ref servers } => {
@@ -217,12 +217,12 @@ impl Model {
             }
             EventKind::Promoted { group, by_hand: true, .. } => {
                 self.promoted_by_hand.insert(group);
-                self.void_what_is_lost();
+                self.void_lost_guarantees();
                 Ok(())
             }
             EventKind::PromotionAsked { .. } => {
                 self.promoted_by_hand.insert(MAIN_GROUP);
-                self.void_what_is_lost();
+                self.void_lost_guarantees();
                 Ok(())
             }
             EventKind::ClockSkewed { .. } => {
@@ -233,10 +233,10 @@ impl Model {
                 self.on_answered(server, group, operation, version, acks);
                 Ok(())
             }
-            // A chain's tail has all up to here, and may have nobody to answer.
+            // The chain's tail has everything up to this index, even if no client is waiting for a reply.
             EventKind::AckCounted { server, group, index, .. } if self.is_chain() => {
-                let under_way = self.under_way.entry((server, group)).or_default();
-                under_way.retain(|_, logged| *logged > index);
+                let in_flight = self.in_flight.entry((server, group)).or_default();
+                in_flight.retain(|_, logged| *logged > index);
                 Ok(())
             }
             EventKind::OperationStarted { operation, client, kind, file } => {
@@ -255,7 +255,7 @@ impl Model {
 
     fn on_logged(
         &mut self,
-        place: Place,
+        place: LogPosition,
         operation: OperationId,
         file: FileId,
         version: Version,
@@ -282,22 +282,22 @@ impl Model {
     }
 
     fn on_answered(&mut self, server: ServerId, group: GroupId, operation: OperationId, version: Version, acks: usize) {
-        // Of a chain the tail answers.
+        // In a chain, the tail replies, so the update may be in flight at another server.
         let is_chain = self.is_chain();
         let is_of = |(owner, of): &(ServerId, GroupId)| *of == group && (*owner == server || is_chain);
-        for (_, under_way) in self.under_way.iter_mut().filter(|(key, _)| is_of(key)) {
-            under_way.remove(&(operation, version));
+        for (_, in_flight) in self.in_flight.iter_mut().filter(|(key, _)| is_of(key)) {
+            in_flight.remove(&(operation, version));
         }
         if let Some(logged) = self.logged.get_mut(&operation) {
             logged.acks = Some(acks);
         }
     }
 
-    /// No more updates are under way at a primary than its window allows.
-    fn on_under_way(
+    /// Checks that a primary has no more updates in flight than its window allows.
+    fn check_window(
         &mut self,
         server: ServerId,
-        place: Place,
+        place: LogPosition,
         operation: OperationId,
         version: Version,
     ) -> Result<(), Failure> {
@@ -306,17 +306,17 @@ impl Model {
         }
         let policy = &self.options.settings.policy;
         let window = if self.is_chain() { policy.chain.in_flight } else { policy.primary_replica.window };
-        let under_way = self.under_way.entry((server, place.0)).or_default();
-        under_way.insert((operation, version), place.2);
-        if under_way.len() > window {
-            let detail = format!("{} updates are under way at {server}, and the window is {window}", under_way.len());
+        let in_flight = self.in_flight.entry((server, place.0)).or_default();
+        in_flight.insert((operation, version), place.2);
+        if in_flight.len() > window {
+            let detail = format!("{} updates are under way at {server}, and the window is {window}", in_flight.len());
             return failure("the-window-holds", detail);
         }
         Ok(())
     }
 
-    /// A log on a disk has no holes, agrees with all others where the epochs agree, and does a write once.
-    fn on_disk(&mut self, server: ServerId, place: Place, operation: OperationId) -> Result<(), Failure> {
+    /// Checks that a log on disk has no gaps, matches other logs wherever the epochs match, and has each write once.
+    fn on_disk(&mut self, server: ServerId, place: LogPosition, operation: OperationId) -> Result<(), Failure> {
         let (group, epoch, index) = place;
         // A file with one copy has no log.
         if !self.options.ack_terms().is_fenced || epoch == Epoch(0) {
@@ -327,7 +327,7 @@ impl Model {
         let before = index.checked_sub(1).and_then(|before| log.entries.get(&before)).copied();
         let begins = index == 1 || log.begins_at == Some(index);
         let expected = self.predecessors.get(&place);
-        // The first update needs no full copy before it: one that was taken over may still be on its way to the disk.
+        // The first update needs no full copy, so it doesn't use up one that may still be on its way to the disk.
         let jumps = log.jumps > 0 && index > 1;
         if jumps && before.is_none_or(|(epoch, _)| expected.is_some_and(|expected| *expected != epoch)) {
             *log = DiskLog { jumps: log.jumps - 1, begins_at: Some(index), ..DiskLog::default() };
@@ -337,7 +337,7 @@ impl Model {
         if before.is_none() && !begins {
             return failure("no-update-without-predecessor", format!("{server} has {place:?} and not the one before"));
         }
-        // After a full copy it can't be told whether what was before it on this disk is still there.
+        // After a full copy, the model can't know whether the earlier entries are still on this disk.
         let is_sure = log.jumps == 0 || expected.is_some();
         if let Some((before, _)) = before.filter(|_| is_sure) {
             let known = *self.predecessors.entry(place).or_insert(before);
@@ -355,9 +355,9 @@ impl Model {
         let again = log.entries.iter().find(|(_, (_, other))| *other == operation);
         let again = again.map(|(other, (epoch, _))| (*other, *epoch));
         log.entries.insert(index, (epoch, operation));
-        // No more than that is remembered for sure.
+        // Idempotency keys are only certain to be remembered for this many entries.
         let is_near = |(other, _): &(u64, Epoch)| index.abs_diff(*other) <= 64;
-        // After a full copy the log here may still show what the copy has replaced.
+        // After a full copy, the modelled log may still have entries that the copy replaced.
         let is_in_this_log = |(other, epoch): &(u64, Epoch)| self.epoch_before(place, *other) == Some(*epoch);
         let again = again.filter(is_near).filter(is_in_this_log).filter(|_| self.has_key(operation));
         if let Some((other, _)) = again {
@@ -366,15 +366,15 @@ impl Model {
         Ok(())
     }
 
-    /// The epoch of an update with a lower index in the log that leads to a place, as far as disks have told it.
-    fn epoch_before(&self, (group, mut epoch, index): Place, lower: u64) -> Option<Epoch> {
+    /// The epoch at index `lower` of the log that ends at this position, if disk events have revealed it.
+    fn epoch_before(&self, (group, mut epoch, index): LogPosition, lower: u64) -> Option<Epoch> {
         for index in (lower + 1..=index).rev() {
             epoch = *self.predecessors.get(&(group, epoch, index))?;
         }
         Some(epoch)
     }
 
-    /// Whether the client of an operation sends it again under the same name. Both clients or none do, if unsure.
+    /// Whether retries of an operation carry an idempotency key. To be safe, this must hold for every client.
     fn has_key(&self, _operation: OperationId) -> bool {
         self.options.settings.clients.iter().all(|client| client.with_key || client.attempts == 1)
     }
@@ -409,15 +409,15 @@ impl Model {
         let of_group = |group: GroupId| (group, Epoch(0))..=(group, Epoch(u64::MAX));
         let last = |group: GroupId| self.primaries.range(of_group(group)).next_back().map(|((_, epoch), _)| *epoch);
         let epoch = self.group_of(file).and_then(last).unwrap_or_default();
-        let kept = Kept { operation, version, deletes, epoch, is_void: false };
+        let kept = LastAcknowledged { operation, version, deletes, epoch, is_void: false };
         let is_newer = self.kept.get(&file).is_none_or(|before| before.is_void || before.version < version);
         if is_newer {
             self.kept.insert(file, kept);
         } else if self.is_lost(operation) {
-            // It was lost before its client was told, and others were told of later writes meanwhile.
+            // The write was lost before it was acknowledged, and later writes were acknowledged in the meantime.
             self.ever_void.insert(file);
         }
-        self.void_what_is_lost();
+        self.void_lost_guarantees();
         Ok(())
     }
 
@@ -458,14 +458,14 @@ impl Model {
         later.flat_map(|(_, operations)| operations).any(|operation| self.deletions.contains(operation))
     }
 
-    /// Whether reads from the primary are up to date: without faults always, else under fencing and a lease.
+    /// Whether reads from the primary must be current: always without faults, and otherwise with fencing and a lease.
     fn reads_are_promised(&self, file: FileId) -> bool {
         let policy = &self.options.settings.policy;
         if self.options.family.base() == Family::Calm {
             return true;
         }
         let is_void = self.kept.get(&file).is_none_or(|kept| kept.is_void);
-        // A deposed head and a tail that don't know it yet may answer, lease or not.
+        // A deposed head or tail that doesn't know it yet may still answer, even with leases.
         let has_lease = policy.control.read_lease.is_some() && !self.is_chain() && !self.clocks_were_set;
         has_lease && !is_void && self.options.ack_terms().disk_losses_survived(0).is_some()
     }
@@ -474,16 +474,16 @@ impl Model {
         let count = servers.len();
         let before = self.in_sync.remove(&group).unwrap_or_default();
         for server in servers.difference(&before) {
-            self.came_in.insert((group, *server), self.heard);
+            self.joined_at.insert((group, *server), self.observed);
         }
         self.in_sync.insert(group, servers);
         for logged in self.logged.values_mut().filter(|logged| logged.group == group) {
             logged.least_in_sync = logged.least_in_sync.min(count);
         }
-        self.void_what_is_lost();
+        self.void_lost_guarantees();
     }
 
-    /// How many lost disks an acknowledged operation survives; none where nothing is promised.
+    /// How many lost disks an acknowledged operation must survive; `None` if there is no guarantee.
     fn survives(&self, logged: &Logged) -> Option<u64> {
         let terms = self.options.ack_terms();
         let nominal = if let Acks::Count(count) = terms.by { count } else { 0 };
@@ -495,15 +495,15 @@ impl Model {
         Some(kept as u64)
     }
 
-    /// Whether more was lost since an operation was logged than it survives.
+    /// Whether more disks were lost since an operation was logged than it must survive.
     fn is_lost(&self, operation: OperationId) -> bool {
         let Some(logged) = self.logged.get(&operation) else { return true };
         let lost = self.losses - logged.losses_before;
         self.promoted_by_hand.contains(&logged.group) || self.survives(logged).is_none_or(|survives| lost > survives)
     }
 
-    fn void_what_is_lost(&mut self) {
-        let is_lost = |(_, kept): &(&FileId, &Kept)| self.is_lost(kept.operation);
+    fn void_lost_guarantees(&mut self) {
+        let is_lost = |(_, kept): &(&FileId, &LastAcknowledged)| self.is_lost(kept.operation);
         let voids: Vec<FileId> = self.kept.iter().filter(is_lost).map(|(file, _)| *file).collect();
         for file in voids {
             self.ever_void.insert(file);
@@ -514,7 +514,7 @@ impl Model {
         }
     }
 
-    /// Compares with a picture of the present moment.
+    /// Compares the model with the current view.
     pub fn compare(&mut self, view: &View) -> Result<(), Failure> {
         for group in &view.coordinator.groups {
             let in_sync: BTreeSet<ServerId> = group.in_sync.iter().copied().collect();
@@ -531,13 +531,13 @@ impl Model {
             }
         }
         self.compare_reads(view)?;
-        if is_well(view) {
+        if is_healthy(view) {
             self.renew_promises(view);
         }
         Ok(())
     }
 
-    /// What a read of the test brought is what was written under that version.
+    /// Checks that each read returned the bytes that were written under its version.
     fn compare_reads(&mut self, view: &View) -> Result<(), Failure> {
         for operation in view.operations.iter().filter(|operation| operation.kind == OperationKind::Read) {
             let OutcomeView::Ok { version: Some(version), content: Some(content) } = &operation.outcome else {
@@ -556,14 +556,14 @@ impl Model {
         Ok(())
     }
 
-    /// All is well again, so that what is on all servers can survive as much as when it was acknowledged.
+    /// The cluster is healthy again, so a write that is on all its servers regains its original guarantee.
     fn renew_promises(&mut self, view: &View) {
         for row in &view.ledger.rows {
             let Some(kept) = self.kept.get(&row.file).filter(|kept| !kept.is_void).copied() else { continue };
             let all_fresh = row.copies.iter().all(|(_, health)| *health == CopyHealth::Fresh);
             let group = self.groups.get(&row.file).copied().unwrap_or(MAIN_GROUP);
-            // A coordinator without a leader does not notice that a server comes back with another disk.
-            if row.copies.iter().any(|(server, _)| self.is_forgetful(group, *server)) {
+            // A coordinator without a leader doesn't notice that a server has returned with a new disk.
+            if row.copies.iter().any(|(server, _)| self.lost_disk_since_joining(group, *server)) {
                 continue;
             }
             let current = self.in_sync.get(&group).map(BTreeSet::len);
@@ -579,21 +579,21 @@ impl Model {
         }
     }
 
-    /// Whether a server has lost its disk and has not come into the in-sync set since.
-    fn is_forgetful(&self, group: GroupId, server: ServerId) -> bool {
-        let came_in = self.came_in.get(&(group, server)).copied().unwrap_or(0);
-        self.disk_lost.get(&server).is_some_and(|lost| *lost >= came_in)
+    /// Whether a server has lost its disk and has not rejoined the in-sync set since.
+    fn lost_disk_since_joining(&self, group: GroupId, server: ServerId) -> bool {
+        let joined_at = self.joined_at.get(&(group, server)).copied().unwrap_or(0);
+        self.disk_lost.get(&server).is_some_and(|lost| *lost >= joined_at)
     }
 
-    /// The files whose last acknowledged write must be there in the end, with its version and whether it deleted.
-    pub fn must_be_there(&self) -> impl Iterator<Item = (FileId, Version, bool)> + '_ {
+    /// The files whose last acknowledged write must survive, with its version and whether it is a deletion.
+    pub fn required_writes(&self) -> impl Iterator<Item = (FileId, Version, bool)> + '_ {
         let promised = self.kept.iter().filter(|(_, kept)| !kept.is_void);
         promised.map(|(file, kept)| (*file, kept.version, kept.deletes))
     }
 }
 
 /// Whether every server is up and in sync and every group has its primary.
-pub fn is_well(view: &View) -> bool {
+pub fn is_healthy(view: &View) -> bool {
     let all_up = view.servers.iter().all(|server| server.status == ServerStatus::Up && !server.suspected);
     let settled =
         |group: &replicarium::world::GroupView| group.primary.is_some() && group.joining.is_empty() && !group.electing;

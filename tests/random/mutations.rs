@@ -1,4 +1,4 @@
-//! Takes one rule after the other out of the protocols: the check that is meant to see it must do so within 1,000 seeds.
+//! Disables each safety rule in turn, and expects a specific check to fail within 1,000 seeds.
 
 use std::collections::BTreeSet;
 
@@ -10,13 +10,13 @@ use super::options::{Family, Options};
 use super::run::generate;
 use super::verdicts;
 
-const SEEDS_AT_MOST: u64 = 1_000;
-/// What only the state machine by itself shows: see `crates/engine/tests/protocol/`.
+const MAX_SEEDS: u64 = 1_000;
+/// Mutations that only state machine tests detect: see `crates/engine/tests/protocol/`.
 pub const BY_THE_STATE_MACHINE: [Mutation; 2] = [Mutation::CountOldAcks, Mutation::KeepAcksOfLostDisk];
-/// What drawn runs meet too rarely: [`verdicts`] has a short run for it.
+/// A mutation that random runs rarely trigger. [`verdicts`] has a short run for it.
 pub const BY_A_VERDICT_TEST: Mutation = Mutation::LedgerIgnoresUndoneDeletions;
 
-/// What drawn runs notice, each with the check that is meant to; [`directed`] says it for the others.
+/// Mutations that random runs detect, each with the check that must fail. [`directed`] covers the others.
 const DRAWN: [(Mutation, &str); 21] = [
     (Mutation::SkipFencing, "ack-means-what-it-says"),
     (Mutation::AckBeforeDisk, "ack-means-what-it-says"),
@@ -40,7 +40,7 @@ const DRAWN: [(Mutation, &str); 21] = [
     (Mutation::FollowReplaced, A_DEBUG_ASSERTION),
     (Mutation::LedgerIgnoresCuts, verdicts::CHECK),
 ];
-/// What drawn runs of chains notice. That a new disk is refused only the state machine shows: see `chain/tests.rs`.
+/// The same for chains. Only a state machine test shows that a new disk is refused: see `chain/tests.rs`.
 const DRAWN_OF_CHAINS: [(Mutation, &str); 9] = [
     (Mutation::SkipFencing, "acknowledged-is-kept"),
     (Mutation::AckBeforeDisk, "ack-means-what-it-says"),
@@ -53,10 +53,10 @@ const DRAWN_OF_CHAINS: [(Mutation, &str); 9] = [
     (Mutation::LedgerIgnoresCuts, verdicts::CHECK),
 ];
 
-/// What a breakage runs into that contradicts the engine's own state.
+/// The check's name for a mutation that trips one of the engine's own assertions.
 const A_DEBUG_ASSERTION: &str = "a debug assertion";
 
-/// The check that complains of a run from which a rule is taken out.
+/// The check that fails in a run with this mutation.
 fn complaint(options: &Options, mutation: Mutation) -> Option<&'static str> {
     break_on_purpose(Some(mutation));
     let outcome = std::panic::catch_unwind(|| generate(options).failure);
@@ -64,12 +64,12 @@ fn complaint(options: &Options, mutation: Mutation) -> Option<&'static str> {
     outcome.map_or(Some(A_DEBUG_ASSERTION), |failure| failure.map(|failure| failure.invariant))
 }
 
-/// In which of the families the check complained, and after how many seeds of it.
+/// The family in which the check failed, and the number of seeds that it took.
 fn caught(families: [Family; 3], mutation: Mutation, by: &str) -> Option<(Family, u64)> {
-    for seed in 0..SEEDS_AT_MOST {
+    for seed in 0..MAX_SEEDS {
         for family in families {
             let options = Options::draw(family, seed);
-            // What fails without the breakage as well says nothing about it.
+            // A run that also fails without the mutation proves nothing.
             if complaint(&options, mutation) == Some(by) && generate(&options).failure.is_none() {
                 return Some((family, seed + 1));
             }
@@ -79,7 +79,7 @@ fn caught(families: [Family; 3], mutation: Mutation, by: &str) -> Option<(Family
 }
 
 #[test]
-fn what_has_failed_once_fails_again_without_the_rule_that_it_needs() {
+fn regression_seeds_fail_without_their_rule() {
     let mut wrong = Vec::new();
     for (family, seed, needed) in FAILED {
         let Some((mutation, by)) = needed else { continue };
@@ -92,7 +92,7 @@ fn what_has_failed_once_fails_again_without_the_rule_that_it_needs() {
 }
 
 #[test]
-fn every_short_run_needs_its_rule() {
+fn every_directed_run_needs_its_rule() {
     let mut wrong = Vec::new();
     for run in directed::runs() {
         let (mutation, noticed_by) = (run.mutation, run.noticed_by);
@@ -108,7 +108,7 @@ fn every_short_run_needs_its_rule() {
 }
 
 #[test]
-fn every_breakage_has_a_check_that_is_meant_to_see_it() {
+fn every_mutation_has_a_check() {
     let directed = directed::runs().into_iter().map(|run| run.mutation);
     let drawn = DRAWN.into_iter().chain(DRAWN_OF_CHAINS).map(|(mutation, _)| mutation);
     let seen: BTreeSet<Mutation> =
@@ -118,7 +118,7 @@ fn every_breakage_has_a_check_that_is_meant_to_see_it() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --deep` runs it"]
-fn every_breakage_is_noticed() {
+fn every_mutation_is_detected() {
     let mut unnoticed = Vec::new();
     let only = std::env::var("REPLICARIUM_RULE").ok();
     let of_chains = [Family::ChainsCrashes, Family::ChainsDisks, Family::ChainsAnything];

@@ -1,4 +1,4 @@
-//! Families that are narrowed to where certain rules matter, since other runs meet those too seldom.
+//! Families that focus on safety rules which other runs rarely exercise.
 
 use replicarium::client::ReadTarget;
 use replicarium::replication::primary_replica::WhenShort;
@@ -9,7 +9,7 @@ use replicarium::world::Placement;
 
 use super::options::{Family, Options, Targeted, milliseconds, pick};
 
-/// Narrows a run that was drawn from the family's base.
+/// Specializes a run that was drawn from the family's base.
 pub fn narrowed(mut options: Options) -> Options {
     match options.family {
         Family::Calm | Family::Crashes | Family::Disks | Family::Anything => {}
@@ -25,7 +25,7 @@ pub fn narrowed(mut options: Options) -> Options {
     options
 }
 
-/// Chains in the place of primaries with replicas. All else is as drawn.
+/// Replaces primary–replica replication with chains, and keeps all other options.
 fn chains(options: &mut Options) {
     let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 12, 0));
     let policy = &mut options.settings.policy;
@@ -35,7 +35,7 @@ fn chains(options: &mut Options) {
     policy.primary_replica = replicarium::replication::primary_replica::Settings::default();
 }
 
-/// Only cuts, and coordinators that crash, under long leases and readers in a hurry.
+/// Only cuts and coordinator crashes, with long leases and frequent reads.
 fn leases(options: &mut Options) {
     let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 8, 0));
     let policy = &mut options.settings.policy;
@@ -56,8 +56,8 @@ fn leases(options: &mut Options) {
     }
 }
 
-/// Servers and nodes of the coordinator that start anew while a primary is looked for, with logs of unequal epochs and
-/// lengths, of which a fixed number of replicas has acknowledged a part.
+/// Servers and coordinator nodes restart during elections. Writes need a fixed number of acks, so logs differ in epoch
+/// and length.
 fn voters(options: &mut Options) {
     let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 9, 0));
     if options.settings.servers.len() < 3 {
@@ -74,13 +74,13 @@ fn voters(options: &mut Options) {
     let partition = FaultRate::per_minute(60, milliseconds(&mut stream, 100, 900));
     options.chaos =
         Chaos { until: options.chaos.until, crash, coordinator_crash: crash, partition, ..Chaos::default() };
-    options.gap_most = Span::from_millis(40);
+    options.max_gap = Span::from_millis(40);
     for client in &mut options.settings.clients {
         client.replication_factor = None;
     }
 }
 
-/// Clients that ask again soon and often, over links that lose and double, of logs that forget soon.
+/// Clients retry early and often, links lose and duplicate messages, and logs are trimmed quickly.
 fn keys(options: &mut Options) {
     let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 10, 0));
     let policy = &mut options.settings.policy;
@@ -98,7 +98,7 @@ fn keys(options: &mut Options) {
     }
 }
 
-/// Servers that come, go and lose their disks, and a coordinator that hears of it late.
+/// Servers join, leave and lose their disks, and the coordinator learns of it late.
 fn members(options: &mut Options) {
     let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 11, 0));
     options.targeted = Targeted {

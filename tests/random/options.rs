@@ -1,4 +1,4 @@
-//! What one random run is: a cluster, a policy, clients and faults, all drawn from one seed.
+//! The options of a random run: cluster, policy, clients and faults, all drawn from one seed.
 
 use replicarium::client::{Arrivals, ClientSettings, Popularity, ReadTarget, Size, Workload};
 use replicarium::replication::primary_replica::WhenShort;
@@ -10,30 +10,30 @@ use replicarium::world::{DiskSettings, Placement, WorldSettings};
 use super::narrowed::narrowed;
 use super::timers::{Scale, with_drawn_timers};
 
-/// For how long faults and operations begin, before the run is scaled.
+/// How long new faults and operations keep starting, before scaling.
 pub const PHASE_ONE: Span = Span::from_millis(4_000);
 
-/// What the file has with which each run begins.
+/// The content of each run's initial file.
 pub const FIRST_CONTENT: &[u8] = b"first";
 
-/// A kind of run: which faults it may have.
+/// A kind of run, defined by the faults that it may have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Family {
     /// No faults at all.
     Calm,
-    /// Crashes, pauses, cuts and bad links without limit; no disk is lost. Every policy is one that keeps its promise.
+    /// Any number of crashes, pauses, cuts and bad links, but no lost disks. Only durable policies are drawn.
     Crashes,
-    /// The same, and one disk at a time is lost while all is well.
+    /// The same, plus one lost disk at a time while the cluster is healthy.
     Disks,
     /// Any policy and any faults.
     Anything,
-    /// Crashes, narrowed to read leases.
+    /// Crashes, focused on read leases.
     Leases,
-    /// Crashes, narrowed to restarts while a primary is looked for.
+    /// Crashes, focused on restarts during elections.
     Voters,
-    /// Crashes, narrowed to requests that come again.
+    /// Crashes, focused on retried requests.
     Keys,
-    /// Disks, narrowed to memberships in motion.
+    /// Disks, focused on membership changes.
     Members,
     /// Calm, with chains.
     ChainsCalm,
@@ -61,7 +61,7 @@ impl Family {
         Self::ChainsAnything,
     ];
 
-    /// The family from which a narrowed one is drawn.
+    /// The family that a specialized one is drawn from.
     pub fn base(self) -> Self {
         match self {
             Self::Calm | Self::Crashes | Self::Disks | Self::Anything => self,
@@ -91,7 +91,7 @@ impl Family {
     }
 }
 
-/// Which faults a run has, beside the chaos.
+/// The kinds of fault that a run injects in addition to its chaos schedule.
 #[allow(clippy::struct_excessive_bools, reason = "each kind of fault is there or not, and none excludes another")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Targeted {
@@ -112,14 +112,14 @@ pub struct Targeted {
     pub skew: bool,
 }
 
-/// How an operator behaves where failover is by hand.
+/// How the operator behaves when failover is manual.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operator {
-    /// Promotes nobody, and starts crashed servers again, a primary sometimes on a slow disk.
+    /// Never promotes. Restarts crashed servers, sometimes with a slow disk.
     Never,
-    /// The same, and promotes the most up-to-date server some while after the primary is gone.
+    /// The same, but promotes the most up-to-date server some time after the primary fails.
     Late,
-    /// The same, and promotes anybody at any time.
+    /// The same, but promotes any server at any time.
     Wrongly,
 }
 
@@ -130,13 +130,13 @@ pub struct Options {
     pub seed: u64,
     pub settings: WorldSettings,
     pub placement: Placement,
-    /// Its times are those before the run is scaled.
+    /// Its times are not yet scaled.
     pub chaos: Chaos,
     pub scale: Scale,
     pub targeted: Targeted,
     pub operator: Option<Operator>,
-    /// The most time between two commands.
-    pub gap_most: Span,
+    /// The longest time between two commands.
+    pub max_gap: Span,
 }
 
 pub fn milliseconds(stream: &mut Stream, least: u64, most: u64) -> Span {
@@ -180,9 +180,9 @@ impl Options {
         };
         let targeted = targeted(stream, family.base());
         let chaos = with_further_links(&chaos(stream, family.base()), family, seed);
-        let gap_most = milliseconds(stream, 5, 200);
+        let max_gap = milliseconds(stream, 5, 200);
         let drawn =
-            Self { family, seed, settings, placement, chaos, scale: Scale::NONE, targeted, operator: None, gap_most };
+            Self { family, seed, settings, placement, chaos, scale: Scale::NONE, targeted, operator: None, max_gap };
         with_drawn_timers(if family == family.base() {
             drawn.with_operator().without_fencing()
         } else {
@@ -190,7 +190,7 @@ impl Options {
         })
     }
 
-    /// In some runs failover is by hand, from a stream of its own, which leaves all other draws as they are.
+    /// Makes failover manual in some runs. It uses a separate random stream, so other draws don't change.
     pub fn with_operator(mut self) -> Self {
         let mut stream = Streams::new(self.seed).stream(Purpose::Chaos, (u64::MAX - 4, self.family as u64));
         if self.family.base() >= Family::Crashes && self.seed % 5 == 1 && one_in(&mut stream, 2) {
@@ -201,7 +201,7 @@ impl Options {
         self
     }
 
-    /// In some runs nobody refuses what an earlier primary sends, and links to the coordinator are cut.
+    /// Turns fencing off in some runs, and enables cut links.
     fn without_fencing(mut self) -> Self {
         let mut stream = Streams::new(self.seed).stream(Purpose::Chaos, (u64::MAX - 5, self.family as u64));
         if self.family >= Family::Crashes && self.seed % 7 == 3 && one_in(&mut stream, 2) {
@@ -211,7 +211,7 @@ impl Options {
         self
     }
 
-    /// What has to have happened before a client is told ok, whatever the protocol.
+    /// The conditions for acknowledging a write, whatever the protocol.
     pub fn ack_terms(&self) -> AckTerms {
         self.settings.policy.promises().acks
     }
@@ -230,12 +230,12 @@ impl Options {
     }
 }
 
-/// In one run of three; a stream of its own leaves all other draws as they are.
+/// True in one run of three. It uses a separate random stream, so other draws don't change.
 fn has_unclean_election(family: Family, seed: u64) -> bool {
     one_in(&mut Streams::new(seed).stream(Purpose::Chaos, (u64::MAX - 29, family as u64)), 3)
 }
 
-/// In some runs disks are so small that they can be full; a stream of its own leaves all other draws as they are.
+/// In some runs, disks are small enough to fill up. It uses a separate random stream, so other draws don't change.
 fn disk(family: Family, seed: u64, placement: Placement) -> DiskSettings {
     let mut stream = Streams::new(seed).stream(Purpose::Chaos, (u64::MAX - 2, family as u64));
     let is_small = family.base() != Family::Calm && placement == Placement::EveryServer && one_in(&mut stream, 6);
@@ -266,7 +266,7 @@ fn policy(stream: &mut Stream, family: Family, least_copies: usize) -> Policy {
     let heartbeat_every = Span::from_millis(50);
     let time_out = Detector::TimeOut { after: milliseconds(stream, 160, 300) };
     let mut policy = Policy::default();
-    // The order in which they are drawn must stay, so that seeds keep their runs.
+    // Keep the order of these draws, or every seed gives a different run.
     let (own, control) = (&mut policy.primary_replica, &mut policy.control);
     (own.acks, own.ack_when, own.when_short) = (acks, ack_when, when_short);
     own.window = pick(stream, &[1, 1, 2, 4, 8]);
@@ -311,34 +311,34 @@ fn workload_client(stream: &mut Stream, placement: Placement) -> ClientSettings 
     ClientSettings { read_from, ..client(stream, Some(workload), placement) }
 }
 
-/// Each kind of fault is there in one run of two, so that rare combinations are met as well.
+/// Enables each kind of fault in half of the runs, so that rare combinations occur too.
 fn targeted(stream: &mut Stream, family: Family) -> Targeted {
-    let mut is_there = |from: Family| family >= from && one_in(stream, 2);
+    let mut is_enabled = |from: Family| family >= from && one_in(stream, 2);
     Targeted {
-        crash: is_there(Family::Crashes),
-        pause: is_there(Family::Crashes),
-        cut: is_there(Family::Crashes),
-        bad_link: is_there(Family::Crashes),
-        coordinator: is_there(Family::Crashes),
-        zone: is_there(Family::Crashes),
-        disk: is_there(Family::Crashes),
-        kill_when_well: family == Family::Disks || is_there(Family::Disks),
-        rot_when_well: is_there(Family::Disks),
-        kill: is_there(Family::Anything),
-        wipe: is_there(Family::Anything),
-        rot: is_there(Family::Anything),
-        membership: is_there(Family::Anything),
-        skew: is_there(Family::Anything),
-        promote: is_there(Family::Anything) && is_there(Family::Anything),
+        crash: is_enabled(Family::Crashes),
+        pause: is_enabled(Family::Crashes),
+        cut: is_enabled(Family::Crashes),
+        bad_link: is_enabled(Family::Crashes),
+        coordinator: is_enabled(Family::Crashes),
+        zone: is_enabled(Family::Crashes),
+        disk: is_enabled(Family::Crashes),
+        kill_when_well: family == Family::Disks || is_enabled(Family::Disks),
+        rot_when_well: is_enabled(Family::Disks),
+        kill: is_enabled(Family::Anything),
+        wipe: is_enabled(Family::Anything),
+        rot: is_enabled(Family::Anything),
+        membership: is_enabled(Family::Anything),
+        skew: is_enabled(Family::Anything),
+        promote: is_enabled(Family::Anything) && is_enabled(Family::Anything),
     }
 }
 
-/// Cut, lossy and slow links from a stream of their own, which leaves all other draws as they are.
+/// Adds cut, lossy and slow links. It uses a separate random stream, so other draws don't change.
 fn with_further_links(chaos: &Chaos, family: Family, seed: u64) -> Chaos {
     let mut stream = Streams::new(seed).stream(Purpose::Chaos, (u64::MAX - 3, family as u64));
     let mut rate = || {
         let rate = FaultRate::per_minute(30, milliseconds(&mut stream, 20, 1_500));
-        // In one run of three only, so that most of the seeds that have failed once still mean what they did.
+        // Only for a third of the seeds, so that most regression seeds keep their runs.
         if family.base() >= Family::Crashes && seed.is_multiple_of(3) && one_in(&mut stream, 2) {
             rate
         } else {
@@ -350,10 +350,10 @@ fn with_further_links(chaos: &Chaos, family: Family, seed: u64) -> Chaos {
 
 fn chaos(stream: &mut Stream, family: Family) -> Chaos {
     let mut rate = |from: Family, per_minute: u32, lasts: u64| {
-        let is_there = family >= from && one_in(stream, 3);
+        let is_enabled = family >= from && one_in(stream, 3);
         let count = u32::try_from(1 + stream.below(u64::from(per_minute))).expect("a small rate");
         let lasts = milliseconds(stream, 20, lasts);
-        if is_there { FaultRate::per_minute(count, lasts) } else { FaultRate::default() }
+        if is_enabled { FaultRate::per_minute(count, lasts) } else { FaultRate::default() }
     };
     Chaos {
         until: PHASE_ONE,

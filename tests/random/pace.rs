@@ -1,14 +1,14 @@
-//! How fast a scripted run goes: all its timers, faults and operations are stretched by one factor.
+//! The speed of a scripted run: one factor scales all its timers, faults and operations.
 
 use replicarium::session::{RUN_LIMIT, exact_span};
 use replicarium::sim::{Purpose, Span, Streams};
 
-/// No scripted run is longer at the default pace. The slowest pace makes this the hour that a scenario file may last.
+/// The longest scripted run at the default pace. The slowest pace stretches it to a scenario's limit of one hour.
 const LONGEST_RUN_MS: u64 = 18_000;
 /// Links and disks slow down with the timers only this far, so slower runs also have timers far above their round trips.
 const SLOWEST_LINKS: Pace = Pace { percent: 2_000 };
 
-/// The length of each time, in percent of its default.
+/// The length of every duration, as a percentage of its default.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Pace {
     percent: u64,
@@ -32,7 +32,7 @@ impl Pace {
         Span::from_micros(span.as_micros() * self.percent / 100)
     }
 
-    /// So many milliseconds of the default pace, as a scenario writes them.
+    /// A duration at the default pace, scaled and written as a scenario value.
     pub fn time(self, milliseconds: u64) -> String {
         format!("\"{}\"", exact_span(self.stretch(Span::from_millis(milliseconds))))
     }
@@ -42,7 +42,7 @@ impl Pace {
         milliseconds.map_or_else(|| "\"never\"".to_owned(), |milliseconds| self.time(milliseconds))
     }
 
-    /// So many a second at the default pace, as a scenario writes it.
+    /// A rate per second at the default pace, scaled and written as a scenario value.
     pub fn rate(self, per_second: u64) -> String {
         let hundredths = per_second * 10_000 / self.percent;
         format!("{}.{:02}", hundredths / 100, hundredths % 100)
@@ -71,7 +71,7 @@ impl Pace {
 }
 
 #[test]
-fn the_seeds_of_a_short_test_reach_from_milliseconds_to_minutes() {
+fn the_default_seeds_span_timeouts_from_milliseconds_to_minutes() {
     let timeouts = || (0..120).map(|seed| Pace::of(seed).stretch(Span::from_millis(600)));
     assert!(timeouts().any(|timeout| timeout < Span::from_millis(25)));
     assert!(timeouts().any(|timeout| timeout > Span::from_millis(60_000)));

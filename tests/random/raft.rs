@@ -14,7 +14,7 @@ use super::seeds::{inspect_each_seed, number_from_environment, passed};
 
 pub const ALL_FAULTS: Scripted = Scripted { name: "raft::safe_and_live_under_all_faults", draft, judge };
 
-/// Faults begin for this long.
+/// How long new faults keep starting.
 const FAULTS_MS: u64 = 6_000;
 
 const FAULTS: &str = r#"
@@ -89,7 +89,7 @@ attempts = 4
     Draft { sections, chaos, commands: interventions(stream, servers, has_lease) }
 }
 
-/// What chaos doesn't do by itself.
+/// Operator actions and faults that chaos doesn't generate.
 fn interventions(stream: &mut Stream, mut last_server: u16, has_lease: bool) -> Vec<(u64, Command)> {
     let mut servers: Vec<ServerId> = (1..=last_server).map(ServerId).collect();
     let intervention = |at| {
@@ -156,7 +156,7 @@ fn safe_and_live_under_all_faults() {
 
 /// A student can switch any rule off and then cause any fault. The logs may diverge, but the engine must not panic.
 #[test]
-fn runs_without_a_safety_rule_end_in_violations_and_not_in_panics() {
+fn disabling_a_safety_rule_causes_violations_but_no_panics() {
     let rules = [
         "election_restriction",
         "compare_last_term",

@@ -1,136 +1,143 @@
-//! A reference at the client's level: each file is a register that clients write, delete and read.
+//! A client-level reference model: each file is a register that clients write, delete and read.
 //!
-//! It knows who asked for what, who was told what, and what was promised under the faults that were given; nothing of
-//! servers, logs or events. So it shares no blindness with checks that hear what an engine says of itself, and judges any
-//! protocol that keeps files.
+//! It knows only the requests, the responses and the guarantees that apply under the faults so far. It knows nothing of
+//! servers, logs or events. So it shares no blind spots with checks that trust the engine's events, and it can check
+//! any protocol that stores files.
 
 use std::collections::BTreeMap;
 
 use replicarium::sim::{Content, OperationId, Time};
 
-/// Who sees a change that was acknowledged before, or what came after it, also while faults go on.
+/// Which reads must see every earlier acknowledged write, even during faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Current {
-    /// Nobody has to.
+    /// None.
     Nobody,
-    /// Whoever asks who should know best.
+    /// Reads from the primary.
     AtPrimary,
-    /// Whoever asks anyone.
+    /// Reads from any server.
     Anywhere,
 }
 
-/// What is promised at a moment, by the policy and under the faults given until then.
+/// The policy's guarantees at one moment, given the faults so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Promised {
-    /// A change that a client was told ok for is not lost.
+    /// No acknowledged write is lost.
     pub changes_are_kept: bool,
-    /// And these see it who read after that.
+    /// The reads that must see acknowledged writes.
     pub current: Current,
-    /// A change of which a client was told that nothing was done is not done later.
+    /// A refused write is never applied.
     pub refusals_are_final: bool,
 }
 
-/// What a client asks for.
+/// A client's request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Asked {
-    /// That the file has this content from now on, or that there is none.
+pub enum Request {
+    /// Write this content, or delete the file if it is `None`.
     Change(Option<Content>),
-    /// What the file has, according to who should know best.
+    /// Read from the primary.
     Read,
-    /// What the file has, according to anyone.
+    /// Read from any server.
     ReadAnywhere,
 }
 
-/// What a client is told.
+/// The response that a client gets.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Told {
-    /// The change is done.
+pub enum Response {
+    /// The write was acknowledged.
     Done,
-    /// This is what the file has; none if there is no such file.
+    /// The file's content, or `None` if there is no such file.
     Found(Option<Content>),
-    /// Nothing was done.
+    /// The request was refused and had no effect.
     Refused,
-    /// Nothing that can be relied on.
+    /// The outcome is unknown.
     Nothing,
 }
 
 #[derive(Clone, Debug)]
 struct Operation {
     file: String,
-    asked: Asked,
+    request: Request,
     started: Time,
-    told: Option<(Time, Told)>,
+    response: Option<(Time, Response)>,
 }
 
-/// What clients asked for and were told.
+/// The history of requests and responses.
 #[derive(Clone, Debug, Default)]
 pub struct Registers {
     operations: BTreeMap<OperationId, Operation>,
 }
 
 impl Registers {
-    pub fn on_asked(&mut self, id: OperationId, file: &str, asked: Asked, now: Time) {
-        self.operations.insert(id, Operation { file: file.to_owned(), asked, started: now, told: None });
+    pub fn on_request(&mut self, id: OperationId, file: &str, request: Request, now: Time) {
+        self.operations.insert(id, Operation { file: file.to_owned(), request, started: now, response: None });
     }
 
-    /// The operations that nobody was told the outcome of.
+    /// The operations that have no response yet.
     pub fn open(&self) -> impl Iterator<Item = OperationId> + '_ {
-        self.operations.iter().filter(|(_, operation)| operation.told.is_none()).map(|(id, _)| *id)
+        self.operations.iter().filter(|(_, operation)| operation.response.is_none()).map(|(id, _)| *id)
     }
 
-    /// Whether anybody has ever asked to write the file. Until then the cluster has not heard of it.
+    /// Whether any client has tried to change the file. Until then, the cluster doesn't know it.
     pub fn has(&self, file: &str) -> bool {
         self.changes(file).next().is_some()
     }
 
-    /// A client learns something. Returns what is wrong with that, if anything is.
-    pub fn on_told(&mut self, id: OperationId, told: Told, now: Time, promised: Promised) -> Option<String> {
+    /// Records a response, and returns the violation that it shows, if any.
+    pub fn on_response(
+        &mut self,
+        id: OperationId,
+        response: Response,
+        now: Time,
+        promised: Promised,
+    ) -> Option<String> {
         let operation = self.operations.get_mut(&id)?;
-        operation.told = Some((now, told));
+        operation.response = Some((now, response));
         let operation = self.operations.get(&id)?;
-        let Some((_, Told::Found(found))) = &operation.told else { return None };
-        self.complaint(id, operation, found.as_ref(), promised)
+        let Some((_, Response::Found(found))) = &operation.response else { return None };
+        self.violation(id, operation, found.as_ref(), promised)
     }
 
-    fn complaint(
+    fn violation(
         &self,
         id: OperationId,
         read: &Operation,
         found: Option<&Content>,
         promised: Promised,
     ) -> Option<String> {
-        let Operation { file, asked, .. } = read;
-        let makes = |change: &Operation| matches!(&change.asked, Asked::Change(content) if content.as_ref() == found);
+        let Operation { file, request, .. } = read;
+        let makes =
+            |change: &Operation| matches!(&change.request, Request::Change(content) if content.as_ref() == found);
         let sources: Vec<&Operation> = self.changes(file).filter(|change| makes(change)).collect();
         let what = found.map_or("no such file".into(), |content| String::from_utf8_lossy(content.bytes()));
-        // At first there is no file.
+        // Initially the file doesn't exist.
         if sources.is_empty() && found.is_some() {
             return Some(format!("{id} read \"{what}\" in {file}, which nobody wrote"));
         }
-        let is_refused = |change: &&Operation| matches!(change.told, Some((_, Told::Refused)));
+        let is_refused = |change: &&Operation| matches!(change.response, Some((_, Response::Refused)));
         if promised.refusals_are_final && found.is_some() && sources.iter().all(is_refused) {
             return Some(format!(
                 "{id} found \"{what}\" in {file}, and whoever asked for that was told that nothing was done"
             ));
         }
-        let is_current = match asked {
-            Asked::Read => promised.current >= Current::AtPrimary,
-            Asked::ReadAnywhere => promised.current == Current::Anywhere,
-            Asked::Change(_) => false,
+        let is_current = match request {
+            Request::Read => promised.current >= Current::AtPrimary,
+            Request::ReadAnywhere => promised.current == Current::Anywhere,
+            Request::Change(_) => false,
         };
         let is_promised = promised.changes_are_kept && is_current;
         let newer = |after: Option<Time>| {
             let is_newer = |change: &&Operation| {
-                let is_done = matches!(change.told, Some((told, Told::Done)) if told < read.started);
+                let is_done = matches!(change.response, Some((response, Response::Done)) if response < read.started);
                 is_done && after.is_none_or(|after| after < change.started)
             };
             self.changes(file).find(is_newer)
         };
-        // A change whose outcome is open may be done at any time.
-        let is_replaced = |source: &&Operation| match source.told {
-            Some((told, Told::Done)) => newer(Some(told)).is_some(),
-            Some((_, Told::Refused)) => true,
-            Some((_, Told::Found(_) | Told::Nothing)) | None => false,
+        // A write with an unknown outcome may take effect at any time.
+        let is_replaced = |source: &&Operation| match source.response {
+            Some((response, Response::Done)) => newer(Some(response)).is_some(),
+            Some((_, Response::Refused)) => true,
+            Some((_, Response::Found(_) | Response::Nothing)) | None => false,
         };
         let is_old = if sources.is_empty() {
             newer(None).is_some()
@@ -143,7 +150,7 @@ impl Registers {
     }
 
     fn changes<'a>(&'a self, file: &'a str) -> impl Iterator<Item = &'a Operation> + 'a {
-        let is_change = |operation: &&Operation| matches!(operation.asked, Asked::Change(_));
+        let is_change = |operation: &&Operation| matches!(operation.request, Request::Change(_));
         self.operations.values().filter(move |operation| operation.file == file).filter(is_change)
     }
 }
@@ -154,20 +161,20 @@ mod tests {
 
     const ALL: Promised = Promised { changes_are_kept: true, current: Current::Anywhere, refusals_are_final: true };
 
-    struct Story {
+    struct History {
         registers: Registers,
         now: u64,
     }
 
-    impl Story {
-        fn asks(&mut self, id: u64, asked: Asked) {
+    impl History {
+        fn request(&mut self, id: u64, request: Request) {
             self.now += 1;
-            self.registers.on_asked(OperationId(id), "notes.txt", asked, Time::from_millis(self.now));
+            self.registers.on_request(OperationId(id), "notes.txt", request, Time::from_millis(self.now));
         }
 
-        fn is_told(&mut self, id: u64, told: Told, promised: Promised) -> bool {
+        fn is_violation(&mut self, id: u64, response: Response, promised: Promised) -> bool {
             self.now += 1;
-            self.registers.on_told(OperationId(id), told, Time::from_millis(self.now), promised).is_some()
+            self.registers.on_response(OperationId(id), response, Time::from_millis(self.now), promised).is_some()
         }
     }
 
@@ -175,44 +182,44 @@ mod tests {
         Content::new(text.as_bytes())
     }
 
-    fn two_writes(second: Told) -> Story {
-        let mut story = Story { registers: Registers::default(), now: 0 };
-        story.asks(1, Asked::Change(Some(content("one"))));
-        assert!(!story.is_told(1, Told::Done, ALL));
-        story.asks(2, Asked::Change(Some(content("two"))));
-        assert!(!story.is_told(2, second, ALL));
-        story.asks(3, Asked::Read);
-        story
+    fn two_writes(second: Response) -> History {
+        let mut history = History { registers: Registers::default(), now: 0 };
+        history.request(1, Request::Change(Some(content("one"))));
+        assert!(!history.is_violation(1, Response::Done, ALL));
+        history.request(2, Request::Change(Some(content("two"))));
+        assert!(!history.is_violation(2, second, ALL));
+        history.request(3, Request::Read);
+        history
     }
 
     #[test]
-    fn what_was_replaced_or_never_written_is_not_read() {
-        let found = |text| Told::Found(Some(content(text)));
-        assert!(!two_writes(Told::Done).is_told(3, found("two"), ALL));
-        assert!(two_writes(Told::Done).is_told(3, found("one"), ALL));
-        assert!(two_writes(Told::Done).is_told(3, Told::Found(None), ALL));
-        assert!(two_writes(Told::Done).is_told(3, found("three"), ALL));
+    fn reading_an_overwritten_or_unwritten_value_is_a_violation() {
+        let found = |text| Response::Found(Some(content(text)));
+        assert!(!two_writes(Response::Done).is_violation(3, found("two"), ALL));
+        assert!(two_writes(Response::Done).is_violation(3, found("one"), ALL));
+        assert!(two_writes(Response::Done).is_violation(3, Response::Found(None), ALL));
+        assert!(two_writes(Response::Done).is_violation(3, found("three"), ALL));
         let nothing = Promised { changes_are_kept: false, refusals_are_final: false, ..ALL };
-        assert!(!two_writes(Told::Done).is_told(3, found("one"), nothing), "nothing is promised");
-        assert!(two_writes(Told::Done).is_told(3, found("three"), nothing), "nobody wrote that");
+        assert!(!two_writes(Response::Done).is_violation(3, found("one"), nothing), "nothing is promised");
+        assert!(two_writes(Response::Done).is_violation(3, found("three"), nothing), "nobody wrote that");
     }
 
     #[test]
-    fn who_reads_from_anyone_may_find_what_was_replaced_unless_that_is_promised() {
+    fn a_read_from_any_server_may_be_stale_unless_the_policy_forbids_it() {
         for (current, is_wrong) in [(Current::Anywhere, true), (Current::AtPrimary, false)] {
-            let mut story = two_writes(Told::Done);
-            story.asks(4, Asked::ReadAnywhere);
+            let mut history = two_writes(Response::Done);
+            history.request(4, Request::ReadAnywhere);
             let promised = Promised { current, ..ALL };
-            assert_eq!(story.is_told(4, Told::Found(Some(content("one"))), promised), is_wrong);
+            assert_eq!(history.is_violation(4, Response::Found(Some(content("one"))), promised), is_wrong);
         }
     }
 
     #[test]
-    fn an_open_change_may_be_seen_and_a_refused_one_never() {
+    fn an_indeterminate_write_may_be_read_but_a_refused_one_may_not() {
         for text in ["one", "two"] {
-            assert!(!two_writes(Told::Nothing).is_told(3, Told::Found(Some(content(text))), ALL));
+            assert!(!two_writes(Response::Nothing).is_violation(3, Response::Found(Some(content(text))), ALL));
         }
-        assert!(!two_writes(Told::Refused).is_told(3, Told::Found(Some(content("one"))), ALL));
-        assert!(two_writes(Told::Refused).is_told(3, Told::Found(Some(content("two"))), ALL));
+        assert!(!two_writes(Response::Refused).is_violation(3, Response::Found(Some(content("one"))), ALL));
+        assert!(two_writes(Response::Refused).is_violation(3, Response::Found(Some(content("two"))), ALL));
     }
 }

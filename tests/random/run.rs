@@ -1,4 +1,4 @@
-//! One run: first faults and operations under the eyes of the model, then everything is healed and must come right.
+//! One run: faults and operations checked by the models, and then recovery after all faults are healed.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,41 +12,41 @@ use replicarium::world::{
     Command, Direction, Importance, OperationKind, OutcomeView, Placement, ReadFrom, Role, ServerStatus, View,
 };
 
-use super::model::{Failure, Model, failure, is_well};
+use super::model::{Failure, Model, failure, is_healthy};
 use super::options::{FIRST_CONTENT, Operator, Options, PHASE_ONE, pick};
-use super::promised::Given;
-use super::registers::{Asked, Registers, Told};
+use super::promised::InjectedFaults;
+use super::registers::{Registers, Request, Response};
 use super::{linearizable, settle, verdicts};
 
-/// The most commands of the first phase: a scenario file has room for [`PLAN_LIMIT`], and the second gives some more.
+/// The most commands in the first phase. A scenario file holds [`PLAN_LIMIT`], and the second phase adds some.
 const COMMANDS_LIMIT: usize = PLAN_LIMIT - 150;
 
 /// The time between two checks of the ledger's verdicts in the first phase.
 const CHECK_VERDICTS_EVERY: Span = Span::from_millis(1_000);
 
-/// A session and the model that watches it.
+/// A session with the models that check it.
 pub struct Runner {
     pub session: Session,
     pub model: Model,
     pub options: Options,
-    /// Whether everything is healed and has come right.
+    /// Whether all faults are healed and the cluster has recovered.
     pub is_at_rest: bool,
-    /// What clients asked for and were told.
+    /// The clients' requests and responses.
     pub registers: Registers,
     /// The operation that the last command started.
     pub started: Option<OperationId>,
-    heard: usize,
-    given: Given,
+    observed: usize,
+    given: InjectedFaults,
     /// When the verdicts are checked next. It depends on the seed alone, so that a replay checks the same moments.
     next_check: Time,
 }
 
-/// What became of a run, and the commands that made it.
+/// The result of a run, and the commands that produced it.
 pub struct Outcome {
     /// None if it failed before it began.
     pub session: Option<Session>,
     pub failure: Option<Failure>,
-    /// Those of the first phase, the others follow from them.
+    /// The commands of the first phase. Those of the second follow from them.
     pub commands: Vec<TimedCommand>,
 }
 
@@ -64,25 +64,30 @@ impl Runner {
             is_at_rest: false,
             registers: Registers::default(),
             started: None,
-            heard: 0,
-            given: Given::default(),
+            observed: 0,
+            given: InjectedFaults::default(),
             next_check,
         };
-        runner.hear()?;
-        // The scenario's own files were written before.
+        runner.observe_events()?;
+        // The scenario's initial files are already written.
         for operation in runner.session.view().operations {
             let content = Content::new(FIRST_CONTENT);
-            runner.registers.on_asked(operation.id, &operation.name, Asked::Change(Some(content)), operation.started);
+            runner.registers.on_request(
+                operation.id,
+                &operation.name,
+                Request::Change(Some(content)),
+                operation.started,
+            );
         }
         Ok(runner)
     }
 
-    /// Lets the model hear what happened since the last time.
-    fn hear(&mut self) -> Result<(), Failure> {
-        for event in self.session.events().skip(self.heard) {
+    /// Feeds the new events to the model, and checks the invariants.
+    fn observe_events(&mut self) -> Result<(), Failure> {
+        for event in self.session.events().skip(self.observed) {
             self.model.observe(&event)?;
         }
-        self.heard = self.session.events().len();
+        self.observed = self.session.events().len();
         match self.session.violations().first() {
             Some(violation) => {
                 failure(violation.invariant.name(), format!("at {} {}", violation.at, violation.sentence))
@@ -91,16 +96,16 @@ impl Runner {
         }
     }
 
-    /// Lets time pass.
+    /// Advances to `until` and runs all checks.
     pub fn go(&mut self, until: Time) -> Result<View, Failure> {
         while self.next_check <= until.min(self.at(self.end_of_phase_one())) {
             self.session.advance(self.next_check);
-            self.hear()?;
+            self.observe_events()?;
             verdicts::check(&self.session)?;
             self.next_check = self.next_check + self.scaled(CHECK_VERDICTS_EVERY);
         }
         self.session.advance(until);
-        self.hear()?;
+        self.observe_events()?;
         let view = self.session.view();
         self.model.compare(&view)?;
         self.compare_registers(&view)?;
@@ -108,22 +113,22 @@ impl Runner {
         Ok(view)
     }
 
-    /// Clients hear what they are told.
+    /// Passes the outcomes of finished operations to the register model.
     fn compare_registers(&mut self, view: &View) -> Result<(), Failure> {
         let open: BTreeSet<OperationId> = self.registers.open().collect();
         for operation in view.operations.iter().filter(|operation| open.contains(&operation.id)) {
             let Some(ended) = operation.ended else { continue };
-            let told = match &operation.outcome {
-                OutcomeView::Ok { content: Some(content), .. } if content.is_corrupt() => Told::Nothing,
+            let response = match &operation.outcome {
+                OutcomeView::Ok { content: Some(content), .. } if content.is_corrupt() => Response::Nothing,
                 OutcomeView::Ok { content, .. } if operation.kind == OperationKind::Read => {
-                    Told::Found(content.clone())
+                    Response::Found(content.clone())
                 }
-                OutcomeView::Ok { .. } => Told::Done,
-                OutcomeView::Refused(_) => Told::Refused,
-                OutcomeView::Unknown | OutcomeView::Pending => Told::Nothing,
+                OutcomeView::Ok { .. } => Response::Done,
+                OutcomeView::Refused(_) => Response::Refused,
+                OutcomeView::Unknown | OutcomeView::Pending => Response::Nothing,
             };
             let promised = self.given.promised(&self.options, self.is_at_rest);
-            if let Some(complaint) = self.registers.on_told(operation.id, told, ended, promised) {
+            if let Some(complaint) = self.registers.on_response(operation.id, response, ended, promised) {
                 return failure("clients-can-rely-on-it", complaint);
             }
         }
@@ -140,11 +145,11 @@ impl Runner {
         }
     }
 
-    /// Gives a command and takes it down; one that can't be carried out as things stand is refused, and says so.
-    fn give_and_note(&mut self, command: Command, commands: &mut Vec<TimedCommand>) -> Result<(), Failure> {
+    /// Applies a command and records it, unless it is refused.
+    fn give_and_record(&mut self, command: Command, commands: &mut Vec<TimedCommand>) -> Result<(), Failure> {
         let at = self.since_start();
-        let command = as_a_scenario_says_it(command);
-        // It is taken down first: it may be the one at which an invariant fails.
+        let command = limit_to_scenario_range(command);
+        // Record it first, because it may be the command that breaks an invariant.
         commands.push(TimedCommand { at, command: command.clone() });
         if commands.len() > COMMANDS_LIMIT || !self.give(command)? {
             commands.pop();
@@ -152,7 +157,7 @@ impl Runner {
         Ok(())
     }
 
-    /// Gives a command; one that can't be carried out as things stand is refused, and says so.
+    /// Applies a command. Returns false if the world refuses it in its current state.
     pub fn give(&mut self, command: Command) -> Result<bool, Failure> {
         self.given.note(&command);
         let applied = self.session.apply(command.clone());
@@ -160,16 +165,16 @@ impl Runner {
         let started = applied.ok().flatten();
         self.started = started;
         if let Some(operation) = started {
-            let (file, asked) = match &command {
-                Command::Write { file, content, .. } => (file, Asked::Change(Some(content.clone()))),
-                Command::Delete { file } => (file, Asked::Change(None)),
-                Command::Read { file, from: ReadFrom::Primary } => (file, Asked::Read),
-                Command::Read { file, .. } => (file, Asked::ReadAnywhere),
-                _ => return self.hear().map(|()| is_done),
+            let (file, request) = match &command {
+                Command::Write { file, content, .. } => (file, Request::Change(Some(content.clone()))),
+                Command::Delete { file } => (file, Request::Change(None)),
+                Command::Read { file, from: ReadFrom::Primary } => (file, Request::Read),
+                Command::Read { file, .. } => (file, Request::ReadAnywhere),
+                _ => return self.observe_events().map(|()| is_done),
             };
-            // Of what workloads write nobody here knows the content.
+            // The register model doesn't know the contents that workloads write.
             if *file != FILES[3] {
-                self.registers.on_asked(operation, file, asked, self.session.now());
+                self.registers.on_request(operation, file, request, self.session.now());
             }
         }
         match (command, started) {
@@ -179,16 +184,16 @@ impl Runner {
             }
             _ => {}
         }
-        self.hear()?;
+        self.observe_events()?;
         Ok(is_done)
     }
 
-    /// A time that suits the default heartbeats, scaled to those of this run.
+    /// Scales a duration from the default heartbeat interval to this run's.
     pub fn scaled(&self, span: Span) -> Span {
         self.options.scale.of(span)
     }
 
-    /// Lets a scaled time pass.
+    /// Advances by a scaled duration.
     pub fn wait(&mut self, span: Span) -> Result<View, Failure> {
         self.go(self.session.now() + self.scaled(span))
     }
@@ -206,22 +211,22 @@ impl Runner {
     }
 }
 
-/// A scenario counts bits with fewer digits than the engine does.
-fn as_a_scenario_says_it(command: Command) -> Command {
+/// Limits a bit number to the 32 bits that a scenario file allows.
+fn limit_to_scenario_range(command: Command) -> Command {
     match command {
         Command::Rot { server, file, bit } => Command::Rot { server, file, bit: bit & u64::from(u32::MAX) },
         other => other,
     }
 }
 
-/// Draws a run from its seed as it goes.
+/// Generates a run from its seed while playing it.
 pub fn generate(options: &Options) -> Outcome {
     let mut commands = Vec::new();
     let (session, failure) = both_phases(options, |runner| draw_phase_one(runner, &mut commands));
     Outcome { session, failure, commands }
 }
 
-/// Repeats a run from its commands; tells what happened in it as well.
+/// Replays a run from its commands, and returns its session and its failure.
 pub fn replay(options: &Options, commands: &[TimedCommand]) -> (Option<Session>, Option<Failure>) {
     both_phases(options, |runner| {
         for timed in commands {
@@ -255,28 +260,28 @@ fn draw_phase_one(runner: &mut Runner, commands: &mut Vec<TimedCommand>) -> Resu
     let mut chaos = options.chaos.schedule(&options.settings, &files, options.seed).into_iter().map(scaled).peekable();
     let end = runner.end_of_phase_one();
     loop {
-        let next = runner.since_start() + Span::from_micros(1 + stream.below(options.gap_most.as_micros()));
+        let next = runner.since_start() + Span::from_micros(1 + stream.below(options.max_gap.as_micros()));
         while let Some(timed) = chaos.next_if(|timed| timed.at <= next.min(end)) {
             runner.go(runner.at(timed.at))?;
-            runner.give_and_note(timed.command, commands)?;
+            runner.give_and_record(timed.command, commands)?;
         }
         let view = runner.go(runner.at(next.min(end)))?;
         if next >= end {
             return Ok(());
         }
         for command in act(&mut stream, &options, &view) {
-            runner.give_and_note(command, commands)?;
+            runner.give_and_record(command, commands)?;
         }
         for command in operate(&mut operator, &options, &view) {
-            runner.give_and_note(command, commands)?;
+            runner.give_and_record(command, commands)?;
         }
     }
 }
 
-/// The files that commands are about.
+/// The files that commands use.
 pub const FILES: [&str; 4] = ["notes.txt", "more.txt", "third.txt", "w0001.txt"];
 
-/// What is done next: operations, or a fault of the kinds that the run has.
+/// Draws the next operation, or a fault of a kind that the run allows.
 fn act(stream: &mut Stream, options: &Options, view: &View) -> Vec<Command> {
     let targeted = &options.targeted;
     let server = pick(stream, &view.servers.iter().map(|server| server.id).collect::<Vec<ServerId>>());
@@ -285,8 +290,8 @@ fn act(stream: &mut Stream, options: &Options, view: &View) -> Vec<Command> {
     let other = random_node(stream, options, view);
     let bit = stream.next_u64();
     let file = || FILES[usize::try_from(bit % 4).expect("an index fits")].to_owned();
-    let well = is_well(view);
-    let one = |is_there: bool, command: Command| if is_there { vec![command] } else { Vec::new() };
+    let well = is_healthy(view);
+    let one = |is_enabled: bool, command: Command| if is_enabled { vec![command] } else { Vec::new() };
     let node = CoordinatorId(1 + u8::try_from(bit % u64::from(options.settings.coordinators)).expect("few nodes"));
     match stream.below(40) {
         0..=13 => vec![write(stream, options, view)],
@@ -323,7 +328,7 @@ fn act(stream: &mut Stream, options: &Options, view: &View) -> Vec<Command> {
             one(targeted.disk, Command::SetDisk { server: victim, condition })
         }
         36 => {
-            // Who was there at first stays: with fewer servers some policies could never be fulfilled.
+            // The initial servers stay, because some policies can't be satisfied with fewer.
             let is_new = usize::from(server.0) > options.settings.servers.len();
             let command = if is_new { Command::RemoveServer { server } } else { Command::AddServer { zone: None } };
             one(targeted.membership && (is_new || view.servers.len() < 7), command)
@@ -342,7 +347,7 @@ fn act(stream: &mut Stream, options: &Options, view: &View) -> Vec<Command> {
     }
 }
 
-/// What an operator does, in a run that has one.
+/// The operator's next commands, if the run has an operator.
 fn operate(stream: &mut Stream, options: &Options, view: &View) -> Vec<Command> {
     let Some(operator) = options.operator else { return Vec::new() };
     let is_up = |server: ServerId| {
@@ -376,20 +381,20 @@ fn operate(stream: &mut Stream, options: &Options, view: &View) -> Vec<Command> 
     commands
 }
 
-/// A write, and one time in eight several at once.
+/// A random write. One in thirty goes to a file with a single copy.
 fn write(stream: &mut Stream, options: &Options, view: &View) -> Command {
     let file = pick(stream, &FILES[..3]).to_owned();
     let text = format!("{} {}", view.now, stream.next_u64());
     let server = pick(stream, &view.servers.iter().map(|server| server.id).collect::<Vec<ServerId>>());
-    // With small disks all servers are to have the same files, so that what fits on one fits on all.
+    // With small disks, all servers must have the same files, so that what fits on one fits on all.
     let single = stream.below(30) == 0 && options.settings.disk.capacity_bytes.is_none();
     let placement = if single { Placement::OneServer(server) } else { options.placement };
     let file = if single { "single.txt".to_owned() } else { file };
     Command::Write { file, content: Content::new(text.as_bytes()), placement }
 }
 
-fn cut(stream: &mut Stream, is_there: bool, from: NodeId, to: NodeId) -> Vec<Command> {
-    if !is_there || from == to {
+fn cut(stream: &mut Stream, is_enabled: bool, from: NodeId, to: NodeId) -> Vec<Command> {
+    if !is_enabled || from == to {
         return Vec::new();
     }
     vec![match stream.below(4) {
@@ -409,13 +414,13 @@ fn random_node(stream: &mut Stream, options: &Options, view: &View) -> NodeId {
     pick(stream, &nodes)
 }
 
-/// What happened, for someone who has to find out why.
+/// The run's notable events as text, for debugging.
 pub fn story(session: &Session) -> String {
     let news = session.events().iter().filter(|event| event.importance() > Importance::Routine);
     news.map(|event| format!("{} {}", event.at, session.sentence(&event))).collect::<Vec<_>>().join("\n")
 }
 
-/// The cluster has not come right yet.
-pub fn not_yet(detail: impl Into<String>) -> Result<(), Failure> {
+/// The failure for a cluster that has not recovered.
+pub fn not_recovered(detail: impl Into<String>) -> Result<(), Failure> {
     failure("comes-right-again", detail)
 }

@@ -1,4 +1,4 @@
-//! A failing run as a scenario file: `replicarium run` reads it and meets the same events.
+//! Saves a failing run as a scenario file, which `replicarium run` replays with the same events.
 
 mod settings;
 mod value;
@@ -14,12 +14,12 @@ use super::model::Failure;
 use super::run::story;
 use super::trial::Trial;
 
-/// The scenario ends at the first multiple of this after the run did.
+/// The scenario's length is rounded up to a multiple of this many microseconds.
 const ROUND_UP_TO: u64 = 100_000;
-/// How much room the note takes that sentences were left out.
+/// The space reserved for the note about omitted sentences.
 const NOTE_BYTES: usize = 100;
 
-/// Where the file of a run is.
+/// The path of a run's file.
 pub fn path(trial: &impl Trial) -> PathBuf {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR"));
     folder.join(format!("random-{}-{}.toml", trial.name().replace("::", "-"), trial.seed()))
@@ -37,7 +37,7 @@ pub fn write(trial: &impl Trial, session: &Session, failure: &Failure) -> PathBu
     path
 }
 
-/// The scenario, with all that is known of the failure in comments.
+/// The scenario's text, with the details of the failure in comments.
 fn text(trial: &impl Trial, session: &Session, failure: &Failure) -> String {
     let mut text = comment(&format!("{}: {}", failure.invariant, failure.detail));
     text += "#\n# This file is run by\n";
@@ -59,32 +59,32 @@ fn scenario(trial: &impl Trial, session: &Session, failure: &Failure) -> String 
     let (family, seed) = (trial.name(), trial.seed());
     let count = session.commands().len();
     let mut top = Fields::default();
-    top.say("version", 2);
-    top.say("title", quoted(&format!("Random run {seed} of {family}")));
-    top.say("teaches", quoted(&format!("A check of the random tests fails: {}.", failure.invariant)));
-    top.say("story", quoted(&format!("What is left of a random run: {count} commands, the last ones to heal it.")));
-    top.say("invitation", quoted("Take another command away: is it needed?"));
-    top.say("seed", seed);
-    top.say("until", span(end(session).since(session.start())));
+    top.add("version", 2);
+    top.add("title", quoted(&format!("Random run {seed} of {family}")));
+    top.add("teaches", quoted(&format!("A check of the random tests fails: {}.", failure.invariant)));
+    top.add("story", quoted(&format!("What is left of a random run: {count} commands, the last ones to heal it.")));
+    top.add("invitation", quoted("Take another command away: is it needed?"));
+    top.add("seed", seed);
+    top.add("until", span(end(session).since(session.start())));
     let mut text = top.lines() + &trial.sections();
     text.extend(planned(session).map(|timed| entry(timed, session.start())));
     text
 }
 
-/// The settings and the first files of a run that was not drawn as text.
+/// The settings and initial files of a run that was not generated as text.
 pub fn sections(scenario: &Scenario) -> String {
     let mut text = settings::sections(&scenario.settings);
     for (name, content, placement) in &scenario.files {
         let mut file = Fields::default();
-        file.say("name", quoted(name));
-        file.say("text", quoted(std::str::from_utf8(content.bytes()).expect("what is written is a text")));
-        file.say_unusual("copies", *placement, Placement::EveryServer, copies);
+        file.add("name", quoted(name));
+        file.add("text", quoted(std::str::from_utf8(content.bytes()).expect("what is written is a text")));
+        file.add_unless_default("copies", *placement, Placement::EveryServer, copies);
         text += &file.section("[[files]]");
     }
     text
 }
 
-/// The entry of a command that was given to a session which began at `start`.
+/// The `[[at]]` entry for a command of a session that began at `start`.
 fn entry(timed: &TimedCommand, start: Time) -> String {
     let command = command_text(&timed.command).expect("random runs give only what a scenario can say");
     format!("\n[[at]]\ntime = {}\n{command}\n", span(timed.at.since(start)))
@@ -95,19 +95,19 @@ fn planned(session: &Session) -> impl Iterator<Item = &TimedCommand> {
     session.commands().iter().filter(move |timed| timed.at <= end)
 }
 
-/// A little after the end of the run, so that what its last command does happens as well, but within the limit of a scenario.
+/// A time shortly after the run's end, so that the last command takes effect, but within a scenario's limit.
 fn end(session: &Session) -> Time {
     let length = session.now().since(session.start()).as_micros();
     session.start() + Span::from_micros((length / ROUND_UP_TO + 1) * ROUND_UP_TO).min(RUN_LIMIT)
 }
 
-/// Each line as a comment, in which only some characters may stand.
+/// Turns each line into a TOML comment, which can't contain control characters.
 fn comment(text: &str) -> String {
     let line = |line: &str| format!("# {line}").replace(char::is_control, " ").trim_end().to_owned() + "\n";
     text.lines().map(line).collect()
 }
 
-/// The last lines of a story, as comments: as many as a file has room for that can still be read.
+/// The last lines of a story that fit into `room` bytes, as comments.
 fn end_of(story: &str, room: usize) -> String {
     let mut left = room.saturating_sub(NOTE_BYTES);
     let mut kept: Vec<String> = Vec::new();
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn each_file_is_read_and_leads_to_the_same_trace() {
+    fn each_file_parses_and_replays_the_same_trace() {
         for family in Family::ALL {
             for seed in 0..SEEDS {
                 is_the_same_run(family, seed);
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_story_loses_its_beginning() {
+    fn a_long_story_is_truncated_at_the_start() {
         let story = "first\nsecond\nthird";
         assert_eq!(end_of(story, 1_000), "# first\n# second\n# third\n");
         assert_eq!(end_of(story, NOTE_BYTES + 9), "# (the first 2 sentences are left out)\n# third\n");

@@ -13,7 +13,7 @@ use super::run::Outcome;
 use super::trial::{Draw, Trial};
 use super::{leaderless, raft};
 
-/// When the faults that are left are healed, and for how long the cluster then recovers, at the default pace.
+/// When the remaining faults are healed, and how long the cluster then has to recover, at the default pace.
 const HEAL_AT_MS: u64 = 7_000;
 const RECOVERY_MS: u64 = 6_000;
 
@@ -31,14 +31,14 @@ pub struct Scripted {
     /// The name of its test.
     pub name: &'static str,
     pub draft: fn(u64, Pace, &mut Stream) -> Draft,
-    /// It may give further commands.
+    /// Checks the finished run. It may apply further commands.
     pub judge: fn(&mut Run) -> Result<(), Failure>,
 }
 
 /// What a family draws for a seed.
 #[derive(Default)]
 pub struct Draft {
-    /// The settings and first files, at the run's pace.
+    /// The settings and initial files, at the run's pace.
     pub sections: String,
     /// The keys of `[chaos]`, at the default pace.
     pub chaos: String,
@@ -63,7 +63,7 @@ pub struct Run {
     pub session: Session,
     pub seed: u64,
     pace: Pace,
-    /// What named clients have asked for.
+    /// The requests of `ByClient` commands.
     pub requests: Vec<(OperationId, FileRequest)>,
 }
 
@@ -89,7 +89,7 @@ fn at_pace(TimedCommand { at, mut command }: TimedCommand, pace: Pace) -> TimedC
             let length = pace.stretch(Span::from_micros(offset_us.unsigned_abs())).as_micros();
             *offset_us = offset_us.signum() * i64::try_from(length).expect("it is below an hour");
         }
-        // A scenario counts bits with fewer digits than the engine does.
+        // A scenario file allows only 32 bits for a bit number.
         Command::Rot { bit, .. } => *bit &= u64::from(u32::MAX),
         _ => {}
     }
@@ -103,7 +103,7 @@ impl Draw for Scripted {
 }
 
 impl Script {
-    /// Gives the commands, heals what they leave broken, and lets the cluster recover.
+    /// Applies the commands, heals the remaining faults, and lets the cluster recover.
     fn play(&self, commands: &[TimedCommand]) -> Run {
         let mut run = Run::new(&self.scenario, self.seed, self.pace);
         let start = run.session.start();
@@ -165,7 +165,7 @@ impl Run {
         Self { session, seed, pace, requests: Vec::new() }
     }
 
-    /// Gives a command. The world refuses one that doesn't fit the moment, such as a timeout of the leader.
+    /// Applies a command. The world refuses one that doesn't fit its state, such as a forced timeout of the leader.
     pub fn give(&mut self, command: Command) {
         if let (Ok(Some(operation)), Command::ByClient { request, .. }) = (self.session.apply(command.clone()), command)
         {
@@ -173,7 +173,7 @@ impl Run {
         }
     }
 
-    /// Waits for so many milliseconds of the default pace.
+    /// Advances by a duration that is given at the default pace.
     pub fn wait(&mut self, milliseconds: u64) {
         self.session.advance(self.session.now() + self.pace.stretch(Span::from_millis(milliseconds)));
     }

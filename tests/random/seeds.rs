@@ -1,4 +1,4 @@
-//! Which seeds are run: a fixed number, one, or as many as there is time for.
+//! Chooses the seeds to run: a fixed number, a single one, or as many as time allows.
 
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -12,7 +12,7 @@ use super::shrink::shrink;
 use super::trial::{Draw, Trial};
 use super::{claims, scenario_file, scripted};
 
-/// After how many failures a long run ends.
+/// A long run stops after this many failures.
 const FAILURES_LIMIT: u64 = 20;
 
 pub fn number_from_environment(name: &str) -> Option<u64> {
@@ -38,13 +38,13 @@ pub fn inspect_each_seed(family: impl Draw, default_count: u64, mut inspect: imp
     }
 }
 
-/// A seed that is another each second for six weeks, and of 32 bits, so that a scenario file can name it.
-fn first_of_now() -> u64 {
+/// A seed that changes every second and repeats after six weeks. It has 32 bits, so that a scenario file can hold it.
+fn seed_from_clock() -> u64 {
     let since_1970 = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("the clock is set");
     since_1970.as_secs() % 4_000_000 * 1_000
 }
 
-/// Counts the failures of a family by invariant, with the first seeds of each: for someone who repairs several.
+/// Counts a family's failures by invariant and prints the first seeds of each, which helps when fixing several bugs.
 fn tally(family: impl Draw, count: u64) {
     let mut failures: BTreeMap<&str, Vec<(u64, String)>> = BTreeMap::new();
     for seed in 0..count {
@@ -64,7 +64,7 @@ pub fn run(family: impl Draw, seed: u64) {
     passed(&family.draw(seed));
 }
 
-/// The end of a run that passes. A failure is shrunk, written as a scenario and reported.
+/// Returns the final session of a passing run. A failure is shrunk, saved as a scenario and reported.
 pub fn passed(trial: &impl Trial) -> Session {
     let (outcome, seed) = (trial.generate(), trial.seed());
     let Some(failure) = outcome.failure else { return outcome.session.expect("a run that passes has begun") };
@@ -82,17 +82,17 @@ pub fn passed(trial: &impl Trial) -> Session {
     );
 }
 
-/// In how many of these families a seed fails.
+/// The number of these families in which a seed fails.
 fn failures(families: &[impl Draw], seed: u64) -> u64 {
     families.iter().filter(|family| catch_unwind(AssertUnwindSafe(|| run(**family, seed))).is_err()).count() as u64
 }
 
-/// Runs seeds of all families on all processors for `REPLICARIUM_DEEP_SECONDS`, from `REPLICARIUM_DEEP_FROM` on, or
-/// else from one that the calendar gives, so that each long run has seeds of its own.
+/// Runs all families on all cores for `REPLICARIUM_DEEP_SECONDS`. The first seed is `REPLICARIUM_DEEP_FROM`, or else
+/// comes from the clock, so that each long run tries new seeds.
 pub fn deep() {
     let Some(seconds) = number_from_environment("REPLICARIUM_DEEP_SECONDS") else { return };
     let end = Instant::now() + Duration::from_secs(seconds);
-    let first = number_from_environment("REPLICARIUM_DEEP_FROM").unwrap_or_else(first_of_now);
+    let first = number_from_environment("REPLICARIUM_DEEP_FROM").unwrap_or_else(seed_from_clock);
     let next = AtomicU64::new(first);
     let failed = AtomicU64::new(0);
     let threads = std::thread::available_parallelism().map_or(1, usize::from);

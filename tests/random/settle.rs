@@ -1,4 +1,4 @@
-//! The second phase: all faults end, everybody is restarted, and the cluster must come right by itself.
+//! The second phase: all faults end, every server is restarted, and the cluster must recover.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,80 +14,79 @@ use replicarium::world::{
 
 use super::majority;
 use super::model::Failure;
-use super::run::{FILES, Runner, not_yet};
+use super::run::{FILES, Runner, not_recovered};
 
-/// How long the cluster has to come right once it does no more of the work that waits, and how often it is looked
-/// at.
+/// How long the cluster has to recover, counted from its last progress on the backlog.
 const PATIENCE: Span = Span::from_millis(40_000);
-/// An overloaded cluster may take that long for what waits: a slow chain with one update on its way at once needs a quarter of
-/// a second for each of some thousands.
-pub const PATIENCE_AT_MOST: Span = Span::from_millis(1_500_000);
-/// How long before the end of its patience the owner of corrupt files acts, and then an operator.
-const PATIENCES_TO_ACT: [Span; 2] = [Span::from_millis(30_000), Span::from_millis(20_000)];
-const LOOK_EVERY: Span = Span::from_millis(200);
-/// How long an operator waits for what came of a promotion.
+/// The limit for an overloaded cluster to clear its backlog. A slow chain with one update in flight needs a quarter of
+/// a second for each of several thousand updates.
+pub const BACKLOG_LIMIT: Span = Span::from_millis(1_500_000);
+/// How long before the deadline the owner of corrupt files steps in, and then an operator.
+const INTERVENTION_LEADS: [Span; 2] = [Span::from_millis(30_000), Span::from_millis(20_000)];
+const POLL_EVERY: Span = Span::from_millis(200);
+/// How long an operator waits for a promotion to take effect.
 const PROMOTE_EVERY: Span = Span::from_millis(2_000);
-/// How often a file is written while clients read it from anyone, and how many of them do so.
+/// How often a file is written while clients read it from any server, and the number of reads each time.
 const ROUNDS: usize = 2;
 const READS_IN_A_ROUND: usize = 24;
 
 pub fn phase_two(runner: &mut Runner) -> Result<(), Failure> {
-    majority::goes_on(runner)?;
+    majority::check_progress(runner)?;
     heal(runner, &BTreeSet::new())?;
-    // Without fencing two primaries may write into one log, and nothing is promised of what comes out.
+    // Without fencing, two primaries may write to one log, and the result has no guarantees.
     if !runner.options.ack_terms().is_fenced {
         runner.wait(PATIENCE)?;
-        return the_ledger_tells_the_truth(runner);
+        return check_ledger(runner);
     }
     wait_until_settled(runner)?;
-    // The last updates may be in all memories and not on all disks yet.
+    // The last updates may be in memory everywhere, but not yet on every disk.
     let view = runner.wait(Span::from_millis(1_000))?;
-    what_was_acknowledged_is_there(runner, &view)?;
+    check_acknowledged_writes(runner, &view)?;
     wait_until_converged(runner)?;
-    the_ledger_tells_the_truth(runner)?;
+    check_ledger(runner)?;
     runner.is_at_rest = true;
     for file in FILES[..3].iter().filter(|file| runner.registers.has(file)).collect::<Vec<_>>() {
         try_until_ok(runner, &Command::Read { file: (*file).to_owned(), from: ReadFrom::Primary })?;
     }
     new_writes_are_acknowledged(runner)?;
-    anyone_is_current(runner)?;
+    check_reads_from_any_server(runner)?;
     wait_until_settled(runner)?;
-    the_ledger_tells_the_truth(runner)
+    check_ledger(runner)
 }
 
-/// Readers may be shown an update long after it is in all logs, where applying takes a while and many wait for it.
+/// If applying is slow and has a backlog, an update may become visible long after it is in every log.
 fn wait_until_converged(runner: &mut Runner) -> Result<(), Failure> {
     let deadline = runner.session.now() + runner.scaled(PATIENCE);
     while let Some(violation) = runner.session.check_settled().first().filter(|_| !runner.model.rotted) {
         if runner.session.now() >= deadline {
             return super::model::failure(violation.invariant.name(), violation.sentence.clone());
         }
-        runner.wait(LOOK_EVERY)?;
+        runner.wait(POLL_EVERY)?;
     }
     Ok(())
 }
 
-/// Whatever the policy promises: what the ledger calls safe is read by a client.
-fn the_ledger_tells_the_truth(runner: &Runner) -> Result<(), Failure> {
+/// Under any policy, a client must be able to read every file that the ledger calls safe.
+fn check_ledger(runner: &Runner) -> Result<(), Failure> {
     match runner.session.check_readable().first() {
         Some(violation) => super::model::failure(violation.invariant.name(), violation.sentence.clone()),
         None => Ok(()),
     }
 }
 
-/// Ends every fault, but for those of some servers. What can't be ended, since it is well, is refused.
-pub fn heal(runner: &mut Runner, but_for: &BTreeSet<ServerId>) -> Result<(), Failure> {
+/// Ends every fault except those of the servers in `except`. Commands for healthy servers are refused or do nothing.
+pub fn heal(runner: &mut Runner, except: &BTreeSet<ServerId>) -> Result<(), Failure> {
     runner.give(Command::HealAll)?;
     let view = runner.session.view();
     let mut down = view.coordinator.nodes.iter().filter(|node| !node.is_up);
-    if !but_for.is_empty() && view.coordinator.nodes.len() > 1 {
-        // Of three nodes two are a majority.
+    if !except.is_empty() && view.coordinator.nodes.len() > 1 {
+        // Two of three nodes are a majority, so one may stay down.
         down.next();
     }
     for node in down {
         runner.give(Command::RestartCoordinator { node: node.id })?;
     }
-    for server in view.servers.iter().filter(|server| !but_for.contains(&server.id)) {
+    for server in view.servers.iter().filter(|server| !except.contains(&server.id)) {
         let (server, zone) = (server.id, server.zone);
         runner.give(Command::SetDisk { server, condition: DiskCondition::default() })?;
         runner.give(Command::SkewClock { server, offset_us: 0, drift_ppm: 0 })?;
@@ -110,24 +109,24 @@ fn wait_until_settled(runner: &mut Runner) -> Result<(), Failure> {
     let (mut promote_after, mut round) = (runner.session.now(), 0);
     let mut acted = 0;
     loop {
-        let view = runner.wait(LOOK_EVERY)?;
+        let view = runner.wait(POLL_EVERY)?;
         let settled = is_settled(runner, &view);
         if settled.is_ok() && view.now >= quiet_at {
             return Ok(());
         }
-        let done_now = done_by(&view);
-        if done_now > done && view.now < runner.session.start() + runner.scaled(PATIENCE_AT_MOST) {
+        let done_now = progress_of(&view);
+        if done_now > done && view.now < runner.session.start() + runner.scaled(BACKLOG_LIMIT) {
             done = done_now;
             deadline = view.now + runner.scaled(PATIENCE);
         }
         if view.now >= deadline {
             return settled;
         }
-        if acted < PATIENCES_TO_ACT.len() && view.now + runner.scaled(PATIENCES_TO_ACT[acted]) > deadline {
+        if acted < INTERVENTION_LEADS.len() && view.now + runner.scaled(INTERVENTION_LEADS[acted]) > deadline {
             acted += 1;
-            write_anew_what_is_corrupt(runner, &view)?;
-            if acted == PATIENCES_TO_ACT.len() {
-                promote_who_is_intact(runner, &view)?;
+            rewrite_corrupt_files(runner, &view)?;
+            if acted == INTERVENTION_LEADS.len() {
+                promote_intact_server(runner, &view)?;
             }
         }
         if runner.options.settings.policy.control.failover == Failover::Manual
@@ -135,15 +134,15 @@ fn wait_until_settled(runner: &mut Runner) -> Result<(), Failure> {
             && view.now >= promote_after
         {
             promote_after = view.now + runner.scaled(PROMOTE_EVERY);
-            promote_where_nobody_leads(runner, &view, round)?;
+            promote_in_leaderless_groups(runner, &view, round)?;
             round += 1;
         }
     }
 }
 
-/// Where failover is by hand, an operator names for each group without a primary one of those that have everything, or
-/// the best that there is, and the next best where that was of no use.
-fn promote_where_nobody_leads(runner: &mut Runner, view: &View, round: usize) -> Result<(), Failure> {
+/// With manual failover, promotes the best candidate of each group that has no primary. Each later round tries the next
+/// best.
+fn promote_in_leaderless_groups(runner: &mut Runner, view: &View, round: usize) -> Result<(), Failure> {
     let suspects = &view.coordinator.suspects;
     for group in &view.coordinator.groups {
         if group.primary.is_some_and(|primary| !suspects.contains(&primary)) {
@@ -163,15 +162,14 @@ fn promote_where_nobody_leads(runner: &mut Runner, view: &View, round: usize) ->
     Ok(())
 }
 
-/// A number that grows as long as updates come to the servers.
+/// A number that grows as long as servers keep receiving updates.
 ///
-/// Who asked for them may have given up long ago, so that they need not be acknowledged to anybody.
-pub fn done_by(view: &View) -> u64 {
+/// It counts copies and not acknowledgements, because the clients may have given up long ago.
+pub fn progress_of(view: &View) -> u64 {
     view.servers.iter().flat_map(|server| &server.copies).map(|copy| copy.version.0).sum()
 }
 
-/// The files that are corrupt somewhere, and of which there is no good copy of the same version, or for which full copies
-/// were held up.
+/// The files with a corrupt copy that have no intact copy of the same version, or that have blocked a full copy.
 fn beyond_repair(runner: &Runner, view: &View) -> BTreeSet<String> {
     let is_corrupt = |copy: &&CopyView| copy.health == CopyHealth::Corrupt;
     let copies = || view.servers.iter().flat_map(|server| &server.copies);
@@ -191,8 +189,8 @@ fn held_up_by(event: &Event) -> Option<FileId> {
     }
 }
 
-/// What is corrupt everywhere nobody but its owner can mend, and until then it may hold up full copies.
-fn write_anew_what_is_corrupt(runner: &mut Runner, view: &View) -> Result<(), Failure> {
+/// Only its owner can repair a file that is corrupt everywhere. Until then, it may block full copies.
+fn rewrite_corrupt_files(runner: &mut Runner, view: &View) -> Result<(), Failure> {
     for file in beyond_repair(runner, view) {
         let content = Content::new(format!("{file} anew").as_bytes());
         let placement = runner.options.placement;
@@ -201,9 +199,9 @@ fn write_anew_what_is_corrupt(runner: &mut Runner, view: &View) -> Result<(), Fa
     Ok(())
 }
 
-/// Where too few are in sync for a write, an operator has to choose an older state that is good, or, where there is none,
-/// to give up the good files on the servers that can't join.
-fn promote_who_is_intact(runner: &mut Runner, view: &View) -> Result<(), Failure> {
+/// If too few replicas are in sync for that write, an operator promotes a server with an intact older state. If there
+/// is none, the operator wipes the servers that can't rejoin.
+fn promote_intact_server(runner: &mut Runner, view: &View) -> Result<(), Failure> {
     let corrupt = beyond_repair(runner, view);
     let is_bad = |copy: &CopyView| copy.health == CopyHealth::Corrupt && corrupt.contains(&copy.name);
     let has_none = |server: &&ServerView| !server.copies.iter().any(is_bad);
@@ -213,7 +211,7 @@ fn promote_who_is_intact(runner: &mut Runner, view: &View) -> Result<(), Failure
         return Ok(());
     }
     let joining = view.coordinator.groups.iter().flat_map(|group| &group.joining);
-    // Who was in sync and lags too far needs a full copy, too.
+    // An in-sync replica that lags too far also needs a full copy.
     let lagging = view.servers.iter().filter_map(|server| server.waiting.as_ref()).flat_map(|waiting| &waiting.missing);
     let left_behind: BTreeSet<ServerId> = joining.chain(lagging).copied().collect();
     for server in view.servers.iter().filter(|server| left_behind.contains(&server.id) && !has_none(server)) {
@@ -222,13 +220,13 @@ fn promote_who_is_intact(runner: &mut Runner, view: &View) -> Result<(), Failure
     Ok(())
 }
 
-/// Whether everything is as it should be, or what is not.
+/// Checks that the cluster has fully recovered.
 fn is_settled(runner: &Runner, view: &View) -> Result<(), Failure> {
     if let Some(server) = view.servers.iter().find(|server| server.status != ServerStatus::Up) {
-        return not_yet(format!("{} is not up", server.id));
+        return not_recovered(format!("{} is not up", server.id));
     }
     if let Some(server) = view.servers.iter().find(|server| server.waiting.is_some()) {
-        return not_yet(format!("updates still wait at {}", server.id));
+        return not_recovered(format!("updates still wait at {}", server.id));
     }
     for group in &view.coordinator.groups {
         group_is_settled(runner, view, group)?;
@@ -239,7 +237,10 @@ fn is_settled(runner: &Runner, view: &View) -> Result<(), Failure> {
             known.is_none_or(|known| !known.in_sync.contains(&server.id))
         };
         if let Some(role) = server.groups.iter().find(|role| left_over(role.group)) {
-            return not_yet(format!("{} still keeps what it has of {}, where it has no part", server.id, role.group));
+            return not_recovered(format!(
+                "{} still keeps what it has of {}, where it has no part",
+                server.id, role.group
+            ));
         }
     }
     copies_agree(runner, view)
@@ -248,24 +249,24 @@ fn is_settled(runner: &Runner, view: &View) -> Result<(), Failure> {
 fn group_is_settled(runner: &Runner, view: &View, group: &GroupView) -> Result<(), Failure> {
     let id = group.id;
     if group.electing || group.primary.is_none() {
-        return not_yet(format!("{id} has no primary"));
+        return not_recovered(format!("{id} has no primary"));
     }
     if !group.joining.is_empty() {
-        return not_yet(format!("{:?} still join {id}", group.joining));
+        return not_recovered(format!("{:?} still join {id}", group.joining));
     }
     let expected = match runner.options.placement {
         Placement::Ring { factor } if id != MAIN_GROUP => usize::from(factor).min(view.servers.len()),
         _ => view.servers.len(),
     };
     if group.in_sync.len() != expected {
-        return not_yet(format!("{id} has {} servers in sync and should have {expected}", group.in_sync.len()));
+        return not_recovered(format!("{id} has {} servers in sync and should have {expected}", group.in_sync.len()));
     }
     Ok(())
 }
 
 type Copies = BTreeMap<FileId, BTreeMap<ServerId, (Version, Content, CopyHealth)>>;
 
-/// All copies of a file are the same, and on every server of its group.
+/// Checks that every server of a file's group has the same copy.
 fn copies_agree(runner: &Runner, view: &View) -> Result<(), Failure> {
     let mut files: Copies = BTreeMap::new();
     for server in &view.servers {
@@ -309,8 +310,8 @@ fn disagree(view: &View, file: FileId, what: &str) -> Result<(), Failure> {
     super::model::failure("replicas-converge", format!("{name}: {what}"))
 }
 
-fn what_was_acknowledged_is_there(runner: &Runner, view: &View) -> Result<(), Failure> {
-    for (file, version, deletes) in runner.model.must_be_there() {
+fn check_acknowledged_writes(runner: &Runner, view: &View) -> Result<(), Failure> {
+    for (file, version, deletes) in runner.model.required_writes() {
         let mut copies = view.servers.iter().flat_map(|server| &server.copies).filter(|copy| copy.file == file);
         let is_there = if deletes { true } else { copies.clone().any(|copy| copy.version >= version) };
         let was_deleted = copies.next().is_none() && runner.model.was_deleted_after(file, version);
@@ -324,7 +325,7 @@ fn what_was_acknowledged_is_there(runner: &Runner, view: &View) -> Result<(), Fa
     Ok(())
 }
 
-/// Each group takes a new write, and a read brings it back.
+/// Checks that each group accepts a new write, and that a read returns it.
 fn new_writes_are_acknowledged(runner: &mut Runner) -> Result<(), Failure> {
     let mut targets: BTreeMap<GroupId, String> = BTreeMap::new();
     let view = runner.session.view();
@@ -343,23 +344,23 @@ fn new_writes_are_acknowledged(runner: &mut Runner) -> Result<(), Failure> {
         let placement = runner.options.placement;
         let write = Command::Write { file: name.clone(), content: written, placement };
         let outcome = try_until_ok(runner, &write)?;
-        if is_for_want_of_room(runner, outcome.as_ref()) {
+        if is_disk_full_refusal(runner, outcome.as_ref()) {
             continue;
         }
         if !matches!(outcome, Some(OutcomeView::Ok { .. })) {
-            return not_yet(format!("a new write of {name} ends in {outcome:?}"));
+            return not_recovered(format!("a new write of {name} ends in {outcome:?}"));
         }
         let read = Command::Read { file: name.clone(), from: ReadFrom::Primary };
         match try_until_ok(runner, &read)? {
             Some(OutcomeView::Ok { content: Some(found), .. }) if found == content => {}
-            other => return not_yet(format!("{name} was written anew, and a read brings {other:?}")),
+            other => return not_recovered(format!("{name} was written anew, and a read brings {other:?}")),
         }
     }
     Ok(())
 }
 
-/// Where whoever is asked has to know what was acknowledged, clients read from anyone while a file is written, and right after.
-fn anyone_is_current(runner: &mut Runner) -> Result<(), Failure> {
+/// If reads from any server must be current, makes clients read from any server during and right after a write.
+fn check_reads_from_any_server(runner: &mut Runner) -> Result<(), Failure> {
     let promises = runner.options.settings.policy.promises();
     if promises.reads_anywhere != ReadsAnywhere::AsFromPrimary {
         return Ok(());
@@ -376,17 +377,17 @@ fn anyone_is_current(runner: &mut Runner) -> Result<(), Failure> {
     Ok(())
 }
 
-fn is_for_want_of_room(runner: &Runner, outcome: Option<&OutcomeView>) -> bool {
+fn is_disk_full_refusal(runner: &Runner, outcome: Option<&OutcomeView>) -> bool {
     let small = runner.options.settings.disk.capacity_bytes.is_some();
     small && matches!(outcome, Some(OutcomeView::Refused(Refusal::DiskFull)))
 }
 
-/// The outcome of an operation that is asked for up to three times.
+/// The outcome of an operation, with up to three attempts.
 pub fn try_until_ok(runner: &mut Runner, command: &Command) -> Result<Option<OutcomeView>, Failure> {
     let (mut outcome, mut last) = (None, None);
     for _ in 0..3 {
         if !runner.give(command.clone())? {
-            return not_yet(format!("{command:?} is refused")).map(|()| None);
+            return not_recovered(format!("{command:?} is refused")).map(|()| None);
         }
         let started = runner.started;
         let ended = |view: &View| {

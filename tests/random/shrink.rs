@@ -1,4 +1,4 @@
-//! Makes a failure small: takes away commands, servers and settings as long as the same invariant still fails.
+//! Shrinks a failure: removes commands, servers and settings as long as the same invariant still fails.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -20,11 +20,11 @@ pub struct Shrunk<T> {
     pub failure: Failure,
 }
 
-/// Takes away what is not needed to fail.
+/// Removes everything that the failure doesn't need.
 pub fn shrink<T: Trial>(trial: &T, commands: Vec<TimedCommand>, failure: Failure) -> Shrunk<T> {
     let began = Instant::now();
     let mut smallest = Shrunk { trial: trial.clone(), commands, failure };
-    // Replayed, the run must fail as it did when it was drawn; else there is nothing to compare with.
+    // Shrinking only works if the replay fails in the same way as the original run.
     if !smallest.try_instead(trial.clone(), smallest.commands.clone()) {
         return smallest;
     }
@@ -62,7 +62,7 @@ impl<T: Trial> Shrunk<T> {
         }
     }
 
-    /// Writes the run as a scenario file, and says where it is.
+    /// Writes the run as a scenario file, and returns its path.
     pub fn write(&self) -> PathBuf {
         let from_start = || Session::new(&Arc::new(self.trial.scenario()), self.trial.seed());
         let session = self.trial.replay(&self.commands).0.unwrap_or_else(from_start);

@@ -1,5 +1,5 @@
-//! Half of the runs have other heartbeats than the default, from every millisecond to every minute. Such a run is drawn like
-//! any other and then scaled, so it has as many heartbeats, faults and operations, and costs as much.
+//! Half of the runs have a heartbeat interval other than the default, from a millisecond to a minute. Such a run is
+//! drawn like any other and then scaled, so it has as many heartbeats, faults and operations, and costs as much.
 
 use replicarium::replication::primary_replica::WhenShort;
 use replicarium::replication::{Detector, ProtocolKind};
@@ -15,7 +15,7 @@ const DEFAULT_MICROS: u64 = 50_000;
 const SHORTEST_PERIOD: Span = Span::from_millis(1);
 const SLOWEST_HEARTBEAT: Span = Span::from_millis(60_000);
 
-/// The factor by which a run is slower or faster than it was drawn, as the heartbeat interval that results.
+/// The factor that scales a run, stored as the resulting heartbeat interval.
 #[derive(Clone, Copy, Debug)]
 pub struct Scale(Span);
 
@@ -83,7 +83,7 @@ impl Scale {
     }
 }
 
-/// Draws the timers of a run from a stream of their own, which leaves all other draws as they are.
+/// Draws a run's timers from a separate random stream, so other draws don't change.
 pub fn with_drawn_timers(mut options: Options) -> Options {
     let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 40, options.family as u64));
     if stream.below(2) == 0 || is_from_before_drawn_timers(options.family, options.seed) {
@@ -92,7 +92,7 @@ pub fn with_drawn_timers(mut options: Options) -> Options {
     let milliseconds = pick(&mut stream, &[1, 10, 100, 1_000, 10_000]) * (1 + stream.below(9));
     let scale = Scale(Span::from_millis(milliseconds).min(SLOWEST_HEARTBEAT));
     let settings = &mut options.settings;
-    // Slow heartbeats are usual on fast hardware, and beside short timeouts. Fast ones need everything to be fast.
+    // Slow heartbeats are common with fast hardware and short timeouts. Fast ones need everything to be fast.
     let reach = if scale.0 < Scale::NONE.0 { 3 } else { stream.below(4) };
     scale.coordinator(settings);
     scale.workloads(settings);
@@ -100,7 +100,7 @@ pub fn with_drawn_timers(mut options: Options) -> Options {
     for (_, scale_part) in (0..reach).zip(further) {
         scale_part(scale, settings);
     }
-    Options { scale, gap_most: scale.of(options.gap_most), ..options }
+    Options { scale, max_gap: scale.of(options.max_gap), ..options }
 }
 
 #[test]

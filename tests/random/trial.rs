@@ -1,4 +1,4 @@
-//! What all families of random runs have in common, so that each is run, shrunk and written down in the same way.
+//! The interface of all random families, so that each is run, shrunk and saved in the same way.
 
 use replicarium::replication::Acks;
 use replicarium::session::{Scenario, Session, TimedCommand};
@@ -24,7 +24,7 @@ pub trait Trial: Clone + 'static {
 
     fn seed(&self) -> u64;
 
-    /// Its cluster and first files, without any commands.
+    /// Its cluster and initial files, without any commands.
     fn scenario(&self) -> Scenario;
 
     /// The same as the sections of a scenario file.
@@ -88,7 +88,7 @@ impl Trial for Options {
         replay(self, commands)
     }
 
-    /// With fewer servers than acks nothing could ever be acknowledged.
+    /// With fewer servers than acks, no write could ever be acknowledged.
     fn is_possible(&self) -> bool {
         let (servers, rules) = (self.settings.servers.len(), &self.settings.policy.primary_replica);
         servers > 0 && !matches!(rules.acks, Acks::Count(count) if count >= servers) && rules.min_in_sync <= servers

@@ -16,22 +16,22 @@ use super::model::{Failure, failure};
 
 /// The name of this check.
 pub const CHECK: &str = "verdicts-match-reads";
-/// For how many units the first look at all files lasts. What it leaves in doubt is examined file by file.
+/// The length of the first pass over all files, in timing units. Doubtful files are then examined one by one.
 const FIRST_LOOK_UNITS: u64 = 5;
-/// How often clients wait for their whole timeout before a file counts as unreadable.
+/// How many full timeouts clients wait before a file counts as unreadable.
 const ROUNDS: usize = 3;
 
 /// What the ledger says of a file at one moment.
 struct Claim {
     row: LedgerRow,
     acknowledged: Option<Acknowledged>,
-    /// Whether the loss is that of an earlier write, which says nothing about the last one.
+    /// Whether an earlier write was lost, which says nothing about the last one.
     has_earlier_loss: bool,
     has_checksums: bool,
 }
 
 impl Claim {
-    /// Whether this is an answer that some client must get.
+    /// Whether this answer confirms the verdict. At least one client must get such an answer.
     fn is_confirmed_by(&self, found: Option<&Copy>) -> bool {
         let content = found.and_then(|copy| copy.content.as_ref());
         let is_current =
@@ -85,7 +85,7 @@ impl Claim {
     }
 }
 
-/// Checks every verdict of this moment.
+/// Checks every current verdict.
 pub fn check(session: &Session) -> Result<(), Failure> {
     let mut world = session.copy_of_world();
     let has_checksums = world.policy().checksums;
@@ -115,9 +115,9 @@ pub fn check(session: &Session) -> Result<(), Failure> {
     Ok(())
 }
 
-/// How reads contradict a verdict that stays the same while they last.
+/// The contradiction between reads and the verdict, if there is one and the verdict doesn't change meanwhile.
 fn examine(mut world: World, claim: &Claim) -> Option<&'static str> {
-    end_bad_luck(&mut world);
+    reset_link_quality(&mut world);
     let mut contradiction = None;
     for _ in 0..ROUNDS {
         let mut reads = Reads::start(&mut world, [claim].into_iter());
@@ -137,8 +137,8 @@ fn examine(mut world: World, claim: &Claim) -> Option<&'static str> {
     contradiction
 }
 
-/// Makes slow and lossy links work well, since no verdict can foresee a lost message. Cuts stay.
-pub fn end_bad_luck(world: &mut World) {
+/// Resets slow and lossy links, since no verdict can predict a lost message. Cuts remain.
+pub fn reset_link_quality(world: &mut World) {
     let servers = world.servers().map(NodeId::Server);
     let coordinators = world.view().coordinator.nodes.into_iter().map(|node| NodeId::Coordinator(node.id));
     let nodes: Vec<NodeId> = servers.chain(coordinators).chain(world.clients().map(NodeId::Client)).collect();
@@ -150,7 +150,7 @@ pub fn end_bad_luck(world: &mut World) {
     }
 }
 
-/// The reads of all clients, by the place of their file among the claims.
+/// The reads of all clients, each with the index of its file's claim.
 struct Reads {
     open: BTreeMap<OperationId, usize>,
     answers: Vec<(usize, Option<Copy>)>,
@@ -176,7 +176,7 @@ impl Reads {
         Self { open, answers: Vec::new() }
     }
 
-    /// Lets one thing happen; false if all reads have ended or the time is up.
+    /// Runs one step. Returns false if all reads have ended or the time is up.
     fn step(&mut self, world: &mut World, until: Time) -> bool {
         if self.open.is_empty() || world.next_at().is_none_or(|at| at > until) {
             return false;
@@ -225,7 +225,7 @@ mod tests {
 
     use super::*;
 
-    /// What the check says at the end of a plan, with and without a rule of the ledger.
+    /// The check's result at the end of a plan, without and with a mutation of the ledger.
     fn complaints(plan: &str, mutation: Mutation) -> [Option<String>; 2] {
         let head = "version = 2\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\nuntil = \"3 s\"\n";
         let text = format!("{head}files = [{{ name = \"a\", text = \"one\" }}]\n{plan}");

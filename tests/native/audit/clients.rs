@@ -1,4 +1,4 @@
-//! What the audit tells of services, of clients with cut links, and of waits that are too long.
+//! The audit's findings about services, clients with cut links, and very long timeouts.
 
 use replicarium::client::ClientSettings;
 use replicarium::replication::service::ServiceMode;
@@ -26,7 +26,7 @@ fn the_only_instance_of_a_service_is_a_single_point_of_failure() {
     assert!(sentences(&report).contains(&"Crashing S1 stops the service web because its only instance is down."));
     assert!(!report.survived.contains(&kill(S1)) && !report.survived.contains(&crash(S1)));
     assert!(report.survived.contains(&kill(S2)) && report.survived.contains(&crash(S2)));
-    // Nobody has called it yet, and only the coordinator can tell whom to call.
+    // No client has called the service yet, and only the coordinator knows its active instance.
     let coordinator = Fault::CoordinatorCrash { node: COORDINATOR };
     assert_eq!(harmed(&report, &[coordinator], Harm::StopsService), ["web"]);
     let json = serde_json::to_value(&report).expect("a report is plain data");
@@ -46,7 +46,7 @@ fn a_second_instance_removes_the_single_point_of_failure() {
 }
 
 #[test]
-fn a_cut_link_of_a_client_is_judged_by_that_client() {
+fn a_cut_client_link_affects_only_that_client() {
     let settings = WorldSettings { clients: vec![ClientSettings::default(); 2], ..WorldSettings::with_servers(3) };
     let report = singles(&session_with(settings, &[("notes.txt", Placement::EveryServer)]));
     for client in [ClientId(1), ClientId(2)] {
@@ -60,14 +60,14 @@ fn a_cut_link_of_a_client_is_judged_by_that_client() {
     assert!(sentences(&report).contains(
         &"Cutting the link between C2 and S1 blocks reads and writes of notes.txt for C2 because C2 can't reach S1."
     ));
-    // The first client has written the file and knows the primary; the second one has yet to ask for it.
+    // The first client wrote the file, so it knows the primary. The second still has to look it up.
     let to_coordinator = |client| Fault::LinkCut { first: NodeId::Client(client), second: COORDINATOR.into() };
     assert!(report.survived.contains(&to_coordinator(ClientId(1))));
     assert_eq!(harmed(&report, &[to_coordinator(ClientId(2))], Harm::StopsReads), ["notes.txt"]);
 }
 
 #[test]
-fn a_client_that_is_cut_off_already_does_not_speak_for_the_others() {
+fn an_already_isolated_client_does_not_hide_findings_for_other_clients() {
     let settings = WorldSettings { clients: vec![ClientSettings::default(); 2], ..WorldSettings::with_servers(3) };
     let mut session = session_with(settings, &[("notes.txt", Placement::EveryServer)]);
     let cut = Command::CutLink { first: NodeId::Client(ClientId(1)), second: S1.into() };
@@ -81,7 +81,7 @@ fn a_client_that_is_cut_off_already_does_not_speak_for_the_others() {
 }
 
 #[test]
-fn a_client_that_hears_of_no_failover_keeps_to_the_old_primary() {
+fn a_client_that_misses_a_failover_keeps_using_the_old_primary() {
     let report = pairs(&session_with(WorldSettings::with_servers(3), &[("notes.txt", Placement::EveryServer)]));
     assert!(
         sentences(&report).contains(
@@ -105,7 +105,7 @@ fn links_between_coordinators_are_cut_too() {
 }
 
 #[test]
-fn a_cluster_that_has_not_come_to_rest_is_not_said_to_survive() {
+fn an_unsettled_cluster_is_not_reported_as_surviving() {
     let policy = Policy {
         control: ControlPolicy {
             detector: Detector::TimeOut { after: Span::from_millis(86_400_000) },
@@ -121,12 +121,12 @@ fn a_cluster_that_has_not_come_to_rest_is_not_said_to_survive() {
     assert_eq!(report.survived, []);
     assert!(report.unsettled.contains(&kill(S2)));
     assert!(report.notes[0].contains("checked after 60 s"), "{:?}", report.notes);
-    // Nobody notices within the time that is given that the primary is gone.
+    // The primary's failure is not detected within the audit's time limit.
     assert_eq!(harmed(&report, &[crash(S1)], Harm::StopsReads), ["notes.txt"]);
 }
 
 #[test]
-fn a_client_that_waits_for_long_is_not_waited_for() {
+fn the_audit_caps_long_client_timeouts() {
     let patient = ClientSettings { time_out: Span::from_millis(86_400_000), ..ClientSettings::default() };
     let settings = WorldSettings { clients: vec![patient], ..WorldSettings::with_servers(1) };
     let report = singles(&session_with(settings, &[("notes.txt", Placement::EveryServer)]));

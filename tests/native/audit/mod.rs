@@ -1,4 +1,4 @@
-//! The audit for single points of failure: what it finds in clusters whose weak points are known by reasoning.
+//! The audit for single points of failure, on clusters with known weak points.
 
 mod clients;
 
@@ -59,7 +59,7 @@ fn pairs(session: &Session) -> AuditFindings {
     audited(session, AuditSettings::default())
 }
 
-/// The files to which a set of faults does this harm, by the report's findings.
+/// The files that suffer this harm from exactly these faults, according to the report.
 fn harmed(report: &AuditFindings, faults: &[Fault], harm: Harm) -> Vec<String> {
     let finding = report.findings.iter().find(|finding| {
         finding.faults.len() == faults.len() && faults.iter().all(|fault| finding.faults.contains(fault))
@@ -68,7 +68,7 @@ fn harmed(report: &AuditFindings, faults: &[Fault], harm: Harm) -> Vec<String> {
     harms.iter().filter(|done| done.harm == harm).flat_map(|done| done.files.clone()).collect()
 }
 
-/// The findings about the cluster itself: those in which no link of a client is cut.
+/// The findings about the cluster itself, without those that cut a client's link.
 fn inside(report: &AuditFindings) -> Vec<&Finding> {
     let is_of_client = |fault: &Fault| matches!(fault, Fault::LinkCut { first: NodeId::Client(_), .. });
     report.findings.iter().filter(|finding| !finding.faults.iter().any(is_of_client)).collect()
@@ -104,7 +104,7 @@ fn the_only_copy_is_a_single_point_of_failure() {
 }
 
 #[test]
-fn where_another_server_answers_for_the_primary_its_links_are_told() {
+fn the_link_to_a_chains_tail_is_reported() {
     let report = singles(&opened("chain"));
     assert_eq!(
         sentences(&report),
@@ -116,8 +116,8 @@ fn where_another_server_answers_for_the_primary_its_links_are_told() {
 }
 
 #[test]
-fn each_file_is_told_with_its_own_reason() {
-    // The draft has one copy, on S1. The notes have three, but nobody takes over from S1 by itself.
+fn each_file_is_reported_with_its_own_reason() {
+    // draft.txt has one copy, on S1. notes.txt has three, but failover is manual.
     let mut scenario = Scenario::clone(&opened("three-copies").scenario().clone());
     scenario.settings.policy.control.failover = Failover::Manual;
     let report = singles(&Session::new(&Arc::new(scenario), 61));
@@ -133,7 +133,7 @@ fn each_file_is_told_with_its_own_reason() {
 }
 
 #[test]
-fn a_sentence_tells_a_few_reasons_in_full() {
+fn a_sentence_lists_only_the_first_few_reasons() {
     let home = Placement::OneServer(S1);
     let names: Vec<String> = (1..=6).map(|number| format!("{number}.txt")).collect();
     let files: Vec<(&str, Placement)> = names.iter().map(|name| (name.as_str(), home)).collect();
@@ -161,17 +161,17 @@ fn without_the_coordinator_the_loss_of_the_primary_stops_the_replicated_file_too
     let report = pairs(&opened("three-copies"));
     let coordinator = Fault::CoordinatorCrash { node: COORDINATOR };
     for server in [S1, S2, S3] {
-        // With all acks needed nobody can let the primary go on without a replica either.
+        // With `acks = all`, only the coordinator can remove a failed replica from the in-sync set.
         assert_eq!(harmed(&report, &[crash(server), coordinator], Harm::StopsWrites), ["notes.txt"], "{server}");
     }
     assert_eq!(harmed(&report, &[crash(S1), coordinator], Harm::StopsReads), ["notes.txt"]);
     assert!(harmed(&report, &[crash(S2), coordinator], Harm::StopsReads).is_empty());
-    // Three copies: no pair of lost disks loses the replicated file, and two servers down leave the third.
+    // With three copies, no two lost disks lose the file, and two crashes leave one server.
     let loses_notes = report.findings.iter().filter(|finding| {
         finding.harms.iter().any(|done| done.harm == Harm::LosesData && done.files.contains(&"notes.txt".to_owned()))
     });
     assert_eq!(loses_notes.count(), 0, "{:#?}", sentences(&report));
-    // What one fault does alone is not told again of a pair.
+    // Harm that a single fault causes is not reported again for a pair.
     assert!(report.findings.iter().filter(|found| found.faults.len() == 2).all(|found| {
         found.harms.iter().all(|done| !done.files.contains(&"draft.txt".to_owned()) || done.harm != Harm::LosesData)
     }));
@@ -248,7 +248,7 @@ fn three_coordinators_remove_the_pair_with_the_coordinator() {
     let settings = WorldSettings { coordinators: 3, ..WorldSettings::with_servers(3) };
     let report = pairs(&session_with(settings, &[("notes.txt", Placement::EveryServer)]));
     let has = |fault: &Fault| matches!(fault, Fault::CoordinatorCrash { .. });
-    // A disk that is wiped while another node begins to lead has a test of its own.
+    // A wipe during a change of the coordinator's leader has its own test.
     let is_wipe = |fault: &Fault| matches!(fault, Fault::Wipe { .. });
     let with_node = |finding: &&Finding| finding.faults.iter().filter(|fault| has(fault)).count() == 1;
     let blamed = inside(&report).into_iter().filter(with_node).find(|finding| !finding.faults.iter().any(is_wipe));
@@ -287,7 +287,7 @@ fn a_zone_of_two_servers_can_hold_all_copies_of_a_file() {
 }
 
 #[test]
-fn what_is_harmed_already_is_told_apart() {
+fn existing_harm_is_reported_separately() {
     let mut session = opened("three-copies");
     session.apply(Command::Kill { server: S1 }).expect("S1 is up");
     run(&mut session, 1_000);
@@ -298,7 +298,7 @@ fn what_is_harmed_already_is_told_apart() {
 }
 
 #[test]
-fn an_audit_changes_nothing_and_gives_the_same_answer_again() {
+fn an_audit_is_read_only_and_deterministic() {
     let session = opened("three-copies");
     let (hash, now) = (session.trace_hash(), session.now());
     let report = singles(&session);
@@ -310,7 +310,7 @@ fn an_audit_changes_nothing_and_gives_the_same_answer_again() {
 }
 
 #[test]
-fn an_audit_can_be_stopped_and_says_what_it_left_out() {
+fn a_stopped_audit_reports_what_it_skipped() {
     let settings = AuditSettings { pairs_limit: 10, ..AuditSettings::default() };
     let mut audit = Audit::new(&opened("three-copies"), settings);
     for _ in 0..3 {
@@ -328,7 +328,7 @@ fn an_audit_can_be_stopped_and_says_what_it_left_out() {
 }
 
 #[test]
-fn an_audit_in_the_smallest_pieces_finds_the_same() {
+fn an_audit_in_the_smallest_slices_has_the_same_result() {
     let settings = AuditSettings { pairs: false, singles_limit: 6, ..AuditSettings::default() };
     let session = opened("three-copies");
     let mut audit = Audit::new(&session, settings);
@@ -338,12 +338,12 @@ fn an_audit_in_the_smallest_pieces_finds_the_same() {
         most = most.max(progress.done);
     }
     assert_eq!(audit.finish(), audited(&session, settings));
-    // A case is a few seconds of virtual time, and no piece has more than some events of it.
+    // A case takes a few virtual seconds, and each slice runs only a few of its events.
     assert!(most == 7 && pieces > 10 * most, "{pieces} pieces for {most} cases");
 }
 
 #[test]
-fn what_is_under_way_when_the_audit_begins_is_not_blamed() {
+fn writes_in_flight_at_the_start_of_an_audit_are_not_reported() {
     let mut session = opened("three-copies");
     write(&mut session, "notes.txt", "under way");
     run(&mut session, 2);
@@ -353,7 +353,7 @@ fn what_is_under_way_when_the_audit_begins_is_not_blamed() {
 }
 
 #[test]
-fn links_matter_where_replicas_must_answer_and_nobody_may_leave() {
+fn a_cut_replica_link_blocks_writes_that_need_every_ack() {
     let policy =
         Policy { primary_replica: Settings { acks: Acks::Count(2), ..Settings::default() }, ..Policy::default() };
     let settings = WorldSettings { policy, ..WorldSettings::with_servers(3) };
@@ -375,7 +375,7 @@ fn five_servers_with_all_pairs() {
     eprintln!("{singles} single faults and {pairs} pairs took {} ms", begun.elapsed().as_millis());
     assert_eq!((singles, pairs), (42, 831));
     assert!(report.notes.is_empty());
-    // Only the coordinator, and only together with something else, is a point of failure.
+    // The only point of failure is the coordinator, and only together with another fault.
     let is_node = |fault: &Fault| matches!(fault, Fault::CoordinatorCrash { .. });
     let without = inside(&report).into_iter().find(|finding| !finding.faults.iter().any(is_node));
     assert_eq!(without, None);

@@ -1,4 +1,4 @@
-//! Conditions on latency and availability measure what the metrics do.
+//! Conditions on latency and availability use the same figures as the metrics.
 
 use replicarium::session::command_from_line;
 use replicarium::sim::{ClientId, Span};

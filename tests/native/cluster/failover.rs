@@ -1,4 +1,4 @@
-//! Whom a failover waits for, and what counts as a repair.
+//! Which servers a failover waits for, and what counts as a repair.
 
 use replicarium::session::{Audit, AuditSettings};
 use replicarium::sim::Span;
@@ -36,14 +36,14 @@ protocol.acks = 'none'
 at = [{ time = '0 s', cut_one_way = { from = 'coordinator', to = 'S3' } }, { time = '0 s', crash = 'S1' }]";
 
 #[test]
-fn the_wait_for_a_replica_that_hears_nothing_ends() {
+fn a_failover_eventually_stops_waiting_for_an_unreachable_replica() {
     assert_between(first(&played(&format!("{FILE}{DEAF_REPLICA}")), is_promotion), 10_000, 10_300);
     let synchronous = DEAF_REPLICA.replace("none", "all");
     assert_between(first(&played(&format!("{FILE}{synchronous}")), is_promotion), 200, 400);
 }
 
 #[test]
-fn an_audit_sits_out_that_wait() {
+fn an_audit_outlasts_that_wait() {
     let mut session = opened(&format!("{FILE}{DEAF_REPLICA}"));
     session.advance(session.start() + Span::from_millis(1));
     let mut audit = Audit::new(&session, AuditSettings::default());
@@ -51,7 +51,7 @@ fn an_audit_sits_out_that_wait() {
     assert_eq!(audit.finish().already, []);
 }
 
-/// How many repairs start when a server of a ring stops in this way, and is restarted after so many milliseconds.
+/// The number of repairs that start when the command `stop` hits a ring's server, which restarts after `back_ms`.
 fn repairs(stop: &str, server: &str, back_ms: u64) -> u64 {
     let session = played(&format!(
         "cluster.servers = 3
@@ -64,7 +64,7 @@ fn repairs(stop: &str, server: &str, back_ms: u64) -> u64 {
 }
 
 #[test]
-fn only_a_server_without_its_copy_is_repaired() {
+fn only_a_server_that_lost_its_copy_is_repaired() {
     for back_ms in [20, 500] {
         let total = |stop| ["S1", "S2", "S3"].into_iter().map(|server| repairs(stop, server, back_ms)).sum::<u64>();
         assert_eq!((total("crash"), total("kill")), (0, 2), "back after {back_ms} ms");

@@ -1,4 +1,4 @@
-//! A file means the same with CRLF line ends as with LF.
+//! A file has the same meaning with CRLF and LF line endings.
 
 use replicarium::exercise::{Exercise, Submission};
 use replicarium::session::Scenario;

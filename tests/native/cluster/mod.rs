@@ -32,7 +32,7 @@ fn played(text: &str) -> Session {
     session
 }
 
-/// When the first event of a kind happened, measured from the start of the scenario.
+/// The time of the first matching event, from the start of the scenario.
 fn first(session: &Session, is_it: impl Fn(&EventKind) -> bool) -> Option<Span> {
     let mut events = session.events().iter().filter(|event| event.at >= session.start());
     events.find(|event| is_it(&event.kind)).map(|event| event.at.since(session.start()))

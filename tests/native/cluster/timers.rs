@@ -12,7 +12,7 @@ const FAST_HARDWARE: &str = "network = { within_zone = '100 us', between_zones =
 disk.sync_time = '50 us'\n";
 
 #[test]
-fn one_coordinator_and_three_replace_a_primary_soon_after_the_timeout() {
+fn one_or_three_coordinators_replace_a_primary_soon_after_the_timeout() {
     for (heartbeat, timeout) in [(1, 5), (2_000, 9_000), (60_000, 200_000)] {
         for (protocol, coordinators) in PROTOCOLS.into_iter().flat_map(|protocol| [(protocol, 1), (protocol, 3)]) {
             let session = played(&format!(

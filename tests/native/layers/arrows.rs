@@ -1,14 +1,14 @@
-//! Which module imports which: each name leads to the module that defines it, whoever hands it on.
+//! The import graph. Each name is resolved through re-exports to the module that defines it.
 
 use core::fmt;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{CRATES, Sources};
 
-/// For each folder, which of its rooms imports which other one, with an example.
+/// For each parent module, the imports between its children, each with an example.
 pub struct Arrows(BTreeMap<Vec<String>, BTreeMap<(String, String), String>>);
 
-/// One thing that a module uses.
+/// One item that a module uses.
 pub struct Use<'a> {
     pub by: &'a [String],
     pub name: &'a str,
@@ -22,7 +22,7 @@ impl fmt::Display for Use<'_> {
     }
 }
 
-/// Follows every import of every module.
+/// Resolves every import of every module.
 pub fn uses(sources: &Sources) -> impl Iterator<Item = Use<'_>> {
     sources.iter().flat_map(move |(by, source)| {
         let imported = source.imports.iter().filter(|import| !import.is_public || source.mentions(&import.name));
@@ -35,25 +35,25 @@ pub fn uses(sources: &Sources) -> impl Iterator<Item = Use<'_>> {
     })
 }
 
-/// Which rooms of which folders use each other.
+/// Builds the graph of imports between sibling modules.
 pub fn arrows(sources: &Sources) -> Arrows {
     let mut found: BTreeMap<Vec<String>, BTreeMap<(String, String), String>> = BTreeMap::new();
     for one in uses(sources) {
         let (from, to) = (one.by, &one.of);
         let shared = from.iter().zip(to).take_while(|(one, other)| one == other).count();
-        if let (Some(room), Some(other)) = (from.get(shared), to.get(shared)) {
-            let rooms = found.entry(from[..shared].to_vec()).or_default();
-            rooms.entry((room.clone(), other.clone())).or_insert_with(|| one.to_string());
+        if let (Some(sibling), Some(other)) = (from.get(shared), to.get(shared)) {
+            let siblings = found.entry(from[..shared].to_vec()).or_default();
+            siblings.entry((sibling.clone(), other.clone())).or_insert_with(|| one.to_string());
         }
     }
     Arrows(found)
 }
 
-/// The module in which the thing at the end of a path is defined; none if it is of another crate.
+/// The module that defines the item at `path`; `None` for items of external crates.
 fn definition(sources: &Sources, from: &[String], path: &[String], depth: usize) -> Option<Vec<String>> {
     let (first, rest) = path.split_first()?;
     let (mut module, mut rest) = match first.as_str() {
-        // The command line is a program of its own.
+        // The command line is a separate crate.
         "crate" if from.first().is_some_and(|first| first == "bin") => (from[..2].to_vec(), rest),
         "crate" => (from.iter().take(1).filter(|layer| is_crate(layer)).cloned().collect(), rest),
         "replicarium" | "replicarium_engine" => (Vec::new(), rest),
@@ -72,13 +72,13 @@ fn definition(sources: &Sources, from: &[String], path: &[String], depth: usize)
         rest = after;
     }
     let Some((name, after)) = rest.split_first() else { return Some(module) };
-    // Whoever hands a name on has it from elsewhere. No name goes through as many hands as this.
-    let handed_on = sources.get(&module).into_iter().flat_map(|source| &source.imports);
-    let handed_on = handed_on.filter(|import| import.name == *name && depth < 10).find_map(|import| {
+    // Follow re-exports. No real chain of them reaches the depth limit.
+    let re_export = sources.get(&module).into_iter().flat_map(|source| &source.imports);
+    let re_export = re_export.filter(|import| import.name == *name && depth < 10).find_map(|import| {
         let path: Vec<String> = import.path.iter().chain(after).cloned().collect();
         definition(sources, &module, &path, depth + 1)
     });
-    Some(handed_on.unwrap_or(module))
+    Some(re_export.unwrap_or(module))
 }
 
 /// Whether a layer is a crate by itself.
@@ -86,7 +86,7 @@ fn is_crate(layer: &str) -> bool {
     CRATES.iter().any(|(_, known)| *known == Some(layer))
 }
 
-/// Whether there is such a module: a file, or a folder of which only the files are given.
+/// Whether a module exists, as a file or as a folder that is only known by its files.
 fn is_module(sources: &Sources, path: &[String]) -> bool {
     sources.range(path.to_vec()..).next().is_some_and(|(found, _)| found.starts_with(path))
 }
@@ -96,27 +96,26 @@ fn below(module: &[String], name: &str) -> Vec<String> {
 }
 
 impl Arrows {
-    /// An example of each import that is a part of a circle.
-    pub fn circles(&self) -> Vec<String> {
-        self.0.values().flat_map(circle).collect()
+    /// An example of each import that is part of a cycle.
+    pub fn cycles(&self) -> Vec<String> {
+        self.0.values().flat_map(cycle).collect()
     }
 
-    /// An example of each import of a layer by one that comes before it, or by or of one that has no place.
+    /// An example of each import of a higher layer, and of each import that involves an unlisted layer.
     pub fn upwards(&self, layers: &[&str]) -> Vec<String> {
         let place = |layer: &str| layers.iter().position(|known| *known == layer);
         let goes_up = |(from, to): &(String, String)| match (place(from), place(to)) {
             (Some(from), Some(to)) => from < to,
             _ => true,
         };
-        let rooms = self.0.get(&Vec::new()).into_iter().flatten();
-        rooms.filter(|(rooms, _)| goes_up(rooms)).map(|(_, example)| format!("upwards: {example}")).collect()
+        let siblings = self.0.get(&Vec::new()).into_iter().flatten();
+        siblings.filter(|(siblings, _)| goes_up(siblings)).map(|(_, example)| format!("upwards: {example}")).collect()
     }
 }
 
-/// What is left once all rooms are gone that import nobody, or that nobody imports, and then those of which the same is
-/// true by now, and so on.
-fn circle(rooms: &BTreeMap<(String, String), String>) -> Vec<String> {
-    let mut left: BTreeMap<&(String, String), &String> = rooms.iter().collect();
+/// The imports that remain after repeatedly removing the modules that import nothing or that nothing imports.
+fn cycle(siblings: &BTreeMap<(String, String), String>) -> Vec<String> {
+    let mut left: BTreeMap<&(String, String), &String> = siblings.iter().collect();
     loop {
         let importing: BTreeSet<&String> = left.keys().copied().map(|(from, _)| from).collect();
         let imported: BTreeSet<&String> = left.keys().copied().map(|(_, to)| to).collect();

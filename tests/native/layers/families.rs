@@ -1,12 +1,12 @@
-//! Nobody asks which family of protocol a file has. What there is to know is in the protocol's `Description`.
+//! Code must not branch on a file's protocol family. The protocol's `Description` has what it needs.
 
 use super::project;
 use super::source::Source;
 
-/// Names that ask for the family. Released programs may still use them.
+/// Names that query the family. Released programs may still use them.
 const QUESTIONS: [&str; 7] =
     ["Redundancy", "redundancy", "is_leaderless", "HAS_LEADERLESS", "DecidedBy", "DECIDED_BY", "SpreadView"];
-/// These decide how the world runs a group, and are no business of the checks or of the layers above it.
+/// These decide how the world runs a group. The checks and the layers above the world must not use them.
 const RUNTIME_QUESTIONS: [&str; 2] = ["elects_leader", "is_managed"];
 
 /// The modules outside `replication` that build the released views.
@@ -38,7 +38,7 @@ fn only_the_protocols_and_the_released_views_name_a_family() {
 }
 
 #[test]
-fn a_question_is_found_as_a_method_and_as_a_pattern() {
+fn a_family_query_is_detected_as_a_method_and_as_a_pattern() {
     let source = Source::read(
         "fn f() {\n    contract.is_leaderless() || world.elects_leader(g) || matches!(r, Redundancy::Replicas)\n}\n",
     );

@@ -1,7 +1,6 @@
-//! The layers hold: no two modules import each other, and no layer imports one above it.
+//! Enforces the layering: there are no import cycles, and no layer imports one above it.
 //!
-//! A folder and the files in it are one module with rooms: they may know each other. Two rooms of one folder may not,
-//! neither directly nor by way of others.
+//! A module and its submodules may import each other. Sibling modules may not, either directly or through others.
 
 mod arrows;
 mod families;
@@ -73,12 +72,12 @@ fn read(folder: &Path, path: &[String], sources: &mut Sources) {
     }
 }
 
-fn made_up(files: &[(&str, &str)]) -> Arrows {
+fn graph_of(files: &[(&str, &str)]) -> Arrows {
     let path = |name: &str| name.split('/').filter(|part| !part.is_empty()).map(str::to_owned).collect();
     arrows(&files.iter().map(|(name, text)| (path(name), Source::read(text))).collect())
 }
 
-/// The modules of all crates as one tree with the layers at its top, without those that are there for tests only.
+/// The modules of all crates as one tree with the layers at the top, without test-only modules.
 fn project() -> Sources {
     let mut sources = Sources::new();
     let top = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -94,10 +93,10 @@ fn project() -> Sources {
 }
 
 #[test]
-fn no_two_modules_import_each_other_and_no_layer_one_above_it() {
+fn there_are_no_import_cycles_and_no_upward_imports() {
     let sources = project();
     let arrows = arrows(&sources);
-    let complaints: Vec<String> = arrows.circles().into_iter().chain(arrows.upwards(&LAYERS)).collect();
+    let complaints: Vec<String> = arrows.cycles().into_iter().chain(arrows.upwards(&LAYERS)).collect();
     assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
 }
 
@@ -106,47 +105,47 @@ fn xtask_has_no_import_cycle() {
     let mut sources = Sources::new();
     read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("xtask/src"), &[], &mut sources);
     assert!(sources.len() > 30, "only {} modules were found", sources.len());
-    let cycles = arrows(&sources).circles();
+    let cycles = arrows(&sources).cycles();
     assert!(cycles.is_empty(), "\n{}", cycles.join("\n"));
 }
 
 #[test]
-fn a_circle_is_found_whoever_hands_the_names_on() {
+fn a_cycle_through_re_exports_is_detected() {
     let root = ("", "mod one;\nmod other;\n\npub use one::One;\npub use other::{Other, another};\n");
     let one = ("one", "use super::Other;\n\npub struct One(Other);\n");
     let other = ("other", "pub struct Other;\n\npub fn another() -> crate::One {}\n");
-    let found = made_up(&[root, one, other]).circles();
+    let found = graph_of(&[root, one, other]).cycles();
     assert_eq!(found.len(), 2, "{found:?}");
     assert!(found[0].contains("one imports Other of other"), "{found:?}");
     let innocent =
         ("other", "/// See [`crate::One`].\npub struct Other;\n\n#[cfg(test)]\nmod tests {\n    use crate::One;\n}\n");
-    assert_eq!(made_up(&[root, one, innocent]).circles(), Vec::<String>::new());
+    assert_eq!(graph_of(&[root, one, innocent]).cycles(), Vec::<String>::new());
 }
 
 #[test]
-fn a_circle_is_found_that_goes_by_way_of_a_third_module() {
+fn a_cycle_through_a_third_module_is_detected() {
     let files = [
         ("room/a", "use super::b::B;\n"),
         ("room/b", "use crate::room::{\n    c::deep::{C, D},\n};\n"),
         ("room/c/deep", "use super::super::a::A;\n"),
         ("room/d", "use super::a::A;\n"),
     ];
-    let found = made_up(&files).circles();
+    let found = graph_of(&files).cycles();
     assert_eq!(found.len(), 3, "the fourth only looks on: {found:?}");
 }
 
 #[test]
-fn a_folder_and_its_files_may_know_each_other() {
+fn a_module_and_its_submodules_may_import_each_other() {
     let files =
         [("room", "mod part;\n\nuse part::Part;\n\npub struct Whole(Part);\n"), ("room/part", "use super::Whole;\n")];
-    assert_eq!(made_up(&files).circles(), Vec::<String>::new());
+    assert_eq!(graph_of(&files).cycles(), Vec::<String>::new());
 }
 
 #[test]
-fn an_arrow_that_goes_up_is_found_and_so_is_a_layer_without_a_place() {
+fn upward_imports_and_unlisted_layers_are_detected() {
     let files =
         [("low", "fn f() {\n    crate::high::part::g();\n}\n"), ("high/part", "use crate::new::New;\n"), ("new", "")];
-    let found = made_up(&files).upwards(&["low", "high"]);
+    let found = graph_of(&files).upwards(&["low", "high"]);
     assert_eq!(found.len(), 2, "{found:?}");
     assert!(found.iter().any(|one| one.contains("low imports g of high::part")), "{found:?}");
     assert!(found.iter().any(|one| one.contains("new")), "{found:?}");

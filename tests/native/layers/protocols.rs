@@ -9,19 +9,19 @@ use super::{Sources, project};
 /// The registry, which has the list of all protocols.
 const REGISTRY: [&str; 2] = ["replication", "registry"];
 
-/// A protocol: its name in the list, that of its settings, and its folder.
+/// A protocol in the registry: its name, the name of its settings, and its folder.
 struct Listed {
     name: String,
     settings: String,
     folder: Vec<String>,
 }
 
-/// The protocols of the list.
+/// The protocols in the registry's list.
 fn listed(sources: &Sources) -> Vec<Listed> {
     let text = include_str!("../../../crates/engine/src/replication/registry/mod.rs");
     let list = text.split_once("$make! {\n").and_then(|(_, rest)| rest.split_once("\n        }"));
     let (list, _) = list.expect("the registry has a list");
-    // What is there in tests only is no part of the program.
+    // Skip the test-only protocols.
     let (list, _) = list.split_once("#[cfg(test)]").unwrap_or((list, ""));
     let entries = list.lines().map(|line| line.trim().trim_end_matches(',')).filter(|line| !line.is_empty());
     let entries = entries.filter(|line| *line != r#"#[cfg(feature = "all-protocols")]"#);
@@ -41,7 +41,7 @@ fn listed(sources: &Sources) -> Vec<Listed> {
 }
 
 #[test]
-fn only_the_registry_names_a_protocol_outside_of_its_folder() {
+fn only_the_registry_names_a_protocol_outside_its_folder() {
     let sources = project();
     let protocols = listed(&sources);
     assert!(protocols.len() >= 3, "only {} protocols were found", protocols.len());
@@ -51,11 +51,11 @@ fn only_the_registry_names_a_protocol_outside_of_its_folder() {
             |module: &[String]| module.starts_with(folder) || module.starts_with(&REGISTRY.map(str::to_owned));
         let others = uses(&sources).filter(|one| one.of.starts_with(folder) && !may_name(one.by));
         complaints.extend(others.map(|one| one.to_string()));
-        // The registry knows its protocols by a macro, which no import tells.
+        // The registry refers to protocols through a macro, so the cycle check would miss a protocol that imports it.
         let knowing =
             uses(&sources).filter(|one| one.by.starts_with(folder) && one.of.starts_with(&REGISTRY.map(str::to_owned)));
         complaints.extend(knowing.map(|one| one.to_string()));
-        // The registry's sums have a variant for each protocol.
+        // The registry's enums have a variant for each protocol.
         for (module, source) in sources.iter().filter(|(module, _)| !may_name(module)) {
             let named = source.paths.iter().filter(|path| path[1..].contains(name));
             complaints.extend(named.map(|path| format!("{} names {}", module.join("::"), path.join("::"))));
@@ -67,8 +67,8 @@ fn only_the_registry_names_a_protocol_outside_of_its_folder() {
     assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
 }
 
-/// Whether a text names a protocol's setting, and does not only use the same word in a sentence: it says no more than that, or
-/// gives it a value, or a key, or writes it as no sentence would.
+/// Whether a string names a protocol's setting, and doesn't just use the same word in a sentence. It does if the name
+/// is the whole string, is assigned a value, follows `protocol.`, or contains an underscore.
 fn names_setting(text: &str, name: &str) -> bool {
     let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '_';
     text.match_indices(name).any(|(at, _)| {
@@ -98,7 +98,7 @@ fn only_the_folder_of_a_protocol_names_its_settings() {
 }
 
 #[test]
-fn a_setting_is_found_in_what_a_text_says_and_not_in_a_sentence() {
+fn a_setting_is_detected_as_a_key_but_not_as_an_ordinary_word() {
     let text = "fn f() {\n    let letter = '\"';\n    g(\"window\", \"the \\\"window\\\" is small\", r#\"protocol.window\"#);\n}\n";
     let found = Source::read(text).texts;
     assert_eq!(found.len(), 3, "{found:?}");

@@ -1,25 +1,25 @@
-//! What a module imports, read from its text. It is formatted, so that a line tells what it begins.
+//! Extracts a module's imports from its source. It parses line by line, and so relies on rustfmt's layout.
 
 /// One name that a `use` brings in.
 pub struct Import {
     /// The path, as it is written.
     pub path: Vec<String>,
-    /// What it is called here.
+    /// Its local name.
     pub name: String,
-    /// Whether it is handed on to others.
+    /// Whether it is re-exported.
     pub is_public: bool,
 }
 
 /// The text of a module without comments and tests.
 pub struct Source {
     pub imports: Vec<Import>,
-    /// The modules that are there for tests only and have files of their own.
+    /// The test-only submodules that have their own files.
     tests: Vec<String>,
-    /// Every name and path that is written elsewhere in it.
+    /// Every name and path outside `use` declarations.
     pub paths: Vec<Vec<String>>,
-    /// The parts of the policy that it looks into.
+    /// The fields of the policy that it reads.
     pub of_policy: Vec<String>,
-    /// What stands in quotation marks.
+    /// Its string literals.
     pub texts: Vec<String>,
 }
 
@@ -32,7 +32,7 @@ impl Source {
         let mut lines = text.lines().filter(is_code);
         while let Some(line) = lines.next() {
             if line == "#[cfg(test)]" {
-                // What follows is an import, or a module in a file of its own or up to its closing brace.
+                // Skip the next item: an import, a module declaration, or everything up to the closing brace.
                 let declared = lines.next().unwrap_or_default();
                 match declared.strip_suffix(';') {
                     Some(line) => source.tests.extend(line.split_once("mod ").map(|(_, name)| name.to_owned())),
@@ -62,13 +62,13 @@ impl Source {
         source
     }
 
-    /// The paths of the modules below it that are there for tests only.
+    /// The paths of its test-only submodules.
     pub fn tests_below(&self, path: &[String]) -> impl Iterator<Item = Vec<String>> {
         let path = path.to_vec();
         self.tests.iter().map(move |name| path.iter().chain([name]).cloned().collect())
     }
 
-    /// Whether a name that it hands on is needed here, too.
+    /// Whether the module itself uses a name, apart from re-exporting it.
     pub fn mentions(&self, name: &str) -> bool {
         self.paths.iter().any(|path| path[0] == name)
     }
@@ -86,10 +86,10 @@ impl Import {
     }
 }
 
-/// Tells each path of a declaration such as `one::{Two, three::{Four, Five}}`.
-fn expand(before: &str, declared: &str, tell: &mut impl FnMut(&str)) {
+/// Visits each path of a declaration such as `one::{Two, three::{Four, Five}}`.
+fn expand(before: &str, declared: &str, visit: &mut impl FnMut(&str)) {
     let Some((outside, inside)) = declared.split_once('{') else {
-        return tell(&format!("{before}{}", declared.trim()));
+        return visit(&format!("{before}{}", declared.trim()));
     };
     let inside = inside.trim_end().strip_suffix('}').expect("braces are closed");
     let before = format!("{before}{}", outside.trim());
@@ -101,7 +101,7 @@ fn expand(before: &str, declared: &str, tell: &mut impl FnMut(&str)) {
             ',' if depth == 0 => {
                 let one = inside[begin..at].trim();
                 if !one.is_empty() {
-                    expand(&before, one, tell);
+                    expand(&before, one, visit);
                 }
                 begin = at + 1;
             }
@@ -110,14 +110,14 @@ fn expand(before: &str, declared: &str, tell: &mut impl FnMut(&str)) {
     }
 }
 
-/// What stands in quotation marks.
+/// The string literals in some code.
 fn texts_of(code: &str) -> Vec<String> {
     let mut texts = Vec::new();
     let mut rest = code;
     while let Some(begin) = rest.find(['"', '\'']) {
         let (before, from) = rest.split_at(begin);
         let Some(inside) = from.strip_prefix('"') else {
-            // A single letter may be a quotation mark itself.
+            // A character literal may be a quotation mark.
             let letter = ["'\"'", "'\\''"].into_iter().find(|letter| from.starts_with(letter));
             rest = &from[letter.map_or(1, str::len)..];
             continue;
@@ -137,7 +137,7 @@ fn texts_of(code: &str) -> Vec<String> {
     texts
 }
 
-/// The fields of something that a line names, as in `policy.control`.
+/// The fields of `name` that a line accesses, as in `policy.control`.
 fn fields_of<'a>(name: &'a str, line: &'a str) -> impl Iterator<Item = String> + 'a {
     let after = line.split(name).skip(1).filter_map(|rest| rest.trim_start_matches("()").strip_prefix('.'));
     after.map(|rest| rest.chars().take_while(|letter| letter.is_alphanumeric() || *letter == '_').collect())

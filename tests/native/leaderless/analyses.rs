@@ -61,7 +61,7 @@ fn why_names_the_two_quorums_of_a_stale_read() {
 }
 
 #[test]
-fn why_speaks_of_no_primary_where_there_is_none() {
+fn why_mentions_no_primary_in_a_leaderless_protocol() {
     let plan =
         [(0, "crash = [\"S2\", \"S3\"]"), (10, "write = { file = \"notes.txt\", text = \"two\", via = \"S1\" }")];
     for (servers, protocol) in [(3, "name = \"quorum\""), (3, "name = \"erasure\"\ndata_shards = 2\nparity_shards = 1")]
@@ -91,7 +91,7 @@ fn the_audit_finds_the_zone_with_too_many_shards() {
 }
 
 #[test]
-fn compare_sets_shards_beside_three_copies() {
+fn compare_contrasts_shards_with_three_copies() {
     let shards = Scenario::by_slug("erasure-repair").expect("it is built in");
     let copies = Arc::new(shards.set("variation", "1").expect("it has one"));
     let [a, b] = [shards, &copies].map(|scenario| Contender::new("run", Session::new(scenario, 61)));
@@ -101,7 +101,7 @@ fn compare_sets_shards_beside_three_copies() {
     let find = |key| rows.iter().find(|row| row.key == key).map(|row| (row.a, row.b)).expect("there is such a row");
     assert_eq!(find("storedBytes"), (Measure::Bytes(600_000), Measure::Bytes(1_200_000)));
     assert_eq!(find("lossesSurvived"), (Measure::Count(2), Measure::Count(2)));
-    // Either way 400 kB and their headers: for a shard of 100 kB, or for a whole copy.
+    // Both repairs move 400 kB plus headers: one rebuilds a 100 kB shard, and the other a whole copy.
     assert!(
         matches!(find("repairBytes"), (Measure::Bytes(400_000..401_000), Measure::Bytes(400_000..401_000))),
         "{rows:?}"

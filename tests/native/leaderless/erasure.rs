@@ -32,7 +32,7 @@ fn read(session: &mut Session, server: u16) -> Option<Vec<u8>> {
 }
 
 #[test]
-fn every_pair_of_servers_can_die_and_no_three() {
+fn any_two_servers_can_fail_but_no_three() {
     let (mut written, photo) = (played(6, ERASURE, &[], 0), content_bytes(7, 100_001));
     write(&mut written, &photo);
     written.advance(written.now() + Span::from_millis(500));
@@ -85,7 +85,7 @@ fn a_spare_takes_over_from_a_killed_server_but_not_from_a_crashed_one() {
 }
 
 #[test]
-fn a_scrub_finds_a_rotten_shard_that_nobody_reads() {
+fn a_scrub_finds_a_corrupt_shard_that_is_never_read() {
     let plan = [(0, "rot = { server = \"S6\", file = \"notes.txt\" }"), (500, "policy = { scrub_every = \"100 ms\" }")];
     let health = |until| row(&played(6, ERASURE, &plan, until)).copies[5].1;
     assert_eq!([health(490), health(1_000)], [CopyHealth::Corrupt, CopyHealth::Fresh]);

@@ -1,4 +1,4 @@
-//! Quorums and erasure coding in short scripted runs: their settings, their contracts, and what the analyses say of them.
+//! Quorums and erasure coding in short scripted runs: their settings, their contracts and their analyses.
 
 mod analyses;
 mod erasure;
@@ -44,7 +44,7 @@ fn row(session: &Session) -> LedgerRow {
 }
 
 #[test]
-fn impossible_settings_are_refused_with_their_place_and_a_cure() {
+fn impossible_settings_are_rejected_with_their_location_and_a_fix() {
     let write = "write = { file = \"new.txt\", text = \"x\", copies = 1 }";
     for (servers, protocol, command, expected) in [
         (

@@ -20,7 +20,7 @@ fn last_siblings(session: &Session) -> Vec<String> {
 }
 
 #[test]
-fn a_client_that_has_not_read_makes_a_sibling_and_one_that_has_replaces_both() {
+fn a_blind_write_creates_a_sibling_and_a_write_after_a_read_replaces_both() {
     let plan = [
         (0, "write = { file = \"notes.txt\", text = \"mine\" }"),
         (200, "write = { file = \"notes.txt\", text = \"yours\", client = \"client 2\" }"),
@@ -39,7 +39,7 @@ fn a_client_that_has_not_read_makes_a_sibling_and_one_that_has_replaces_both() {
     assert_eq!(session.view().servers[2].copies[0].content.bytes(), b"mine\nyours");
 }
 
-/// The write has reached one replica. One read meets it, and a later one doesn't.
+/// The write has reached one replica. One read sees it, and a later one doesn't.
 #[test]
 fn overlapping_quorums_are_not_linearizable_and_the_contract_says_so() {
     let plan = [
@@ -119,7 +119,7 @@ fn anti_entropy_sends_only_the_file_that_differs() {
 }
 
 #[test]
-fn the_commands_of_other_clients_come_back_from_their_text_and_from_a_link() {
+fn commands_of_other_clients_round_trip_through_text_and_links() {
     let mut session = played(3, QUORUM, &[], 0);
     for text in [
         "write = { file = \"notes.txt\", text = \"a\", client = \"client 2\", via = \"S2\" }",

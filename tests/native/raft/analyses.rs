@@ -58,7 +58,7 @@ fn why_explains_a_write_to_a_leader_that_is_cut_off() {
 }
 
 #[test]
-fn compare_sets_raft_beside_primary_replica() {
+fn compare_contrasts_raft_with_primary_replica() {
     let raft = scenario("[[at]]\ntime = \"500 ms\"\ncrash = \"S1\"");
     let other = raft.set("protocol.name", "primary-replica").expect("the protocol exists").into();
     let [a, b] = [raft, other].map(|scenario| Contender::new("run", Session::new(&scenario, 61)));
@@ -82,7 +82,7 @@ fn a_failover_and_the_lag_are_measured() {
 }
 
 #[test]
-fn why_tells_of_an_election_that_nobody_wins() {
+fn why_explains_an_election_without_a_winner() {
     let session = played(SCRIPTED, "crash S1; timeout S2; timeout S3; 100");
     let found = session.why("notes.txt").expect("the file is unavailable");
     assert!(found.summary.ends_with("because no candidate has won the votes of a majority."), "{found:#?}");

@@ -1,4 +1,4 @@
-//! What Raft does, one feature at a time.
+//! Raft's features, one at a time.
 
 use replicarium::check::Verdict;
 use replicarium::replication::{ConsensusRole, Epoch, Version};

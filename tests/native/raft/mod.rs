@@ -28,7 +28,7 @@ fn cluster(rest: &str) -> Session {
     Session::new(&scenario(rest), 61)
 }
 
-/// Carries out steps that are separated by semicolons. A number waits for so many milliseconds.
+/// Runs steps that are separated by semicolons. A number waits for that many milliseconds.
 fn play(session: &mut Session, script: &str) {
     for step in script.split(';').map(str::trim) {
         if let Ok(milliseconds) = step.parse() {

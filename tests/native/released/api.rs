@@ -54,7 +54,7 @@ fn earlier_names_of_fields_have_the_values_of_the_renamed_ones() {
 }
 
 #[test]
-fn the_policy_still_answers_for_primary_and_replicas() {
+fn the_policys_released_methods_still_describe_primary_replica() {
     let mut policy = Policy::default();
     assert_eq!((policy.acks_needed(4), policy.promises_needed(5), policy.silent_servers_leave()), (4, 1, true));
     assert_eq!(policy.disk_losses_survived(2), Some(2));

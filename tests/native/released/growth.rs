@@ -1,4 +1,4 @@
-//! What keeps the next release compatible: nothing becomes public by accident, and new structs can grow.
+//! Keeps the next release compatible: nothing becomes public by accident, and new structs can gain fields.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -29,7 +29,7 @@ fn re_exports(source: &str) -> impl Iterator<Item = &str> {
     source.split("pub use ").skip(1).filter_map(|rest| rest.split(';').next())
 }
 
-/// The structs that a program can build with a literal. The source is formatted, so a line shows what it begins.
+/// The structs that a program can build with a literal. This parses line by line, and relies on rustfmt's layout.
 fn exhaustive_structs(source: &str) -> Vec<&str> {
     let mut found = Vec::new();
     for (start, keyword) in source.match_indices("\npub struct ") {
@@ -65,7 +65,7 @@ fn every_new_public_struct_can_gain_a_field() {
     let (sources, released) = (public_sources(), text("44d605f6/api.rs"));
     let words = sources.iter().flat_map(|(_, source)| re_exports(source));
     let exported: Vec<&str> = words.flat_map(|names| names.split(|letter: char| !letter.is_alphanumeric())).collect();
-    // The scenario crate hands these to the other crates, and `replicarium` leaves them out.
+    // The scenario crate exports these for the other crates, but `replicarium` doesn't re-export them.
     let internal = ["Document", "Problem", "ExpectForm", "AtForm"];
     let mut structs: Vec<&str> = sources.iter().flat_map(|(_, source)| exhaustive_structs(source)).collect();
     structs.retain(|name| exported.contains(name) && !internal.contains(name));

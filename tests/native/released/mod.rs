@@ -1,4 +1,4 @@
-//! What earlier releases stored still opens with the same meaning, and their Rust interface still compiles.
+//! Data from earlier releases still opens with the same meaning, and their Rust interface still compiles.
 //! `docs/compatibility.md` states the promises.
 
 #[cfg(all(feature = "api", feature = "cli"))]
@@ -25,7 +25,7 @@ const ENGINE_OF_44D605F6: &str = "0.1.0+cbb45abf";
 
 const EARLIER_ENGINE: &str = "An earlier engine recorded this run, so it may play differently now.";
 
-/// When the opening files were written in every recorded run.
+/// The time at which every recorded run starts, after its initial files were written.
 const START_MS: u64 = 400;
 
 fn fixture(name: &str) -> PathBuf {
@@ -36,7 +36,7 @@ fn text(name: &str) -> String {
     fs::read_to_string(fixture(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
-/// A run or submission that `engine` recorded has a notice that names it, unless that is today's engine.
+/// Asserts that a notice names `engine`, or that there is no notice if `engine` is the current one.
 fn assert_notice_names(notice: Option<String>, engine: &str) {
     assert_eq!(notice.map(|notice| notice.contains(engine)), (ENGINE_VERSION != engine).then_some(true));
 }

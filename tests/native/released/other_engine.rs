@@ -46,7 +46,7 @@ fn saved_runs(version: u8, engines: &[Option<&str>]) -> Vec<u8> {
 }
 
 #[test]
-fn what_this_engine_recorded_opens_without_a_notice() {
+fn runs_of_this_engine_open_without_a_notice() {
     let session = Session::new(&Scenario::all()[0], 7);
     assert_eq!(Session::from_link(&session.to_link()).expect("it opens").engine_notice(), None);
     let branches = Branches::from_bytes(&Branches::new(session, "a").to_bytes()).expect("it opens");
@@ -87,7 +87,7 @@ fn a_saved_run_of_another_engine_opens_without_the_refused_command() {
     let mut branches = Branches::from_bytes(&saved_runs(3, &[Some(ENGINE_VERSION), Some(OTHER)])).expect("it opens");
     assert_eq!(branches.session().engine_notice(), None);
 
-    // As the page does it: the run is opened first, and then handed over.
+    // Like the page, open the run first and then pass it to the branches.
     let turn = Turn::To(BranchId(1));
     let mut opening = branches.opening_for(turn).expect("there is such a branch").expect("it has to be opened");
     let opened = opening.go_on(|| true).expect("it opens").expect("there was time");

@@ -10,7 +10,7 @@ use replicarium::world::Command;
 
 use super::{fixture, text};
 
-/// It expects an outcome that only a fault of the first engine brought about.
+/// This scenario expects an outcome that only a bug in the first engine produced.
 const CORRECTED: &str = "f00cbcb/scenarios/split-brain.toml";
 
 fn parse(name: &str) -> Scenario {

@@ -1,4 +1,4 @@
-//! Stories from public bug reports, each of which was once told wrongly.
+//! Stories from public bug reports, each of which was once explained incorrectly.
 
 use std::sync::Arc;
 
@@ -108,7 +108,7 @@ fn no_protocol_is_safe_behind_the_one_server_that_clients_reach() {
 }
 
 #[test]
-fn a_read_that_rightly_finds_no_file_is_not_stale() {
+fn a_read_that_correctly_finds_no_file_is_not_stale() {
     for name in ["right-read-counted-stale", "why-calls-right-read-stale"] {
         let session = case(name);
         assert_eq!(session.metrics().stale_reads, 0, "{name}");
@@ -117,7 +117,7 @@ fn a_read_that_rightly_finds_no_file_is_not_stale() {
 }
 
 #[test]
-fn the_causes_are_exactly_the_faults_that_it_takes() {
+fn the_causes_are_exactly_the_necessary_faults() {
     for (name, expected) in [
         ("why-after-refused-command", &["S1 was killed", "S2 was killed", "S3 was killed"][..]),
         ("why-names-wrong-rot", &["A bit flipped in a v1 on S1"]),
@@ -143,7 +143,7 @@ fn the_causes_are_exactly_the_faults_that_it_takes() {
 }
 
 #[test]
-fn the_mechanism_is_the_protocol_s_own() {
+fn the_explanation_uses_the_protocols_own_mechanism() {
     for (name, end) in [
         ("why-names-wrong-rot", "from the copy on S1. No server verified its checksum."),
         ("why-misses-redirect", "the client asked only S2, which was not the leader and redirected it."),
@@ -329,7 +329,7 @@ fn a_remedy_for_an_undone_deletion_leaves_the_file_deleted() {
 }
 
 #[test]
-fn the_summary_and_the_steps_name_what_held_up_or_defeated_a_change() {
+fn the_summary_and_the_steps_name_what_blocked_or_overrode_a_change() {
     let plan = [at("100 ms", "disk = { server = \"S2\", full = true }"), write_a("200 ms")].concat();
     let blocked = why(&run_text(&["until = \"2 s\"\n[protocol]\nname = \"chain\"\n", FILE, &plan].concat()));
     assert!(blocked.summary.ends_with(", while the disk of S2 was full."), "{blocked:#?}");

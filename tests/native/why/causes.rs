@@ -14,7 +14,7 @@ use super::{DRAFT, NOTES, S1, explained, give, kinds, run, verdict, with_policy}
 const TWO_ASYNCHRONOUS: &str = "until = \"4 s\"\n[cluster]\nservers = 2\n[policy]\nacks = \"none\"\n";
 const CHAIN: &str = "until = \"5 s\"\n[protocol]\nname = \"chain\"\n";
 
-/// A planned command, and whether it is a fault that the loss needs.
+/// A planned command with its time, and whether it is a necessary cause of the loss.
 type Planned = (&'static str, &'static str, bool);
 
 fn run_plan<'a>(setup: &str, plan: impl Iterator<Item = &'a Planned>) -> Session {
@@ -62,7 +62,7 @@ fn named_faults(setup: &str, plan: &[Planned]) -> Vec<String> {
 const WRITE: &str = "write = { file = \"a\", text = \"two\" }";
 
 #[test]
-fn whatever_kept_the_write_from_the_replica_is_named() {
+fn any_fault_that_kept_the_write_from_the_replica_is_named() {
     for fault in [
         "cut = [\"S1\", \"S2\"]",
         "link = { from = \"S1\", to = \"S2\", loss_percent = 100 }",
@@ -103,7 +103,7 @@ fn the_first_of_four_kills_is_named() {
 }
 
 #[test]
-fn of_two_faults_with_the_same_effect_one_is_named_as_replaceable() {
+fn one_of_two_equivalent_faults_is_named_as_replaceable() {
     let plan = [
         ("100 ms", "crash = \"S2\"", false),
         ("100 ms", "crash = \"S3\"", false),
@@ -157,7 +157,7 @@ fn a_fault_at_the_very_start_is_named() {
     assert_eq!(named_faults(TWO_ASYNCHRONOUS, &plan).len(), 2);
 }
 
-/// The events of the kills that `why` names are real kills, and there is one for each server that held the file.
+/// Asserts that `why` names at least three causes, one for each server that held the file, and that all are kills.
 fn assert_three_kills(session: &Session, file: &str) {
     let found = session.why(file).expect("it is lost");
     let causes = found.causes.expect("it is a loss");
@@ -218,7 +218,7 @@ fn a_search_that_reaches_its_limit_says_so() {
 }
 
 #[test]
-fn a_fault_after_the_loss_is_no_cause_of_it() {
+fn a_fault_after_the_loss_is_not_a_cause() {
     let mut session = with_policy(Policy::default(), &[DRAFT]);
     for command in [Command::Wipe { server: S1 }, Command::Kill { server: S1 }] {
         give(&mut session, command);

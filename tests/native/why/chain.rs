@@ -1,4 +1,4 @@
-//! Chains are explained as any group is: by who passes updates to whom, and by the remedies that their own folder knows.
+//! *Why* for chains. It follows the updates from server to server, and offers the chain's own remedies.
 
 use replicarium::check::Verdict;
 use replicarium::session::{RemedyChange, Session, Trouble};
@@ -33,7 +33,7 @@ fn a_write_that_the_head_logged_and_the_tail_acknowledged_is_lost_with_all_disks
 }
 
 #[test]
-fn what_only_the_last_server_of_a_chain_had_is_lost_with_it() {
+fn a_write_on_a_chains_last_remaining_server_is_lost_with_it() {
     let crashes = ["S1", "S2"].map(|server| at("500 ms", &format!("crash = \"{server}\""))).concat();
     let session = run_chain("3 s", "", &[crashes, write_a("1500 ms"), at("2500 ms", "kill = \"S3\"")]);
     let found = explained(&session, "a");
@@ -43,7 +43,7 @@ fn what_only_the_last_server_of_a_chain_had_is_lost_with_it() {
 }
 
 #[test]
-fn a_chain_without_a_head_is_out_of_reach_until_an_operator_acts() {
+fn a_chain_without_a_head_is_unavailable_until_an_operator_acts() {
     let session = run_chain("2 s", "[policy]\nfailover = \"manual\"\n", &[at("1 s", "wipe = \"S1\"")]);
     let found = explained(&session, "a");
     assert_eq!(found.trouble, Trouble::Unavailable);
@@ -53,7 +53,7 @@ fn a_chain_without_a_head_is_out_of_reach_until_an_operator_acts() {
 }
 
 #[test]
-fn a_read_needs_the_link_to_the_tail_and_none_between_head_and_tail() {
+fn a_read_needs_a_link_to_the_tail_but_not_between_head_and_tail() {
     let read = || at("2 s", "read = { file = \"a\" }");
     let session = run_chain("3 s", "[[clients]]\n[[clients]]\n", &[at("1 s", "cut = [\"client 1\", \"S3\"]"), read()]);
     let found = explained(&session, "a");
@@ -66,7 +66,7 @@ fn a_read_needs_the_link_to_the_tail_and_none_between_head_and_tail() {
 }
 
 #[test]
-fn an_update_that_is_held_up_between_two_others_is_not_blamed_on_the_head() {
+fn an_update_that_is_delayed_downstream_is_not_blamed_on_the_head() {
     let cut = at("1 s", "cut = [\"S1\", \"S3\"]");
     let slow = at("1 s", "disk = { server = \"S3\", slow_factor = 1000 }");
     let session = run_chain("3 s", "", &[cut, slow, write_a("1050 ms")]);
@@ -75,7 +75,7 @@ fn an_update_that_is_held_up_between_two_others_is_not_blamed_on_the_head() {
     assert_eq!(causes(&session, &found), ["The disk on S3 is 1000 times slower than normal."]);
     let clause = "S1 needed 1 ack and got none, waiting for S3.";
     assert!(found.summary.ends_with(clause), "{}", found.summary);
-    // Without S3 the chain goes on, and the link that it was lost on is told.
+    // The chain continues without S3, and the explanation names the lossy link.
     let lossy = at("1 s", "link = { from = \"S2\", to = \"S3\", loss_percent = 100 }");
     let session = run_chain("3 s", "", &[lossy, write_a("1050 ms")]);
     let found = explained(&session, "a");
@@ -102,7 +102,7 @@ fn a_copy_that_its_chain_no_longer_reaches_is_stale() {
 }
 
 #[test]
-fn a_stale_read_has_the_remedy_of_the_chain_where_the_tail_is_out_of_reach() {
+fn apportioned_reads_fix_a_stale_read_when_the_tail_is_unreachable() {
     let plan = [
         at("100 ms", "cut_one_way = { from = \"client 1\", to = \"S3\" }"),
         at("900 ms", "link = { from = \"S3\", to = \"S2\", both_ways = false, slow_factor = 8 }"),
@@ -119,12 +119,12 @@ fn a_stale_read_has_the_remedy_of_the_chain_where_the_tail_is_out_of_reach() {
     );
     let report = remedy(&session, "a");
     assert_eq!(lines(&remedy_by_settings(&session, "a")), ["protocol.apportioned_reads=true"]);
-    // To read from the primary costs less, and there is no answer then.
+    // Reading from the primary is cheaper, but such a read gets no answer.
     assert_eq!(report.alternative.expect("a refusal").changes, [RemedyChange::ReadFromPrimary]);
 }
 
 #[test]
-fn a_single_file_that_runs_a_chain_has_the_chain_s_remedies() {
+fn a_single_chain_replicated_file_gets_the_chains_remedies() {
     let plan = [
         at("100 ms", "cut_one_way = { from = \"client 1\", to = \"S3\" }"),
         at("900 ms", "link = { from = \"S3\", to = \"S2\", both_ways = false, slow_factor = 8 }"),

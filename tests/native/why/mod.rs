@@ -1,5 +1,5 @@
-//! Why files are lost, stale or out of reach, and what would have saved them: many situations, each with the
-//! chain of events that led to it and the cheapest remedy, which is run again here to see that it saves the file.
+//! *Why* a file is lost, stale or unavailable. Each test checks the chain of events and the cheapest remedy, and many
+//! rerun the scenario to confirm that the remedy saves the file.
 
 mod cases;
 mod causes;
@@ -31,12 +31,12 @@ const S3: ServerId = ServerId(3);
 const NOTES: (&str, Placement) = ("notes.txt", Placement::EveryServer);
 const DRAFT: (&str, Placement) = ("draft.txt", Placement::OneServer(S1));
 
-/// A rule of the protocol.
+/// A change of the protocol's settings.
 fn own(remedy: Remedy) -> RemedyChange {
     RemedyChange::Rule(PolicyRemedy::PrimaryReplica(remedy))
 }
 
-/// A rule by which failures are handled.
+/// A change of the failure-handling settings.
 fn control(remedy: ControlRemedy) -> RemedyChange {
     RemedyChange::Rule(PolicyRemedy::Control(remedy))
 }
@@ -79,7 +79,7 @@ fn verdict(session: &Session, file: &str) -> Verdict {
     ledger.rows.iter().find(|row| row.name == file).expect("the file has a row").verdict
 }
 
-/// The explanation, checked for what every explanation must be: real events in order, with sentences, few.
+/// The explanation of a file. Asserts that its steps are a few real events, in order, each with its sentence.
 fn explained(session: &Session, file: &str) -> Explanation {
     let found = session.why(file).expect("something is wrong with the file");
     assert_eq!(found.file, file);
@@ -124,7 +124,7 @@ fn causes(session: &Session, found: &Explanation) -> Vec<String> {
     causes.necessary.iter().chain(&causes.contributing).map(sentence).collect()
 }
 
-/// The kinds of the events of an explanation, by the names of their variants.
+/// The variant names of an explanation's events.
 fn kinds(session: &Session, found: &Explanation) -> Vec<String> {
     let name = |kind: &EventKind| format!("{kind:?}").split([' ', '{']).next().unwrap_or_default().to_owned();
     let event = |id| session.events().find(id).expect("a step is a real event");
@@ -177,7 +177,7 @@ fn no_acks_and_a_failover() {
     );
     assert_eq!(changes(&session, "notes.txt"), [own(Remedy::AcksOf { replicas: 1 })]);
     assert_eq!(verdict(&kill_after_an_early_ack(Acks::Count(1)), "notes.txt"), Verdict::Safe);
-    // Another write in the place of the lost one does not hide the loss.
+    // Overwriting the lost write does not hide the loss.
     write(&mut session, "another");
     run(&mut session, 900);
     let found = explained(&session, "notes.txt");
@@ -186,8 +186,8 @@ fn no_acks_and_a_failover() {
 }
 
 #[test]
-fn rules_that_an_operator_weakened_are_what_a_remedy_mends() {
-    // The scenario waits for all acks; somebody has had none awaited since, and changed a rule that matters to nobody here.
+fn a_remedy_restores_settings_that_an_operator_weakened() {
+    // The scenario requires all acks. An operator then switches to none, and also changes an irrelevant setting.
     let repairs = PolicyChange::Control(ControlChange::RepairAfter(Span::from_millis(2_000)));
     let weakened = |rules: Vec<PolicyChange>| {
         let mut session = with_policy(Policy::default(), &[NOTES]);
@@ -203,12 +203,12 @@ fn rules_that_an_operator_weakened_are_what_a_remedy_mends() {
     let session = weakened(vec![PolicyChange::PrimaryReplica(SettingChange::Acks(Acks::None)), repairs]);
     assert_eq!(verdict(&session, "notes.txt"), Verdict::LostAcknowledged);
     assert_eq!(changes(&session, "notes.txt"), [own(Remedy::AcksOf { replicas: 1 })]);
-    // With what is left of the command, and with the rule in its place, the same run saves the file.
+    // With only the irrelevant change, the same run keeps the file.
     assert_ne!(verdict(&weakened(vec![repairs]), "notes.txt"), Verdict::LostAcknowledged);
 }
 
 #[test]
-fn a_search_in_the_smallest_pieces_finds_the_same() {
+fn a_search_in_the_smallest_slices_finds_the_same_remedy() {
     let session = kill_after_an_early_ack(Acks::None);
     let whole = remedy(&session, "notes.txt");
     let mut search = Remedies::new(&session, "notes.txt").expect("it is lost");
@@ -229,7 +229,7 @@ fn power_cut(ack_when: AckWhen) -> Session {
         give(&mut session, Command::SetDisk { server, condition });
     }
     write(&mut session, "in memory only");
-    // Long enough for acks of the same zone, and not for those of another one.
+    // Long enough for acks from the same zone, but not from another one.
     run(&mut session, 35);
     give(&mut session, Command::ZoneOutage { zone: ZoneId(0) });
     run(&mut session, 300);
@@ -239,7 +239,7 @@ fn power_cut(ack_when: AckWhen) -> Session {
 }
 
 #[test]
-fn acks_of_what_is_in_memory_or_only_received_and_a_power_cut() {
+fn acks_before_the_disk_and_a_power_cut() {
     for when in [AckWhen::Received, AckWhen::InMemory] {
         let session = power_cut(when);
         let found = explained(&session, "notes.txt");
@@ -287,7 +287,7 @@ fn rot_of_the_only_copy() {
 }
 
 #[test]
-fn a_promotion_by_hand_of_a_server_that_lacks_updates() {
+fn manual_promotion_of_a_server_that_lacks_updates() {
     let policy = Policy {
         control: ControlPolicy { failover: Failover::Manual, ..ControlPolicy::default() },
         ..Policy::default()
@@ -375,7 +375,7 @@ fn all_in_sync_servers_killed() {
 }
 
 #[test]
-fn who_became_primary_after_the_write_did_not_take_it() {
+fn a_server_promoted_with_the_write_is_not_blamed_for_its_loss() {
     let mut session = with_policy(Policy::default(), &[NOTES]);
     for server in [S2, S1, S3] {
         give(&mut session, Command::Kill { server });
@@ -386,7 +386,7 @@ fn who_became_primary_after_the_write_did_not_take_it() {
 }
 
 #[test]
-fn one_server_takes_two_changes() {
+fn a_single_server_needs_two_changes() {
     let mut session = session_with(WorldSettings::with_servers(1), &[DRAFT]);
     give(&mut session, Command::Kill { server: S1 });
     run(&mut session, 300);
@@ -396,7 +396,7 @@ fn one_server_takes_two_changes() {
 }
 
 #[test]
-fn no_settings_help_where_the_damage_is_everywhere() {
+fn no_setting_helps_if_every_server_is_unreachable() {
     let mut session = with_policy(Policy::default(), &[NOTES]);
     for server in [S1, S2, S3] {
         give(&mut session, Command::CutLink { first: NodeId::Client(ClientId(1)), second: NodeId::Server(server) });
@@ -481,7 +481,7 @@ fn semi_synchronous_replication_that_degraded() {
 }
 
 #[test]
-fn out_of_reach_without_a_coordinator() {
+fn unavailable_without_a_coordinator() {
     let without = |coordinators: u8| {
         let settings = WorldSettings { coordinators, ..WorldSettings::with_servers(3) };
         let mut session = session_with(settings, &[NOTES]);
@@ -509,7 +509,7 @@ fn crashed(policy: Policy, servers: &[ServerId]) -> Session {
 }
 
 #[test]
-fn out_of_reach_without_a_candidate() {
+fn unavailable_without_a_candidate() {
     let session = crashed(
         Policy { primary_replica: Settings { acks: Acks::Count(1), ..Settings::default() }, ..Policy::default() },
         &[S1, S2],
@@ -522,7 +522,7 @@ fn out_of_reach_without_a_candidate() {
 }
 
 #[test]
-fn out_of_reach_while_all_are_down() {
+fn unavailable_while_all_servers_are_down() {
     let session = crashed(Policy::default(), &[S1, S2, S3]);
     let found = explained(&session, "notes.txt");
     assert_eq!(kinds(&session, &found), ["OperationDone", "ServerCrashed", "ServerCrashed", "ServerCrashed"]);
@@ -530,7 +530,7 @@ fn out_of_reach_while_all_are_down() {
 }
 
 #[test]
-fn out_of_reach_until_an_operator_acts() {
+fn unavailable_until_an_operator_acts() {
     let session = crashed(
         Policy {
             control: ControlPolicy { failover: Failover::Manual, ..ControlPolicy::default() },
@@ -644,7 +644,7 @@ fn random_run(seed: u64) -> Session {
             10 => Command::Promote { server },
             _ => Command::Write { file, content, placement: Placement::EveryServer },
         };
-        // What can't be done as things stand is not done.
+        // Commands that don't apply in the current state are refused.
         let _ = session.apply(command);
         run(&mut session, pick(200));
     }
@@ -686,7 +686,7 @@ fn random_runs_are_explained_by_real_events() {
 }
 
 #[test]
-fn what_happened_is_explained_by_the_policy_that_held_then() {
+fn an_explanation_uses_the_policy_at_the_time_of_the_event() {
     let mut session = two_primaries(false);
     let before = explained(&session, "notes.txt");
     give(
@@ -716,7 +716,7 @@ fn what_happened_is_explained_by_the_policy_that_held_then() {
 }
 
 #[test]
-fn more_acks_than_there_were_replicas_are_told_when_fewer_are_needed_by_now() {
+fn too_many_required_acks_remain_the_explanation_after_the_policy_changes() {
     let mut session = with_policy(
         Policy { primary_replica: Settings { acks: Acks::Count(2), ..Settings::default() }, ..Policy::default() },
         &[],
@@ -735,7 +735,7 @@ fn more_acks_than_there_were_replicas_are_told_when_fewer_are_needed_by_now() {
 }
 
 #[test]
-fn what_would_have_kept_a_copy_fresh_keeps_it_fresh() {
+fn the_remedy_for_a_stale_copy_keeps_it_fresh() {
     let scenario = Scenario::by_slug("stale-reads").expect("it is built in");
     let stale = |session: &Session| {
         let rows = session.view().ledger.rows;

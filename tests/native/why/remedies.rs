@@ -18,7 +18,7 @@ fn story(setup: &str, plan: &[String]) -> Session {
     run_text(&["until = \"5 s\"\n", setup, FILE, &plan.concat()].concat())
 }
 
-/// The remedy is this refusal, although one more server saves the file in this very run.
+/// Asserts that the remedy is to refuse the write, although one more server happens to save the file in this run.
 fn assert_refusal_beats_a_server(setup: &str, plan: &[String], zones: &str, expected: Own) {
     let session = story(setup, plan);
     assert_eq!(explained(&session, "a").trouble, Trouble::Lost);
@@ -84,7 +84,7 @@ fn refusing_the_first_write_of_a_new_file_is_a_remedy() {
 }
 
 #[test]
-fn refusing_every_write_is_no_remedy() {
+fn refusing_every_write_is_not_a_remedy() {
     // With two copies, a minimum of three servers in sync would refuse writes in a healthy cluster too.
     let write = at("100 ms", "write = { file = \"b\", text = \"new\", copies = 2 }");
     let report = remedy(&story("", &[write, each("1 s", "kill", &ALL)]), "b");
@@ -124,7 +124,7 @@ fn two_copies_are_enough_for_the_draft_on_the_front_page() {
 }
 
 #[test]
-fn copies_that_merely_land_on_other_servers_are_no_remedy() {
+fn copies_that_merely_land_on_other_servers_are_not_a_remedy() {
     for protocol in ["", "[protocol]\nname = \"chain\"\n"] {
         let setup = format!("until = \"3 s\"\n[cluster]\nservers = 6\n{protocol}{FILE}copies = 2\n");
         let rows = run_text(&setup).view().ledger.rows;
@@ -136,7 +136,7 @@ fn copies_that_merely_land_on_other_servers_are_no_remedy() {
 
 #[test]
 fn two_settings_are_cheaper_than_a_machine() {
-    // The write needs a replica's ack, and that ack has to mean the disk.
+    // The write needs a replica's ack, and the replica must send it only after syncing.
     let setup =
         "[cluster]\nservers = 2\n[disk]\nsync_time = \"200 ms\"\n[policy]\nacks = \"none\"\nack_when = \"in memory\"\n";
     let plan = [
@@ -150,7 +150,7 @@ fn two_settings_are_cheaper_than_a_machine() {
 }
 
 #[test]
-fn a_change_that_only_delays_the_ack_past_the_fault_is_no_remedy() {
+fn a_change_that_only_delays_the_ack_past_the_fault_is_not_a_remedy() {
     // With acks from disk the kill comes before the ack. A little later it would lose the write again.
     let setup = "[cluster]\nservers = 2\n[disk]\nsync_time = \"100 ms\"\n[policy]\nack_when = \"in memory\"\n";
     let plan = [at("100 ms", "crash = \"S2\""), write_a("1500 ms"), at("1580 ms", "kill = \"S1\"")];

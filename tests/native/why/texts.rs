@@ -1,4 +1,4 @@
-//! Scenarios as texts: causes that lie in links and disks, and remedies as settings over the text.
+//! *Why* on scenario files: causes in links and disks, and remedies as overrides of the file's settings.
 
 use std::sync::Arc;
 
@@ -35,8 +35,8 @@ pub(super) fn write_a(time: &str) -> String {
     at(time, "write = { file = \"a\", text = \"two\" }")
 }
 
-/// What would save the file, after its settings were set over the text as lines, as on the command line, and the
-/// run under the same seed came out as the evidence says.
+/// The remedy for a file. Applies its settings as the command line would, and checks that a run with the same seed
+/// matches the evidence.
 pub(super) fn remedy_by_settings(session: &Session, file: &str) -> Remedy {
     let found = remedy(session, file).remedy.expect("something saves the file");
     check_settings(session, file, &found);
@@ -104,7 +104,7 @@ fn a_link_that_loses_all_requests_is_the_cause() {
 }
 
 #[test]
-fn a_link_that_loses_updates_and_a_slow_disk_are_causes_of_acks_that_stay_out() {
+fn lossy_links_and_slow_disks_are_causes_of_missing_acks() {
     for (fault, kind, clause) in [
         ("link = { from = \"S1\", to = \"S3\", loss_percent = 100 }", "LinkChanged", "loses 100 %"),
         ("link = { from = \"S1\", to = \"S3\", slow_factor = 200 }", "LinkChanged", "takes 200 times as long"),
@@ -124,8 +124,8 @@ fn a_link_that_loses_updates_and_a_slow_disk_are_causes_of_acks_that_stay_out() 
 }
 
 #[test]
-fn more_acks_than_there_are_replicas_are_told() {
-    // A plan that asks for it is refused, and a person may ask for it all the same.
+fn requiring_more_acks_than_replicas_is_explained() {
+    // A scenario with this write in its plan is rejected, but a user can still send it.
     let mut session = run_text("until = \"1 s\"\n[policy]\nacks = 2\n");
     let content = Content::new(b"x");
     let write = Command::Write { file: "b".to_owned(), content, placement: Placement::Ring { factor: 2 } };
@@ -136,8 +136,8 @@ fn more_acks_than_there_are_replicas_are_told() {
 }
 
 #[test]
-fn an_answer_that_is_late_on_a_slow_link_is_told() {
-    // The client learned who is primary while its link was well, and only the way to that server is slow.
+fn a_late_answer_on_a_slow_link_is_explained() {
+    // The client found the primary before the link slowed down, and only the link from that server is slow.
     let slow = at("100 ms", "link = { from = \"S1\", to = \"client 1\", both_ways = false, slow_factor = 200 }");
     let session = run_text(&["until = \"4 s\"\n", FILE, &slow, &write_a("1 s")].concat());
     let found = explained(&session, "a");
@@ -146,7 +146,7 @@ fn an_answer_that_is_late_on_a_slow_link_is_told() {
 }
 
 #[test]
-fn a_link_that_was_healed_is_no_cause() {
+fn a_healed_link_is_not_a_cause() {
     let text = [
         "until = \"4 s\"\n[policy]\nacks = 2\n",
         FILE,
@@ -164,7 +164,7 @@ fn a_link_that_was_healed_is_no_cause() {
 #[test]
 fn the_slow_link_of_the_stale_reads_is_named() {
     let scenario = Scenario::by_slug("stale-reads").expect("it is built in").set("until", "1300 ms");
-    // What the plan and the expectations speak of is before that.
+    // The plan and the expectations all come before that time.
     let session = run_scenario(scenario.expect("it can end earlier"));
     let found = explained(&session, "w0001.txt");
     assert_eq!(found.trouble, Trouble::Stale);
@@ -178,7 +178,7 @@ fn the_slow_link_of_the_stale_reads_is_named() {
 }
 
 #[test]
-fn what_stays_under_way_is_not_saved() {
+fn a_write_that_stays_pending_does_not_count_as_saved() {
     let text = [
         "until = \"4 s\"\n[policy]\nacks = 1\n",
         &at("100 ms", "cut = [\"S1\", \"S3\"]"),
@@ -190,7 +190,7 @@ fn what_stays_under_way_is_not_saved() {
     assert_eq!(explained(&session, "a").trouble, Trouble::Unavailable);
     let report = remedy(&session, "a");
     if let Some(found) = &report.remedy {
-        // With the acks of two replicas nobody would ever be told ok.
+        // If both replicas had to acknowledge, no write would ever succeed.
         assert_ne!(found.changes, [own(Own::AcksOf { replicas: 2 })]);
         assert!(!found.withholds && found.evidence.with.version >= found.evidence.before.version, "{found:#?}");
         assert!(!found.evidence.sentence.contains("still being written"), "{found:#?}");
@@ -198,7 +198,7 @@ fn what_stays_under_way_is_not_saved() {
 }
 
 #[test]
-fn a_server_in_a_new_zone_is_no_remedy_where_every_zone_fails() {
+fn a_server_in_a_new_zone_is_not_a_remedy_if_every_zone_fails() {
     let zones =
         |event: &str, time: &str| ["A", "B", "C"].map(|zone| at(time, &format!("{event} = \"{zone}\""))).concat();
     let text = [
@@ -217,7 +217,7 @@ fn a_server_in_a_new_zone_is_no_remedy_where_every_zone_fails() {
 }
 
 #[test]
-fn where_nothing_keeps_the_file_a_no_in_place_of_a_false_yes_is_told_as_such() {
+fn a_remedy_that_withholds_the_ack_says_so() {
     let text = [
         "until = \"5 s\"\n[policy]\nacks = 1\nwhen_short = { go_async = \"200 ms\" }\n",
         FILE,
@@ -240,7 +240,7 @@ fn where_nothing_keeps_the_file_a_no_in_place_of_a_false_yes_is_told_as_such() {
 }
 
 #[test]
-fn settings_give_what_the_evidence_claims() {
+fn a_remedys_settings_reproduce_its_evidence() {
     let on_every_server = [
         (
             "[policy]\nchecksums = false\n",
@@ -300,7 +300,7 @@ fn settings_give_what_the_evidence_claims() {
 }
 
 #[test]
-fn copies_are_set_where_they_are_chosen() {
+fn copies_are_overridden_where_the_scenario_sets_them() {
     let kill = at("1 s", "kill = \"S1\"");
     let opening = format!("until = \"3 s\"\n{FILE}copies = \"one server S1\"\n{kill}");
     let found = remedy_by_settings(&run_text(&opening), "a");
@@ -312,7 +312,7 @@ fn copies_are_set_where_they_are_chosen() {
 }
 
 #[test]
-fn what_no_setting_does_has_no_setting() {
+fn a_remedy_that_settings_cannot_express_has_no_settings() {
     let text = [
         "until = \"6 s\"\n[policy]\nfailover = \"manual\"\n",
         FILE,

@@ -1,4 +1,4 @@
-//! What is made from the exercises, or has to tell of all of them.
+//! Files that are generated from the exercises, or that must list all of them.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -57,9 +57,9 @@ fn a_student_copy_lacks_only_the_solutions_wrong_tries_and_teachers_notes() {
     }
 }
 
-/// `REPLICARIUM_BLESS=1` writes the map anew from the exercises.
+/// `REPLICARIUM_BLESS=1` regenerates `course.toml` from the exercises.
 #[test]
-fn the_map_of_the_course_is_that_of_its_exercises() {
+fn the_course_map_matches_the_exercises() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("exercises/course.toml");
     let source = fs::read_to_string(&path).expect("it is there");
     let course = Course::read("course.toml", &source).expect("it reads well").with(&all());
@@ -71,9 +71,9 @@ fn the_map_of_the_course_is_that_of_its_exercises() {
     Course::read("course.toml", &source).expect("each part that a lesson names is there");
 }
 
-/// `REPLICARIUM_BLESS=1` writes the page for teachers anew from the exercises.
+/// `REPLICARIUM_BLESS=1` regenerates the page for teachers from the exercises.
 #[test]
-fn the_page_for_teachers_tells_of_every_exercise() {
+fn the_page_for_teachers_lists_every_exercise() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/teaching/lessons.md");
     let text = page_for_teachers(&all());
     if std::env::var_os("REPLICARIUM_BLESS").is_some() {
@@ -113,9 +113,9 @@ fn page_for_teachers(exercises: &[Exercise]) -> String {
     text
 }
 
-/// The addresses of the course that the pages for teachers name lead somewhere.
+/// Every course address in the pages for teachers is valid.
 #[test]
-fn the_pages_for_teachers_lead_to_exercises() {
+fn the_pages_for_teachers_link_to_existing_exercises() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/teaching");
     let mut count = 0;
     for name in ["README.md", "exercises.md", "lessons.md"] {
@@ -123,7 +123,7 @@ fn the_pages_for_teachers_lead_to_exercises() {
         for rest in text.split("#/course/").skip(1) {
             let id: String =
                 rest.chars().take_while(|letter| letter.is_ascii_alphanumeric() || *letter == '-').collect();
-            // An address with an example in it is no exercise of ours.
+            // This one is the guide's example, not a built-in exercise.
             if id != "lose-the-draft" {
                 assert!(BUILT_IN.iter().any(|(known, _)| *known == id), "{name} leads to {id}");
                 count += 1;

@@ -1,4 +1,4 @@
-//! What every built-in lesson promises, and what the lint finds in a lesson's pauses and task.
+//! Properties of every built-in lesson, and the lint's checks of a lesson's pauses and task.
 
 use replicarium::exercise::{Attempt, Exercise, Kind, lint};
 use replicarium::session::Fulfilment;
@@ -71,7 +71,7 @@ fn a_lesson_begins_with_the_students_action_and_tells_the_same_story_under_any_s
 }
 
 #[test]
-fn no_option_carries_its_reason() {
+fn no_answer_option_gives_away_its_reason() {
     for exercise in all() {
         let mut options = exercise.predict.iter().chain(exercise.asked()).flat_map(|question| &question.answers);
         assert!(options.all(|answer| answer.note.is_none()), "{}", exercise.id);

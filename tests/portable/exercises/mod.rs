@@ -1,4 +1,4 @@
-//! The built-in exercises: each is sound, and the map of the course tells of all of them.
+//! The built-in exercises are valid, and the course lists all of them.
 
 use replicarium::exercise::{BUILT_IN, Exercise, Linting, Manuscript, Submission, grade};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -14,14 +14,15 @@ fn all() -> Vec<Exercise> {
     BUILT_IN.iter().map(parse).collect()
 }
 
-/// Solutions pass, wrong tries miss what they are said to miss, and every question has one right answer in each variant.
+/// Solutions pass, wrong attempts fail exactly their listed criteria, and each variant of a question has one right
+/// answer.
 #[wasm_bindgen_test(unsupported = test)]
 fn every_exercise_passes_the_lint() {
     let is_known = |id: &str| BUILT_IN.iter().any(|(known, _)| *known == id);
     let mut complaints = Vec::new();
     for exercise in all() {
         let mut linting = Linting::new(exercise.clone(), &is_known);
-        // The neighbouring designs need no second and third search: the engine gives the same runs on every target.
+        // Search the neighbouring designs only natively: the engine gives the same runs on every target.
         if cfg!(target_arch = "wasm32") {
             linting = linting.without_neighbours();
         }
@@ -33,9 +34,9 @@ fn every_exercise_passes_the_lint() {
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));
 }
 
-/// Whoever opens an exercise in the editor and saves it again has the same exercise.
+/// Opening an exercise in the editor and saving it again doesn't change it.
 #[wasm_bindgen_test(unsupported = test)]
-fn every_exercise_can_be_written_on() {
+fn every_exercise_round_trips_through_the_editor() {
     for exercise in all() {
         let manuscript = Manuscript::read(&exercise.file, &exercise.source).expect("it is TOML");
         let written = manuscript.text();
@@ -49,7 +50,7 @@ fn every_exercise_can_be_written_on() {
     }
 }
 
-/// Three servers and one client; whatever single fault strikes, writes go on, but for a client whose own link is cut.
+/// Three servers and one client. Writes continue under any single fault, except a cut of the client's own link.
 const KEPT: &str = r#"version = 1
 kind = "build"
 title = "Writes go on"
@@ -75,7 +76,7 @@ audit = { time = "1 s", keeps = ["writes"], faults = 1 }
 "#;
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_clients_own_link_counts_only_where_it_is_asked_for() {
+fn a_clients_own_link_counts_only_on_request() {
     let graded = |text: &str| {
         let exercise = Exercise::parse("kept.toml", text).expect("it reads well");
         grade(&exercise, &Submission::new(&exercise)).expect("it can be graded")

@@ -1,4 +1,4 @@
-//! What the format promises of every exercise: what the first variant shows, what doing nothing is worth, and what the lint finds.
+//! Rules for every exercise: its variants differ, doing nothing scores nothing, and the lint enforces that.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{KEPT, all};
 
-/// Nobody can hand on a list of right answers: hardly two seeds ask the same, and no answer is right in most of them.
+/// Students can't share an answer key: almost every seed gives a different variant, and no answer is nearly always
+/// right.
 #[wasm_bindgen_test(unsupported = test)]
 fn there_is_no_key_to_copy() {
     const SEEDS: usize = 60;
@@ -29,14 +30,14 @@ fn there_is_no_key_to_copy() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn whoever_hands_in_nothing_gets_nothing() {
+fn an_empty_submission_scores_zero() {
     for exercise in all() {
         let grade = grade(&exercise, &Submission::new(&exercise)).expect("it can be graded");
         assert_eq!(grade.score, 0, "{}: {:?}", exercise.id, grade.criteria);
     }
 }
 
-/// An exercise with what has to be brought about, beside what holds when nothing is done.
+/// An exercise with one criterion that needs an action, and one that holds if the student does nothing.
 fn two_sided(mark: &str) -> Exercise {
     let text = KEPT.replace("settings = [\"policy\"]", "commands = [\"write\"]");
     let text = text.replace("id = \"goes-on\"\n", &format!("id = \"goes-on\"\n{mark}"));
@@ -45,28 +46,28 @@ fn two_sided(mark: &str) -> Exercise {
     Exercise::parse("kept.toml", &(text + written)).expect("it reads well")
 }
 
-fn graded(exercise: &Exercise, deeds: &str) -> Grade {
-    let text = Submission::new(exercise).text().expect("it has one") + deeds;
+fn graded(exercise: &Exercise, commands: &str) -> Grade {
+    let text = Submission::new(exercise).text().expect("it has one") + commands;
     grade(exercise, &Submission::read("a.toml", &text).expect("it reads well")).expect("it can be graded")
 }
 
 const WRITE: &str = "\n[[at]]\ntime = \"0.5 s\"\nwrite = { file = \"notes.txt\", text = \"New.\" }\n";
 
 #[wasm_bindgen_test(unsupported = test)]
-fn what_held_already_counts_only_together_with_the_others() {
+fn a_criterion_that_already_holds_scores_only_with_the_others() {
     let exercise = two_sided("already = true\n");
     let points = |grade: &Grade| grade.criteria.iter().map(|one| (one.passed, one.score)).collect::<Vec<_>>();
     let undone = graded(&exercise, "");
     assert_eq!(points(&undone), [(true, 0), (false, 0)]);
     assert!(undone.criteria[0].told().starts_with("This was already true at the start"), "{:?}", undone.criteria);
-    // The reason comes first, and then what was found.
+    // The reason comes first, and then the finding.
     assert!(undone.criteria[1].told().starts_with("Nobody wrote. notes.txt on S1 contains "), "{:?}", undone.criteria);
     let done = graded(&exercise, WRITE);
     assert_eq!((points(&done), done.passed), (vec![(true, 1), (true, 1)], true));
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn the_lint_finds_what_holds_when_nothing_is_done() {
+fn the_lint_finds_criteria_that_hold_without_any_action() {
     let of = |mark| lint(&two_sided(mark), &|_| true).complaints;
     let says = |mark, part: &str, said: &str| of(mark).iter().any(|one| one.part == part && one.message.contains(said));
     assert!(says("", "criterion goes-on", "it holds when nothing is done"), "{:?}", of(""));
@@ -78,7 +79,7 @@ fn the_lint_finds_what_holds_when_nothing_is_done() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_refusal_stands_once() {
+fn a_refusal_is_reported_once() {
     let exercise = two_sided("");
     let refused = graded(&exercise, "\n[[at]]\ntime = \"0.5 s\"\nkill = \"S1\"\n");
     let refusal = refused.refusal.as_deref().unwrap_or_default();

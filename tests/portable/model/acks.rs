@@ -1,4 +1,4 @@
-//! What an ack means, and what is done when too few come.
+//! What an ack guarantees, and what happens when too few arrive.
 
 use replicarium::check::{CopyHealth, Verdict};
 use replicarium::event::label;
@@ -11,7 +11,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use super::lab::{Lab, S1, S2, S3, is_ok};
 
 #[wasm_bindgen_test(unsupported = test)]
-fn what_an_ack_means_decides_what_a_power_cut_takes() {
+fn the_ack_level_decides_whether_a_write_survives_a_power_cut() {
     for (ack_when, survives) in
         [(AckWhen::Received, false), (AckWhen::InMemory, false), (AckWhen::OnDisk, true), (AckWhen::Applied, true)]
     {
@@ -78,9 +78,9 @@ fn too_few_acks_wait_time_out_or_go_async() {
     }
 }
 
-/// A replica that is cut off while nothing is written is silent all the same: the first write afterwards does not wait.
+/// A cut-off replica is detected even without writes, so the next write doesn't wait for it.
 #[wasm_bindgen_test(unsupported = test)]
-fn a_replica_is_missed_while_nothing_is_written() {
+fn a_silent_replica_is_detected_without_writes() {
     let mut lab = Lab::new(|_| {});
     lab.written("a", "first");
     lab.give(Command::CutLink { first: NodeId::Server(S1), second: NodeId::Server(S3) });
@@ -101,9 +101,9 @@ fn a_replica_is_missed_while_nothing_is_written() {
     assert_eq!(silences, 1, "a quiet cluster misses nobody: {}", lab.story());
 }
 
-/// Where a fixed number of replicas acknowledges nobody leaves the in-sync set, but who is silent doesn't count.
+/// With a fixed number of acks, no server leaves the in-sync set. But a silent one doesn't count towards `min_in_sync`.
 #[wasm_bindgen_test(unsupported = test)]
-fn who_is_silent_is_not_counted_as_in_sync() {
+fn a_silent_replica_does_not_count_as_in_sync() {
     let mut lab = Lab::new(|settings| {
         settings.policy.primary_replica.acks = Acks::Count(1);
         settings.policy.primary_replica.min_in_sync = 3;

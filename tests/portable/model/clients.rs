@@ -1,4 +1,4 @@
-//! Clients, leases, services, and commands that make no sense.
+//! Clients, leases, services and invalid commands.
 
 use replicarium::client::{ClientSettings, ReadTarget};
 use replicarium::replication::ProtocolKind;
@@ -10,7 +10,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use super::lab::{COORDINATOR, Lab, S1, S2, S3, is_ok, version};
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_retry_without_a_key_is_done_twice() {
+fn a_retry_without_a_key_is_applied_twice() {
     for (with_key, expected) in [(true, 1), (false, 2)] {
         let mut lab = Lab::new(|settings| {
             settings.clients = vec![ClientSettings {
@@ -21,7 +21,7 @@ fn a_retry_without_a_key_is_done_twice() {
             }];
         });
         lab.written("warm-up", "so that the client knows the primary");
-        // The client is heard and does not hear: the answers are lost.
+        // The client's requests arrive, but the replies are lost.
         let client = lab.world.client();
         lab.give(Command::CutOneWay { from: NodeId::Server(S1), to: client });
         lab.write("a", "text", Placement::EveryServer);
@@ -32,9 +32,9 @@ fn a_retry_without_a_key_is_done_twice() {
     }
 }
 
-/// A client that knows a primary which is gone, and a node of the coordinator which is gone too, asks the next node.
+/// If both the client's primary and its coordinator node are down, it asks the next node.
 #[wasm_bindgen_test(unsupported = test)]
-fn a_client_passes_over_a_node_that_does_not_help() {
+fn a_client_skips_a_crashed_coordinator_node() {
     let mut lab = Lab::new(|settings| {
         settings.coordinators = 3;
         settings.clients =
@@ -48,9 +48,9 @@ fn a_client_passes_over_a_node_that_does_not_help() {
     assert!(is_ok(&lab.written("a", "second")), "{}", lab.story());
 }
 
-/// A node that is cut off from the others goes on naming the primary that it knew.
+/// A node that is cut off from the others keeps naming the old primary.
 #[wasm_bindgen_test(unsupported = test)]
-fn a_client_passes_over_a_node_that_names_a_primary_which_is_gone() {
+fn a_client_skips_a_coordinator_node_that_names_a_dead_primary() {
     let mut lab = Lab::new(|settings| settings.coordinators = 3);
     assert!(is_ok(&lab.written("a", "first")), "{}", lab.story());
     for node in [NodeId::Coordinator(CoordinatorId(2)), NodeId::Coordinator(CoordinatorId(3))] {
@@ -62,7 +62,7 @@ fn a_client_passes_over_a_node_that_names_a_primary_which_is_gone() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_skewed_clock_makes_a_lease_lie() {
+fn a_skewed_clock_breaks_a_lease() {
     for (drift_ppm, lies) in [(0, false), (-100_000, true)] {
         let mut lab = Lab::new(|settings| {
             settings.policy.control.read_lease = Some(Span::from_millis(4_000));
@@ -71,7 +71,7 @@ fn a_skewed_clock_makes_a_lease_lie() {
         lab.written("a", "first");
         lab.give(Command::SkewClock { server: S1, offset_us: 0, drift_ppm });
         lab.run(500);
-        // S1 is cut off from all but the client, who still asks it.
+        // S1 is cut off from everything except the client, which still sends to it.
         let side = vec![COORDINATOR, NodeId::Server(S2), NodeId::Server(S3)];
         for node in &side {
             lab.give(Command::CutLink { first: NodeId::Server(S1), second: *node });
@@ -88,7 +88,7 @@ fn a_skewed_clock_makes_a_lease_lie() {
                 lab.write("a", "second", Placement::EveryServer);
             }
             if let Some(read) = lab.world.view().servers.first().filter(|_| written) {
-                // What the old primary would answer a client that still asks it for the last version.
+                // Whether the old primary would still answer a read.
                 stale |= read.role == Role::Primary && lab.primary() == Some(S2) && lab.world.answers_reads(S1);
             }
         }
@@ -136,7 +136,7 @@ fn a_service_fails_over_from_one_instance_to_the_other() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn commands_that_make_no_sense_are_refused_and_change_nothing() {
+fn invalid_commands_are_refused_and_change_nothing() {
     let mut lab = Lab::new(|_| {});
     lab.written("a", "first");
     let before = lab.world.view();

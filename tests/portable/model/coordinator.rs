@@ -1,4 +1,4 @@
-//! The coordinator: a single point of failure, an operator, and what is not forgotten.
+//! The coordinator as a single point of failure, manual failover, and the state that survives a change of its leader.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use super::lab::{COORDINATOR, Lab, S1, S2, S3, holders, is_ok};
 
 #[wasm_bindgen_test(unsupported = test)]
-fn without_the_coordinator_nobody_replaces_the_primary_and_three_nodes_help() {
+fn failover_needs_the_coordinator_and_three_nodes_survive_a_crash() {
     for (nodes, replaced) in [(1, false), (3, true)] {
         let mut lab = Lab::new(|settings| settings.coordinators = nodes);
         assert!(is_ok(&lab.written("a", "first")), "{}", lab.story());
@@ -22,7 +22,7 @@ fn without_the_coordinator_nobody_replaces_the_primary_and_three_nodes_help() {
         assert!(is_ok(&lab.written("a", "second")), "writes go on without it: {}", lab.story());
         lab.give(Command::Kill { server: S1 });
         lab.run(2_000);
-        // The client still knows the old primary, until it has waited for it in vain.
+        // The client keeps using the old primary until a request times out.
         lab.written("a", "lost");
         assert_eq!(is_ok(&lab.written("a", "third")), replaced, "{nodes} nodes: {}", lab.story());
         lab.give(Command::RestartCoordinator { node: CoordinatorId(1) });
@@ -32,7 +32,7 @@ fn without_the_coordinator_nobody_replaces_the_primary_and_three_nodes_help() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn failover_by_hand_waits_for_the_operator() {
+fn manual_failover_waits_for_the_operator() {
     let mut lab = Lab::new(|settings| settings.policy.control.failover = Failover::Manual);
     lab.written("a", "first");
     lab.give(Command::Kill { server: S1 });
@@ -45,9 +45,9 @@ fn failover_by_hand_waits_for_the_operator() {
     assert_eq!(lab.primary(), Some(S3));
 }
 
-/// In a group of the ring, and for a service, it takes an operator too, and the operator's word is enough.
+/// Groups on the ring and services also need an operator, and one promotion is enough.
 #[wasm_bindgen_test(unsupported = test)]
-fn failover_by_hand_is_by_hand_in_all_groups() {
+fn manual_failover_applies_to_all_groups() {
     let mut lab = Lab::new(|settings| {
         settings.policy.control.failover = Failover::Manual;
         settings.policy.control.repair_after = Span::from_millis(500);
@@ -78,17 +78,16 @@ fn slow_disk(server: ServerId, slow_factor: u16) -> Command {
     Command::SetDisk { server, condition: DiskCondition { slow_factor, ..DiskCondition::default() } }
 }
 
-/// A primary that comes back with its disk goes on, however long that takes, and nobody who lacks something takes its
-/// place.
+/// A primary that returns with its disk remains primary, however slowly it recovers. No stale replica replaces it.
 #[wasm_bindgen_test(unsupported = test)]
-fn failover_by_hand_is_by_hand_when_the_primary_comes_back() {
+fn with_manual_failover_a_returning_primary_keeps_its_role() {
     for (slow_factor, fencing) in [(1, true), (100, true), (100, false)] {
         let mut lab = Lab::new(|settings| {
             settings.policy.control.failover = Failover::Manual;
             settings.policy.primary_replica.acks = Acks::Count(1);
             settings.policy.primary_replica.fencing = fencing;
         });
-        // S2 has it, and is down when S1 comes back; S3 lacks it.
+        // S2 gets the write, and is down when S1 returns. S3 misses it.
         lab.give(Command::CutLink { first: NodeId::Server(S1), second: NodeId::Server(S3) });
         assert!(is_ok(&lab.written("a", "acknowledged")), "{}", lab.story());
         lab.give(Command::Crash { server: S2 });
@@ -130,9 +129,9 @@ fn a_primary_without_its_disk_waits_for_an_operator() {
     }
 }
 
-/// An operator who takes out the server that was to be promoted, or the primary itself, has to name another.
+/// If the operator removes the primary and the server that was being promoted, the group waits for another promotion.
 #[wasm_bindgen_test(unsupported = test)]
-fn who_is_taken_out_is_replaced_by_an_operator() {
+fn removing_the_promoted_server_needs_another_promotion() {
     let mut lab = Lab::new(|settings| settings.policy.control.failover = Failover::Manual);
     assert!(is_ok(&lab.written("a", "acknowledged")), "{}", lab.story());
     lab.give(Command::Kill { server: S1 });
@@ -151,7 +150,7 @@ fn who_is_taken_out_is_replaced_by_an_operator() {
     assert_eq!(lab.text("a", ReadFrom::Primary), "acknowledged", "{}", lab.story());
 }
 
-/// One group that waits for an operator keeps nobody from reading in the others, whose primaries need leases for that.
+/// A group that waits for an operator doesn't block the read leases of other groups.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_group_that_waits_for_an_operator_holds_up_no_other() {
     let mut lab = Lab::new(|settings| {
@@ -174,7 +173,7 @@ fn a_group_that_waits_for_an_operator_holds_up_no_other() {
     assert_eq!(lab.text("a", ReadFrom::Primary), "one", "{}", lab.story());
 }
 
-/// The next leader of the coordinator names nobody either.
+/// The coordinator's next leader doesn't promote a server either.
 #[wasm_bindgen_test(unsupported = test)]
 fn the_next_leader_waits_for_the_operator_too() {
     let mut lab = Lab::new(|settings| {
@@ -194,18 +193,18 @@ fn the_next_leader_waits_for_the_operator_too() {
     assert_eq!(lab.text("a", ReadFrom::Primary), "acknowledged", "{}", lab.story());
 }
 
-/// What a leader had heard while it looked for a primary is not lost with it: that a server has a new disk.
+/// If the coordinator's leader crashes during an election, its successor still knows that a server has a new disk.
 #[wasm_bindgen_test(unsupported = test)]
-fn the_next_leader_knows_who_has_forgotten() {
+fn the_next_leader_knows_which_server_lost_its_disk() {
     for crashes_after in (10..120).step_by(10) {
         let settings = WorldSettings { servers: vec![ZoneId(0); 5], ..WorldSettings::default() };
         let mut lab = Lab::at_start(settings);
-        // The group is made before anyone was heard.
+        // The group is created before the first heartbeat.
         lab.write("a", "kept", Placement::Ring { factor: 2 });
         lab.run(500);
         let leads = |server: &ServerView| server.copies.iter().any(|copy| copy.name == "a" && copy.is_primary);
         let primary = lab.world.view().servers.into_iter().find(leads).expect("a primary").id;
-        // The other one takes long to promise, so that the leader crashes before it has decided.
+        // The replica's promise is slow, so the leader crashes before it decides.
         for server in holders(&lab, "a").into_iter().filter(|server| *server != primary) {
             let condition = DiskCondition { slow_factor: 40, ..DiskCondition::default() };
             lab.give(Command::SetDisk { server, condition });
@@ -221,15 +220,15 @@ fn the_next_leader_knows_who_has_forgotten() {
     }
 }
 
-/// Once nobody is in sync any more, the one that has most is named, though another was heard first.
+/// If no server is in sync, the most up-to-date one is promoted, even if another responds first.
 #[wasm_bindgen_test(unsupported = test)]
-fn when_nobody_is_in_sync_the_best_of_all_is_awaited() {
+fn with_no_server_in_sync_the_coordinator_waits_for_the_best_one() {
     let mut lab = Lab::new(|settings| {
         settings.servers = vec![ZoneId(0); 2];
         settings.policy.primary_replica.acks = Acks::Count(1);
     });
     assert!(is_ok(&lab.written("a", "kept")), "{}", lab.story());
-    // S2 comes back with another disk, is filled again, and the coordinator doesn't hear of it.
+    // S2 returns with a new disk and catches up, without the coordinator's knowledge.
     lab.give(Command::CutLink { first: NodeId::Server(S2), second: COORDINATOR });
     lab.give(Command::Kill { server: S2 });
     lab.run(200);
@@ -247,8 +246,8 @@ fn when_nobody_is_in_sync_the_best_of_all_is_awaited() {
     assert_eq!(lab.text("a", ReadFrom::Primary), "kept", "{}", lab.story());
 }
 
-/// A disk that is new has forgotten that it promised to follow another primary: its acknowledgements don't count before
-/// the coordinator knows of it.
+/// A server with a new disk has forgotten its promise to follow another primary. So its acks don't count until the
+/// coordinator knows about the disk.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_deposed_primary_gets_no_acknowledgements_from_new_disks() {
     let mut lab = Lab::new(|_| {});
@@ -257,7 +256,7 @@ fn a_deposed_primary_gets_no_acknowledgements_from_new_disks() {
     lab.give(Command::CutLink { first: client, second: COORDINATOR });
     lab.give(Command::CutLink { first: NodeId::Server(S1), second: COORDINATOR });
     for server in [S2, S3] {
-        // Nor do they tell S1 that they follow another.
+        // This keeps the replicas from telling S1 about the new primary.
         lab.give(Command::CutLink { first: NodeId::Server(S1), second: NodeId::Server(server) });
     }
     lab.run(500);
@@ -276,7 +275,7 @@ fn a_deposed_primary_gets_no_acknowledgements_from_new_disks() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn it_is_told_once_who_is_in_sync_after_a_lost_disk() {
+fn the_in_sync_change_after_a_lost_disk_is_reported_once() {
     let mut lab = Lab::new(|settings| settings.policy.control.failover = Failover::Manual);
     assert!(is_ok(&lab.written("a", "x")));
     lab.give(Command::Kill { server: S1 });
@@ -295,7 +294,7 @@ fn it_is_told_once_who_is_in_sync_after_a_lost_disk() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn with_failover_by_hand_nobody_takes_the_place_of_a_primary_that_crashes_before_it_has_handed_over() {
+fn a_crash_during_a_hand_over_waits_for_manual_failover() {
     for (milliseconds, is_killed) in (0..=8).flat_map(|milliseconds| [(milliseconds, false), (milliseconds, true)]) {
         let mut lab = Lab::new(|settings| settings.policy.control.failover = Failover::Manual);
         assert!(is_ok(&lab.written("a", "x")));
@@ -325,7 +324,7 @@ fn with_failover_by_hand_nobody_takes_the_place_of_a_primary_that_crashes_before
             lab.run(4_000);
             assert_eq!(lab.primary(), Some(S3), "{milliseconds} ms: {}", lab.story());
         } else {
-            // It goes on with its disk, and then hands over after all.
+            // S1 resumes as primary with its disk, and then completes the hand-over.
             assert!(matches!(lab.primary(), Some(S2 | S3)), "{milliseconds} ms: {}", lab.story());
         }
         assert_ne!(lab.verdict("a"), Verdict::LostAcknowledged);

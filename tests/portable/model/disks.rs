@@ -1,4 +1,4 @@
-//! Disks that are emptied, full or small.
+//! Wiped, full and small disks.
 
 use replicarium::check::CopyHealth;
 use replicarium::replication::Acks;
@@ -9,7 +9,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use super::lab::{COORDINATOR, Lab, S1, S2, S3, is_ok};
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_wiped_server_starts_with_nothing_and_is_caught_up() {
+fn a_wiped_server_starts_empty_and_catches_up() {
     let mut lab = Lab::new(|_| {});
     lab.written("a", "first");
     lab.give(Command::Wipe { server: S2 });
@@ -20,7 +20,7 @@ fn a_wiped_server_starts_with_nothing_and_is_caught_up() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_view_tells_how_far_the_log_of_each_server_goes() {
+fn a_view_shows_each_servers_last_log_index() {
     let mut lab = Lab::new(|settings| settings.policy.primary_replica.acks = Acks::None);
     lab.written("a", "first");
     lab.give(Command::Crash { server: S2 });
@@ -69,7 +69,7 @@ fn a_disk_with_a_capacity_fills_up() {
 
 /// S3 has a file of its own, which the others don't have.
 #[wasm_bindgen_test(unsupported = test)]
-fn a_replica_takes_no_update_for_which_other_files_leave_no_room() {
+fn a_replica_rejects_an_update_if_other_files_fill_its_disk() {
     for (other_bytes, expected) in [(300, CopyHealth::Fresh), (600, CopyHealth::Missing)] {
         let mut lab = Lab::new(|settings| settings.disk.capacity_bytes = Some(1_000));
         lab.write("own", &"x".repeat(other_bytes), Placement::OneServer(S3));
@@ -81,7 +81,7 @@ fn a_replica_takes_no_update_for_which_other_files_leave_no_room() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn what_is_on_its_way_to_the_disk_takes_room_already() {
+fn unsynced_writes_count_towards_the_capacity() {
     let mut lab = Lab::new(|settings| {
         settings.disk.capacity_bytes = Some(1_000);
         settings.disk.sync_time = Latency::Constant(Span::from_millis(50));
@@ -97,7 +97,7 @@ fn what_is_on_its_way_to_the_disk_takes_room_already() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn room_is_judged_by_what_the_files_take_in_the_end() {
+fn capacity_counts_only_the_current_versions() {
     let mut lab = Lab::new(|settings| settings.disk.capacity_bytes = Some(1_000));
     assert!(is_ok(&lab.written("old", &"x".repeat(900))));
     lab.give(Command::Delete { file: "old".to_owned() });
@@ -113,9 +113,9 @@ fn room_is_judged_by_what_the_files_take_in_the_end() {
     );
 }
 
-/// Who has logged something else than the primary, too long ago to cut it off, gets a full copy in the place of all that.
+/// A server whose log diverged too long ago to be truncated gets a full copy, which replaces all its files.
 #[wasm_bindgen_test(unsupported = test)]
-fn what_goes_takes_no_room_from_the_full_copy_that_comes() {
+fn replaced_files_do_not_count_against_a_full_copy() {
     let mut lab = Lab::new(|settings| {
         settings.disk.capacity_bytes = Some(700);
         settings.policy.primary_replica.acks = Acks::None;

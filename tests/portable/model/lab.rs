@@ -1,4 +1,4 @@
-//! A world to try things in.
+//! A test harness around a world.
 
 use replicarium::check::{CopyHealth, Verdict};
 use replicarium::sim::{Content, CoordinatorId, NodeId, OperationId, ServerId, Span};
@@ -15,12 +15,12 @@ pub const COORDINATOR: NodeId = NodeId::Coordinator(CoordinatorId(1));
 pub struct Lab {
     pub world: World,
     pub events: Vec<Event>,
-    /// The last operation that a client was asked for.
+    /// The last operation that a command started.
     asked: Option<OperationId>,
 }
 
 impl Lab {
-    /// Three servers that have been up for a while, set up as `change` says.
+    /// Three servers that have been up for a while, with the settings adjusted by `change`.
     pub fn new(change: impl FnOnce(&mut WorldSettings)) -> Self {
         let mut settings = WorldSettings::default();
         change(&mut settings);

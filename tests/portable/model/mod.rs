@@ -1,4 +1,4 @@
-//! Each part of the model by itself, on a world of its own: faults, acks, repair, leases, clients, services.
+//! Each part of the model in isolation: faults, acks, repair, leases, clients and services.
 
 mod acks;
 mod clients;

@@ -26,22 +26,22 @@ fn a_paused_primary_that_wakes_is_fenced() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn without_fencing_a_deposed_primary_goes_on_writing_to_the_replicas() {
+fn without_fencing_a_deposed_primary_keeps_writing_to_the_replicas() {
     for fencing in [true, false] {
         let mut lab = Lab::new(|settings| {
             settings.policy.primary_replica.fencing = fencing;
             settings.policy.primary_replica.acks = Acks::None;
         });
         lab.written("a", "first");
-        // The coordinator no longer hears S1, and the client hears nobody else but S1.
+        // The coordinator loses contact with S1, and the client can't learn of another primary.
         let client = lab.world.client();
         lab.give(Command::CutLink { first: NodeId::Server(S1), second: COORDINATOR });
         lab.give(Command::CutLink { first: client, second: COORDINATOR });
-        // S2, which leads from then on, would tell S1 so.
+        // Otherwise S2, the new primary, would tell S1.
         lab.give(Command::CutLink { first: NodeId::Server(S1), second: NodeId::Server(S2) });
         lab.run(500);
         assert_eq!(lab.primary(), Some(S2), "{}", lab.story());
-        // Who refuses to follow S1 has told it by now, be it at its next ping.
+        // With fencing, a replica has rejected S1 by now, at the latest in reply to a heartbeat.
         assert_eq!(is_ok(&lab.written("a", "written to the old primary")), !fencing, "{}", lab.story());
         lab.run(500);
         assert_eq!(lab.happened(|kind| matches!(kind, EventKind::Fenced { .. })), fencing, "{}", lab.story());
@@ -50,7 +50,7 @@ fn without_fencing_a_deposed_primary_goes_on_writing_to_the_replicas() {
     }
 }
 
-/// Fencing is about what a follower accepts: whoever leads takes nothing from the primary that it has replaced.
+/// Fencing only decides what a replica accepts. A primary never accepts updates from the one that it replaced.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_primary_never_follows_one_that_it_has_replaced() {
     for fencing in [true, false] {
@@ -92,7 +92,7 @@ fn a_partition_cuts_a_set_off_and_heals() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn lossy_doubling_reordering_links_only_slow_things_down() {
+fn lossy_duplicating_and_reordering_links_only_slow_writes_down() {
     let mut lab = Lab::new(|settings| {
         settings.policy.primary_replica.window = 4;
         settings.clients =

@@ -21,7 +21,7 @@ fn write_ten(lab: &mut Lab) {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_new_group_has_everybody_in_sync_and_nobody_is_told_so() {
+fn a_new_group_starts_in_sync_without_an_event() {
     let mut lab = Lab::new(|settings| settings.servers = WorldSettings::with_servers(5).servers);
     lab.write("a", "text", Placement::Ring { factor: 2 });
     lab.run(300);
@@ -44,7 +44,7 @@ fn files_on_the_ring_have_their_copies_in_different_zones() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn the_copies_of_a_lost_server_are_made_anew_and_trimmed_when_it_returns() {
+fn a_lost_servers_copies_are_re_replicated_and_trimmed_when_it_returns() {
     let mut lab = Lab::new(six);
     write_ten(&mut lab);
     let before: Vec<Vec<ServerId>> = (0..10).map(|number| holders(&lab, &format!("f{number}"))).collect();

@@ -1,4 +1,4 @@
-//! Corrupt copies: found, served, mended.
+//! Detecting, serving and repairing corrupt copies.
 
 use replicarium::check::{CopyHealth, Verdict};
 use replicarium::replication::{Acks, ProtocolKind};
@@ -20,7 +20,7 @@ fn rot_is_not_served_and_is_repaired_from_a_good_copy() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn rot_is_served_where_checksums_are_off() {
+fn rot_is_served_without_checksums() {
     let mut lab = Lab::new(|settings| settings.policy.control.checksums = false);
     lab.written("a", "precious");
     lab.give(Command::Rot { server: S1, file: "a".to_owned(), bit: 3 });
@@ -28,9 +28,9 @@ fn rot_is_served_where_checksums_are_off() {
     assert!(lab.happened(|kind| matches!(kind, EventKind::OperationFound { corrupt: true, .. })));
 }
 
-/// Two others have it, and still the next reader is told that the copy is corrupt.
+/// Two other servers have intact copies, but the next read from the tail still fails its checksum.
 #[wasm_bindgen_test(unsupported = test)]
-fn damage_is_a_risk_where_a_chain_answers_readers() {
+fn a_corrupt_copy_on_a_chains_tail_puts_the_file_at_risk() {
     for (server, verdict) in [(S2, Verdict::Safe), (S3, Verdict::AtRisk)] {
         let mut lab = Lab::new(|settings| settings.policy.files = ProtocolKind::Chain(()));
         lab.written("a", "precious");
@@ -50,7 +50,7 @@ fn a_scrub_finds_rot_that_nobody_reads() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn rot_stays_where_another_update_is_cut_off() {
+fn truncating_another_update_does_not_repair_rot() {
     let mut lab = Lab::new(|settings| settings.policy.primary_replica.acks = Acks::None);
     assert!(is_ok(&lab.written("a", "first")));
     for other in [S2, S3] {
@@ -67,10 +67,10 @@ fn rot_stays_where_another_update_is_cut_off() {
     assert_eq!(lab.health("a", S1), CopyHealth::Corrupt);
 }
 
-/// The ring has two copies of a file. The primary's rots before a server joins or goes: what is made anew is made from
-/// the good copy, and that one is not trimmed before.
+/// A file has two copies on the ring, and the primary's copy rots before a server joins or leaves. The new copy must
+/// come from the intact one, which must not be trimmed first.
 #[wasm_bindgen_test(unsupported = test)]
-fn a_copy_is_not_made_anew_from_a_corrupt_one() {
+fn re_replication_does_not_use_a_corrupt_copy() {
     for removes in [true, false] {
         let mut lab = Lab::new(|settings| {
             *settings = WorldSettings::with_servers(4);
@@ -93,7 +93,7 @@ fn a_copy_is_not_made_anew_from_a_corrupt_one() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_scrub_tells_of_rot_in_a_file_with_one_copy() {
+fn a_scrub_reports_rot_in_a_file_with_one_copy() {
     let mut lab = Lab::new(|settings| settings.policy.control.scrub_every = Some(Span::from_millis(50)));
     lab.write("a", "only here", Placement::OneServer(S2));
     lab.run(300);
@@ -105,7 +105,7 @@ fn a_scrub_tells_of_rot_in_a_file_with_one_copy() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_corrupt_only_copy_is_served_where_nobody_checks_only() {
+fn a_corrupt_single_copy_is_served_only_without_checksums() {
     for checksums in [true, false] {
         let mut lab = Lab::new(|settings| settings.policy.control.checksums = checksums);
         lab.write("a", "text", Placement::OneServer(S1));

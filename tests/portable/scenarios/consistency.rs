@@ -1,4 +1,4 @@
-//! The history of a run, and what the judge makes of it.
+//! A run's history, and the consistency checker's verdict on it.
 
 use std::sync::Arc;
 

@@ -5,7 +5,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{HEAD, run};
 
-/// Who finds no file after its deletion was acknowledged has found the newest there is.
+/// A read that finds no file after an acknowledged deletion is current.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_read_of_a_deleted_file_is_stale_only_if_it_was_written_since() {
     let rest = "until = \"3 s\"

@@ -1,5 +1,5 @@
-//! The built-in scenarios: each does what it says, comes out the same on every target, and a text that is no
-//! scenario is refused with a sentence.
+//! Each built-in scenario meets its expectations and has the same trace on every target. Invalid scenarios are rejected
+//! with a message.
 
 mod consistency;
 mod counted;
@@ -13,7 +13,7 @@ use replicarium::sim::Span;
 use replicarium::world::{Event, EventKind};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-/// A run of a scenario with its own seed to its end.
+/// Runs a scenario to its end with its own seed.
 fn run(scenario: &std::sync::Arc<Scenario>) -> Session {
     let mut session = Session::new(scenario, scenario.seed);
     session.advance(session.start() + scenario.until);
@@ -21,7 +21,7 @@ fn run(scenario: &std::sync::Arc<Scenario>) -> Session {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn each_does_what_it_says() {
+fn each_meets_its_expectations() {
     for scenario in Scenario::all() {
         let session = run(scenario);
         let may_be_refused = scenario.chaos.is_some();
@@ -48,7 +48,7 @@ fn each_opens_with_its_files_acknowledged() {
     }
 }
 
-/// What happens in the background happens to who is there: nobody has done anything before.
+/// No workload runs before the learner enters, so the learner sees all of it.
 #[wasm_bindgen_test(unsupported = test)]
 fn a_workload_begins_when_the_learner_enters() {
     let with_workload =
@@ -64,7 +64,7 @@ fn a_workload_begins_when_the_learner_enters() {
     assert!(count > 5, "{count} scenarios have a workload");
 }
 
-/// The start of a scenario whose lines the errors below count.
+/// The first lines of a scenario. The line numbers in the errors below include them.
 const HEAD: &str = "version = 1\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\n";
 
 fn complaint(rest: &str) -> String {
@@ -73,7 +73,7 @@ fn complaint(rest: &str) -> String {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn what_is_wrong_is_told_with_file_line_and_field() {
+fn errors_name_the_file_line_and_field() {
     let cases = [
         (
             "[cluster]\nzones = [\"A\", \"b\"]\n",
@@ -132,7 +132,7 @@ fn what_is_wrong_is_told_with_file_line_and_field() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_setting_is_made_over_the_file_s_own_and_complaints_name_it() {
+fn an_override_replaces_the_files_setting_and_errors_name_it() {
     let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
     assert!(scenario.is_built_in());
     let changed = scenario.set("protocol.acks", "none").and_then(|one| one.set("network.between_zones", "20 ms"));
@@ -158,8 +158,8 @@ fn a_setting_is_made_over_the_file_s_own_and_complaints_name_it() {
     }
 }
 
-/// Each scenario with what its lesson rests on taken away: then something that it expects does not happen.
-const TAKEN_AWAY: [(&str, &[(&str, &str)]); 58] = [
+/// For each scenario, overrides that remove the premise of its lesson, so that an expectation fails.
+const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 58] = [
     ("first-look", &[("cluster.servers", "1")]),
     ("three-copies", &[("cluster.servers", "1")]),
     ("at-work", &[("cluster.servers", "1")]),
@@ -221,9 +221,9 @@ const TAKEN_AWAY: [(&str, &[(&str, &str)]); 58] = [
 ];
 
 #[wasm_bindgen_test(unsupported = test)]
-fn without_what_its_lesson_rests_on_it_comes_out_otherwise() {
-    assert_eq!(TAKEN_AWAY.len(), Scenario::all().len());
-    for (slug, settings) in TAKEN_AWAY {
+fn each_fails_an_expectation_without_its_premise() {
+    assert_eq!(WITHOUT_PREMISE.len(), Scenario::all().len());
+    for (slug, settings) in WITHOUT_PREMISE {
         let mut scenario = (**Scenario::by_slug(slug).expect("a built-in scenario")).clone();
         for (key, value) in settings {
             scenario = scenario.set(key, value).expect("the setting is good");
@@ -234,7 +234,7 @@ fn without_what_its_lesson_rests_on_it_comes_out_otherwise() {
     }
 }
 
-/// The trace hash of each built-in scenario with its own seed at its end, one a line.
+/// The final trace hash of each built-in scenario with its own seed, one per line.
 const GOLDEN: &str = include_str!("../../../scenarios/golden.txt");
 
 #[wasm_bindgen_test(unsupported = test)]
@@ -274,7 +274,7 @@ fn a_link_carries_a_scenario_that_is_not_built_in() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn what_is_too_big_is_refused_politely() {
+fn oversized_scenarios_are_rejected_with_the_limit() {
     let many = |entry: &str, count: usize| entry.repeat(count);
     let cases = [
         (many("# a comment of some length\n", 10_000), "expected at most 262144 bytes of text"),
@@ -296,7 +296,7 @@ fn what_is_too_big_is_refused_politely() {
     }
 }
 
-/// Small changes of good texts: none of them panics, what is read can run, and each refusal is a sentence.
+/// Small mutations of valid scenarios never panic. Each either opens or gives an error that names the file.
 #[wasm_bindgen_test(unsupported = test)]
 fn no_text_panics() {
     use replicarium::sim::{Purpose, Streams};
@@ -323,7 +323,7 @@ fn no_text_panics() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn the_example_in_the_documentation_is_a_scenario_that_does_what_it_says() {
+fn the_example_in_the_documentation_meets_its_expectations() {
     let page = include_str!("../../../docs/scenarios.md");
     let example =
         page.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("the page has an example");
@@ -350,7 +350,7 @@ mod schema {
         assert!(committed == scenario_schema(), "it is not; REPLICARIUM_BLESS=1 cargo xtask test native schema");
     }
 
-    /// Every field that has a type also says what it is.
+    /// Asserts that every field has a description.
     fn assert_documented(name: &str, schema: &Value) {
         for (field, inner) in schema["properties"].as_object().into_iter().flatten() {
             assert!(inner["description"].is_string(), "{name}.{field} has no description");
@@ -358,7 +358,7 @@ mod schema {
     }
 
     #[test]
-    fn the_schema_knows_every_field_and_every_built_in_scenario_keeps_to_it() {
+    fn the_schema_documents_every_field_and_accepts_every_built_in_scenario() {
         let schema: Value = serde_json::from_str(&scenario_schema()).expect("the schema is JSON");
         assert_documented("the top", &schema);
         for (name, inner) in schema["$defs"].as_object().expect("there are definitions") {

@@ -1,4 +1,4 @@
-//! The four steps of an update, as the picture of a moment tells them.
+//! The four steps of an update, as a view shows them.
 
 use replicarium::session::{Scenario, Session};
 use replicarium::sim::{ServerId, Span};
@@ -6,7 +6,7 @@ use replicarium::world::{Command, RippleStep};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test(unsupported = test)]
-fn each_update_takes_the_four_steps_in_their_order() {
+fn each_update_takes_the_four_steps_in_order() {
     let scenario = Scenario::by_slug("at-work").expect("a built-in scenario");
     let mut session = Session::new(scenario, scenario.seed);
     let mut steps = Vec::new();
@@ -18,7 +18,7 @@ fn each_update_takes_the_four_steps_in_their_order() {
         let said = ripple.replicas.iter().filter(|(_, said)| *said).count();
         match step {
             RippleStep::Asked | RippleStep::Spreads => assert_eq!(said, 0, "{step:?}"),
-            // The first may still be on its way; with the second the client is told ok.
+            // The first ack may still be in flight. The second one completes the write.
             RippleStep::Acks => assert!(said < 2, "{step:?}"),
             RippleStep::Done => assert_eq!(said, 2, "{step:?}"),
         }
@@ -33,7 +33,7 @@ fn each_update_takes_the_four_steps_in_their_order() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn without_a_primary_there_is_no_update_to_tell_of() {
+fn without_a_primary_no_update_is_shown() {
     let scenario = Scenario::by_slug("at-work").expect("a built-in scenario");
     let mut session = Session::new(scenario, scenario.seed);
     session.apply(Command::Kill { server: ServerId(1) }).expect("it runs");
@@ -46,7 +46,7 @@ fn without_a_primary_there_is_no_update_to_tell_of() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_replica_has_said_that_it_has_an_update_when_the_primary_counts_its_ack() {
+fn a_replica_is_shown_as_acknowledged_when_the_primary_counts_its_ack() {
     let scenario = Scenario::by_slug("at-work").expect("it is built in");
     let mut session = Session::new(scenario, 61);
     let (end, mut counts) = (session.start() + Span::from_millis(400), Vec::new());

@@ -1,4 +1,4 @@
-//! No scenario takes all the memory there is: a run ends with a sentence.
+//! No scenario can exhaust the memory: a run stops at its limits, with a message.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ fn opened(rest: &str) -> Session {
 }
 
 #[test]
-fn an_opening_of_too_many_events_ends() {
+fn an_opening_with_too_many_events_stops() {
     let rest = "[cluster]\nservers = 300\n[policy]\nheartbeat_every = \"1 ms\"\n[network]\nbandwidth_per_second = \"1 kB\"\n\
                 [[files]]\nname = \"a\"\nsize = \"1 MB\"\n";
     let mut session = opened(rest);
@@ -58,7 +58,7 @@ fn commands_that_write_too_much_at_the_very_beginning_end_the_run() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn commands_beyond_the_room_are_refused_and_change_nothing() {
+fn commands_beyond_the_limit_are_refused_and_change_nothing() {
     let mut session = opened("");
     let content = Content::new(&vec![7; 4 << 20]);
     let write = || Command::Write { file: "a".to_owned(), content: content.clone(), placement: Placement::EveryServer };

@@ -1,13 +1,13 @@
-//! What is wrong with a setting over a file's own, and with a number.
+//! Errors in overrides and in numbers.
 
 use replicarium::session::{Override, Scenario, Session};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{HEAD, complaint};
 
-/// What stands in the file under the same key is not what is wrong.
+/// The error must blame the override, not the file's own value for the same key.
 #[wasm_bindgen_test(unsupported = test)]
-fn a_complaint_about_a_setting_of_a_field_that_the_file_has_names_the_setting() {
+fn an_error_in_an_override_names_the_override() {
     let cases = [
         ("three-copies", "until", "\"90 min\"", "set until = \"90 min\", until: expected a time above 0"),
         ("stormy-weather", "title", "\"\"", "set title = \"\", title: expected a text of 1 to 80 characters"),
@@ -25,7 +25,7 @@ fn a_complaint_about_a_setting_of_a_field_that_the_file_has_names_the_setting() 
         let found = scenario.set(key, value).expect_err("the setting is wrong").to_string();
         assert!(found.starts_with(&format!("{slug}.toml, {expected}")), "{found}");
     }
-    // What the file itself has wrong is still told with its line.
+    // An error in the file itself still has its line.
     let text = format!("{HEAD}[policy]\nwindow = 0\n");
     let set = Override { key: "protocol.acks".to_owned(), value: "none".to_owned() };
     let found = Scenario::parse_with("x.toml", &text, &[set]).expect_err("the window is wrong").to_string();
@@ -33,7 +33,7 @@ fn a_complaint_about_a_setting_of_a_field_that_the_file_has_names_the_setting() 
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_wrong_number_is_told_with_its_range_and_with_no_type_of_the_program() {
+fn an_invalid_number_is_reported_with_its_range_and_no_rust_type() {
     let cases = [
         ("protocol.window", "1000000000000", "a whole number from 1 to 1000000"),
         ("protocol.window", "99999999999999999999999", "a whole number from 1 to 1000000"),
@@ -65,9 +65,9 @@ fn a_wrong_number_is_told_with_its_range_and_with_no_type_of_the_program() {
     }
 }
 
-/// Each step of a key is one of the stack: too many would end the program.
+/// Each segment of a key takes a stack frame, so too many would overflow the stack.
 #[wasm_bindgen_test(unsupported = test)]
-fn a_key_of_too_many_steps_is_refused_in_a_link_too() {
+fn a_key_with_too_many_segments_is_rejected_in_a_link_too() {
     let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
     for key in ["a.".repeat(20_000) + "a", format!("a{}", "[1]".repeat(20_000)), "a.".repeat(16) + "a"] {
         let error = scenario.set(&key, "1").expect_err("the key is too long").to_string();
@@ -84,7 +84,7 @@ fn a_key_of_too_many_steps_is_refused_in_a_link_too() {
     }
 }
 
-/// Then every run would only wait for what can't come.
+/// With such a policy, every write would wait forever.
 #[wasm_bindgen_test(unsupported = test)]
 fn more_acks_than_there_can_be_replicas_are_refused() {
     let ring = "[[files]]\nname = \"a\"\ntext = \"\"\ncopies = 2\n";
@@ -123,7 +123,7 @@ fn more_acks_than_there_can_be_replicas_are_refused() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_server_without_a_zone_goes_to_the_zone_of_the_cluster_with_the_fewest_servers() {
+fn a_new_server_without_a_zone_joins_the_smallest_zone() {
     let cases = [
         ("[\"D\", \"D\"]", 3),
         ("[\"D\", \"F\", \"E\", \"D\"]", 4),

@@ -1,4 +1,4 @@
-//! The variations of the scenarios: what an invitation asks for can be run, and the difference that is promised is real.
+//! The scenarios' variations: each can be run, and makes the difference that it promises.
 
 use std::sync::Arc;
 
@@ -8,9 +8,9 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{HEAD, complaint, run};
 
-/// The ledger names the copy that no client was told of.
+/// The ledger mentions the copy of a write that was never acknowledged.
 #[wasm_bindgen_test(unsupported = test)]
-fn a_later_version_that_the_primary_lacks_is_told_of() {
+fn a_later_version_that_the_primary_lacks_is_reported() {
     let scenario = Scenario::by_slug("paused-primary").expect("it is built in");
     let unfenced = Arc::new(scenario.varied(Some(1)).expect("it has a variation"));
     let mut session = Session::new(&unfenced, unfenced.seed);
@@ -25,7 +25,7 @@ fn failures(session: &Session) -> Vec<String> {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn each_built_in_scenario_has_one_that_keeps_its_promise() {
+fn each_built_in_scenario_has_variations_that_meet_their_expectations() {
     for scenario in Scenario::all() {
         assert!(!scenario.tries.is_empty(), "{} has nothing to try", scenario.slug);
         for (number, one) in (1..).zip(&scenario.tries) {
@@ -47,9 +47,9 @@ fn each_built_in_scenario_has_one_that_keeps_its_promise() {
     }
 }
 
-/// Something that is promised does not hold without the variation.
+/// At least one of a variation's expectations fails without it.
 #[wasm_bindgen_test(unsupported = test)]
-fn the_difference_that_is_promised_is_one() {
+fn each_variation_makes_a_difference() {
     for scenario in Scenario::all() {
         for one in &scenario.tries {
             let mut unvaried = Scenario::clone(scenario);
@@ -61,7 +61,7 @@ fn the_difference_that_is_promised_is_one() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn one_is_put_on_and_off_and_others_can_be_set_over_it() {
+fn a_variation_can_be_switched_and_combined_with_overrides() {
     let scenario = Scenario::by_slug("split-brain").expect("a built-in scenario");
     let fenced = scenario.varied(Some(1)).expect("the variation is good");
     assert!(fenced.settings.policy.primary_replica.fencing && fenced.variation == Some(1));
@@ -81,7 +81,7 @@ fn one_is_put_on_and_off_and_others_can_be_set_over_it() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_link_carries_one() {
+fn a_link_keeps_the_variation() {
     let scenario = Scenario::by_slug("by-hand").expect("a built-in scenario");
     let session = run(&Arc::new(scenario.varied(Some(1)).expect("the variation is good")));
     let opened = Session::from_link(&session.to_checked_link().expect("it can be shared")).expect("it can be opened");
@@ -98,7 +98,7 @@ fn with_try(rest: &str) -> String {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn the_plan_loses_what_is_left_out_and_gains_what_is_added_in_its_time() {
+fn a_variation_removes_and_adds_planned_commands() {
     let added = "[[try.at]]\ntime = \"1500 ms\"\ncrash = \"S2\"\n";
     let text = format!("{HEAD}{}", with_try(&format!("without = [\"death\"]\nseed = 7\n{added}{EXPECT}")));
     let scenario = Scenario::parse("x.toml", &text).expect("the scenario is good");
@@ -111,7 +111,7 @@ fn the_plan_loses_what_is_left_out_and_gains_what_is_added_in_its_time() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn what_is_wrong_with_one_is_told_with_its_line_and_field() {
+fn errors_in_a_variation_name_their_line_and_field() {
     let cases = [
         (format!("set = [\"protocol.fencing\"]\n{EXPECT}"), "line 17, try[1].set[1]: expected a key and a value"),
         (

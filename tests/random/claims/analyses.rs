@@ -1,4 +1,4 @@
-//! The audit's findings and compare's figures, each established again in another way.
+//! Independent checks of the audit's findings and of compare's figures.
 
 use replicarium::check::{Oracle as _, Verdict};
 use replicarium::session::{Audit, AuditFindings, AuditSettings, Comparison, Contender, Fault, Harm, Measure, Session};
@@ -19,7 +19,7 @@ pub fn check_audit(session: &Session) -> Result<(), Failure> {
     check_findings(session, &audit(session))
 }
 
-/// A server is a single point of data loss if the disks lack the data after it is killed, and none if they keep it.
+/// The audit must report a server as a single point of data loss exactly if killing it removes the data from the disks.
 pub fn check_findings(session: &Session, report: &AuditFindings) -> Result<(), Failure> {
     let world = session.copy_of_world();
     let names = |harms: &[replicarium::session::HarmDone], name: &String| {
@@ -74,7 +74,8 @@ pub fn check_compare(session: &Session) -> Result<(), Failure> {
     time_without_leader(session).map_or(Ok(()), |reported| check_vacancy(session, reported))
 }
 
-/// The time without a leader is the time during which the server that last became one does not run as one.
+/// Samples the time during which the most recently elected leader is not running as leader, and compares it with
+/// `reported`.
 pub fn check_vacancy(session: &Session, reported: Span) -> Result<(), Failure> {
     const SAMPLE_US: u64 = 10_000;
     let (mut run, mut samples, mut changes, mut was_led) = (session.clone(), 0, 1, true);

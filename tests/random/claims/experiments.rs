@@ -8,16 +8,16 @@ use replicarium::sim::{ClientId, DiskCondition, NodeId, OperationId, ServerId, S
 use replicarium::world::{Command, FileRequest, ReadFrom, World};
 
 use super::truth::Moment;
-use crate::verdicts::end_bad_luck;
+use crate::verdicts::reset_link_quality;
 
-/// The world at a time of a run, which may be before the run's start.
+/// The world at time `at`, which may be before the run's start.
 pub fn world_at(session: &Session, at: Time) -> World {
     if at >= session.start() {
         let mut earlier = session.clone();
         earlier.seek(at);
         return earlier.copy_of_world();
     }
-    // The initial files are written 60 ms after the world has begun.
+    // The initial files are written 60 ms after the world starts.
     let mut world = World::new(session.scenario().settings.clone(), session.seed());
     world.advance(Time::from_millis(60));
     for command in session.scenario().opening() {
@@ -27,18 +27,18 @@ pub fn world_at(session: &Session, at: Time) -> World {
     world
 }
 
-/// A copy with silent clients, and without the slow links and disks that no claim can foresee. Cuts stay.
+/// A copy of the world with idle clients and no slow links or disks, which a claim can't predict. Cuts remain.
 fn calmed(moment: &Moment<'_>) -> World {
     let mut world = moment.world.clone();
     world.silence_clients();
-    end_bad_luck(&mut world);
+    reset_link_quality(&mut world);
     for server in world.servers().collect::<Vec<_>>() {
         let _ = world.apply(Command::SetDisk { server, condition: DiskCondition::default() });
     }
     world
 }
 
-/// Every client reads the file in its usual way, and through each of these servers.
+/// Makes every client read the file, once in its usual way and once through each of these servers.
 fn start_reads(world: &mut World, moment: &Moment<'_>, through: &[ServerId]) -> Vec<OperationId> {
     let file = moment.world.file_name(moment.file);
     let clients: Vec<ClientId> = world.clients().collect();
@@ -55,7 +55,7 @@ fn start_reads(world: &mut World, moment: &Moment<'_>, through: &[ServerId]) -> 
     commands.filter_map(|command| world.apply(command).ok().flatten()).collect()
 }
 
-/// What the reads have found, once one of them has found what `is_enough`, or `is_over`, or their time is up.
+/// Whether a read returns a result that satisfies `is_enough`, in three rounds. `None` if `is_over` holds first.
 fn answers(
     moment: &Moment<'_>,
     through: &[ServerId],
@@ -82,10 +82,10 @@ fn answers(
     Some(false)
 }
 
-/// Whether a client gets the data. A read takes time, so the experiment is void once the ledger says something else.
+/// Whether a client can read the data. `None` if the ledger's reason changes while the reads are running.
 fn reads_data(moment: &Moment<'_>) -> Option<bool> {
     let reason = moment.world.ledger_reason(moment.file);
-    // A server that was taken out of the chain may still answer, but promises nothing.
+    // A server that was removed from the chain may still answer, but guarantees nothing.
     let in_sync = moment.world.group_status(moment.group()).map(|status| status.members).unwrap_or_default();
     let through = if moment.is_on("apportioned_reads") { &in_sync[..] } else { &[] };
     let is_data = |copy: Option<&Copy>| {
@@ -104,13 +104,13 @@ pub fn cannot_read(moment: &Moment<'_>) -> bool {
     reads_data(moment) != Some(true) || moment.world.ledger_row(moment.file).is_reachable
 }
 
-/// Whether the data is left, and a read through some member gets an answer.
+/// Whether the data still exists, and a read through some member gets an answer.
 pub fn gets_answer(moment: &Moment<'_>) -> bool {
     let members = moment.world.fixed_members(moment.group());
     moment.may_be_whole() && answers(moment, &members, |_| true, |_| false) == Some(true)
 }
 
-/// Whether no read gets an answer, or no member within a client's reach can ask servers that have all the data.
+/// Whether reads fail to return the data, or no member that a client can reach is connected to enough copies.
 pub fn is_blocked(moment: &Moment<'_>) -> bool {
     let world = &moment.world;
     let members = world.fixed_members(moment.group());
@@ -122,13 +122,13 @@ pub fn is_blocked(moment: &Moment<'_>) -> bool {
             && world.clients().any(|client| moment.is_linked(NodeId::Client(client), *member))
             && moment.are_whole_on(&asked, moment.holders_needed())
     };
-    // Repair and changes of membership may end it later, so only the first reads count.
+    // Repair or a membership change may unblock the file later, so only the first reads count.
     let end = world.now() + Span::from_millis(150);
     let is_data = |copy: Option<&Copy>| copy.is_some_and(|copy| moment.may_have(std::slice::from_ref(copy)));
     !members.iter().any(has_data) || answers(moment, &members, is_data, |world| world.now() > end) != Some(true)
 }
 
-/// Whether a server that is asked now fails to answer by itself.
+/// Whether a read through this server gets no answer as long as the outage and the server's copy stay the same.
 pub fn is_not_served_at_once(moment: &Moment<'_>, server: ServerId) -> bool {
     let (file, world) = (moment.file, &moment.world);
     let outage = world.outage(file);

@@ -1,4 +1,4 @@
-//! The checks can fail: each kind of claim is refused once it is made about another moment or another run.
+//! Shows that the checks can fail: each kind of claim is rejected when it is applied to another moment or run.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ fn kind(claim: &Claim) -> String {
     format!("{claim:?}").split(|letter: char| !letter.is_alphabetic()).next().unwrap_or_default().to_owned()
 }
 
-/// Some moments of some runs of each protocol.
+/// Snapshots from a few runs of each protocol.
 fn snapshots() -> Vec<Session> {
     let of_run = |played: Session| {
         let session = from_the_start(&played);
@@ -36,7 +36,7 @@ fn explained(session: &Session) -> impl Iterator<Item = (Moment<'_>, Vec<Claim>)
 }
 
 #[test]
-fn every_kind_of_claim_is_refused_somewhere() {
+fn every_kind_of_claim_is_rejected_somewhere() {
     let snapshots = snapshots();
     let (mut places, mut claims) = (Vec::new(), BTreeMap::<String, Vec<Claim>>::new());
     for (place, session) in snapshots.iter().enumerate() {
@@ -73,7 +73,7 @@ fn killed(slug: &str, servers: &[u16]) -> Session {
 }
 
 #[test]
-fn too_few_and_too_many_causes_are_refused() {
+fn too_few_and_too_many_causes_are_rejected() {
     let session = killed("three-copies", &[2, 1]);
     let row = session.ledger().rows.into_iter().find(|row| row.name == "draft.txt").expect("it is there");
     let search = CauseSearch::new(&session, "draft.txt").expect("it is lost");
@@ -86,7 +86,7 @@ fn too_few_and_too_many_causes_are_refused() {
 }
 
 #[test]
-fn an_audit_without_its_finding_and_a_wrong_time_without_a_leader_are_refused() {
+fn a_missing_audit_finding_and_a_wrong_leaderless_time_are_rejected() {
     let session = killed("three-copies", &[]);
     let mut report = analyses::audit(&session);
     assert_eq!(analyses::check_findings(&session, &report), Ok(()));

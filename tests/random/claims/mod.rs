@@ -25,7 +25,7 @@ use crate::trial::{Draw, Trial};
 
 const CHECK: &str = "claims-hold";
 const FAULTS_MS: u64 = 3_000;
-/// The moments at which the ledger is checked are this far apart. Commands come at whole milliseconds, and so never then.
+/// The interval between checks of the ledger. The odd microsecond keeps them off the whole milliseconds of commands.
 const STEP: Span = Span::from_micros(230_001);
 const MOMENTS: u64 = 16;
 
@@ -86,7 +86,7 @@ families! {
 }
 
 #[test]
-fn seeds_that_have_found_a_false_claim() {
+fn seeds_that_once_found_a_false_claim() {
     let [_, chain, raft, quorum, erasure] = ALL;
     let seeds = [(chain, &[320, 358, 370][..]), (raft, &[21, 67]), (quorum, &[394]), (erasure, &[48, 59, 389])];
     for (family, seeds) in seeds {
@@ -136,7 +136,7 @@ fn draft(seed: u64, cluster: &str, stream: &mut Stream) -> Draft {
     Draft { sections, chaos: format!("until = \"{FAULTS_MS} ms\"{TRANSIENT_FAULTS}{other_faults}"), commands }
 }
 
-/// The same run at its start, with saved worlds to seek from.
+/// The same run, rewound to its start, with snapshots for seeking.
 fn from_the_start(played: &Session) -> Session {
     let mut session = Session::new(played.scenario(), played.seed());
     for timed in played.commands() {

@@ -1,4 +1,4 @@
-//! Whether a claim is true, by the disks, the links and the events.
+//! Checks a claim against the disks, the links and the events.
 
 use replicarium::check::{Claim, CopyHealth, Obstacle, Oracle as _};
 use replicarium::replication::{Copy, Describe as _, EntryKind, Version, Wait};
@@ -343,7 +343,8 @@ impl<'a> Moment<'a> {
         node == server.into() || !self.world.is_cut(node, server.into())
     }
 
-    /// The most running servers that a member within a client's reach can ask; for shards, only those that have one.
+    /// The largest number of running servers that one reachable member can contact. With erasure coding, only servers
+    /// that have a shard count.
     fn most_reached(&self, in_reach: &dyn Fn(ServerId) -> bool, is_exact: bool) -> usize {
         let members = self.world.fixed_members(self.group());
         let is_sloppy = self.is_on("sloppy");
@@ -376,7 +377,8 @@ impl<'a> Moment<'a> {
             .collect()
     }
 
-    /// Whether a server's replicated log has an entry for the acknowledged version, and checksums would lead it there.
+    /// Whether a server's replicated log has the acknowledged version, and checksums would make the server fall back on
+    /// it.
     fn has_in_log(&self, server: ServerId) -> bool {
         let version = self.world.frontier(self.file).first().map(|write| write.version);
         let is_it = |entry: &LogEntryView| matches!(entry.kind, EntryKind::Update { file, version: of, .. } if (file, Some(of)) == (self.file, version));
@@ -404,7 +406,7 @@ impl<'a> Moment<'a> {
         self.are_whole_on(&[server], 1)
     }
 
-    /// Whether each acknowledged write is itself on at least so many of these disks.
+    /// Whether every acknowledged write is intact on at least `needed` of these disks.
     pub fn are_whole_on(&self, servers: &[ServerId], needed: usize) -> bool {
         self.world.frontier(self.file).iter().all(|write| {
             let has = |server: &&ServerId| {
@@ -433,7 +435,7 @@ impl<'a> Moment<'a> {
         self.events().any(|event| matches!(event.kind, EventKind::OperationDone { file, version: done, .. } if (file, done) == (self.file, version)))
     }
 
-    /// Whether no disk has an acknowledged write of this version any more, or the newest leader has another in its place.
+    /// Whether an acknowledged write of this version is gone from the servers, or the newest leader has replaced it.
     fn was_replaced(&self, version: Version) -> bool {
         let writes = self.events().filter_map(|event| match event.kind {
             EventKind::OperationDone { file, version: done, operation, .. } if (file, done) == (self.file, version) => {
@@ -459,7 +461,7 @@ impl<'a> Moment<'a> {
         is_gone && changes.count() > 1
     }
 
-    /// What the clock of its coordinator showed when a version was last taken.
+    /// The latest timestamp that a coordinating server gave this version, by its own clock.
     fn timestamp(&self, version: Version) -> Option<i64> {
         let stamp = |logged: Event| {
             let EventKind::UpdateLogged { server, file, version: of, .. } = logged.kind else { return None };

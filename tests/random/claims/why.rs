@@ -1,4 +1,4 @@
-//! *Why*: its claims, its causes and its remedies, each checked in a run of its own.
+//! Checks the claims, causes and remedies of *why*, each in a separate run.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,14 +12,15 @@ use super::truth::Moment;
 use super::{CHECK, verify};
 use crate::model::{Failure, failure};
 
-/// Long enough for any operation to end, and for any loss that a failover brings.
+/// Long enough for any operation to end, and for a failover to cause its losses.
 const AFTERMATH: Span = Span::from_millis(4_000);
 
 pub fn check(session: &Session, with_remedy: bool) -> Result<(), Failure> {
     for row in session.ledger().rows {
         let Ok(mut search) = CauseSearch::new(session, &row.name) else {
-            let is_well = matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Deleted | Verdict::Pending);
-            if is_well && !row.copies.iter().any(|(_, health)| *health == CopyHealth::Corrupt) {
+            let is_healthy =
+                matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Deleted | Verdict::Pending);
+            if is_healthy && !row.copies.iter().any(|(_, health)| *health == CopyHealth::Corrupt) {
                 continue;
             }
             return failure(CHECK, format!("why finds nothing wrong with {row:?}"));
@@ -42,7 +43,8 @@ fn steps<'a>(session: &'a Session, found: &'a Explanation) -> impl DoubleEndedIt
     found.steps.iter().map(|step| session.events().find(step.event).expect("a step is an event of the run"))
 }
 
-/// The present, with the write that the explanation follows: the first that it lists as acknowledged, or else as logged.
+/// The current moment, with the write that the explanation follows: the lost write, or else the first acknowledged or
+/// logged one that it lists.
 pub fn moment_of<'a>(session: &'a Session, row: &LedgerRow, search: &CauseSearch) -> Moment<'a> {
     let write = |is_acknowledged| {
         steps(session, search.explanation()).find_map(|event| match event.kind {
@@ -58,7 +60,7 @@ pub fn moment_of<'a>(session: &'a Session, row: &LedgerRow, search: &CauseSearch
     }
 }
 
-/// The run up to now, with only those of its faults that are kept, by their events.
+/// Repeats the run up to now, with only the faults whose events `keeps` accepts.
 fn rerun(session: &Session, scenario: &Arc<Scenario>, keeps: impl Fn(EventId) -> bool) -> Session {
     let (mut original, mut other) =
         (Session::new(session.scenario(), session.seed()), Session::new(scenario, session.seed()));
@@ -109,7 +111,7 @@ impl Wanted {
         }
     }
 
-    /// None where this test can't tell.
+    /// Whether the same trouble occurs in `run`; `None` if this test can't decide.
     fn is_in(&self, mut run: Session, row: &LedgerRow) -> Option<bool> {
         let now = run.ledger().rows.into_iter().find(|other| other.name == row.name)?;
         if let Some(operation) = self.operation {
@@ -138,7 +140,7 @@ impl Wanted {
                 let before = kind(&world);
                 world.silence_clients();
                 world.advance(world.now() + AFTERMATH);
-                // A loss that passes, or another kind of loss, decides nothing.
+                // A temporary loss, or a different kind of loss, is inconclusive.
                 let after = kind(&world);
                 (before == after
                     && after.len() <= 1
@@ -180,7 +182,7 @@ fn check_causes(session: &Session, row: &LedgerRow, search: &CauseSearch) -> Res
     check_minimal(session, row, search, &listed)
 }
 
-/// Whether these faults produce the trouble, and need each other for it.
+/// Checks that these faults cause the trouble, and that each of them is necessary.
 pub fn check_minimal(
     session: &Session,
     row: &LedgerRow,

@@ -1,4 +1,4 @@
-//! What clients are told of changes that are under way, were done by an earlier try, or are asked for again.
+//! Replies to writes that are in flight, were applied by an earlier attempt, or are retried.
 
 use replicarium::client::ClientSettings;
 use replicarium::replication::mutation::Mutation;
@@ -7,50 +7,50 @@ use replicarium::replication::{AckWhen, Acks};
 use replicarium::sim::{NodeId, Span};
 use replicarium::world::{Command, WorldSettings};
 
-use super::{CLIENT, Directed, S1, S2, S3, cut, disk, evenly, heal, write, write_to};
+use super::{CLIENT, Directed, S1, S2, S3, constant_latency, cut, disk, heal, write, write_to};
 
 pub fn runs() -> Vec<Directed> {
-    let tries_again = |after_ms: u64, with_key: bool| {
+    let retries = |after_ms: u64, with_key: bool| {
         move |settings: &mut WorldSettings| {
-            evenly(settings);
+            constant_latency(settings);
             let (time_out, attempt_time_out) = (Span::from_millis(2_500), Span::from_millis(after_ms));
             settings.clients =
                 vec![ClientSettings { attempts: 2, time_out, attempt_time_out, with_key, ..ClientSettings::default() }];
         }
     };
-    let told_too_much = "ack-means-what-it-says";
+    let premature_ack = "ack-means-what-it-says";
     vec![
-        Directed::new(Mutation::AnswerRepeatedEarly, told_too_much, asked_again()).with(tries_again(150, true)),
-        Directed::new(Mutation::AnswerRememberedEarly, told_too_much, asked_again_late())
-            .with(tries_again(400, true))
+        Directed::new(Mutation::AnswerRepeatedEarly, premature_ack, retry()).with(retries(150, true)),
+        Directed::new(Mutation::AnswerRememberedEarly, premature_ack, late_retry())
+            .with(retries(400, true))
             .with_policy(|policy| {
                 policy.primary_replica.window = 1;
                 policy.primary_replica.when_short = WhenShort::TimeOut { after: Span::from_millis(50) };
             }),
-        Directed::new(Mutation::TakeCopyForSynced, told_too_much, full_copy_on_its_way_to_the_disk())
-            .with(evenly)
+        Directed::new(Mutation::TakeCopyForSynced, premature_ack, full_copy_on_its_way_to_the_disk())
+            .with(constant_latency)
             .with_policy(|policy| {
                 policy.primary_replica.window = 1;
                 policy.primary_replica.ack_when = AckWhen::Applied;
             }),
-        Directed::new(Mutation::DenyEarlierTry, "refused-means-not-done", done_by_the_first_try())
-            .with(tries_again(900, false))
+        Directed::new(Mutation::DenyEarlierTry, "refused-means-not-done", applied_by_first_attempt())
+            .with(retries(900, false))
             .with_policy(|policy| {
                 policy.primary_replica.acks = Acks::All;
                 policy.primary_replica.min_in_sync = 2;
             }),
         Directed::new(Mutation::DenyUnderWay, "refused-means-not-done", deposed_with_an_update_under_way())
-            .with(evenly),
+            .with(constant_latency),
     ]
 }
 
-/// Nobody acknowledges the update, and the client asks again.
-fn asked_again() -> Vec<(Command, u64)> {
+/// No replica acknowledges the update, and the client retries.
+fn retry() -> Vec<(Command, u64)> {
     vec![(cut(S1, S2), 0), (cut(S1, S3), 0), (write(), 500)]
 }
 
-/// The client hears nothing. When it asks again, the log has its update no more, and nobody has acknowledged it.
-fn asked_again_late() -> Vec<(Command, u64)> {
+/// The client gets no reply. By the time it retries, the update is trimmed from the log and still unacknowledged.
+fn late_retry() -> Vec<(Command, u64)> {
     let deaf = Command::CutOneWay { from: S1.into(), to: CLIENT };
     vec![
         (cut(S1, S2), 0),
@@ -63,7 +63,7 @@ fn asked_again_late() -> Vec<(Command, u64)> {
     ]
 }
 
-/// S2 lags so far that it gets a full copy, which takes its disk a second; S3 is down.
+/// S2 lags so far that it needs a full copy, which takes a second to reach its disk. S3 is down.
 fn full_copy_on_its_way_to_the_disk() -> Vec<(Command, u64)> {
     let mut commands = vec![(cut(S1, S2), 0)];
     commands.extend((0..6).map(|number| (write_to(&format!("{number}.txt")), 50)));
@@ -71,8 +71,8 @@ fn full_copy_on_its_way_to_the_disk() -> Vec<(Command, u64)> {
     commands
 }
 
-/// The first try is done, and its answer is lost. Then too few are in sync for the second.
-fn done_by_the_first_try() -> Vec<(Command, u64)> {
+/// The first attempt succeeds, but its reply is lost. Too few replicas are in sync for the second attempt.
+fn applied_by_first_attempt() -> Vec<(Command, u64)> {
     let deaf = Command::CutOneWay { from: S1.into(), to: CLIENT };
     vec![
         (deaf, 0),
@@ -83,7 +83,7 @@ fn done_by_the_first_try() -> Vec<(Command, u64)> {
     ]
 }
 
-/// S1 has logged an update that nobody acknowledges, and hands over to S2 on an operator's word.
+/// S1 logs an update that no replica acknowledges. Then an operator promotes S2.
 fn deposed_with_an_update_under_way() -> Vec<(Command, u64)> {
     vec![(cut(S1, S2), 0), (cut(S1, S3), 0), (write(), 30), (Command::Promote { server: S2 }, 500)]
 }

@@ -11,12 +11,12 @@ pub fn runs() -> Vec<Directed> {
         Directed::new(Mutation::ForgetForgetful, "acknowledged-is-kept", forgotten_holder()),
         Directed::new(Mutation::ForgetDeparted, "acknowledged-is-kept", departed_holder()),
         Directed::new(Mutation::CountNewDisk, "acknowledged-is-kept", new_disk()),
-        Directed::new(Mutation::PromiseBeforeDisk, "the ledger", promise_that_a_crash_takes_back()),
+        Directed::new(Mutation::PromiseBeforeDisk, "the ledger", promise_lost_in_crash()),
         Directed::new(Mutation::SendCorrupt, "the ledger", corrupt_full_copy()),
     ]
 }
 
-/// S2 alone has acknowledged and loses its disk. While S1 is down S3, which never had the update, must not lead.
+/// Only S2 acknowledges the write, and then loses its disk. While S1 is down, S3 must not lead: it never had the write.
 fn forgotten_holder() -> Vec<(Command, u64)> {
     vec![
         (cut(S1, S3), 200),
@@ -28,7 +28,7 @@ fn forgotten_holder() -> Vec<(Command, u64)> {
     ]
 }
 
-/// S2 alone has acknowledged, is killed, and is taken out of the cluster.
+/// Only S2 acknowledges the write. Then it is killed and removed from the cluster.
 fn departed_holder() -> Vec<(Command, u64)> {
     vec![
         (cut(S1, S3), 200),
@@ -39,7 +39,7 @@ fn departed_holder() -> Vec<(Command, u64)> {
     ]
 }
 
-/// While the coordinator is down S2 gets a new disk and catches up; then S1 loses its own.
+/// While the coordinator is down, S2 gets a new disk and catches up. Then S1 loses its disk.
 fn new_disk() -> Vec<(Command, u64)> {
     vec![
         (disk(S3, true, 1), 50),
@@ -51,9 +51,8 @@ fn new_disk() -> Vec<(Command, u64)> {
     ]
 }
 
-/// S2 promises to follow nobody but S3 any more, and crashes before that is on its disk; neither S1 nor the
-/// client knows of S3.
-fn promise_that_a_crash_takes_back() -> Vec<(Command, u64)> {
+/// S2 promises to follow only S3, and crashes before the promise is on disk. Neither S1 nor the client knows about S3.
+fn promise_lost_in_crash() -> Vec<(Command, u64)> {
     vec![
         (cut(S1, S2), 0),
         (write(), 200),
@@ -72,11 +71,11 @@ fn promise_that_a_crash_takes_back() -> Vec<(Command, u64)> {
     ]
 }
 
-/// S1 overwrites an acknowledged version by one that only S1 has, and that rots once the log has it no more. The others
-/// must not lose the good older version for it.
+/// S1 overwrites an acknowledged version with one that only S1 has, and that copy rots after the log is trimmed. The
+/// replicas must not replace their intact older version with it.
 fn corrupt_full_copy() -> Vec<(Command, u64)> {
     let mut commands = vec![(write(), 300), (cut(S1, S2), 0), (cut(S1, S3), 0), (write(), 20)];
-    // Each primary logs no more than its window, and the log has room for two windows.
+    // Each primary logs at most one window of updates, and the log holds two windows.
     for term in 0..3 {
         commands.extend((0..7).map(|file| (write_to(&format!("{term}-{file}.txt")), 20)));
         commands.push((Command::Crash { server: S1 }, 10));

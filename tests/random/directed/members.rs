@@ -1,37 +1,37 @@
-//! Who is in sync, who may leave, and who takes over: news that comes late, and logs that only look longer.
+//! In-sync sets, removals and failovers, with delayed messages and with logs that are longer but older.
 
 use replicarium::replication::mutation::Mutation;
 use replicarium::replication::{Acks, Detector, Policy};
 use replicarium::sim::Span;
 use replicarium::world::{Command, WorldSettings};
 
-use super::{COORDINATOR, Directed, S1, S2, S3, S4, cut, disk, evenly, heal, link, write, write_to};
+use super::{COORDINATOR, Directed, S1, S2, S3, S4, constant_latency, cut, disk, heal, link, write, write_to};
 
 pub fn runs() -> Vec<Directed> {
     let acks_of_all = |policy: &mut Policy| policy.primary_replica.acks = Acks::All;
-    // The coordinator is to miss nobody who is only heard late.
+    // The coordinator must not suspect a server whose heartbeats are only delayed.
     let patient = |policy: &mut Policy| policy.control.detector = Detector::TimeOut { after: Span::from_millis(1_700) };
     let four_servers = |settings: &mut WorldSettings| {
         settings.servers = WorldSettings::with_servers(4).servers;
-        evenly(settings);
+        constant_latency(settings);
     };
     vec![
-        Directed::new(Mutation::CompareIndexOnly, "acknowledged-is-kept", long_and_old()).with(evenly),
+        Directed::new(Mutation::CompareIndexOnly, "acknowledged-is-kept", long_and_old()).with(constant_latency),
         Directed::new(Mutation::TakeOldCaughtUp, "acknowledged-is-kept", caught_up_some_time_ago())
-            .with(evenly)
+            .with(constant_latency)
             .with_policy(acks_of_all)
             .with_policy(patient),
         Directed::new(Mutation::TakeOldLeave, "acknowledged-is-kept", needed_again())
             .with(four_servers)
             .with_policy(patient),
         Directed::new(Mutation::CountJoining, "ack-means-what-it-says", only_one_in_sync())
-            .with(evenly)
+            .with(constant_latency)
             .with_policy(acks_of_all)
             .with_policy(|policy| policy.primary_replica.min_in_sync = 2),
     ]
 }
 
-/// S1 has a long tail that nobody acknowledged, S3 a short one of a later epoch that a client was told ok for.
+/// S1 has a long unacknowledged log tail. S3 has a short, acknowledged one from a later epoch.
 fn long_and_old() -> Vec<(Command, u64)> {
     let mut commands = vec![(cut(S1, S2), 0), (cut(S1, S3), 0), (cut(S1, COORDINATOR), 0)];
     commands.extend((0..5).map(|number| (write_to(&format!("{number}.txt")), 10)));
@@ -40,7 +40,8 @@ fn long_and_old() -> Vec<(Command, u64)> {
     commands
 }
 
-/// S2 catches up, is told so to the coordinator twice, is cut off, and misses an update. The second message comes only now.
+/// S2 catches up, which is reported to the coordinator twice. The second report arrives after S2 has been cut off and
+/// missed an update.
 fn caught_up_some_time_ago() -> Vec<(Command, u64)> {
     vec![
         (Command::Crash { server: S2 }, 600),
@@ -54,8 +55,8 @@ fn caught_up_some_time_ago() -> Vec<(Command, u64)> {
     ]
 }
 
-/// S4 may go, since the others have everything. Before the coordinator hears that, S3 loses its disk, so that S4 stays; and
-/// then S4 alone acknowledges an update.
+/// S4 may be removed, since the others have everything. Before the coordinator learns that, S3 loses its disk, so S4
+/// stays. Then only S4 acknowledges an update.
 fn needed_again() -> Vec<(Command, u64)> {
     vec![
         (link(S1, COORDINATOR, 375, true), 0),

@@ -1,5 +1,5 @@
-//! Short runs that lead straight to what random runs meet too seldom: each keeps its promises, unless one rule is taken
-//! out. Each says which check is to notice that.
+//! Short scripted runs for situations that random runs rarely reach. Each passes with all safety rules on, and names
+//! the check that must fail when one rule is disabled.
 
 mod answers;
 mod disks;
@@ -22,20 +22,20 @@ const S4: ServerId = ServerId(4);
 const COORDINATOR: CoordinatorId = CoordinatorId(1);
 const CLIENT: NodeId = NodeId::Client(ClientId(1));
 
-/// A run that needs a rule.
+/// A run that depends on one safety rule.
 pub struct Directed {
-    /// The rule, taken out.
+    /// The mutation that disables the rule.
     pub mutation: Mutation,
-    /// The check that notices that it is.
+    /// The check that must fail without the rule.
     pub noticed_by: &'static str,
     settings: WorldSettings,
-    /// How many seeds it takes, where chance has a part in it.
+    /// The number of seeds to try, if the outcome depends on chance.
     pub seeds: u64,
-    /// The commands, each with the milliseconds until the next.
+    /// The commands, each with the milliseconds to wait after it.
     commands: Vec<(Command, u64)>,
 }
 
-/// All of them.
+/// All directed runs.
 pub fn runs() -> Vec<Directed> {
     [disks::runs(), leases::runs(), members::runs(), answers::runs()].into_iter().flatten().collect()
 }
@@ -45,7 +45,7 @@ impl Directed {
         Self { mutation, noticed_by, settings: settings(), seeds: 1, commands }
     }
 
-    /// The same in a cluster that is set up otherwise.
+    /// The same run with changed settings.
     fn with(mut self, change: impl FnOnce(&mut WorldSettings)) -> Self {
         change(&mut self.settings);
         self
@@ -55,7 +55,7 @@ impl Directed {
         self.with(|settings| change(&mut settings.policy))
     }
 
-    /// The check that complains under one of the seeds, if one does, and what it says.
+    /// The first check that fails under any of the seeds, with its message.
     pub fn complaint(&self, mutation: Option<Mutation>) -> Option<(&'static str, String)> {
         (1..=self.seeds).find_map(|seed| self.complaint_of(mutation, seed))
     }
@@ -87,7 +87,7 @@ impl Directed {
     }
 }
 
-/// Three servers, one ack from a disk, a short log, and nobody whose copies are made anew elsewhere.
+/// Three servers, one ack from disk, a short log, and no re-replication during the run.
 fn settings() -> WorldSettings {
     let built_in = Scenario::by_slug("ack-one").expect("a built-in scenario");
     let mut settings = WorldSettings { policy: built_in.settings.policy, ..WorldSettings::with_servers(3) };
@@ -97,8 +97,8 @@ fn settings() -> WorldSettings {
     settings
 }
 
-/// Every message takes one millisecond, so that it can be said what overtakes what.
-fn evenly(settings: &mut WorldSettings) {
+/// Makes every message take one millisecond, so that the order of arrival is predictable.
+fn constant_latency(settings: &mut WorldSettings) {
     let latency = Latency::Constant(Span::from_millis(1));
     let network = &mut settings.network;
     (network.within_zone, network.between_zones, network.outside_zones) = (latency, latency, latency);
@@ -125,7 +125,7 @@ fn disk(server: ServerId, full: bool, slow_factor: u16) -> Command {
     Command::SetDisk { server, condition: DiskCondition { full, slow_factor } }
 }
 
-/// From now on messages take so many times as long; where they are held up, four times that, and later ones overtake them.
+/// Slows a link by `slow_factor`. With `held_up`, messages take four times as long again, and later ones overtake them.
 fn link(from: impl Into<NodeId>, to: impl Into<NodeId>, slow_factor: u16, held_up: bool) -> Command {
     let quality =
         LinkQuality { slow_factor, reorder_per_mille: if held_up { 1_000 } else { 0 }, ..LinkQuality::default() };

@@ -1,4 +1,4 @@
-//! Clients overwrite files with bytes of their own. Every read returns one of those whole, and in a linearizable order.
+//! Clients overwrite files with distinct contents. Every read must return one write's bytes, in a linearizable order.
 
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ fn change(stream: &mut Stream, file: String, step: u64) -> FileRequest {
     if stream.below(10) == 0 {
         return FileRequest::Delete { file };
     }
-    // Most have one size, so that shards of different versions would fit together.
+    // Most writes have the same size, so that shards of different versions would fit together.
     let size = pick(stream, &[48, 48, 48, 0, 1, 333]);
     let bytes: Vec<u8> = (0..size).map(|_| b'a' + (stream.next_u64() ^ step).to_le_bytes()[0] % 26).collect();
     FileRequest::Write { file, content: Content::new(&bytes), placement: Placement::EveryServer }
@@ -117,7 +117,7 @@ fn overwrites() {
 }
 
 #[test]
-fn a_file_is_written_anew_after_all_its_disks_were_lost() {
+fn a_file_can_be_rewritten_after_all_its_disks_were_lost() {
     passed(&OVERWRITES.script(681, Pace::DEFAULT));
 }
 
@@ -152,7 +152,8 @@ fn neither_half_of_an_even_partition_commits() {
     assert_eq!(even_split(0).err(), None);
 }
 
-/// The commit of a write reaches only its coordinator, if the seed has the right moment. One read meets it, and the next can't.
+/// With the right timing, which the seed varies, a write's commit reaches only its coordinator. The first read reaches
+/// that server, and the second can't.
 pub(super) fn interrupted_commit(seed: u64) -> Result<(), Failure> {
     let mut run = calm(seed, "[cluster]\nservers = 6\n[protocol]\nname = \"erasure\"");
     let (file, side) = (FILES[0].to_owned(), vec![NodeId::Server(ServerId(1))]);

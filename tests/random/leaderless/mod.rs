@@ -14,11 +14,11 @@ use super::pace::Pace;
 use super::scripted::{Draft, Run, Scripted, none_of};
 use super::seeds::inspect_each_seed;
 
-/// Faults begin for this long.
+/// How long new faults keep starting.
 const FAULTS_MS: u64 = 5_000;
 pub const FILES: [&str; 2] = ["a.txt", "b.txt"];
 
-/// Faults after which everything that was on a disk is still there, and no request arrives twice.
+/// Faults that lose nothing from a disk and duplicate no request.
 pub const TRANSIENT_FAULTS: &str = r#"
 crash = { per_minute = 8, lasts = "300 ms" }
 pause = { per_minute = 4, lasts = "300 ms" }
@@ -53,7 +53,7 @@ fn has_all_faults(seed: u64) -> bool {
     seed % 2 == 1
 }
 
-/// `[cluster]` and `[protocol]`, followed by three clients that make so many attempts, and by the files.
+/// `[cluster]` and `[protocol]`, followed by three clients with `attempts` attempts each, and the files.
 fn sections(cluster: &str, attempts: u8, pace: Pace) -> String {
     let (time_out, attempt) = (pace.time(800), pace.time(300));
     let client = |zone| {
@@ -126,7 +126,7 @@ impl Run {
         self.successes(file).pop().filter(|read| read.started >= now).map(|read| read.values)
     }
 
-    /// The engine's own invariants, in every step and once the faults have stopped.
+    /// Checks the engine's own invariants: those of every step, and those that hold once the faults have stopped.
     fn check_invariants(&self) -> Result<(), Failure> {
         none_of(self.session.violations())?;
         none_of(&self.session.check_settled())

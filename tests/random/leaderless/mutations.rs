@@ -1,4 +1,4 @@
-//! Takes one rule after the other out of quorums and erasure coding: the check that is meant to see it must do so.
+//! Disables each safety rule of quorums and erasure coding in turn, and expects a specific check to fail.
 
 use replicarium::replication::mutation::{Mutation, break_on_purpose};
 
@@ -7,7 +7,7 @@ use super::quorum::CARTS;
 use crate::model::Failure;
 use crate::trial::{Draw as _, Trial as _};
 
-const SEEDS_AT_MOST: u64 = 1_000;
+const MAX_SEEDS: u64 = 1_000;
 
 type Family = fn(u64) -> Result<(), Failure>;
 
@@ -37,13 +37,13 @@ const RULES: [(Mutation, Family, &str); 14] = [
 ];
 
 #[test]
-fn each_rule_is_missed_by_its_check() {
+fn each_disabled_rule_fails_its_check() {
     assert!(Mutation::OF_LEADERLESS.iter().all(|rule| RULES.iter().any(|(listed, ..)| listed == rule)));
     let mut unnoticed = Vec::new();
     for (rule, family, check) in RULES {
         break_on_purpose(Some(rule));
         let mut others = std::collections::BTreeSet::new();
-        let complaints = (0..SEEDS_AT_MOST).filter_map(|seed| Some((seed, family(seed).err()?.invariant)));
+        let complaints = (0..MAX_SEEDS).filter_map(|seed| Some((seed, family(seed).err()?.invariant)));
         match complaints.inspect(|(_, found)| others.extend([*found])).find(|(_, found)| *found == check) {
             Some((seed, _)) => println!("{rule:?}: {check} with seed {seed}"),
             None => unnoticed.push(format!("{rule:?}: not {check}, but {others:?}")),

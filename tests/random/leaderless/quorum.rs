@@ -74,7 +74,7 @@ fn delete_or_add_line(stream: &mut Stream, file: String, step: u64) -> FileReque
     if stream.below(2) == 0 { FileRequest::Delete { file } } else { add_line(stream, file, step) }
 }
 
-/// A line that was acknowledged before a time and is in none of these values.
+/// A line that was acknowledged before `before` and is in none of these values.
 fn missing_line<'a>(successes: &'a [Success], before: Time, values: &[Vec<u8>]) -> Option<&'a str> {
     let lines: BTreeSet<&[u8]> = values.iter().flat_map(|value| value.split(|byte| *byte == b'\n')).collect();
     successes.iter().filter(|one| one.ended < before).find_map(|one| match &one.request {
@@ -117,7 +117,7 @@ fn no_acknowledged_line_is_lost(run: &mut Run) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Clocks differ, so which write wins is open. But an acknowledged write that came after the winner was dropped in silence.
+/// Clocks differ, so any write may win. But if a later acknowledged write was dropped, the ledger must report it.
 fn dropped_writes_are_reported(run: &mut Run) -> Result<(), Failure> {
     run.check_invariants()?;
     let has_anti_entropy = run.session.settings().policy.quorum.anti_entropy_every.is_some();
@@ -160,7 +160,7 @@ fn row_after_deletions(seed: u64) -> LedgerRow {
 }
 
 #[test]
-fn a_value_that_returns_beside_another_deletions_tombstone_is_reported() {
+fn a_value_resurrected_beside_another_deletions_tombstone_is_reported() {
     let reason = row_after_deletions(420).reason;
     assert!(reason.contains("undone"), "{reason}");
 }
@@ -171,7 +171,7 @@ fn an_unacknowledged_deletion_of_one_sibling_is_no_loss() {
 }
 
 #[test]
-fn a_deletion_whose_tombstones_expired_stands_although_a_former_replica_has_the_value() {
+fn a_deletion_with_expired_tombstones_holds_although_a_former_replica_has_the_value() {
     for seed in [2_863, 3_677] {
         passed(&DELETIONS.script(seed, Pace::DEFAULT));
     }

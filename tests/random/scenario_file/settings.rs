@@ -1,4 +1,4 @@
-//! The settings of a world as sections of a scenario. What is as usual is left out.
+//! Writes a world's settings as scenario sections, omitting defaults.
 
 use replicarium::client::{Arrivals, ClientSettings, Popularity, ReadTarget, Size, Workload};
 use replicarium::replication::primary_replica::{self, WhenShort};
@@ -10,7 +10,7 @@ use replicarium::world::{DiskSettings, WorldSettings};
 
 use super::value::{Fields, hundredths, list, quoted, span, zone};
 
-/// All sections of the settings; services, which random runs don't have, are not among them.
+/// All sections except services, which random runs don't have.
 pub fn sections(settings: &WorldSettings) -> String {
     let mut text = cluster(settings);
     text += &network(&settings.network).section_if_any("[network]");
@@ -23,33 +23,36 @@ pub fn sections(settings: &WorldSettings) -> String {
 
 fn cluster(settings: &WorldSettings) -> String {
     let mut fields = Fields::default();
-    fields.say("zones", list(settings.servers.iter().copied().map(zone)));
-    fields.say_unusual("coordinators", settings.coordinators, 1, |count| count.to_string());
-    fields.say_unusual("service_time", settings.service_time, Span::ZERO, span);
-    fields.say_unusual("ring", settings.ring, RingSettings::default(), |RingSettings { shards, virtual_nodes }| {
-        format!("{{ shards = {shards}, virtual_nodes = {virtual_nodes} }}")
-    });
+    fields.add("zones", list(settings.servers.iter().copied().map(zone)));
+    fields.add_unless_default("coordinators", settings.coordinators, 1, |count| count.to_string());
+    fields.add_unless_default("service_time", settings.service_time, Span::ZERO, span);
+    fields.add_unless_default(
+        "ring",
+        settings.ring,
+        RingSettings::default(),
+        |RingSettings { shards, virtual_nodes }| format!("{{ shards = {shards}, virtual_nodes = {virtual_nodes} }}"),
+    );
     fields.section("[cluster]")
 }
 
 fn network(settings: &NetworkSettings) -> Fields {
     let usual = NetworkSettings::default();
     let mut fields = Fields::default();
-    fields.say_unusual("within_zone", settings.within_zone, usual.within_zone, latency);
-    fields.say_unusual("between_zones", settings.between_zones, usual.between_zones, latency);
-    fields.say_unusual("outside_zones", settings.outside_zones, usual.outside_zones, latency);
+    fields.add_unless_default("within_zone", settings.within_zone, usual.within_zone, latency);
+    fields.add_unless_default("between_zones", settings.between_zones, usual.between_zones, latency);
+    fields.add_unless_default("outside_zones", settings.outside_zones, usual.outside_zones, latency);
     let (bandwidth, usual) = (settings.bandwidth_bytes_per_second, usual.bandwidth_bytes_per_second);
-    fields.say_unusual("bandwidth_per_second", bandwidth, usual, |bytes| bytes.to_string());
+    fields.add_unless_default("bandwidth_per_second", bandwidth, usual, |bytes| bytes.to_string());
     fields
 }
 
 fn disk(settings: &DiskSettings) -> Fields {
     let usual = DiskSettings::default();
     let mut fields = Fields::default();
-    fields.say_unusual("sync_time", settings.sync_time, usual.sync_time, latency);
+    fields.add_unless_default("sync_time", settings.sync_time, usual.sync_time, latency);
     let (bandwidth, usual) = (settings.bandwidth_bytes_per_second, usual.bandwidth_bytes_per_second);
-    fields.say_unusual("bandwidth_per_second", bandwidth, usual, |bytes| bytes.to_string());
-    fields.say_some("capacity", settings.capacity_bytes);
+    fields.add_unless_default("bandwidth_per_second", bandwidth, usual, |bytes| bytes.to_string());
+    fields.add_some("capacity", settings.capacity_bytes);
     fields
 }
 
@@ -72,28 +75,28 @@ fn yes_or_no(holds: bool) -> String {
     holds.to_string()
 }
 
-/// The rules by which failures are handled.
+/// The failure-handling settings.
 fn control(policy: &ControlPolicy) -> Fields {
     let usual = ControlPolicy::default();
     let mut fields = Fields::default();
-    fields.say_unusual("failover", policy.failover, usual.failover, |failover| {
+    fields.add_unless_default("failover", policy.failover, usual.failover, |failover| {
         quoted(if failover == Failover::Manual { "manual" } else { "automatic" })
     });
-    fields.say_unusual("checksums", policy.checksums, usual.checksums, yes_or_no);
-    fields.say_some("read_lease", policy.read_lease.map(span));
-    fields.say_unusual("heartbeat_every", policy.heartbeat_every, usual.heartbeat_every, span);
+    fields.add_unless_default("checksums", policy.checksums, usual.checksums, yes_or_no);
+    fields.add_some("read_lease", policy.read_lease.map(span));
+    fields.add_unless_default("heartbeat_every", policy.heartbeat_every, usual.heartbeat_every, span);
     // The default detector depends on the heartbeats.
     if (policy.detector, policy.heartbeat_every) != (usual.detector, usual.heartbeat_every) {
-        fields.say("detector", detector(policy.detector, policy.heartbeat_every));
+        fields.add("detector", detector(policy.detector, policy.heartbeat_every));
     }
-    fields.say_some("scrub_every", policy.scrub_every.map(span));
-    fields.say_unusual("repair_after", policy.repair_after, usual.repair_after, span);
-    fields.say_unusual("repairs_at_once", policy.repairs_at_once, usual.repairs_at_once, number);
-    fields.say_unusual("unclean_election", policy.unclean_election, usual.unclean_election, yes_or_no);
+    fields.add_some("scrub_every", policy.scrub_every.map(span));
+    fields.add_unless_default("repair_after", policy.repair_after, usual.repair_after, span);
+    fields.add_unless_default("repairs_at_once", policy.repairs_at_once, usual.repairs_at_once, number);
+    fields.add_unless_default("unclean_election", policy.unclean_election, usual.unclean_election, yes_or_no);
     fields
 }
 
-/// The protocol of the files and its own rules.
+/// The replication protocol and its settings.
 fn protocol(policy: &Policy) -> Fields {
     match policy.files {
         ProtocolKind::Chain(()) => chain(policy.chain),
@@ -104,25 +107,25 @@ fn protocol(policy: &Policy) -> Fields {
 fn chain(settings: chain::Settings) -> Fields {
     let usual = chain::Settings::default();
     let mut fields = Fields::default();
-    fields.say("name", quoted("chain"));
-    fields.say_unusual("in_flight", settings.in_flight, usual.in_flight, number);
-    fields.say_unusual("apportioned_reads", settings.apportioned_reads, usual.apportioned_reads, yes_or_no);
+    fields.add("name", quoted("chain"));
+    fields.add_unless_default("in_flight", settings.in_flight, usual.in_flight, number);
+    fields.add_unless_default("apportioned_reads", settings.apportioned_reads, usual.apportioned_reads, yes_or_no);
     fields
 }
 
 fn primary_replica(settings: primary_replica::Settings) -> Fields {
     let usual = primary_replica::Settings::default();
     let mut fields = Fields::default();
-    fields.say_unusual("acks", settings.acks, usual.acks, acks);
-    fields.say_unusual("ack_when", settings.ack_when, usual.ack_when, ack_when);
-    fields.say_unusual("window", settings.window, usual.window, number);
-    fields.say_unusual("min_in_sync", settings.min_in_sync, usual.min_in_sync, number);
-    fields.say_unusual("when_short", settings.when_short, usual.when_short, when_short);
-    fields.say_unusual("fencing", settings.fencing, usual.fencing, yes_or_no);
-    fields.say_unusual("resend_after", settings.resend_after, usual.resend_after, span);
-    fields.say_unusual("drop_after", settings.drop_after, usual.drop_after, span);
-    fields.say_unusual("log_limit", settings.log_limit, usual.log_limit, number);
-    fields.say_unusual("apply_time", settings.apply_time, usual.apply_time, span);
+    fields.add_unless_default("acks", settings.acks, usual.acks, acks);
+    fields.add_unless_default("ack_when", settings.ack_when, usual.ack_when, ack_when);
+    fields.add_unless_default("window", settings.window, usual.window, number);
+    fields.add_unless_default("min_in_sync", settings.min_in_sync, usual.min_in_sync, number);
+    fields.add_unless_default("when_short", settings.when_short, usual.when_short, when_short);
+    fields.add_unless_default("fencing", settings.fencing, usual.fencing, yes_or_no);
+    fields.add_unless_default("resend_after", settings.resend_after, usual.resend_after, span);
+    fields.add_unless_default("drop_after", settings.drop_after, usual.drop_after, span);
+    fields.add_unless_default("log_limit", settings.log_limit, usual.log_limit, number);
+    fields.add_unless_default("apply_time", settings.apply_time, usual.apply_time, span);
     fields
 }
 
@@ -157,9 +160,9 @@ fn detector(detector: Detector, heartbeat_every: Span) -> String {
         _ if detector == Detector::phi_accrual(heartbeat_every) => "{ phi = {} }".to_owned(),
         Detector::PhiAccrual { threshold_tenths, deviation_min, pause_accepted } => {
             let mut fields = Fields::default();
-            fields.say("threshold", hundredths(threshold_tenths * 10));
-            fields.say("deviation_min", span(deviation_min));
-            fields.say("pause_accepted", span(pause_accepted));
+            fields.add("threshold", hundredths(threshold_tenths * 10));
+            fields.add("deviation_min", span(deviation_min));
+            fields.add("pause_accepted", span(pause_accepted));
             format!("{{ phi = {} }}", fields.inline())
         }
     }
@@ -168,20 +171,20 @@ fn detector(detector: Detector, heartbeat_every: Span) -> String {
 fn client(settings: &ClientSettings) -> Fields {
     let usual = ClientSettings::default();
     let mut fields = Fields::default();
-    fields.say_some("zone", settings.zone.map(zone));
-    fields.say_unusual("time_out", settings.time_out, usual.time_out, span);
-    fields.say_unusual("attempt_time_out", settings.attempt_time_out, usual.attempt_time_out, span);
-    fields.say_unusual("attempts", settings.attempts, usual.attempts, |count| count.to_string());
-    fields.say_unusual("idempotency_key", settings.with_key, usual.with_key, |holds| holds.to_string());
-    fields.say_unusual("read_from", settings.read_from, usual.read_from, |target| {
+    fields.add_some("zone", settings.zone.map(zone));
+    fields.add_unless_default("time_out", settings.time_out, usual.time_out, span);
+    fields.add_unless_default("attempt_time_out", settings.attempt_time_out, usual.attempt_time_out, span);
+    fields.add_unless_default("attempts", settings.attempts, usual.attempts, |count| count.to_string());
+    fields.add_unless_default("idempotency_key", settings.with_key, usual.with_key, |holds| holds.to_string());
+    fields.add_unless_default("read_from", settings.read_from, usual.read_from, |target| {
         quoted(match target {
             ReadTarget::Primary => "primary",
             ReadTarget::Nearest => "nearest",
             ReadTarget::Any => "any",
         })
     });
-    fields.say_some("copies", settings.replication_factor);
-    fields.say_some("workload", settings.workload.as_ref().map(|workload| workload_fields(workload).inline()));
+    fields.add_some("copies", settings.replication_factor);
+    fields.add_some("workload", settings.workload.as_ref().map(|workload| workload_fields(workload).inline()));
     fields
 }
 
@@ -189,22 +192,22 @@ fn workload_fields(workload: &Workload) -> Fields {
     let usual = Workload::default();
     let mut fields = Fields::default();
     let rate = workload.rate_per_second_hundredths;
-    fields.say_unusual("rate", rate, usual.rate_per_second_hundredths, hundredths);
-    fields.say_unusual("read_percent", workload.read_percent, usual.read_percent, |percent| percent.to_string());
-    fields.say_unusual("files", workload.files, usual.files, |count| count.to_string());
-    fields.say_unusual("popularity", workload.popularity, usual.popularity, |popularity| match popularity {
+    fields.add_unless_default("rate", rate, usual.rate_per_second_hundredths, hundredths);
+    fields.add_unless_default("read_percent", workload.read_percent, usual.read_percent, |percent| percent.to_string());
+    fields.add_unless_default("files", workload.files, usual.files, |count| count.to_string());
+    fields.add_unless_default("popularity", workload.popularity, usual.popularity, |popularity| match popularity {
         Popularity::Uniform => quoted("uniform"),
         Popularity::Zipf { exponent_hundredths } => {
             format!("{{ zipf = {} }}", hundredths(u32::from(exponent_hundredths)))
         }
     });
-    fields.say_unusual("size", workload.size_bytes, usual.size_bytes, |size| match size {
+    fields.add_unless_default("size", workload.size_bytes, usual.size_bytes, |size| match size {
         Size::Uniform { least, most } => format!("{{ least = {least}, most = {most} }}"),
         Size::LogUniform { least, most } => format!("{{ least = {least}, most = {most}, logarithmic = true }}"),
     });
-    fields.say_unusual("arrivals", workload.arrivals, usual.arrivals, |arrivals| {
+    fields.add_unless_default("arrivals", workload.arrivals, usual.arrivals, |arrivals| {
         quoted(if arrivals == Arrivals::Steady { "steady" } else { "poisson" })
     });
-    fields.say_some("until", workload.until.map(span));
+    fields.add_some("until", workload.until.map(span));
     fields
 }

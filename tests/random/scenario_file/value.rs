@@ -1,11 +1,11 @@
-//! Values as a scenario writes them, and tables of them.
+//! Values and tables in a scenario's syntax.
 
 use std::fmt::Display;
 
 use replicarium::sim::{Span, ZoneId};
 use replicarium::world::Placement;
 
-/// A text in quotation marks.
+/// A quoted TOML string.
 pub fn quoted(text: &str) -> String {
     format!("\"{}\"", text.chars().map(escaped).collect::<String>())
 }
@@ -24,7 +24,7 @@ pub fn hundredths(number: u32) -> String {
     decimal(u64::from(number), 2)
 }
 
-/// A length of time, exact to the microsecond.
+/// A duration, exact to the microsecond.
 pub fn span(span: Span) -> String {
     let number = span.as_micros();
     quoted(&match number {
@@ -50,7 +50,7 @@ pub fn list(values: impl IntoIterator<Item = String>) -> String {
     format!("[{}]", values.into_iter().collect::<Vec<_>>().join(", "))
 }
 
-/// A number that is kept in units of so many decimals.
+/// Formats a fixed-point number with `decimals` decimal places.
 fn decimal(number: u64, decimals: usize) -> String {
     let digits = format!("{number:0width$}", width = decimals + 1);
     let (whole, fraction) = digits.split_at(digits.len() - decimals);
@@ -63,25 +63,31 @@ fn decimal(number: u64, decimals: usize) -> String {
 pub struct Fields(Vec<String>);
 
 impl Fields {
-    pub fn say(&mut self, name: &str, value: impl Display) {
+    pub fn add(&mut self, name: &str, value: impl Display) {
         self.0.push(format!("{name} = {value}"));
     }
 
-    /// Says what there is.
-    pub fn say_some(&mut self, name: &str, value: Option<impl Display>) {
+    /// Adds a field if it has a value.
+    pub fn add_some(&mut self, name: &str, value: Option<impl Display>) {
         if let Some(value) = value {
-            self.say(name, value);
+            self.add(name, value);
         }
     }
 
-    /// Says what is not as usual.
-    pub fn say_unusual<T: PartialEq + Copy>(&mut self, name: &str, value: T, usual: T, written: impl Fn(T) -> String) {
+    /// Adds a field unless it has its default value.
+    pub fn add_unless_default<T: PartialEq + Copy>(
+        &mut self,
+        name: &str,
+        value: T,
+        usual: T,
+        written: impl Fn(T) -> String,
+    ) {
         if value != usual {
-            self.say(name, written(value));
+            self.add(name, written(value));
         }
     }
 
-    /// The table as a value.
+    /// The table as an inline value.
     pub fn inline(&self) -> String {
         if self.0.is_empty() { "{}".to_owned() } else { format!("{{ {} }}", self.0.join(", ")) }
     }

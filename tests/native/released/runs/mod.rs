@@ -1,4 +1,4 @@
-//! What was done in the runs of the frozen links. The releases recorded the links from these very lists.
+//! The commands of the frozen links. The releases recorded the links from exactly these lists.
 
 pub mod f00cbcb;
 pub mod fa610d4f;

@@ -7,10 +7,10 @@ use replicarium::world::{Command, Placement, ReadFrom};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::super::lab::{Lab, S1, S2, S3};
-use super::{evenly, heard};
+use super::{deterministic_lab, messages_during};
 
 fn chain() -> Lab {
-    evenly(|settings| settings.policy.files = ProtocolKind::Chain(()))
+    deterministic_lab(|settings| settings.policy.files = ProtocolKind::Chain(()))
 }
 
 #[wasm_bindgen_test(unsupported = test)]
@@ -18,7 +18,7 @@ fn an_update_is_sent_once_and_acknowledged_once() {
     let mut lab = chain();
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 100),
+        messages_during(&mut lab, 100),
         [
             "S1 → S2: Update 1",
             "S2 → S3: Update 1",
@@ -31,7 +31,7 @@ fn an_update_is_sent_once_and_acknowledged_once() {
     lab.write("a", "text", Placement::EveryServer);
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 100),
+        messages_during(&mut lab, 100),
         [
             "S1 → S2: Update 1",
             "S1 → S2: Update 1",
@@ -47,9 +47,9 @@ fn an_update_is_sent_once_and_acknowledged_once() {
             "S1 has 1 of 1 acks of update 3, the last by S3",
         ]
     );
-    // Nobody asks who is heard anyway, and later nobody is asked more often than needed.
+    // Other traffic replaces heartbeats, and an idle chain sends no more of them than it needs.
     assert_eq!(
-        heard(&mut lab, 600),
+        messages_during(&mut lab, 600),
         [
             "S1 → S2: Heartbeat",
             "S2 → S3: Heartbeat",
@@ -64,7 +64,7 @@ fn an_update_is_sent_once_and_acknowledged_once() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_comes_back_is_sent_what_it_lacks() {
+fn a_returning_server_gets_the_updates_that_it_missed() {
     let mut lab = chain();
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
@@ -72,7 +72,7 @@ fn who_comes_back_is_sent_what_it_lacks() {
     lab.run(400);
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 100),
+        messages_during(&mut lab, 100),
         [
             "S2 → S1: Heartbeat",
             "S1 → S2: Update 1",
@@ -83,7 +83,7 @@ fn who_comes_back_is_sent_what_it_lacks() {
     );
     lab.give(Command::Restart { server: S3 });
     assert_eq!(
-        heard(&mut lab, 300),
+        messages_during(&mut lab, 300),
         [
             "S1 → S2: Control",
             "S2 → S3: Control",
@@ -111,7 +111,7 @@ fn who_comes_back_is_sent_what_it_lacks() {
     lab.run(400);
     lab.give(Command::Restart { server: S3 });
     assert_eq!(
-        heard(&mut lab, 300),
+        messages_during(&mut lab, 300),
         [
             "S2 → S1: Heartbeat",
             "S1 → S2: Control",
@@ -139,14 +139,14 @@ fn who_comes_back_is_sent_what_it_lacks() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_server_that_the_head_can_t_reach_rejoins_behind_the_tail() {
+fn a_server_that_the_head_cannot_reach_rejoins_behind_the_tail() {
     let mut lab = chain();
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::CutLink { first: S1.into(), second: S2.into() });
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 900),
+        messages_during(&mut lab, 900),
         [
             "S1 → S2: Update 1",
             "S1 → S2: Control",
@@ -191,7 +191,7 @@ fn a_server_that_the_head_can_t_reach_rejoins_behind_the_tail() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_lags_beyond_the_log_gets_one_full_copy() {
+fn a_server_that_lags_beyond_the_log_gets_one_full_copy() {
     let mut lab = chain();
     lab.give(Command::Crash { server: S3 });
     lab.run(400);
@@ -201,7 +201,7 @@ fn who_lags_beyond_the_log_gets_one_full_copy() {
     }
     lab.give(Command::Restart { server: S3 });
     assert_eq!(
-        heard(&mut lab, 90),
+        messages_during(&mut lab, 90),
         [
             "S1 → S2: Control",
             "S2 → S3: Control",
@@ -224,13 +224,13 @@ fn who_lags_beyond_the_log_gets_one_full_copy() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn members_come_and_go() {
+fn members_are_added_and_removed() {
     let mut lab = chain();
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::AddServer { zone: None });
     assert_eq!(
-        heard(&mut lab, 60),
+        messages_during(&mut lab, 60),
         [
             "S1 → S2: Control",
             "S2 → S3: Control",
@@ -259,12 +259,12 @@ fn members_come_and_go() {
     );
     lab.give(Command::RemoveServer { server: S3 });
     assert_eq!(
-        heard(&mut lab, 120),
+        messages_during(&mut lab, 120),
         ["S1 → the coordinator: Control", "S1 → S2: Control", "S2 → S4: Control", "S4 → S2: Ack 1", "S2 → S1: Ack 1",]
     );
     lab.give(Command::RemoveServer { server: S1 });
     assert_eq!(
-        heard(&mut lab, 120),
+        messages_during(&mut lab, 120),
         [
             "S1 → the coordinator: Control",
             "S2 → S1: Control",
@@ -280,13 +280,13 @@ fn members_come_and_go() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_new_primary_asks_how_far_the_others_are() {
+fn a_new_primary_asks_for_the_others_log_positions() {
     let mut lab = chain();
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::Crash { server: S1 });
     assert_eq!(
-        heard(&mut lab, 250),
+        messages_during(&mut lab, 250),
         [
             "S2 → S3: Heartbeat",
             "S3 → S2: Heartbeat",
@@ -297,7 +297,7 @@ fn a_new_primary_asks_how_far_the_others_are() {
     );
     lab.give(Command::Restart { server: S1 });
     assert_eq!(
-        heard(&mut lab, 100),
+        messages_during(&mut lab, 100),
         [
             "S2 → S3: Control",
             "S3 → S1: Control",
@@ -318,15 +318,15 @@ fn a_new_primary_asks_how_far_the_others_are() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_corrupt_copy_is_asked_for_at_all_others() {
-    let mut lab = evenly(|settings| {
+fn a_repair_asks_all_other_servers_for_a_copy() {
+    let mut lab = deterministic_lab(|settings| {
         settings.policy.files = ProtocolKind::Chain(());
         settings.policy.control.scrub_every = Some(Span::from_millis(50));
     });
     lab.written("a", "text");
     lab.give(Command::Rot { server: S1, file: "a".to_owned(), bit: 3 });
     assert_eq!(
-        heard(&mut lab, 60),
+        messages_during(&mut lab, 60),
         [
             "S1 finds damage",
             "S1 → S2: Control",
@@ -336,14 +336,14 @@ fn a_corrupt_copy_is_asked_for_at_all_others() {
             "S1 has a good copy again, of S2",
         ]
     );
-    let mut lab = evenly(|settings| {
+    let mut lab = deterministic_lab(|settings| {
         settings.policy.files = ProtocolKind::Chain(());
         settings.policy.control.scrub_every = Some(Span::from_millis(50));
     });
     lab.written("a", "text");
     lab.give(Command::Rot { server: S3, file: "a".to_owned(), bit: 3 });
     assert_eq!(
-        heard(&mut lab, 60),
+        messages_during(&mut lab, 60),
         [
             "S3 finds damage",
             "S3 → S1: Control",
@@ -356,14 +356,14 @@ fn a_corrupt_copy_is_asked_for_at_all_others() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_finds_damage_as_it_answers_asks_for_a_good_copy() {
+fn a_read_that_finds_corruption_starts_a_repair() {
     let mut lab = chain();
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::Rot { server: S2, file: "a".to_owned(), bit: 3 });
     lab.give(Command::Read { file: "a".to_owned(), from: ReadFrom::Server(S2) });
     assert_eq!(
-        heard(&mut lab, 50),
+        messages_during(&mut lab, 50),
         [
             "S2 finds damage",
             "S2 → S1: Control",
@@ -374,12 +374,12 @@ fn who_finds_damage_as_it_answers_asks_for_a_good_copy() {
         ]
     );
     lab.give(Command::Read { file: "a".to_owned(), from: ReadFrom::Server(S2) });
-    assert!(heard(&mut lab, 50).is_empty());
+    assert!(messages_during(&mut lab, 50).is_empty());
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_answers_readers_asks_the_tail_while_an_update_is_on_its_way() {
-    let mut lab = evenly(|settings| {
+fn an_apportioned_read_asks_the_tail_while_an_update_is_in_flight() {
+    let mut lab = deterministic_lab(|settings| {
         settings.policy.files = ProtocolKind::Chain(());
         settings.policy.chain.apportioned_reads = true;
     });
@@ -387,12 +387,12 @@ fn who_answers_readers_asks_the_tail_while_an_update_is_on_its_way() {
     lab.run(100);
     let read = |from| Command::Read { file: "a".to_owned(), from };
     lab.give(read(ReadFrom::Server(S2)));
-    assert!(heard(&mut lab, 50).is_empty());
+    assert!(messages_during(&mut lab, 50).is_empty());
     lab.write("a", "text", Placement::EveryServer);
     lab.run(4);
     lab.give(read(ReadFrom::Server(S2)));
     assert_eq!(
-        heard(&mut lab, 50),
+        messages_during(&mut lab, 50),
         [
             "S2 → S3: Control",
             "S2 → S3: Update 1",
@@ -404,20 +404,20 @@ fn who_answers_readers_asks_the_tail_while_an_update_is_on_its_way() {
         ]
     );
     lab.give(read(ReadFrom::Primary));
-    assert!(heard(&mut lab, 50).is_empty(), "the client asks the tail itself");
+    assert!(messages_during(&mut lab, 50).is_empty(), "the client asks the tail itself");
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn what_waited_goes_on_its_way_as_soon_as_more_may_be() {
-    let mut lab = evenly(|settings| {
+fn raising_the_in_flight_limit_sends_queued_updates() {
+    let mut lab = deterministic_lab(|settings| {
         settings.policy.files = ProtocolKind::Chain(());
         settings.policy.chain.in_flight = 1;
     });
     lab.give(Command::CutLink { first: S1.into(), second: S2.into() });
     lab.write("a", "text", Placement::EveryServer);
     lab.write("a", "text", Placement::EveryServer);
-    assert_eq!(heard(&mut lab, 20), ["S1 → S2: Update 1"]);
+    assert_eq!(messages_during(&mut lab, 20), ["S1 → S2: Update 1"]);
     let change = PolicyChange::Chain(SettingChange::InFlight(2));
     lab.give(Command::SetPolicy { changes: vec![change] });
-    assert_eq!(heard(&mut lab, 20), ["S1 → S2: Update 1"]);
+    assert_eq!(messages_during(&mut lab, 20), ["S1 → S2: Update 1"]);
 }

@@ -1,5 +1,5 @@
-//! What servers say to one another, message by message, where each takes one millisecond and a sync two: nothing is said twice,
-//! and nothing is left out. Each conversation follows from what the protocols' own descriptions say.
+//! The exact messages between servers, with none duplicated and none missing. A message takes one millisecond and a
+//! sync takes two. Each expected sequence follows from the protocol's description.
 
 mod chain;
 mod primary_replica;
@@ -11,8 +11,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{Lab, S2};
 
-/// Three servers without any randomness, set up as `change` says.
-fn evenly(change: impl FnOnce(&mut WorldSettings)) -> Lab {
+/// Three servers with constant latencies, and the settings adjusted by `change`.
+fn deterministic_lab(change: impl FnOnce(&mut WorldSettings)) -> Lab {
     Lab::new(|settings| {
         let (network, disk) = (&mut settings.network, &mut settings.disk);
         let latency = Latency::Constant(Span::from_millis(1));
@@ -25,7 +25,7 @@ fn evenly(change: impl FnOnce(&mut WorldSettings)) -> Lab {
 }
 
 /// Whether a message goes from server to server, or is a server's report to the coordinator.
-fn is_said(from: NodeId, to: NodeId, kind: MessageKind) -> bool {
+fn is_listed(from: NodeId, to: NodeId, kind: MessageKind) -> bool {
     match (from, to) {
         (NodeId::Server(_), NodeId::Server(_)) => true,
         (NodeId::Server(_), NodeId::Coordinator(_)) => kind == MessageKind::Control,
@@ -33,10 +33,10 @@ fn is_said(from: NodeId, to: NodeId, kind: MessageKind) -> bool {
     }
 }
 
-/// A message, or what comes of one.
-fn said(event: &Event) -> Option<String> {
+/// Describes a message, or an event that results from one.
+fn describe(event: &Event) -> Option<String> {
     match &event.kind {
-        EventKind::MessageSent { from, to, cargo, .. } if is_said(*from, *to, cargo.kind) => {
+        EventKind::MessageSent { from, to, cargo, .. } if is_listed(*from, *to, cargo.kind) => {
             let count = if cargo.count > 0 { format!(" {}", cargo.count) } else { String::new() };
             Some(format!("{from} → {to}: {:?}{count}", cargo.kind))
         }
@@ -53,9 +53,9 @@ fn said(event: &Event) -> Option<String> {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn where_nothing_changes_the_coordinator_only_says_that_it_is_there() {
+fn an_idle_coordinator_sends_only_heartbeats() {
     for files in [ProtocolKind::default(), ProtocolKind::Chain(())] {
-        let mut lab = evenly(|settings| settings.policy.files = files);
+        let mut lab = deterministic_lab(|settings| settings.policy.files = files);
         lab.give(Command::Wipe { server: S2 });
         lab.give(Command::AddServer { zone: None });
         lab.run(1_000);
@@ -69,9 +69,9 @@ fn where_nothing_changes_the_coordinator_only_says_that_it_is_there() {
     }
 }
 
-/// What was said since the last time, and is in the next milliseconds.
-fn heard(lab: &mut Lab, milliseconds: u64) -> Vec<String> {
+/// Runs for `milliseconds`, and returns the messages of that period.
+fn messages_during(lab: &mut Lab, milliseconds: u64) -> Vec<String> {
     lab.events.clear();
     lab.run(milliseconds);
-    lab.events.iter().filter_map(said).collect()
+    lab.events.iter().filter_map(describe).collect()
 }

@@ -7,14 +7,14 @@ use replicarium::world::{Command, Placement, ReadFrom};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::super::lab::{COORDINATOR, S1, S2, S3};
-use super::{evenly, heard};
+use super::{deterministic_lab, messages_during};
 
 #[wasm_bindgen_test(unsupported = test)]
 fn an_update_is_sent_once_and_acknowledged_once() {
-    let mut lab = evenly(|settings| settings.policy.primary_replica.log_limit = 2);
+    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 100),
+        messages_during(&mut lab, 100),
         [
             "S1 → S2: Update 1",
             "S1 → S3: Update 1",
@@ -28,7 +28,7 @@ fn an_update_is_sent_once_and_acknowledged_once() {
     lab.write("a", "text", Placement::EveryServer);
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 100),
+        messages_during(&mut lab, 100),
         [
             "S1 → S2: Update 1",
             "S1 → S3: Update 1",
@@ -46,9 +46,9 @@ fn an_update_is_sent_once_and_acknowledged_once() {
             "S1 answers the client of v3 with 2 acks",
         ]
     );
-    // Nobody asks who is heard anyway, and later nobody is asked more often than needed.
+    // Other traffic replaces heartbeats, and an idle group sends no more of them than it needs.
     assert_eq!(
-        heard(&mut lab, 600),
+        messages_during(&mut lab, 600),
         [
             "S1 → S2: Heartbeat",
             "S1 → S3: Heartbeat",
@@ -63,15 +63,15 @@ fn an_update_is_sent_once_and_acknowledged_once() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_comes_back_is_sent_what_it_lacks() {
-    let mut lab = evenly(|settings| settings.policy.primary_replica.log_limit = 2);
+fn a_returning_replica_gets_the_updates_that_it_missed() {
+    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::Crash { server: S3 });
     lab.run(400);
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 100),
+        messages_during(&mut lab, 100),
         [
             "S2 → S1: Heartbeat",
             "S1 → S2: Update 1",
@@ -82,7 +82,7 @@ fn who_comes_back_is_sent_what_it_lacks() {
     );
     lab.give(Command::Restart { server: S3 });
     assert_eq!(
-        heard(&mut lab, 300),
+        messages_during(&mut lab, 300),
         [
             "S1 → S3: Control",
             "S3 → S1: Control",
@@ -99,7 +99,7 @@ fn who_comes_back_is_sent_what_it_lacks() {
     lab.run(400);
     lab.give(Command::Restart { server: S3 });
     assert_eq!(
-        heard(&mut lab, 300),
+        messages_during(&mut lab, 300),
         [
             "S1 → S3: Control",
             "S3 → S1: Control",
@@ -115,14 +115,14 @@ fn who_comes_back_is_sent_what_it_lacks() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_can_t_be_reached_is_asked_again_until_it_is_there() {
-    let mut lab = evenly(|settings| settings.policy.primary_replica.log_limit = 2);
+fn an_unreachable_replica_is_retried_until_it_answers() {
+    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::CutLink { first: S1.into(), second: S2.into() });
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 900),
+        messages_during(&mut lab, 900),
         [
             "S1 → S2: Update 1",
             "S1 → S3: Update 1",
@@ -145,7 +145,7 @@ fn who_can_t_be_reached_is_asked_again_until_it_is_there() {
     );
     lab.give(Command::HealAll);
     assert_eq!(
-        heard(&mut lab, 500),
+        messages_during(&mut lab, 500),
         [
             "S1 → S2: Control",
             "S2 → S1: Control",
@@ -163,8 +163,8 @@ fn who_can_t_be_reached_is_asked_again_until_it_is_there() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_lags_beyond_the_log_gets_one_full_copy() {
-    let mut lab = evenly(|settings| settings.policy.primary_replica.log_limit = 2);
+fn a_replica_that_lags_beyond_the_log_gets_one_full_copy() {
+    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
     lab.give(Command::Crash { server: S3 });
     lab.run(400);
     for _ in 0..70 {
@@ -173,7 +173,7 @@ fn who_lags_beyond_the_log_gets_one_full_copy() {
     }
     lab.give(Command::Restart { server: S3 });
     assert_eq!(
-        heard(&mut lab, 90),
+        messages_during(&mut lab, 90),
         [
             "S1 → S3: Control",
             "S3 → S1: Control",
@@ -185,13 +185,13 @@ fn who_lags_beyond_the_log_gets_one_full_copy() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn members_come_and_go() {
-    let mut lab = evenly(|settings| settings.policy.primary_replica.log_limit = 2);
+fn members_are_added_and_removed() {
+    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::AddServer { zone: None });
     assert_eq!(
-        heard(&mut lab, 60),
+        messages_during(&mut lab, 60),
         [
             "S1 → S4: Control",
             "S4 → S1: Control",
@@ -201,10 +201,13 @@ fn members_come_and_go() {
         ]
     );
     lab.give(Command::RemoveServer { server: S3 });
-    assert_eq!(heard(&mut lab, 120), ["S1 → the coordinator: Control", "S1 → S2: Heartbeat", "S2 → S1: Heartbeat",]);
+    assert_eq!(
+        messages_during(&mut lab, 120),
+        ["S1 → the coordinator: Control", "S1 → S2: Heartbeat", "S2 → S1: Heartbeat",]
+    );
     lab.give(Command::RemoveServer { server: S1 });
     assert_eq!(
-        heard(&mut lab, 120),
+        messages_during(&mut lab, 120),
         [
             "S1 → the coordinator: Control",
             "S2 → S1: Control",
@@ -219,17 +222,17 @@ fn members_come_and_go() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_was_taken_out_while_it_was_down_is_forgotten_once_all_is_safe() {
-    let mut lab = evenly(|settings| settings.policy.primary_replica.acks = Acks::Count(1));
+fn a_replica_removed_while_down_is_forgotten_once_the_data_is_safe() {
+    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.acks = Acks::Count(1));
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::Crash { server: S3 });
     lab.run(400);
     lab.give(Command::RemoveServer { server: S3 });
-    assert_eq!(heard(&mut lab, 90), ["S2 → S1: Heartbeat", "S1 → the coordinator: Control",]);
+    assert_eq!(messages_during(&mut lab, 90), ["S2 → S1: Heartbeat", "S1 → the coordinator: Control",]);
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 60),
+        messages_during(&mut lab, 60),
         [
             "S1 → S2: Update 1",
             "S2 → S1: Ack 2",
@@ -240,26 +243,29 @@ fn who_was_taken_out_while_it_was_down_is_forgotten_once_all_is_safe() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_new_primary_asks_how_far_the_others_are() {
-    let mut lab = evenly(|settings| settings.policy.primary_replica.log_limit = 2);
+fn a_new_primary_asks_for_the_others_log_positions() {
+    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::Crash { server: S1 });
     assert_eq!(
-        heard(&mut lab, 250),
+        messages_during(&mut lab, 250),
         ["S2 → S3: Control", "S3 → S2: Ack 1", "S2 has 1 of 1 acks of update 1, the last by S3",]
     );
     lab.give(Command::Restart { server: S1 });
-    assert_eq!(heard(&mut lab, 100), ["S2 → S1: Control", "S1 → S2: Ack 1", "S2 → the coordinator: Control",]);
+    assert_eq!(
+        messages_during(&mut lab, 100),
+        ["S2 → S1: Control", "S1 → S2: Ack 1", "S2 → the coordinator: Control",]
+    );
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_corrupt_copy_is_asked_for_at_all_others() {
-    let mut lab = evenly(|settings| settings.policy.control.scrub_every = Some(Span::from_millis(50)));
+fn a_repair_asks_all_other_servers_for_a_copy() {
+    let mut lab = deterministic_lab(|settings| settings.policy.control.scrub_every = Some(Span::from_millis(50)));
     lab.written("a", "text");
     lab.give(Command::Rot { server: S1, file: "a".to_owned(), bit: 3 });
     assert_eq!(
-        heard(&mut lab, 60),
+        messages_during(&mut lab, 60),
         [
             "S1 finds damage",
             "S1 → S2: Control",
@@ -270,11 +276,11 @@ fn a_corrupt_copy_is_asked_for_at_all_others() {
             "S1 → S3: FullCopy 1",
         ]
     );
-    let mut lab = evenly(|settings| settings.policy.control.scrub_every = Some(Span::from_millis(50)));
+    let mut lab = deterministic_lab(|settings| settings.policy.control.scrub_every = Some(Span::from_millis(50)));
     lab.written("a", "text");
     lab.give(Command::Rot { server: S3, file: "a".to_owned(), bit: 3 });
     assert_eq!(
-        heard(&mut lab, 60),
+        messages_during(&mut lab, 60),
         [
             "S3 finds damage",
             "S3 → S1: Control",
@@ -287,14 +293,14 @@ fn a_corrupt_copy_is_asked_for_at_all_others() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_finds_damage_as_it_answers_asks_for_a_good_copy() {
-    let mut lab = evenly(|_| {});
+fn a_read_that_finds_corruption_starts_a_repair() {
+    let mut lab = deterministic_lab(|_| {});
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
     lab.give(Command::Rot { server: S2, file: "a".to_owned(), bit: 3 });
     lab.give(Command::Read { file: "a".to_owned(), from: ReadFrom::Server(S2) });
     assert_eq!(
-        heard(&mut lab, 50),
+        messages_during(&mut lab, 50),
         [
             "S2 finds damage",
             "S2 → S1: Control",
@@ -305,21 +311,21 @@ fn who_finds_damage_as_it_answers_asks_for_a_good_copy() {
         ]
     );
     lab.give(Command::Read { file: "a".to_owned(), from: ReadFrom::Server(S2) });
-    assert!(heard(&mut lab, 50).is_empty());
+    assert!(messages_during(&mut lab, 50).is_empty());
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_is_to_leave_is_waited_for_where_it_may_be_promoted() {
-    let mut lab = evenly(|_| {});
+fn a_leaving_replica_must_ack_while_it_could_be_promoted() {
+    let mut lab = deterministic_lab(|_| {});
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
-    // The news that it may go does not arrive.
+    // The coordinator never learns that S3 may leave.
     lab.give(Command::RemoveServer { server: S3 });
     lab.run(1);
     lab.give(Command::CutOneWay { from: S1.into(), to: COORDINATOR });
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 50),
+        messages_during(&mut lab, 50),
         [
             "S1 → S2: Update 1",
             "S1 → S3: Update 1",
@@ -331,16 +337,16 @@ fn who_is_to_leave_is_waited_for_where_it_may_be_promoted() {
             "S1 → the coordinator: Control",
         ]
     );
-    let mut lab = evenly(|settings| settings.policy.primary_replica.acks = Acks::Count(1));
+    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.acks = Acks::Count(1));
     lab.write("a", "text", Placement::EveryServer);
     lab.run(100);
-    // The news that it may go does not arrive.
+    // The coordinator never learns that S3 may leave.
     lab.give(Command::RemoveServer { server: S3 });
     lab.run(1);
     lab.give(Command::CutOneWay { from: S1.into(), to: COORDINATOR });
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 50),
+        messages_during(&mut lab, 50),
         [
             "S1 → S2: Update 1",
             "S1 → S3: Update 1",
@@ -354,19 +360,22 @@ fn who_is_to_leave_is_waited_for_where_it_may_be_promoted() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn acks_that_mean_something_else_from_now_on_are_counted_anew() {
-    let mut lab = evenly(|settings| {
+fn acks_are_recounted_when_the_ack_level_changes() {
+    let mut lab = deterministic_lab(|settings| {
         settings.policy.primary_replica.apply_time = Span::from_millis(50);
         settings.policy.primary_replica.ack_when = AckWhen::Applied;
         settings.policy.primary_replica.acks = Acks::Count(2);
     });
     lab.write("a", "text", Placement::EveryServer);
-    assert_eq!(heard(&mut lab, 20), ["S1 → S2: Update 1", "S1 → S3: Update 1", "S2 → S1: Ack 1", "S3 → S1: Ack 1",]);
+    assert_eq!(
+        messages_during(&mut lab, 20),
+        ["S1 → S2: Update 1", "S1 → S3: Update 1", "S2 → S1: Ack 1", "S3 → S1: Ack 1",]
+    );
     let change = PolicyChange::PrimaryReplica(SettingChange::AckWhen(AckWhen::OnDisk));
     lab.give(Command::SetPolicy { changes: vec![change] });
-    assert_eq!(heard(&mut lab, 20), ["S1 answers the client of v1 with 2 acks",]);
-    assert!(heard(&mut lab, 100).is_empty());
-    let mut lab = evenly(|settings| {
+    assert_eq!(messages_during(&mut lab, 20), ["S1 answers the client of v1 with 2 acks",]);
+    assert!(messages_during(&mut lab, 100).is_empty());
+    let mut lab = deterministic_lab(|settings| {
         settings.policy.primary_replica.apply_time = Span::from_millis(50);
         settings.policy.primary_replica.ack_when = AckWhen::OnDisk;
         settings.policy.primary_replica.acks = Acks::Count(2);
@@ -374,15 +383,15 @@ fn acks_that_mean_something_else_from_now_on_are_counted_anew() {
     lab.give(Command::CutLink { first: S1.into(), second: S3.into() });
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 20),
+        messages_during(&mut lab, 20),
         ["S1 → S2: Update 1", "S1 → S3: Update 1", "S2 → S1: Ack 1", "S1 has 1 of 2 acks of update 1, the last by S2",]
     );
     let change = PolicyChange::PrimaryReplica(SettingChange::AckWhen(AckWhen::Applied));
     lab.give(Command::SetPolicy { changes: vec![change] });
-    assert_eq!(heard(&mut lab, 20), ["S1 → S2: Control", "S2 → S1: Ack 1",]);
+    assert_eq!(messages_during(&mut lab, 20), ["S1 → S2: Control", "S2 → S1: Ack 1",]);
     lab.give(Command::HealAll);
     assert_eq!(
-        heard(&mut lab, 300),
+        messages_during(&mut lab, 300),
         [
             "S2 → S1: Ack 1",
             "S1 has 1 of 2 acks of update 1, the last by S2",
@@ -400,12 +409,12 @@ fn acks_that_mean_something_else_from_now_on_are_counted_anew() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn an_ack_that_does_not_wait_for_the_disk_is_sent_beside_that_from_it() {
+fn an_early_ack_is_sent_in_addition_to_the_disk_ack() {
     for ack_when in [AckWhen::Received, AckWhen::InMemory] {
-        let mut lab = evenly(|settings| settings.policy.primary_replica.ack_when = ack_when);
+        let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.ack_when = ack_when);
         lab.write("a", "text", Placement::EveryServer);
         assert_eq!(
-            heard(&mut lab, 100),
+            messages_during(&mut lab, 100),
             [
                 "S1 → S2: Update 1",
                 "S1 → S3: Update 1",
@@ -422,7 +431,7 @@ fn an_ack_that_does_not_wait_for_the_disk_is_sent_beside_that_from_it() {
         lab.run(400);
         lab.write("a", "text", Placement::EveryServer);
         assert_eq!(
-            heard(&mut lab, 50),
+            messages_during(&mut lab, 50),
             [
                 "S2 → S1: Heartbeat",
                 "S1 → S2: Update 1",
@@ -434,7 +443,7 @@ fn an_ack_that_does_not_wait_for_the_disk_is_sent_beside_that_from_it() {
         );
         lab.give(Command::Restart { server: S3 });
         assert_eq!(
-            heard(&mut lab, 150),
+            messages_during(&mut lab, 150),
             [
                 "S1 → S3: Control",
                 "S3 → S1: Control",
@@ -449,7 +458,7 @@ fn an_ack_that_does_not_wait_for_the_disk_is_sent_beside_that_from_it() {
         lab.run(120);
         lab.give(Command::HealAll);
         assert_eq!(
-            heard(&mut lab, 200),
+            messages_during(&mut lab, 200),
             [
                 "S1 → S2: Control",
                 "S2 → S1: Control",
@@ -466,11 +475,11 @@ fn an_ack_that_does_not_wait_for_the_disk_is_sent_beside_that_from_it() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn an_ack_that_means_applied_is_sent_beside_that_from_the_disk() {
-    let mut lab = evenly(|settings| settings.policy.primary_replica.ack_when = AckWhen::Applied);
+fn an_applied_ack_is_sent_in_addition_to_the_disk_ack() {
+    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.ack_when = AckWhen::Applied);
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 100),
+        messages_during(&mut lab, 100),
         [
             "S1 → S2: Update 1",
             "S1 → S3: Update 1",
@@ -487,7 +496,7 @@ fn an_ack_that_means_applied_is_sent_beside_that_from_the_disk() {
     lab.run(400);
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 50),
+        messages_during(&mut lab, 50),
         [
             "S2 → S1: Heartbeat",
             "S1 → S2: Update 1",
@@ -499,7 +508,7 @@ fn an_ack_that_means_applied_is_sent_beside_that_from_the_disk() {
     );
     lab.give(Command::Restart { server: S3 });
     assert_eq!(
-        heard(&mut lab, 150),
+        messages_during(&mut lab, 150),
         [
             "S1 → S3: Control",
             "S3 → S1: Control",
@@ -515,7 +524,7 @@ fn an_ack_that_means_applied_is_sent_beside_that_from_the_disk() {
     lab.run(120);
     lab.give(Command::HealAll);
     assert_eq!(
-        heard(&mut lab, 200),
+        messages_during(&mut lab, 200),
         [
             "S1 → S2: Control",
             "S2 → S1: Control",
@@ -531,8 +540,8 @@ fn an_ack_that_means_applied_is_sent_beside_that_from_the_disk() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn with_a_window_of_two_the_next_update_goes_to_whom_has_acknowledged() {
-    let mut lab = evenly(|settings| {
+fn with_a_window_of_two_each_ack_releases_the_next_update_to_its_replica() {
+    let mut lab = deterministic_lab(|settings| {
         settings.policy.primary_replica.window = 2;
         settings.policy.primary_replica.acks = Acks::Count(1);
     });
@@ -540,7 +549,7 @@ fn with_a_window_of_two_the_next_update_goes_to_whom_has_acknowledged() {
         lab.write("a", "text", Placement::EveryServer);
     }
     assert_eq!(
-        heard(&mut lab, 50),
+        messages_during(&mut lab, 50),
         [
             "S1 → S2: Update 1",
             "S1 → S3: Update 1",
@@ -566,19 +575,19 @@ fn with_a_window_of_two_the_next_update_goes_to_whom_has_acknowledged() {
         ]
     );
     lab.give(Command::RemoveServer { server: S3 });
-    assert_eq!(heard(&mut lab, 120), ["S1 → the coordinator: Control",]);
+    assert_eq!(messages_during(&mut lab, 120), ["S1 → the coordinator: Control",]);
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_goes_on_alone_waits_again_once_a_replica_has_everything() {
-    let mut lab = evenly(|settings| {
+fn an_async_fallback_ends_once_the_replicas_have_caught_up() {
+    let mut lab = deterministic_lab(|settings| {
         settings.policy.primary_replica.when_short = WhenShort::GoAsync { after: Span::from_millis(50) };
         settings.policy.primary_replica.acks = Acks::Count(2);
     });
     lab.give(Command::CutLink { first: S1.into(), second: S2.into() });
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 100),
+        messages_during(&mut lab, 100),
         [
             "S1 → S2: Update 1",
             "S1 → S3: Update 1",
@@ -589,7 +598,7 @@ fn who_goes_on_alone_waits_again_once_a_replica_has_everything() {
     );
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 20),
+        messages_during(&mut lab, 20),
         [
             "S1 → S3: Update 1",
             "S1 answers the client of v2 with 0 acks",
@@ -599,7 +608,7 @@ fn who_goes_on_alone_waits_again_once_a_replica_has_everything() {
     );
     lab.give(Command::HealAll);
     assert_eq!(
-        heard(&mut lab, 300),
+        messages_during(&mut lab, 300),
         [
             "S1 → S2: Control",
             "S2 → S1: Control",
@@ -612,7 +621,7 @@ fn who_goes_on_alone_waits_again_once_a_replica_has_everything() {
     );
     lab.write("a", "text", Placement::EveryServer);
     assert_eq!(
-        heard(&mut lab, 20),
+        messages_during(&mut lab, 20),
         [
             "S1 → S2: Update 1",
             "S1 → S3: Update 1",
@@ -626,13 +635,13 @@ fn who_goes_on_alone_waits_again_once_a_replica_has_everything() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn who_goes_on_alone_waits_again_if_it_is_told_to() {
+fn an_async_fallback_ends_if_the_policy_stops_allowing_it() {
     for (when_short, is_answered) in [
         (WhenShort::GoAsync { after: Span::from_millis(900) }, true),
         (WhenShort::Wait, false),
         (WhenShort::TimeOut { after: Span::from_millis(900) }, false),
     ] {
-        let mut lab = evenly(|settings| {
+        let mut lab = deterministic_lab(|settings| {
             settings.policy.primary_replica.when_short = WhenShort::GoAsync { after: Span::from_millis(50) };
             settings.policy.primary_replica.acks = Acks::Count(2);
         });
@@ -643,6 +652,6 @@ fn who_goes_on_alone_waits_again_if_it_is_told_to() {
         });
         lab.write("a", "text", Placement::EveryServer);
         let answer = "S1 answers the client of v2 with 0 acks".to_owned();
-        assert_eq!(heard(&mut lab, 50).contains(&answer), is_answered, "{when_short:?}");
+        assert_eq!(messages_during(&mut lab, 50).contains(&answer), is_answered, "{when_short:?}");
     }
 }
