@@ -9,13 +9,13 @@ fn main() {
     divan::main();
 }
 
-/// Events of five servers under a steady load of writes. The goal: 3 million a second.
+/// Events per second of five servers under a steady write load. The goal is 3 million.
 #[divan::bench(sample_count = 20)]
 fn steady_load(bencher: Bencher<'_, '_>) {
     bencher.counter(ItemsCount::new(500_000_u64)).bench(|| work::steady_load(500_000));
 }
 
-/// The same, with every step checked and measured. The goal: at least half as fast.
+/// The same, with every step checked and measured. The goal is at least half that rate.
 #[divan::bench(sample_count = 20)]
 fn checked_load(bencher: Bencher<'_, '_>) {
     bencher.counter(ItemsCount::new(500_000_u64)).bench(|| work::checked_load(500_000));
@@ -33,27 +33,27 @@ fn protocols(bencher: Bencher<'_, '_>, name: &str) {
     bencher.with_inputs(|| work::with_protocol(name)).bench_refs(|world| work::run(world, 10_000));
 }
 
-/// Events of a ring of 10,000 files, on few servers and on many. The goal: on many a third of the rate.
+/// Events per second of a ring with 10,000 files. The goal for many servers is a third of the rate for few.
 #[divan::bench(args = work::RING_SERVERS, sample_count = 5, sample_size = 1)]
 fn ring_load(bencher: Bencher<'_, '_>, servers: u16) {
     bencher.counter(ItemsCount::new(400_000_u64)).bench(|| work::ring_load(servers, 400_000));
 }
 
-/// A clone of a world of five servers with 1,000 events of history. The goal: 50 µs.
+/// Cloning a world of five servers after 1,000 events. The goal is 50 µs.
 #[divan::bench]
 fn clone_of_a_world(bencher: Bencher<'_, '_>) {
     let world = work::world_with_history();
     bencher.bench(|| world.clone());
 }
 
-/// A picture of that world, as the page takes it for each frame.
+/// Building a view of that world, as the page does for each frame.
 #[divan::bench]
 fn view_of_a_world(bencher: Bencher<'_, '_>) {
     let world = work::world_with_history();
     bencher.bench(|| world.view());
 }
 
-/// A second in a world of 1,000 servers and 100,000 copies under load. The goal: less than a second.
+/// One virtual second of 1,000 servers and 100,000 copies under load. The goal is less than a real second.
 #[divan::bench(sample_count = 5, sample_size = 1)]
 fn a_second_of_a_thousand_servers(bencher: Bencher<'_, '_>) {
     let world = work::thousand_servers();

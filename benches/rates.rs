@@ -1,22 +1,22 @@
-//! Rates on any target, a line each: `cargo xtask bench` runs this natively and in Node, and compares.
+//! Prints one rate per line, on any target. `cargo xtask bench` runs this natively and in Node, and compares the two.
 
 mod work;
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-/// Seconds since some moment.
+/// The wall-clock time in seconds.
 #[cfg(target_arch = "wasm32")]
 fn seconds() -> f64 {
     js_sys::Date::now() / 1_000.0
 }
 
-/// Seconds since some moment.
+/// The wall-clock time in seconds.
 #[cfg(not(target_arch = "wasm32"))]
 fn seconds() -> f64 {
     std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).map_or(0.0, |since| since.as_secs_f64())
 }
 
-fn tell(line: &str) {
+fn print_line(line: &str) {
     #[cfg(target_arch = "wasm32")]
     wasm_bindgen_test::console_log!("{line}");
     #[cfg(not(target_arch = "wasm32"))]
@@ -43,7 +43,7 @@ fn rates() {
         work::steady_load(u64::from(events));
         (seconds() - begun) / f64::from(events)
     });
-    tell(&format!("rate: steady load, 5 servers = {:.0} events/s", 1.0 / took));
+    print_line(&format!("rate: steady load, 5 servers = {:.0} events/s", 1.0 / took));
     if only.is_some() {
         return;
     }
@@ -52,7 +52,7 @@ fn rates() {
         work::checked_load(u64::from(events));
         (seconds() - begun) / f64::from(events)
     });
-    tell(&format!("rate: steady load, checked and measured = {:.0} events/s", 1.0 / took));
+    print_line(&format!("rate: steady load, checked and measured = {:.0} events/s", 1.0 / took));
     for is_loaded in [true, false] {
         let mut world = work::raft(is_loaded);
         let virtual_seconds = if is_loaded { 100_u32 } else { 2_000 };
@@ -61,7 +61,7 @@ fn rates() {
             work::run(&mut world, u64::from(virtual_seconds) * 1_000);
             seconds() - begun
         });
-        tell(&if is_loaded {
+        print_line(&if is_loaded {
             let events = u32::try_from(world.event_count() / 5).unwrap_or(u32::MAX);
             format!("rate: Raft, steady load, 5 servers = {:.0} events/s", f64::from(events) / took)
         } else {
@@ -75,7 +75,7 @@ fn rates() {
             work::run(&mut world, 20_000);
             (seconds() - begun) / f64::from(u32::try_from(world.event_count() - before).unwrap_or(u32::MAX))
         });
-        tell(&format!("rate: {name}, 500 files, 6 servers = {:.0} events/s", 1.0 / took));
+        print_line(&format!("rate: {name}, 500 files, 6 servers = {:.0} events/s", 1.0 / took));
     }
     let rings = work::RING_SERVERS.map(|servers| {
         let took = best(3, || {
@@ -83,10 +83,13 @@ fn rates() {
             work::ring_load(servers, 400_000);
             (seconds() - begun) / 400_000.0
         });
-        tell(&format!("rate: ring, {servers} servers, 10000 files = {:.0} events/s", 1.0 / took));
+        print_line(&format!("rate: ring, {servers} servers, 10000 files = {:.0} events/s", 1.0 / took));
         took
     });
-    tell(&format!("the large ring takes {:.2} times as long as the small one for each event", rings[1] / rings[0]));
+    print_line(&format!(
+        "the large ring takes {:.2} times as long as the small one for each event",
+        rings[1] / rings[0]
+    ));
     let world = work::world_with_history();
     let took = best(5, || {
         let begun = seconds();
@@ -95,7 +98,7 @@ fn rates() {
         }
         (seconds() - begun) / 20_000.0
     });
-    tell(&format!("rate: clone of a world, 5 servers, 1000 events = {:.0} clones/s", 1.0 / took));
+    print_line(&format!("rate: clone of a world, 5 servers, 1000 events = {:.0} clones/s", 1.0 / took));
     let world = work::thousand_servers();
     assert!(work::copies(&world) >= 100_000, "the copies are there");
     let took = best(2, || {
@@ -104,5 +107,5 @@ fn rates() {
         work::run(&mut world, 1_000);
         seconds() - begun
     });
-    tell(&format!("rate: 1000 servers, 100000 copies = {:.1} virtual seconds per second", 1.0 / took));
+    print_line(&format!("rate: 1000 servers, 100000 copies = {:.1} virtual seconds per second", 1.0 / took));
 }

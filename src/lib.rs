@@ -1,9 +1,8 @@
 //! Replicarium: a terrarium for replicas.
 //!
-//! A deterministic replication engine, and the ways in to it: a browser playground, a command line, and an interface for
-//! JavaScript.
-//! The way of the data is one-way and short: a [`world::Command`] goes into a [`session::Session`], the
-//! world runs on and emits [`world::Event`]s, and a [`world::View`] shows it at one moment.
+//! A deterministic replication engine with three front ends: a browser playground, a command line and a JavaScript
+//! interface. Data flows one way. A [`world::Command`] goes into a [`session::Session`], the world advances and emits
+//! [`world::Event`]s, and a [`world::View`] shows it at one moment.
 //!
 //! ```
 //! use replicarium::session::{Scenario, Session};
@@ -21,9 +20,9 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! The features: `app` is the page, `cli` the command line, `api` the interface for JavaScript; without any of them
-//! there is only the engine, and no browser crate. The layers live in the crates `replicarium-*`; only the paths of
-//! this crate are promised to stay.
+//! The feature `app` adds the page, `cli` the command line, and `api` the JavaScript interface. Without them, there is
+//! only the engine, with no browser dependencies. The layers live in the `replicarium-*` crates, but only this crate's
+//! paths are stable.
 
 pub mod check;
 pub mod replication;
@@ -47,7 +46,7 @@ pub use replicarium_page as app;
 
 #[cfg(test)]
 mod tests {
-    /// The lines of the example on the front page, as in the documentation of the crate.
+    /// The visible lines of the example in the crate's documentation.
     fn example() -> Vec<&'static str> {
         let lines = include_str!("lib.rs").lines().map(|line| line.trim_start_matches("//!"));
         let code = lines.skip_while(|line| *line != " ```").skip(1).take_while(|line| *line != " ```");

@@ -1,6 +1,6 @@
 //! The simulated cluster: commands go in, events come out, and a view shows one moment.
 
-// Where earlier releases had it.
+// Earlier releases exported it from this module.
 pub use replicarium_engine::sim::SERVERS_LIMIT;
 pub use replicarium_engine::world::{
     CHAOS_SPAN_LIMIT, CLOCK_OFFSET_LIMIT_US, CONTENTS_LIMIT_BYTES, Cargo, ClientView, Command, CommandError,

@@ -1,4 +1,4 @@
-//! What is measured: the same bodies natively and in Wasm.
+//! The workloads, shared by the native and the Wasm benchmarks.
 
 use replicarium::check::{Checker, Meter};
 use replicarium::client::{Arrivals, ClientSettings, Popularity, Size, Workload};
@@ -6,7 +6,7 @@ use replicarium::replication::ProtocolKind;
 use replicarium::sim::{Content, Span, Time, ZoneId};
 use replicarium::world::{Command, Placement, World, WorldSettings};
 
-/// A cluster of primary–replica with a steady load of writes of 100 bytes.
+/// A primary–replica cluster under a steady load of 100-byte writes.
 fn cluster(servers: u16, writes_per_second: u32) -> World {
     started(loaded(servers, writes_per_second))
 }
@@ -33,7 +33,7 @@ fn started(settings: WorldSettings) -> World {
     world
 }
 
-/// Five servers under 200 writes a second, until there were so many events; returns how many there were.
+/// Runs five servers under 200 writes a second for at least `events` events, and returns the actual count.
 pub fn steady_load(events: u64) -> u64 {
     let mut world = cluster(5, 200);
     while world.event_count() < events {
@@ -49,7 +49,7 @@ pub fn raft(is_loaded: bool) -> World {
     started(settings)
 }
 
-/// Six servers under 200 writes a second of 500 files, so that writes of one file seldom meet.
+/// Six servers under 200 writes a second to 500 files, so that writes to one file rarely overlap.
 pub fn with_protocol(name: &str) -> World {
     let mut settings = loaded(6, 200);
     settings.policy.files = ProtocolKind::for_files(name).expect("there is such a protocol");
@@ -65,12 +65,11 @@ pub fn checked_load(events: u64) -> u64 {
     run_checked(cluster(5, 200), events).0.event_count()
 }
 
-/// The servers of the small ring, and of the large one that is to be no more than three times slower for each event.
+/// The sizes of the small and the large ring. The large one should be at most three times slower per event.
 pub const RING_SERVERS: [u16; 2] = [5, 1_000];
 
-/// Servers in ten zones or fewer under 4,000 reads and writes a second of 10,000 files, which come into being with their
-/// groups on the ring, three copies of each; checked and measured, until there were so many events. Then its ledger and its
-/// metrics are told, as at the end of a run.
+/// Runs a ring in up to ten zones for at least `events` events, checked and measured. The load is 4,000 operations a
+/// second on 10,000 files with three copies each. Then builds the ledger and the metrics, as at the end of a run.
 pub fn ring_load(servers: u16, events: u64) -> u64 {
     let workload = Workload {
         rate_per_second_hundredths: 400_000,
@@ -119,7 +118,7 @@ pub fn world_with_history() -> World {
     world
 }
 
-/// A thousand servers in ten zones with 33,334 files of three copies each, on disk; and 500 writes a second.
+/// A thousand servers in ten zones, with three copies each of 33,334 files, under 500 operations a second.
 pub fn thousand_servers() -> World {
     let workload = Workload {
         rate_per_second_hundredths: 50_000,
@@ -159,14 +158,14 @@ pub fn copies(world: &World) -> usize {
     world.files().map(|file| world.fresh_copies(file)).sum()
 }
 
-/// Lets the world run for so long.
+/// Advances the world by `milliseconds`.
 pub fn run(world: &mut World, milliseconds: u64) {
     for _ in 0..milliseconds / 10 {
         run_a_little(world);
     }
 }
 
-/// Not inlined: an engine of Wasm optimises a function after many calls, and not in the midst of one.
+/// Not inlined, because a Wasm engine optimizes a function after many calls, not during one.
 #[inline(never)]
 fn run_a_little(world: &mut World) {
     world.advance(world.now() + Span::from_millis(10));

@@ -1,4 +1,4 @@
-//! What people get wrong in each blank: the solution, but for one function.
+//! Common mistakes in each blank. Each is the solution with one function changed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,20 +13,20 @@ use crate::sim::{FileId, ServerId};
 /// A mistake.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Mistake {
-    /// There is none.
+    /// No mistake.
     #[default]
     None,
-    /// Only so many blanks are filled, and the others are as they were handed out.
+    /// Only the first n blanks are filled, and the others are empty.
     OnlyFirst(u8),
-    /// Blank 1: a new primary takes it for granted that the others have what it has.
+    /// Blank 1: a new primary assumes that the backups have its log.
     SendsNoLog,
-    /// Blank 3: an ack leaves before the disk has the update.
+    /// Blank 3: the ack is sent before the update is on disk.
     AcksBeforeDisk,
-    /// Blank 3: the primary of an epoch that is over is still followed.
+    /// Blank 3: a backup accepts updates from the primary of an earlier epoch.
     IgnoresEpoch,
-    /// Blank 4: an ack that comes twice counts twice.
+    /// Blank 4: a duplicate ack counts twice.
     CountsAckTwice,
-    /// Blank 5: whoever is asked shows what it has, acknowledged or not.
+    /// Blank 5: any server answers a read with its copy, acknowledged or not.
     ShowsUnacknowledged,
     /// Blank 6: the server starts with an empty log.
     ForgetsRestart,
@@ -37,7 +37,7 @@ pub enum Mistake {
 pub struct Mistaken {
     server: Server,
     mistake: Mistake,
-    /// How many acks came for each number, for who counts them.
+    /// The number of acks for each update, for [`Mistake::CountsAckTwice`].
     counted: BTreeMap<u64, usize>,
 }
 

@@ -1,7 +1,7 @@
-//! A solution of the blanks in `examples/student/server.rs`, and the mistakes that people make there.
+//! A solution of the blanks in `examples/student/server.rs`, and the common mistakes.
 //!
-//! Under the feature `solution` the engine has them all as protocols, so that the project's tests can run them. Who hands the blanks
-//! out deletes this folder.
+//! With the feature `solution`, the engine includes them all as protocols, so that the project's tests can run them.
+//! Delete this folder before you hand out the exercise.
 
 mod mistakes;
 mod server;
@@ -10,5 +10,5 @@ pub use mistakes::{Mistake, Mistaken};
 
 use crate::replication::student::Member;
 
-/// The protocol of `server.rs`, right or with one mistake.
+/// The protocol of `server.rs`, correct or with one mistake.
 pub type Solution = Member<Mistaken>;

@@ -29,11 +29,11 @@ use crate::sim::{FileId, ServerId};
 pub struct Server {
     /// The server's updates.
     log: Log,
-    /// The clients that wait for an ok, by the numbers of their updates.
+    /// The clients that wait for an acknowledgement, by update number.
     waiting: BTreeMap<u64, Client>,
-    /// Up to which number each member has all updates on its disk.
+    /// For each member, the highest number up to which all updates are on its disk.
     on_disk: BTreeMap<ServerId, u64>,
-    /// Up to which number every member has them.
+    /// The highest number up to which all updates are on every member's disk.
     everywhere: u64,
 }
 

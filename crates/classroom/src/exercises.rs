@@ -13,7 +13,7 @@ use crate::text::quoted_path;
 
 /// How similar a name must be to be suggested, from 0 to 1.
 const SIMILARITY_MIN: f64 = 0.7;
-/// How many revisions back are looked for.
+/// The most earlier revisions to look for.
 const REVISIONS_LIMIT: u32 = 100;
 
 /// The built-in exercises, and access to those in files.
@@ -81,7 +81,8 @@ impl<'a> Catalog<'a> {
     }
 }
 
-/// The exercise as a package or a course has it. Variants are drawn from the name, so they may differ from the file's.
+/// The exercise under its short name, as in a package or a course. Variants depend on the name, so they may differ from
+/// the file's.
 pub fn with_short_name(exercise: &Exercise) -> Result<Exercise> {
     let id = short_name(&exercise.file);
     if id == exercise.id {

@@ -245,7 +245,7 @@ fn export(
     }
 }
 
-/// Says on the standard error what is easy to overlook in the output.
+/// Reports on standard error what is easy to overlook in the output.
 fn report_omissions(host: &dyn Host, arguments: &Arguments, class: &Class<'_>, ignored: usize) {
     if ignored > 0 {
         host.note(&format!("ignored {}, such as .DS_Store or __MACOSX", count(ignored, "system file")));

@@ -1,4 +1,4 @@
-//! What a server knows of its group, and what it can do.
+//! What a server knows about its group, and the actions that it can take.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -41,7 +41,7 @@ pub struct Write {
     pub(super) id: WriteId,
 }
 
-/// A server that sent something as a primary.
+/// The primary, or former primary, that sent a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sender {
     /// The server.
@@ -50,7 +50,7 @@ pub struct Sender {
     pub epoch: Epoch,
 }
 
-/// One thing that a server does.
+/// One action of a server.
 #[derive(Clone, Debug)]
 pub(super) enum Action {
     Write(Arc<Update>),
@@ -62,7 +62,7 @@ pub(super) enum Action {
     Refuse(Client),
 }
 
-/// What a server does, in this order.
+/// The actions that a server takes, in order.
 #[derive(Debug, Default)]
 pub struct Actions(pub(super) Vec<Action>);
 

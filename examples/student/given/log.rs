@@ -1,4 +1,4 @@
-//! What a server knows of the group's files: a log of updates, and the disk that keeps it.
+//! A server's log of updates, and the disk that stores it.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use super::Write;
 use crate::replication::{Copy, Epoch, Files, Position, Stored, Update, WriteId};
 use crate::sim::{Durable, FileId};
 
-/// Updates in their order, numbered from 1, and the files that they make.
+/// A sequence of updates, numbered from 1, and the files that result from them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Log {
     updates: Vec<Arc<Update>>,
@@ -20,7 +20,7 @@ impl Log {
         self.last().index
     }
 
-    /// The update that a write makes, with the number after the last one. It is not in the log yet.
+    /// Turns a write into the next update, without adding it to the log.
     #[must_use]
     pub fn next(&self, epoch: Epoch, write: Write) -> Arc<Update> {
         let Write { file, change, id } = write;
@@ -62,12 +62,12 @@ impl Log {
         &self.files
     }
 
-    /// The place of the last update.
+    /// The position of the last update.
     pub(super) fn last(&self) -> Position {
         self.updates.last().map_or_else(Position::default, |update| update.position)
     }
 
-    /// How many updates two logs have in common.
+    /// The length of the two logs' common prefix.
     pub(super) fn shared_with(&self, other: &Self) -> usize {
         let pairs = self.updates.iter().zip(&other.updates);
         pairs.take_while(|(own, other)| own.position == other.position).count()
@@ -103,21 +103,21 @@ pub struct Disk {
     pub log: Log,
 }
 
-/// A change on the disk.
+/// A change to the disk.
 #[derive(Clone, Debug)]
 pub enum Record {
-    /// A new epoch is promised.
+    /// The server promised to follow a new epoch.
     Epoch(Epoch),
-    /// The log is that of the primary of this epoch from now on.
+    /// From now on, the log follows the primary of this epoch.
     Followed(Epoch),
-    /// An update at its place in the log.
+    /// Puts an update at its position in the log.
     Put(Arc<Update>),
-    /// The updates from this number on are gone.
+    /// Discards the updates from this number on.
     CutFrom(u64),
 }
 
 impl Record {
-    /// The bytes that it takes, with some 100 bytes of header.
+    /// The record's size, including a header of about 100 bytes.
     pub(super) fn size_bytes(&self) -> u64 {
         if let Self::Put(update) = self { update.size_bytes() } else { 100 }
     }

@@ -1,5 +1,5 @@
-//! One server's part in a group: hands each event to the function for it, and keeps what is on its disk, and the epoch that it has
-//! promised to follow.
+//! One server's part in a group. It dispatches each event to the student's functions, and manages the disk and the
+//! epoch that the server has promised to follow.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,11 +13,11 @@ use crate::replication::{
 };
 use crate::sim::{NodeId, OperationId, ServerId, Span, Time};
 
-/// What is to be done once all that was written until now is on disk.
+/// An action that waits until all earlier writes are on disk.
 #[derive(Clone, Debug)]
 pub(super) enum Then {
     OnDisk(Arc<Update>),
-    /// The primary has on disk what it had when its epoch began.
+    /// The log that the primary had at the start of its epoch is on disk.
     Inherited {
         epoch: Epoch,
         number: u64,
@@ -40,11 +40,11 @@ pub struct Member<S: Listed> {
     pub(super) server: S,
     pub(super) group: Group,
     pub(super) membership: Arc<Membership>,
-    /// The newest membership by which it was sent something.
-    told_membership: u64,
-    /// The epoch of the last primary that has sent its log: only then do the numbers of its updates mean the same here.
+    /// The newest membership number that a primary has sent with its log.
+    received_membership: u64,
+    /// The epoch of the last primary that sent its log. Update numbers only match a primary's after that.
     followed: Epoch,
-    /// What is on the disk or on its way there.
+    /// The log on disk, including writes that are not yet synced.
     pub(super) written: Log,
     pub(super) known: BTreeMap<ServerId, Known>,
     lease_until: Time,
@@ -52,7 +52,7 @@ pub struct Member<S: Listed> {
 }
 
 impl<S: Listed> Member<S> {
-    /// Whether a primary may answer reads: where there are leases, another one could reign without one.
+    /// Whether a primary may answer reads. If leases are on and its lease has expired, it may have been replaced.
     pub(super) fn has_lease(&self, now: Time) -> bool {
         self.identity.control.read_lease.is_none() || now < self.lease_until
     }
@@ -98,7 +98,7 @@ impl<S: Listed> Member<S> {
         }
     }
 
-    /// Does what the student's function has asked for.
+    /// Performs the actions that the student's function requested.
     pub(super) fn carry_out(&mut self, now: Time, Actions(actions): Actions, out: &mut Out<Self>) {
         let epoch = self.group.epoch;
         for action in actions {
@@ -106,7 +106,7 @@ impl<S: Listed> Member<S> {
                 Action::Write(update) => {
                     if self.group.is_primary && update.position.epoch == epoch {
                         out.note(Note::Logged((*update).clone()));
-                        // Who comes back hears of new updates while it gets the old ones.
+                        // A joining server gets new updates while it catches up.
                         for joining in self.membership.joining.difference(&self.group.members) {
                             out.send(*joining, Message::Update { epoch, update: Arc::clone(&update) });
                         }
@@ -138,7 +138,7 @@ impl<S: Listed> Member<S> {
         }
     }
 
-    /// Follows `epoch` from now on, if it is newer; the primary of an earlier one steps down.
+    /// Adopts `epoch` if it is newer. The primary of an earlier epoch steps down.
     fn adopt_epoch(&mut self, epoch: Epoch, out: &mut Out<Self>) {
         if epoch > self.group.epoch {
             if core::mem::replace(&mut self.group.is_primary, false) {
@@ -149,7 +149,7 @@ impl<S: Listed> Member<S> {
         }
     }
 
-    /// This log is that of the primary of `epoch`.
+    /// Records that the log now follows the primary of `epoch`.
     pub(super) fn follow(&mut self, epoch: Epoch, out: &mut Out<Self>) {
         if core::mem::replace(&mut self.followed, epoch) != epoch {
             self.write(Record::Followed(epoch), out);
@@ -162,7 +162,7 @@ impl<S: Listed> Member<S> {
         out.send(from, Message::Refused { current });
     }
 
-    /// A primary has sent its log: from now on this server has the same.
+    /// Makes this server's log match the one that a primary has sent.
     fn on_log(&mut self, now: Time, from: Sender, log: &Log, out: &mut Out<Self>) {
         let Sender { server: from, epoch } = from;
         if epoch < self.group.epoch {
@@ -256,7 +256,7 @@ impl<S: Listed> Protocol for Member<S> {
             server: S::start(variant, &disk.log),
             group: Group { me, epoch, is_primary: false, members: [].into() },
             membership: Arc::default(),
-            told_membership: 0,
+            received_membership: 0,
             followed: disk.followed,
             written: disk.log.clone(),
             known: BTreeMap::new(),
@@ -278,7 +278,7 @@ impl<S: Listed> Protocol for Member<S> {
             Message::Update { epoch, update } => {
                 self.adopt_epoch(epoch, out);
                 if epoch > self.followed {
-                    // The log of that primary comes first.
+                    // Wait for that primary's log first.
                     return;
                 }
                 let mut actions = Actions::default();
@@ -289,11 +289,11 @@ impl<S: Listed> Protocol for Member<S> {
                 self.carry_out(now, actions, out);
             }
             Message::Log { epoch, log, membership } => {
-                self.told_membership = self.told_membership.max(membership);
+                self.received_membership = self.received_membership.max(membership);
                 self.on_log(now, Sender { server: from, epoch }, &log, out);
             }
             Message::Ack { epoch, number, incarnation } => {
-                // Acks for an earlier epoch are about another log.
+                // Acks from an earlier epoch refer to another log.
                 if self.group.is_primary && epoch == self.group.epoch {
                     self.on_ack(now, from, number, incarnation, out);
                 }
@@ -317,7 +317,7 @@ impl<S: Listed> Protocol for Member<S> {
         let (client, mut actions) = (Client { node, operation }, Actions::default());
         match request {
             Request::Change { file, write: id, .. } if self.group.is_primary && self.written.has(id) => {
-                // It is done once, and the client hears of that.
+                // A retry of a logged write must not be applied again.
                 out.note(Note::Repeated { file, operation });
             }
             Request::Change { file, change, write: id } => {
@@ -335,7 +335,7 @@ impl<S: Listed> Protocol for Member<S> {
         if self.group.is_primary {
             self.watch_members(now, out);
         } else if self.membership.primary == Some(self.group.me) {
-            // Deposed for an epoch that never began: whoever looked for its primary has forgotten it.
+            // This server stepped down for an election that the coordinator has since forgotten, so remind it.
             out.report(MemberReport::Refused { current: self.group.epoch });
         }
     }
@@ -361,6 +361,6 @@ impl<S: Listed> Protocol for Member<S> {
     }
 
     fn heard_membership(&self) -> u64 {
-        self.membership.number.max(self.told_membership)
+        self.membership.number.max(self.received_membership)
     }
 }

@@ -1,4 +1,4 @@
-//! What the servers of a group tell one another.
+//! The messages between the servers of a group.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ pub enum Message {
         /// The update.
         update: Arc<Update>,
     },
-    /// From a primary: all that it has.
+    /// From a primary: its whole log.
     Log {
         /// The epoch in which the sender is primary.
         epoch: Epoch,
@@ -28,9 +28,9 @@ pub enum Message {
     Ack {
         /// The epoch of that primary.
         epoch: Epoch,
-        /// The number.
+        /// The number of the last update on disk.
         number: u64,
-        /// Which disk it is: another one has forgotten what this one had.
+        /// Identifies the disk, since a replacement has lost what this one had.
         incarnation: Incarnation,
     },
     /// To a primary: your epoch is over.

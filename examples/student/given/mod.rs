@@ -1,6 +1,6 @@
-//! What is given beside `server.rs`: it makes a protocol of the engine out of the functions there.
+//! The code that is given to students. It turns the functions in `server.rs` into a protocol of the engine.
 //!
-//! Under the feature `student` the engine compiles this folder as one of its protocols, by the list in
+//! With the feature `student`, the engine compiles this folder as one of the protocols listed in
 //! `crates/engine/src/replication/registry/mod.rs`. Scenarios call it `"student"`.
 
 mod actions;
@@ -27,9 +27,9 @@ pub use server::Server;
 use crate::replication::Update;
 use crate::sim::{FileId, ServerId};
 
-/// What one server of a group does. `server.rs` says what must be true of each function.
+/// The behaviour of one server in a group. `server.rs` specifies each function.
 pub trait PrimaryBackup: Clone + Debug {
-    /// It becomes the primary.
+    /// The server becomes the primary.
     fn on_primary(&mut self, group: &Group, actions: &mut Actions);
 
     /// A client asks for a change.
@@ -38,31 +38,31 @@ pub trait PrimaryBackup: Clone + Debug {
     /// An update arrives.
     fn on_update(&mut self, group: &Group, from: Sender, update: &Arc<Update>, actions: &mut Actions);
 
-    /// It is the primary, and an ack arrives.
+    /// An ack arrives at the primary.
     fn on_ack(&mut self, group: &Group, from: ServerId, number: u64, actions: &mut Actions);
 
-    /// A client asks for a file.
+    /// A client reads a file.
     fn on_read(&mut self, group: &Group, client: Client, file: FileId, actions: &mut Actions);
 
-    /// It starts with the log that is on its disk.
+    /// The server starts with the log on its disk.
     fn on_start(log: &Log) -> Self;
 
-    /// Its updates.
+    /// The server's log.
     fn log(&self) -> &Log;
 }
 
 /// A server that scenarios can name.
 pub trait Listed: PrimaryBackup {
-    /// Which one of several that are written together.
+    /// Selects one of several protocols that share this type.
     type Variant: Copy + Debug + Default + Ord + Serialize + DeserializeOwned + 'static;
 
-    /// The words of scenarios for them.
+    /// Each variant's name in scenarios.
     const WORDS: &'static [(&'static str, Self::Variant)];
 
-    /// What people call it.
+    /// The variant's display name.
     fn title(variant: Self::Variant) -> &'static str;
 
-    /// It starts from the log on its disk.
+    /// Starts the server from the log on its disk.
     fn start(variant: Self::Variant, log: &Log) -> Self;
 }
 

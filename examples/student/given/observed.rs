@@ -1,4 +1,4 @@
-//! What those who watch may see of a server.
+//! The state of a server that the checks and the page can observe.
 
 use super::member::Member;
 use super::{Listed, Message};

@@ -1,4 +1,5 @@
-//! What a primary does that is not left to students: it sends its log again to who misses something, and brings back who was away.
+//! The primary's duties that are not part of the exercise: resending its log to backups that miss updates, and bringing
+//! returning servers up to date.
 
 use std::sync::Arc;
 
@@ -7,19 +8,19 @@ use super::{Actions, Listed, Message};
 use crate::replication::{Incarnation, MemberReport, Membership, Note, Out};
 use crate::sim::{ServerId, Span, Time};
 
-/// Who lacks something gets the log again if there was no news of it for so long.
+/// The log is resent to a lagging backup that has been silent for this long.
 pub(super) const RESEND_AFTER: Span = Span::from_millis(150);
 
-/// What a primary knows of a member, itself among them.
+/// What a primary knows about a member, which may be itself.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Known {
     /// All updates up to here are on its disk.
     pub on_disk: u64,
-    /// The disk and the start with which it said so.
+    /// The incarnation that sent the last ack.
     incarnation: Incarnation,
-    /// Whether it was sent the log in this epoch, so that it can follow.
+    /// Whether the log was sent to it in this epoch.
     has_log: bool,
-    /// When there was last any news of it, or none was needed.
+    /// When it last sent an ack, was sent the log, or was up to date.
     heard: Time,
 }
 
@@ -30,12 +31,12 @@ impl Known {
 }
 
 impl<S: Listed> Member<S> {
-    /// The coordinator has named this server the primary, or has other members for it.
+    /// The coordinator has named this server the primary, or has changed its group's members.
     pub(super) fn on_named(&mut self, now: Time, out: &mut Out<Self>) {
         let (me, epoch) = (self.group.me, self.group.epoch);
         let Membership { in_sync, joining, incarnations, .. } = &*self.membership;
         if self.group.is_primary {
-            // Who has caught up counts, whether or not the coordinator has heard of it; but not with another disk.
+            // A server that has caught up counts even before the coordinator knows, unless its disk has changed.
             let has_disk = |member: &ServerId| {
                 let disks = (self.known.get(member), incarnations.get(member));
                 matches!(disks, (Some(known), Some(named)) if known.incarnation.disk == named.disk)
@@ -44,7 +45,7 @@ impl<S: Listed> Member<S> {
             self.group.members.retain(stays);
             self.group.members.extend(in_sync);
             self.known.retain(|member, _| self.group.members.contains(member));
-            // What waited for somebody who is gone may be everywhere now.
+            // Writes that waited for a removed member may be complete now.
             let own = self.known.get(&me).map_or(0, |known| known.on_disk);
             self.on_member_ack(now, me, own, out);
             return;
@@ -53,7 +54,7 @@ impl<S: Listed> Member<S> {
         self.group.members.clone_from(in_sync);
         self.known.clear();
         self.follow(epoch, out);
-        // What it knew of the others in an earlier epoch counts no more.
+        // Discard what the server knew about the others in an earlier epoch.
         self.server = S::start(self.variant, &self.written);
         out.note(Note::BecamePrimary(epoch));
         let mut actions = Actions::default();
@@ -69,7 +70,7 @@ impl<S: Listed> Member<S> {
         out.send(to, Message::Log { epoch, log, membership });
     }
 
-    /// A member says what is on its disk.
+    /// Handles an ack from a member or a joining server.
     pub(super) fn on_ack(
         &mut self,
         now: Time,
@@ -81,7 +82,8 @@ impl<S: Listed> Member<S> {
         let membership = &self.membership;
         let named = membership.incarnation_of(from);
         let is_joining = membership.joining.contains(&from);
-        // The coordinator takes out who has lost its disk. Who joins may do so with any disk, but with one only.
+        // Ignore a member with a new disk, which the coordinator will remove. A joining server may have any disk, but
+        // starts over if its disk changes.
         if !is_joining && (named.disk != incarnation.disk || !membership.in_sync.contains(&from)) {
             return;
         }
@@ -90,14 +92,14 @@ impl<S: Listed> Member<S> {
             *known = Known { on_disk: 0, ..*known };
             self.group.members.remove(&from);
         }
-        // Nobody can ack an update of this epoch without the log.
+        // An ack in this epoch implies that the sender has the log.
         (known.incarnation, known.heard, known.has_log) = (incarnation, now, true);
         known.on_disk = known.on_disk.max(number);
         let on_disk = known.on_disk;
         if self.group.members.contains(&from) {
             self.on_member_ack(now, from, number, out);
         } else if on_disk >= self.everywhere() {
-            // It has all that was acknowledged, and from now on nothing is without it.
+            // It has every acknowledged write, so later writes wait for it too.
             self.group.members.insert(from);
             self.report_caught_up(out);
             self.on_member_ack(now, from, on_disk, out);
@@ -117,7 +119,7 @@ impl<S: Listed> Member<S> {
         self.carry_out(now, actions, out);
     }
 
-    /// Every member's disk has all updates up to here.
+    /// The highest number up to which all updates are on every member's disk.
     fn everywhere(&self) -> u64 {
         let on_disk = |member: &ServerId| self.known.get(member).map_or(0, |known| known.on_disk);
         self.group.members.iter().map(on_disk).min().unwrap_or(0)
@@ -132,7 +134,7 @@ impl<S: Listed> Member<S> {
         }
     }
 
-    /// Sends the log again to who lacks something, and for the first time to who comes back.
+    /// Resends the log to lagging members, and sends it to returning servers.
     pub(super) fn watch_members(&mut self, now: Time, out: &mut Out<Self>) {
         let (me, end) = (self.group.me, self.written.end());
         let others = self.group.members.union(&self.membership.joining).copied().filter(|member| *member != me);
@@ -148,7 +150,7 @@ impl<S: Listed> Member<S> {
             }
         }
         self.report_caught_up(out);
-        // What is acknowledged all members have, so that nobody else is needed for it.
+        // Every member has all acknowledged writes, so any of them may leave.
         let (epoch, membership) = (self.group.epoch, self.membership.number);
         for replica in self.membership.leaving.iter().chain(&self.membership.departed).copied() {
             out.report(MemberReport::MayLeave { epoch, membership, replica });

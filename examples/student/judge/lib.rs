@@ -1,7 +1,7 @@
-//! Judges what a student has written: runs it in clusters where things fail, and holds each step against what was promised.
+//! Judges a student's protocol: runs it in clusters with faults, and checks the guarantees after each step.
 //!
-//! Each [`Story`] is a scenario whose faults are drawn from a seed. The checks are those of the engine: its invariants, its ledger, and
-//! what the scenario expects. Of a run that breaks a promise all faults are taken out that it breaks it without.
+//! Each [`Story`] is a scenario whose faults are drawn from a seed. The checks are the engine's invariants, its ledger
+//! and the scenario's expectations. A failing run is shrunk to the faults that the failure needs.
 
 mod report;
 mod shrink;
@@ -16,10 +16,10 @@ use replicarium::sim::{Span, Time};
 
 pub use report::Broken;
 
-/// How far a run goes before it is looked at again.
+/// The interval between checks for a violation.
 const STEP: Span = Span::from_millis(250);
 
-/// A cluster, what clients do, and what fails.
+/// A cluster with its client operations and faults.
 #[derive(Clone, Copy, Debug)]
 pub struct Story {
     /// The name of its file.
@@ -37,14 +37,14 @@ macro_rules! stories {
 pub const STORIES: [Story; 6] =
     stories!["nothing-fails", "servers-crash", "the-power-fails", "messages-get-lost", "the-network-splits", "storm"];
 
-/// What was wrong with a run.
+/// A failed check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Fault {
     /// The name of the invariant, or the number of the expectation.
     pub kind: String,
     /// When it was noticed.
     pub at: Time,
-    /// The same, counted from when the run began.
+    /// The same time, measured from the start of the run.
     pub after: Span,
     /// What is wrong, in one sentence.
     pub sentence: String,
@@ -53,10 +53,10 @@ pub(crate) struct Fault {
 }
 
 impl Story {
-    /// Judges the protocol that scenarios call by this word, under each seed.
+    /// Judges the protocol with this scenario name under each seed.
     ///
     /// # Errors
-    /// If a promise is broken: under which seed, how, and the smallest run in which it is.
+    /// If a guarantee is violated. The error has the seed, the violation and the smallest run that shows it.
     ///
     /// # Panics
     /// If there is no such protocol.
@@ -64,7 +64,7 @@ impl Story {
         let scenario = Scenario::parse(&format!("{}.toml", self.name), &self.text.replace("student", protocol));
         let scenario = scenario.unwrap_or_else(|error| panic!("{error}"));
         for seed in seeds {
-            // The faults are commands of the plan like any other, so that single ones can be taken out.
+            // Turn the chaos into ordinary planned commands, so that shrinking can remove single faults.
             let chaos = scenario
                 .chaos
                 .iter()
@@ -79,7 +79,7 @@ impl Story {
     }
 }
 
-/// Runs a scenario until something is wrong, or to its end.
+/// Runs a scenario until a check fails, or to its end.
 pub(crate) fn run_until_broken(scenario: Scenario) -> (Session, Option<Fault>) {
     let (seed, until) = (scenario.seed, scenario.until);
     let mut session = Session::new(&Arc::new(scenario), seed);

@@ -1,4 +1,4 @@
-//! Tells how a promise was broken, and how to see it again.
+//! Reports how a guarantee was violated, and how to reproduce it.
 
 use core::fmt::{self, Write as _};
 
@@ -9,17 +9,17 @@ use replicarium::world::Importance;
 
 use super::{Fault, run_until_broken};
 
-/// How many of the last events are told.
-const EVENTS_TOLD: usize = 12;
+/// How many of the last events the report shows.
+const EVENTS_SHOWN: usize = 12;
 
-/// A promise that was broken.
+/// A violated guarantee.
 #[derive(Clone, Debug)]
 pub struct Broken {
     /// The name of the story.
     pub story: String,
     /// The name of the invariant that did not hold, or the number of the scenario's expectation.
     pub kind: String,
-    /// What was promised.
+    /// The guarantee.
     pub promise: String,
     /// What happened instead.
     pub sentence: String,
@@ -34,7 +34,7 @@ pub struct Broken {
 impl Broken {
     pub(crate) fn new(scenario: Scenario, faults: &[TimedCommand], fault: Fault) -> Self {
         let text = text(&scenario, faults, &fault);
-        // What is told is what the text brings, whoever reads it.
+        // Report on a run of the generated text, so that a replay shows the same events.
         let read = Scenario::parse(&scenario.file_name(), &text);
         let (session, found) = run_until_broken(read.unwrap_or_else(|error| panic!("{error}\n{text}")));
         let fault = found.unwrap_or(fault);
@@ -81,17 +81,18 @@ fn as_sentence(text: &str) -> String {
     first.chain(letters).chain(['.']).collect()
 }
 
-/// The last events before a moment that are worth reading, by the clock that the scenario and the page go by.
+/// The last notable events up to `until`, timed from the scenario's start as on the page.
 fn last_events(session: &Session, until: Time) -> Vec<String> {
     let start = session.start();
     let events = session.events().iter().take_while(|event| event.at <= until);
     let notable = events.filter(|event| event.importance() > Importance::Routine && event.at >= start);
     let clock = |at: Time| Time::ZERO + at.since(start);
-    let told: Vec<String> = notable.map(|event| format!("{}  {}", clock(event.at), session.sentence(&event))).collect();
-    told[told.len().saturating_sub(EVENTS_TOLD)..].to_vec()
+    let lines: Vec<String> =
+        notable.map(|event| format!("{}  {}", clock(event.at), session.sentence(&event))).collect();
+    lines[lines.len().saturating_sub(EVENTS_SHOWN)..].to_vec()
 }
 
-/// The story with these faults in the place of its random ones.
+/// The story's text with these faults instead of its random ones.
 fn text(scenario: &Scenario, faults: &[TimedCommand], fault: &Fault) -> String {
     let source = &*scenario.source;
     let begin = source.find("[[at]]").or_else(|| source.find("[chaos]")).unwrap_or(source.len());

@@ -1,16 +1,16 @@
-//! Makes a run small that breaks a promise: takes out faults as long as the same promise breaks without them.
+//! Shrinks a failing run: removes faults as long as the same check still fails.
 
 use replicarium::session::{Scenario, Session, TimedCommand};
 use replicarium::sim::{Span, Time};
 
 use super::{Broken, Fault, run_until_broken};
 
-/// To what the end of a run is rounded up, in microseconds.
+/// The end of a run is rounded up to a multiple of this many microseconds.
 const ROUND_END_TO: u64 = 10_000;
-/// To what the times of faults are rounded up, in microseconds: the first that changes nothing.
+/// Fault times are rounded up to the first of these units, in microseconds, that keeps the failure.
 const ROUND_FAULTS_TO: [u64; 3] = [100_000, 10_000, 1_000];
 
-/// A run that breaks a promise.
+/// A failing run.
 struct Run {
     scenario: Scenario,
     faults: Vec<TimedCommand>,
@@ -24,7 +24,7 @@ pub fn run(scenario: &Scenario, faults: &[TimedCommand]) -> (Session, Option<Fau
     run_until_broken(Scenario { plan, ..scenario.clone() })
 }
 
-/// Takes out what is not needed to break this promise.
+/// Removes everything that the failure doesn't need.
 pub fn shrink(scenario: &Scenario, faults: Vec<TimedCommand>, fault: Fault) -> Broken {
     let mut run = Run { scenario: scenario.clone(), faults, fault };
     run.end_when_broken();
@@ -53,7 +53,7 @@ pub fn shrink(scenario: &Scenario, faults: Vec<TimedCommand>, fault: Fault) -> B
 }
 
 impl Run {
-    /// Takes these faults in the place of its own, if the same promise breaks with them; says whether it did.
+    /// Switches to these faults if the same check fails with them, and returns whether it did.
     fn try_instead(&mut self, faults: Vec<TimedCommand>) -> bool {
         let found = run(&self.scenario, &faults).1.filter(|found| found.kind == self.fault.kind);
         let Some(found) = found else { return false };
@@ -62,7 +62,7 @@ impl Run {
         true
     }
 
-    /// What comes after the promise is broken doesn't matter, and so neither does what would make all well again.
+    /// Ends the run just after the violation, and drops all later commands.
     fn end_when_broken(&mut self) {
         if self.fault.is_at_end {
             return;

@@ -4,9 +4,9 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::STORIES;
 
-/// Under how many seeds each story is told, unless `SEEDS` says otherwise.
+/// The number of seeds per story, unless `SEEDS` is set.
 const SEEDS: u64 = if cfg!(target_arch = "wasm32") { 20 } else { 100 };
-/// Under how many of them an earlier story must have gone well before a later one is worth reading.
+/// A story is only judged once the earlier ones pass with the seeds below this.
 const EARLIER_SEEDS: u64 = 10;
 
 fn judge(number: usize) {
@@ -20,7 +20,7 @@ fn judge(number: usize) {
     }
 }
 
-/// Saves a run, and says by which command it is seen again.
+/// Saves a run, and returns the instructions for replaying it.
 #[cfg(not(target_arch = "wasm32"))]
 fn saved(name: &str, scenario: &str) -> String {
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("broken");

@@ -1,4 +1,4 @@
-//! `replicarium audit`: what single faults, and pairs of them, would do from a moment on.
+//! `replicarium audit`: the effects of single faults, and of pairs, from a given time.
 
 use anyhow::{Result, bail};
 use clap::Args;
@@ -7,13 +7,13 @@ use replicarium::session::{Audit, AuditSettings, Progress};
 use replicarium::sim::Span;
 use serde::Serialize;
 
-use crate::course::Course;
+use crate::course::RunEnd;
 use crate::input::Ran;
 use crate::interruption::Interruption;
 use crate::lines::Lines;
 use crate::load::Choice;
 use crate::output::Target;
-use crate::{Ending, progress, value};
+use crate::{ExitStatus, progress, value};
 
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
@@ -35,11 +35,11 @@ pub struct Arguments {
     json: bool,
 }
 
-/// What an audit came to.
+/// The result of an audit.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Audited {
-    /// The moment from which the faults were tried, counted from when the opening files are written.
+    /// When the faults were injected, measured from when the initial files were written.
     #[serde(skip)]
     from: Span,
     #[serde(flatten)]
@@ -48,23 +48,23 @@ struct Audited {
     interrupted: bool,
     /// How many cases were tried: the cluster without a fault, the single faults, and the pairs.
     cases_tried: usize,
-    /// How many there are.
+    /// The total number of cases.
     cases: usize,
 }
 
-/// Tries every single fault, and tells the smallest sets that do harm.
-pub fn audit(arguments: &Arguments) -> Result<Ending> {
+/// Tries every single fault, and pairs on request, and reports the smallest sets that cause harm.
+pub fn audit(arguments: &Arguments) -> Result<ExitStatus> {
     let target = Target::Output;
     let input = arguments.choice.load()?;
     let interruption = Interruption::watch()?;
     let at = arguments.at.or(input.link_moment()).unwrap_or(Span::ZERO);
     let Ran { session, course, .. } = input.run(arguments.seed.unwrap_or(input.seed()), &[], at, interruption)?;
-    if let Course::Full(full) = course {
+    if let RunEnd::Full(full) = course {
         bail!("the audit can't start at {}: {full}", value::shown(at));
     }
     let mut audit = Audit::new(&session, AuditSettings { pairs: arguments.pairs, ..AuditSettings::default() });
     let bar = progress::bar(audit.progress().total as u64, "faults");
-    while let Some(progress) = if interruption.has_come() { None } else { audit.step() } {
+    while let Some(progress) = if interruption.is_requested() { None } else { audit.step() } {
         bar.set_position(progress.done as u64);
     }
     bar.finish_and_clear();
@@ -76,7 +76,7 @@ pub fn audit(arguments: &Arguments) -> Result<Ending> {
     } else {
         target.lines(&audited.lines(input.scenario.title()))?;
     }
-    Ok(if audited.interrupted { Ending::Interrupted } else { Ending::Well })
+    Ok(if audited.interrupted { ExitStatus::Interrupted } else { ExitStatus::Success })
 }
 
 impl Audited {
@@ -87,10 +87,10 @@ impl Audited {
         if self.interrupted {
             lines.add(format_args!("Interrupted after {} of {} cases.", self.cases_tried, self.cases));
         }
-        let mut section = |heading: &str, told: Vec<String>| {
-            lines.leave_one_out();
+        let mut section = |heading: &str, items: Vec<String>| {
+            lines.blank();
             lines.add(heading);
-            for line in told {
+            for line in items {
                 lines.add(format_args!("  {line}"));
             }
         };
@@ -102,11 +102,11 @@ impl Audited {
             let of_size = report.findings.iter().filter(|finding| finding.faults.len() == faults);
             of_size.map(|finding| finding.sentence.clone()).collect::<Vec<_>>()
         };
-        let none = |mut told: Vec<String>| {
-            if told.is_empty() {
-                told.push(if self.interrupted { "none so far" } else { "none" }.to_owned());
+        let none = |mut items: Vec<String>| {
+            if items.is_empty() {
+                items.push(if self.interrupted { "none so far" } else { "none" }.to_owned());
             }
-            told
+            items
         };
         section("Single points of failure:", none(sentences(1)));
         if report.pairs_tried > 0 {

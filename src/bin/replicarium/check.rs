@@ -13,7 +13,7 @@ use replicarium::consistency::{Answer, Budget, Level, Report, check_within};
 use replicarium::text::{quoted, shortened, visible};
 use serde::Serialize;
 
-use crate::Ending;
+use crate::ExitStatus;
 use crate::output::{self, Target};
 
 #[derive(Args)]
@@ -75,7 +75,7 @@ struct Entry {
 }
 
 /// Judges every file, even after a bad one. Bad input outranks "not linearizable", which outranks "unknown".
-pub fn check(arguments: &Arguments) -> Result<Ending> {
+pub fn check(arguments: &Arguments) -> Result<ExitStatus> {
     let format = if arguments.json { Format::Json } else { arguments.format };
     let count = arguments.files.len();
     ensure!(format != Format::Svg || count == 1, "--format svg draws one file, not {count}");
@@ -106,7 +106,7 @@ pub fn check(arguments: &Arguments) -> Result<Ending> {
                 entry.suggested_initial = hint.map(|hint| hint.value);
             }
             Err(error) => {
-                output::complain(&error);
+                output::print_error(&error);
                 (has_bad_input, entry.error) = (true, Some(output::sentence(&error)));
             }
         }
@@ -116,10 +116,10 @@ pub fn check(arguments: &Arguments) -> Result<Ending> {
         Target::Output.json(&entries)?;
     }
     Ok(match worst {
-        _ if has_bad_input => Ending::BadInput,
-        Answer::Yes => Ending::Well,
-        Answer::No => Ending::Badly,
-        Answer::Unknown => Ending::Undecided,
+        _ if has_bad_input => ExitStatus::BadInput,
+        Answer::Yes => ExitStatus::Success,
+        Answer::No => ExitStatus::Failure,
+        Answer::Unknown => ExitStatus::Undecided,
     })
 }
 

@@ -13,10 +13,10 @@ use crate::lines::Lines;
 use crate::load::{Choice, varied};
 use crate::output::{self, Target};
 use crate::value::seconds;
-use crate::{Ending, link, progress, table, value};
+use crate::{ExitStatus, link, progress, table, value};
 
-/// How many later differences people are told; JSON has more.
-const DIFFERENCES_TOLD: usize = 12;
+/// How many later differences the text lists. The JSON has more.
+const DIFFERENCES_SHOWN: usize = 12;
 
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
@@ -59,8 +59,8 @@ struct Compared {
     interrupted: bool,
 }
 
-/// Runs both and tells in what they differ.
-pub fn compare(arguments: &Arguments) -> Result<Ending> {
+/// Runs both sides and reports their differences.
+pub fn compare(arguments: &Arguments) -> Result<ExitStatus> {
     let target = Target::Output;
     let (a, b) = load(arguments)?;
     let interruption = Interruption::watch()?;
@@ -72,10 +72,10 @@ pub fn compare(arguments: &Arguments) -> Result<Ending> {
     let contender = |input| contender(input, seed, length, interruption);
     let mut comparison = Comparison::new(contender(&a)?, contender(&b)?, length);
     let bar = progress::bar(comparison.progress().total as u64, "ms");
-    let mut interrupted = interruption.has_come();
+    let mut interrupted = interruption.is_requested();
     while let Some(progress) = if interrupted { None } else { comparison.step() } {
         bar.set_position(progress.done as u64);
-        interrupted = interruption.has_come();
+        interrupted = interruption.is_requested();
     }
     bar.finish_and_clear();
     comparison.finish();
@@ -86,13 +86,13 @@ pub fn compare(arguments: &Arguments) -> Result<Ending> {
         target.lines(&compared.lines())?;
     }
     Ok(match (interrupted, comparison.full()) {
-        (true, _) => Ending::Interrupted,
-        (false, Some(_)) => Ending::Full,
-        (false, None) => Ending::Well,
+        (true, _) => ExitStatus::Interrupted,
+        (false, Some(_)) => ExitStatus::Full,
+        (false, None) => ExitStatus::Success,
     })
 }
 
-/// A run that has been given the commands of its link, which the comparison then replays.
+/// A run with its link's commands applied, which the comparison then replays.
 fn contender(input: &Input, seed: u64, length: Span, interruption: Interruption) -> Result<Contender> {
     let last = input.commands().last().map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
     let mut input = input.clone();
@@ -126,7 +126,7 @@ fn load(arguments: &Arguments) -> Result<(Input, Input)> {
     Ok((a, vary(b)?))
 }
 
-/// A scenario's short name with what was set over it.
+/// A scenario's short name with its overrides.
 fn name(scenario: &Scenario) -> String {
     let mut name = scenario.slug().to_owned();
     for one in &scenario.overrides {
@@ -141,7 +141,7 @@ impl Compared {
         let report = &self.report;
         let mut lines = Lines::default();
         lines.append(&table::pairs([("A".to_owned(), title(&report.a)), ("B".to_owned(), title(&report.b))]));
-        lines.leave_one_out();
+        lines.blank();
         let same: Vec<String> = report
             .same
             .iter()
@@ -155,36 +155,36 @@ impl Compared {
             let row = |one: &ContrastReport| vec![format!("  {}", one.key), one.a.clone(), one.b.clone()];
             lines.append(&table::table(&["", "A", "B"], report.different.iter().map(row)));
         }
-        self.tell_differences(&mut lines);
+        self.add_differences(&mut lines);
         lines.head(&format!("Results after {}", seconds(report.length_ms)));
         lines.add(&report.summary);
-        lines.leave_one_out();
+        lines.blank();
         let row = |one: &OutcomeReport| {
             let judgement = one.judgement.as_str().to_owned();
             vec![one.label.clone(), one.a.text.clone(), one.b.text.clone(), one.delta_text.clone(), judgement]
         };
         lines.append(&table::table(&["", "A", "B", "B − A", "B is"], report.outcomes.iter().map(row)));
         for (letter, world) in [("A", &report.a), ("B", &report.b)] {
-            lines.leave_one_out();
+            lines.blank();
             lines.add(format_args!("{letter}: {}", world.situation.sentence));
             if !world.situation.detail.is_empty() {
                 lines.add(format_args!("   {}", world.situation.detail));
             }
         }
         if let Some(full) = &report.full {
-            lines.leave_one_out();
+            lines.blank();
             lines.add(format_args!("Both runs end at {} because {full}.", seconds(report.length_ms)));
         }
         if self.interrupted {
-            lines.leave_one_out();
+            lines.blank();
             lines.add(format_args!("Interrupted at {}.", seconds(report.length_ms)));
         }
         lines
     }
 
-    fn tell_differences(&self, lines: &mut Lines) {
+    fn add_differences(&self, lines: &mut Lines) {
         let report = &self.report;
-        lines.leave_one_out();
+        lines.blank();
         let Some(first) = &report.first_difference else {
             lines.add("Both runs have identical events.");
             return;
@@ -198,15 +198,15 @@ impl Compared {
         if report.differences.is_empty() {
             return;
         }
-        lines.leave_one_out();
+        lines.blank();
         lines.add("Events that occur in only one run at that time");
         let row = |one: &DifferenceReport| {
             let other =
                 one.in_the_other_ms.map_or_else(String::new, |at| format!(" (at {} in the other run)", seconds(at)));
             vec![format!("  {}", one.world), seconds(one.at_ms), format!("{}{other}", one.sentence)]
         };
-        lines.append(&table::rows(report.differences.iter().take(DIFFERENCES_TOLD).map(row)));
-        let more = report.differences.len().saturating_sub(DIFFERENCES_TOLD);
+        lines.append(&table::rows(report.differences.iter().take(DIFFERENCES_SHOWN).map(row)));
+        let more = report.differences.len().saturating_sub(DIFFERENCES_SHOWN);
         if more > 0 || report.more_differences {
             let least = if report.more_differences { "at least " } else { "" };
             lines.add(format_args!("  and {least}{more} more (use --json to list them)"));

@@ -1,39 +1,39 @@
-//! Lets a run go on to a time, unless something ends it before.
+//! Advances a run to a given time, unless it is interrupted or reaches a size limit.
 
 use replicarium::session::{RunIsFull, Session};
 use replicarium::sim::{Span, Time};
 
 use crate::interruption::Interruption;
 
-/// How much time passes between two looks at whether the run is interrupted or full.
+/// The interval between checks for an interruption and of the size limits.
 const SLICE: Span = Span::from_millis(100);
 
-/// How a run came to its end.
+/// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Course {
-    /// It went as far as was asked for.
-    Whole,
-    /// There was no room for more. The session is at the last moment, in whole milliseconds, for which there was.
+pub enum RunEnd {
+    /// It reached the requested time.
+    Complete,
+    /// It reached a size limit. The session is at the last whole millisecond within the limit.
     Full(RunIsFull),
-    /// Somebody wanted it to stop.
+    /// A signal stopped it.
     Interrupted,
 }
 
-/// Lets the session go on until then.
-pub fn run_to(session: &mut Session, until: Time, interruption: Interruption) -> Course {
+/// Advances the session to `until`.
+pub fn run_to(session: &mut Session, until: Time, interruption: Interruption) -> RunEnd {
     loop {
         if let Err(full) = session.check_room() {
-            // What comes after is not what would have come with room for it.
+            // Events past the limit differ from those of an unlimited run, so go back to before it.
             if let Some(room_for) = full.room_for() {
                 session.seek(session.start() + room_for);
             }
-            return Course::Full(full);
+            return RunEnd::Full(full);
         }
         if session.now() >= until {
-            return Course::Whole;
+            return RunEnd::Complete;
         }
-        if interruption.has_come() {
-            return Course::Interrupted;
+        if interruption.is_requested() {
+            return RunEnd::Interrupted;
         }
         session.advance(until.min(session.now() + SLICE));
     }

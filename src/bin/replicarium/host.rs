@@ -15,13 +15,13 @@ use replicarium_classroom::{Command, FileKind, Host, Metadata, Outcome};
 
 use crate::interruption::Interruption;
 use crate::output::{Target, sentence};
-use crate::{Ending, progress};
+use crate::{ExitStatus, progress};
 
-pub fn run(command: &Command) -> Result<Ending> {
+pub fn run(command: &Command) -> Result<ExitStatus> {
     Ok(match command.run(&NativeHost::default())? {
-        Outcome::Success => Ending::Well,
-        Outcome::Failure => Ending::Badly,
-        Outcome::Interrupted => Ending::Interrupted,
+        Outcome::Success => ExitStatus::Success,
+        Outcome::Failure => ExitStatus::Failure,
+        Outcome::Interrupted => ExitStatus::Interrupted,
     })
 }
 
@@ -97,13 +97,17 @@ impl Host for NativeHost {
         self.interruption.get_or_init(|| interruption);
         let bar = progress::bar(count as u64, unit);
         pool.install(|| {
-            (0..count).into_par_iter().progress_with(bar.clone()).filter(|_| !interruption.has_come()).for_each(job);
+            (0..count)
+                .into_par_iter()
+                .progress_with(bar.clone())
+                .filter(|_| !interruption.is_requested())
+                .for_each(job);
         });
         bar.finish_and_clear();
         Ok(())
     }
 
     fn is_interrupted(&self) -> bool {
-        self.interruption.get().is_some_and(|interruption| interruption.has_come())
+        self.interruption.get().is_some_and(|interruption| interruption.is_requested())
     }
 }

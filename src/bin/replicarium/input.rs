@@ -6,7 +6,7 @@ use anyhow::Result;
 use replicarium::session::{Override, Scenario, Session, TimedCommand};
 use replicarium::sim::{Span, Time};
 
-use crate::course::Course;
+use crate::course::RunEnd;
 use crate::interruption::Interruption;
 use crate::orders::{self, Order};
 use crate::{output, value};
@@ -16,7 +16,7 @@ use crate::{output, value};
 pub struct Input {
     pub scenario: Arc<Scenario>,
     pub engine_notice: Option<String>,
-    /// Whether the command goes back and forth in the run, so that saved worlds are worth their memory.
+    /// Whether the command seeks in the run, so that snapshots are worth their memory.
     pub is_seekable: bool,
     link: Option<LinkRun>,
 }
@@ -25,7 +25,7 @@ pub struct Input {
 #[derive(Clone)]
 struct LinkRun {
     seed: u64,
-    /// When the link was made. All times count from when the opening files are written.
+    /// When the link was made. All times are measured from when the initial files were written.
     moment: Span,
     commands: Vec<TimedCommand>,
 }
@@ -33,7 +33,7 @@ struct LinkRun {
 /// A run of an input.
 pub struct Ran {
     pub session: Session,
-    pub course: Course,
+    pub course: RunEnd,
     /// For each command of the link that could not be carried out, a sentence that says why.
     pub skipped: Vec<String>,
 }
@@ -54,7 +54,7 @@ impl Input {
         })
     }
 
-    /// The same input with these settings over those that it has.
+    /// The same input with these additional overrides.
     pub fn with(mut self, overrides: &[Override]) -> Result<Self> {
         if overrides.is_empty() {
             return Ok(self);
@@ -86,7 +86,7 @@ impl Input {
         self.link.as_ref().map(|link| link.moment)
     }
 
-    /// How long it runs. A link that was made at the very start only sets a run up, so it runs for its scenario's time.
+    /// How long it runs. A link that was made at the start only sets up a run, so it uses its scenario's length.
     pub fn length(&self) -> Span {
         self.link_moment().filter(|moment| *moment > Span::ZERO).unwrap_or(self.scenario.until)
     }
@@ -95,7 +95,7 @@ impl Input {
         self.link.as_ref().map_or(&[], |link| &link.commands)
     }
 
-    /// Says so if a run of this length ends before some commands of the link.
+    /// Prints a note if a run of this length ends before some of the link's commands.
     pub fn note_late_commands(&self, length: Span) {
         let late = self.commands().iter().filter(|timed| timed.at > Time::ZERO + length).count();
         if late > 0 {
@@ -104,7 +104,7 @@ impl Input {
         }
     }
 
-    /// Runs it without a word on the standard error.
+    /// Runs it without printing any notes.
     pub fn run_quietly(&self, seed: u64, orders: &[Order], length: Span, interruption: Interruption) -> Result<Ran> {
         let mut session = Session::new(&self.scenario, seed);
         if !self.is_seekable {
@@ -116,7 +116,7 @@ impl Input {
         Ok(Ran { session, course, skipped })
     }
 
-    /// Runs it, and names the commands of the link that were not given.
+    /// Runs it, and prints a note for each of the link's commands that is skipped.
     pub fn run(&self, seed: u64, orders: &[Order], length: Span, interruption: Interruption) -> Result<Ran> {
         self.note_late_commands(length);
         let ran = self.run_quietly(seed, orders, length, interruption)?;

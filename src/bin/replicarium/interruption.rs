@@ -1,4 +1,4 @@
-//! Whether somebody wants the program to stop: Ctrl+C, or the signal with which systems end programs.
+//! Handles Ctrl+C and SIGTERM.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
@@ -6,38 +6,37 @@ use anyhow::{Context as _, Result};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 
-/// The number of the signal that has come; 0 for none.
+/// The number of the received signal, or 0.
 static SIGNAL: AtomicUsize = AtomicUsize::new(0);
-/// Whether one has come.
-static HAS_COME: AtomicBool = AtomicBool::new(false);
+/// Whether a signal was received.
+static IS_REQUESTED: AtomicBool = AtomicBool::new(false);
 
-/// Watches for signals that ask for an end. The first one is noted, so that what was found so far can be told; the
-/// second one ends the program at once.
+/// Proof that the signal handlers are installed. The first signal sets a flag, so that the program can report its
+/// partial results. The second ends the program at once.
 #[derive(Clone, Copy, Debug)]
 pub struct Interruption(());
 
 impl Interruption {
-    /// Begins to watch. Before, a signal ends the program at once: while it waits for its input there is nothing to
-    /// tell.
+    /// Installs the handlers. Until then, a signal ends the program at once, since there is nothing to report yet.
     pub fn watch() -> Result<Self> {
         for signal in [SIGINT, SIGTERM] {
-            // What is registered first happens first, so the first signal finds that none has come yet.
-            flag::register_conditional_shutdown(signal, 128 + signal, &HAS_COME)
-                .and_then(|_| flag::register(signal, &HAS_COME))
+            // Handlers run in the order of registration, so the first signal finds the flag still unset.
+            flag::register_conditional_shutdown(signal, 128 + signal, &IS_REQUESTED)
+                .and_then(|_| flag::register(signal, &IS_REQUESTED))
                 .and_then(|_| flag::register_usize(signal, &SIGNAL, usize::try_from(signal).unwrap_or_default()))
                 .context("the signal handlers can't be installed")?;
         }
         Ok(Self(()))
     }
 
-    /// Whether a signal has come.
+    /// Whether a signal was received.
     #[expect(clippy::unused_self, reason = "who asks has to have begun to watch")]
-    pub fn has_come(self) -> bool {
-        HAS_COME.load(Ordering::Relaxed)
+    pub fn is_requested(self) -> bool {
+        IS_REQUESTED.load(Ordering::Relaxed)
     }
 }
 
-/// The exit code by which shells know of the signal that has come: 130 for Ctrl+C.
+/// The conventional exit code for the received signal, such as 130 for Ctrl+C.
 pub fn exit_code() -> u8 {
     u8::try_from(128 + SIGNAL.load(Ordering::Relaxed)).unwrap_or(u8::MAX)
 }

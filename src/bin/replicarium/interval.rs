@@ -1,4 +1,4 @@
-//! How sure one can be of a share that was counted in a number of runs.
+//! Confidence intervals for a proportion of runs.
 
 use serde::Serialize;
 
@@ -9,9 +9,9 @@ const QUANTILE: f64 = 1.959_963_984_540_054;
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Share {
-    /// In how many runs it was so.
+    /// The number of matching runs.
     pub count: u64,
-    /// Of how many.
+    /// The total number of runs.
     pub of: u64,
     /// The share itself, from 0 to 1.
     pub value: f64,
@@ -23,8 +23,8 @@ pub struct Share {
 
 impl Share {
     /// The share with its Wilson score interval: E. B. Wilson, "Probable inference, the law of succession, and
-    /// statistical inference", Journal of the American Statistical Association 22 (1927). It stays inside 0 to 1
-    /// and is useful when none or all of the runs were so, where the usual ± interval has no width.
+    /// statistical inference", Journal of the American Statistical Association 22 (1927). It stays within 0 to 1, and
+    /// is still useful when no run or every run matches, where the usual ± interval has no width.
     pub fn new(count: u64, of: u64) -> Self {
         if of == 0 {
             return Self { count, of, value: 0.0, low: 0.0, high: 1.0 };
@@ -40,7 +40,7 @@ impl Share {
         Self { count, of, value, low: low.clamp(0.0, 1.0), high: high.clamp(0.0, 1.0) }
     }
 
-    /// For people, as in `12 of 100 (12.00 %, 95 % confidence 7.00 % to 19.81 %)`.
+    /// The share as text, such as `12 of 100 (12.00 %, 95 % confidence 7.00 % to 19.81 %)`.
     pub fn sentence(self) -> String {
         let Self { count, of, value, low, high } = self;
         if of == 0 {
@@ -66,7 +66,7 @@ mod tests {
 
     /// Newcombe, "Two-sided confidence intervals for the single proportion" (1998), table I, method 3.
     #[test]
-    fn the_interval_is_that_of_the_published_examples() {
+    fn the_interval_matches_the_published_examples() {
         let published =
             [(81, 263, 0.2553, 0.3662), (15, 148, 0.0624, 0.1605), (0, 20, 0.0, 0.1611), (1, 29, 0.0061, 0.1718)];
         for (count, of, low, high) in published {

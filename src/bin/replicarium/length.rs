@@ -21,7 +21,7 @@ impl Length {
         self.until.unwrap_or(input.length())
     }
 
-    /// The option that asks for it, where it was asked for.
+    /// The `--until` option that reproduces this length, if one was given.
     pub fn repeat(self) -> Option<String> {
         self.until.map(|until| format!("--until {}us", until.as_micros()))
     }

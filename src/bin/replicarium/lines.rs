@@ -1,31 +1,31 @@
-//! What is told to people, line by line. It is the only way to the output for a text, so that no name or title from
-//! outside comes to a terminal as anything but itself.
+//! Text output, line by line. Reports are built through it, so that untrusted names and titles can't control the
+//! terminal.
 
 use std::fmt::Display;
 
 use replicarium::text::visible;
 
-/// Lines of text without anything that is not seen as what it is.
+/// Lines of text with control characters escaped.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lines(String);
 
 impl Lines {
-    /// Adds a line. What of it would break the line, move the cursor or turn the writing is escaped.
+    /// Adds a line. Line breaks, terminal controls and bidirectional overrides in it are escaped.
     pub fn add(&mut self, line: impl Display) {
         self.0.push_str(&visible(&line.to_string()));
         self.0.push('\n');
     }
 
     /// Adds an empty line.
-    pub fn leave_one_out(&mut self) {
+    pub fn blank(&mut self) {
         self.0.push('\n');
     }
 
-    /// Adds the heading of a part, between two empty lines.
+    /// Adds a section's heading between two empty lines.
     pub fn head(&mut self, heading: &str) {
-        self.leave_one_out();
+        self.blank();
         self.add(heading);
-        self.leave_one_out();
+        self.blank();
     }
 
     /// Adds other lines.
@@ -33,7 +33,7 @@ impl Lines {
         self.0.push_str(&other.0);
     }
 
-    /// All of them, each with a line break at its end.
+    /// All lines, each ending with a line break.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -44,10 +44,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_is_one_line_whatever_is_in_it() {
+    fn control_characters_in_a_line_are_escaped() {
         let mut lines = Lines::default();
         lines.add("a\nb\u{1b}[2J\u{202e}c");
-        lines.leave_one_out();
+        lines.blank();
         assert_eq!(lines.as_str(), "a\\nb\\u{1b}[2J\\u{202e}c\n\n");
     }
 }

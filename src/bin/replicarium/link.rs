@@ -20,7 +20,7 @@ pub fn in_argument(argument: &str) -> Result<Option<&str>> {
     Ok(link)
 }
 
-/// The link in a text that has nothing but a link or its address.
+/// The link in a text that consists only of a link or its address.
 pub fn in_text(text: &str) -> Option<&str> {
     let text = text.trim();
     let link = text.rsplit('#').next()?;
@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_is_told_from_a_name_and_from_a_scenario() {
+    fn a_link_is_distinguished_from_a_name_and_from_a_scenario() {
         for text in ["r2.abc", "#r2.abc", "https://example.org/a?b=c#r2.abc", " r2.abc\r\n"] {
             assert_eq!(in_text(text), Some("r2.abc"), "{text}");
         }

@@ -1,4 +1,4 @@
-//! Finding the scenario that a person names.
+//! Finds and reads the scenario that the user names.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -32,7 +32,7 @@ pub struct Choice {
 }
 
 impl Choice {
-    /// What is to be run.
+    /// Loads the scenario or link, with its overrides and variation.
     pub fn load(&self) -> Result<Input> {
         let input = self.unvaried()?;
         if let Some(notice) = &input.engine_notice {
@@ -60,7 +60,7 @@ impl Choice {
         Ok(Input::from_scenario(Arc::new(scenario)))
     }
 
-    /// An input that was read already, with the settings of this choice.
+    /// Applies this choice's overrides to an input that was already read.
     pub fn change(&self, read: &Input) -> Result<Input> {
         read.clone().with(&self.overrides()?)
     }
@@ -72,7 +72,7 @@ impl Choice {
         self.set.iter().map(|setting| parse_override(setting)).collect()
     }
 
-    /// The file that the scenario is read from, if it is one.
+    /// The scenario's file, if it comes from one.
     pub fn path(&self) -> Option<&Path> {
         let is_file = !self.is_standard_input() && Scenario::by_slug(&self.scenario).is_none();
         is_file.then(|| Path::new(&self.scenario))
@@ -86,7 +86,7 @@ impl Choice {
         if self.is_standard_input() { "standard input".to_owned() } else { self.scenario.clone() }
     }
 
-    /// What is read, for complaints about it.
+    /// The input's name in error messages.
     fn source(&self) -> String {
         if self.is_standard_input() {
             "standard input".to_owned()
@@ -126,7 +126,7 @@ impl Choice {
         crate::text_file::decode(&bytes, &self.source())
     }
 
-    /// The command that repeats a run but for its seed.
+    /// The command that repeats a run, without `--seed`.
     pub fn repeat(&self, length: Length) -> String {
         let mut words = vec!["replicarium run".to_owned(), quoted(&self.scenario)];
         words.extend(self.set.iter().map(|setting| format!("--set {}", quoted(setting))));
@@ -142,7 +142,7 @@ fn parse_override(setting: &str) -> Result<Override> {
     override_from_line(setting).with_context(expected)
 }
 
-/// An input with the variation on that a person names, if any.
+/// Applies the variation that the user names, if any.
 pub fn varied(mut input: Input, wanted: Option<&str>) -> Result<Input> {
     if let Some(wanted) = wanted {
         let number = find_try(&input.scenario, wanted)?;
@@ -151,7 +151,7 @@ pub fn varied(mut input: Input, wanted: Option<&str>) -> Result<Input> {
     Ok(input)
 }
 
-/// The number of the variation that a person names by its number or by the beginning of its title.
+/// Finds a variation by its number or by the beginning of its title.
 fn find_try(scenario: &Scenario, wanted: &str) -> Result<usize> {
     let titles = || scenario.tries.iter().map(|one| one.title.as_str());
     let mut what = "matches no variation";
@@ -180,8 +180,7 @@ fn find_try(scenario: &Scenario, wanted: &str) -> Result<usize> {
     bail!("--try {wanted} {what}; choose from {}", there.join(", "))
 }
 
-/// A word for a shell: in single quotes where it has anything but plain characters, and as bash, zsh and ksh write what
-/// can't be shown.
+/// Quotes a word for a shell if it needs that. Control characters use the `$'…'` syntax of bash, zsh and ksh.
 pub fn quoted(word: &str) -> String {
     let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "-_./=:,+@".contains(letter);
     if !word.is_empty() && word.chars().all(is_plain) {

@@ -75,28 +75,28 @@ enum Task {
     Schema,
 }
 
-/// How a task ended that could be carried out.
+/// The outcome of a task that ran.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Ending {
-    /// All is well.
-    Well,
+enum ExitStatus {
+    /// Nothing failed.
+    Success,
     /// An expectation failed, or an invariant was violated.
-    Badly,
-    /// Nothing is known to be wrong, but a run was full before its end.
+    Failure,
+    /// Nothing failed, but a run reached a size limit before its end.
     Full,
     /// The consistency judge ran out of its budget.
     Undecided,
     /// Some input could not be used, and that has been reported.
     BadInput,
-    /// It was interrupted, and has told what was found so far.
+    /// It was interrupted, and has reported its partial results.
     Interrupted,
 }
 
-impl Ending {
+impl ExitStatus {
     fn exit_code(self) -> u8 {
         match self {
-            Self::Well => 0,
-            Self::Badly => 1,
+            Self::Success => 0,
+            Self::Failure => 1,
             Self::BadInput => REFUSED,
             Self::Full | Self::Undecided => 3,
             Self::Interrupted => interruption::exit_code(),
@@ -104,21 +104,21 @@ impl Ending {
     }
 }
 
-/// The exit code for wrong usage and input, and for an output that can't be written.
+/// The exit code for invalid usage or input, and for output that can't be written.
 const REFUSED: u8 = 2;
 
 fn main() -> ExitCode {
     let code = match CommandLine::try_parse() {
-        Ok(command_line) => carry_out(command_line.task).map(Ending::exit_code),
-        Err(answer) => usage::tell(&answer),
+        Ok(command_line) => run_task(command_line.task).map(ExitStatus::exit_code),
+        Err(answer) => usage::print(&answer),
     };
     ExitCode::from(code.unwrap_or_else(|error| {
-        output::complain(&error);
+        output::print_error(&error);
         REFUSED
     }))
 }
 
-fn carry_out(task: Task) -> Result<Ending> {
+fn run_task(task: Task) -> Result<ExitStatus> {
     match task {
         Task::Run(arguments) => run::run(&arguments),
         Task::Sweep(arguments) => sweep::sweep(&arguments),
@@ -139,7 +139,7 @@ mod tests {
     use super::CommandLine;
 
     #[test]
-    fn the_command_line_is_sound() {
+    fn the_argument_definitions_are_valid() {
         CommandLine::command().debug_assert();
     }
 }

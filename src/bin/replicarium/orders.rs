@@ -1,4 +1,4 @@
-//! Commands that are given to a run on the command line, each at its time.
+//! The timed commands of `--do`.
 
 use anyhow::{Result, anyhow};
 use replicarium::client::Workload;
@@ -6,18 +6,18 @@ use replicarium::session::{Session, TimedCommand, command_from_line, command_lab
 use replicarium::sim::{ClientId, Span, Time};
 use replicarium::text::quoted;
 
-use crate::course::{self, Course};
+use crate::course::{self, RunEnd};
 use crate::interruption::Interruption;
 use crate::value;
 
-/// A command with its time, counted from when the opening files are written.
+/// A command with its time, measured from when the initial files were written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Order {
     at: Span,
     line: String,
 }
 
-/// Reads the option.
+/// Parses the value of `--do`.
 pub fn order(text: &str) -> Result<Order, String> {
     let expected = || format!("expected a time and a command, as in \"0.5 s: kill S1\", not {}", quoted(text));
     let (time, line) = text.split_once(':').ok_or_else(expected)?;
@@ -31,10 +31,10 @@ enum Due<'a> {
     Typed(u64, &'a Order),
 }
 
-/// Lets the session go on until then, and gives it the commands of a link and the orders in the order of their times.
+/// Advances the session to `until`, and applies the link's commands and the orders in time order.
 ///
-/// An order that can't be carried out is an error. A link's command may not fit another seed or setting, so it is only
-/// named in `skipped`.
+/// A refused order is an error. A link's command may not fit another seed or setting, so a refused one is only added to
+/// `skipped`.
 pub fn run(
     session: &mut Session,
     link: &[TimedCommand],
@@ -42,7 +42,7 @@ pub fn run(
     until: Time,
     interruption: Interruption,
     skipped: &mut Vec<String>,
-) -> Result<Course> {
+) -> Result<RunEnd> {
     let start = session.start();
     let mut orders: Vec<&Order> = orders.iter().collect();
     orders.sort_by_key(|order| order.at);
@@ -59,7 +59,7 @@ pub fn run(
             return Err(refusal(order, "its time is after the run ends"));
         }
         let course = course::run_to(session, at, interruption);
-        if course != Course::Whole {
+        if course != RunEnd::Complete {
             return Ok(course);
         }
         match due {
@@ -70,7 +70,7 @@ pub fn run(
                 }
             }
             Due::Typed(number, order) => {
-                let command = command_from_line(&order.line, number, busy(session));
+                let command = command_from_line(&order.line, number, workload_client(session));
                 let command = command.map_err(|reason| refusal(order, &reason))?;
                 session.apply(command).map_err(|error| refusal(order, &error.to_string()))?;
             }
@@ -79,8 +79,8 @@ pub fn run(
     Ok(course::run_to(session, until, interruption))
 }
 
-/// The client whose workload `rate` and `reads` mean: the first that has one.
-fn busy(session: &Session) -> ClientId {
+/// The client that the commands `rate` and `reads` apply to: the first with a workload.
+fn workload_client(session: &Session) -> ClientId {
     let works = |workload: Option<Workload>| workload.is_some();
     let clients = &session.scenario().settings.clients;
     let first = (1..).zip(clients).find(|(_, client)| works(client.workload)).map_or(1, |(number, _)| number);

@@ -1,5 +1,4 @@
-//! Where the output goes. Nothing here panics, and nothing that could not be written is passed over, except that a
-//! reader of a pipe may leave when it has read enough.
+//! Writes the output without panicking. Every failed write of a report is an error, except to a closed pipe.
 
 use std::io::{self, ErrorKind, Write};
 
@@ -14,7 +13,7 @@ use crate::lines::Lines;
 pub enum Target {
     /// The standard output.
     Output,
-    /// The standard error, where the standard output is taken by something else.
+    /// The standard error, for when the standard output carries the trace.
     Error,
 }
 
@@ -30,13 +29,13 @@ impl Target {
         self.write(lines.as_str())
     }
 
-    /// Writes a text of the program's own.
+    /// Writes text as it is, without escaping.
     pub fn write(self, text: &str) -> Result<()> {
         let written = match self {
             Self::Output => write_all(io::stdout().lock(), text),
             Self::Error => write_all(io::stderr().lock(), text),
         };
-        unless_reader_has_left(written).context("the report can't be written")
+        ignore_broken_pipe(written).context("the report can't be written")
     }
 }
 
@@ -44,20 +43,20 @@ fn write_all(mut out: impl Write, text: &str) -> io::Result<()> {
     out.write_all(text.as_bytes()).and_then(|()| out.flush())
 }
 
-/// Whoever read our output and closed the pipe has read enough of it: that is no error.
-pub fn unless_reader_has_left(written: io::Result<()>) -> io::Result<()> {
+/// Ignores a broken pipe, which only means that the reader has read enough.
+pub fn ignore_broken_pipe(written: io::Result<()>) -> io::Result<()> {
     written.or_else(|error| if error.kind() == ErrorKind::BrokenPipe { Ok(()) } else { Err(error) })
 }
 
-/// Says on the standard error why a task can't be carried out, in one line.
-pub fn complain(error: &anyhow::Error) {
-    // With the standard error closed there is nobody left to tell.
+/// Prints an error on standard error, in one line.
+pub fn print_error(error: &anyhow::Error) {
+    // If standard error is closed, there is nowhere to report that.
     let _ = writeln!(io::stderr(), "error: {}", sentence(error));
 }
 
-/// Says on the standard error what is good to know, in one line.
+/// Prints a note on standard error, in one line.
 pub fn note(text: &str) {
-    // With the standard error closed there is nobody to tell.
+    // If standard error is closed, there is nowhere to report that.
     let _ = writeln!(io::stderr(), "note: {}", visible(text));
 }
 
@@ -70,7 +69,7 @@ pub fn sentence(error: &anyhow::Error) -> String {
     visible(&causes.collect::<Vec<_>>().join(": ")).into_owned()
 }
 
-/// What the system says, without its number and without a capital.
+/// The system's error message, without its number and its capital letter.
 fn reason(error: &io::Error) -> String {
     let text = error.to_string();
     let text = text.split(" (os error ").next().unwrap_or_default();

@@ -1,18 +1,18 @@
-//! A bar on the standard error, where that is a terminal; else nothing.
+//! A progress bar on standard error, which is hidden unless that is a terminal.
 
 use std::fmt::Write;
 use std::io::IsTerminal as _;
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 
-/// A bar for so many steps.
+/// A bar for `steps` steps.
 pub fn bar(steps: u64, of_what: &str) -> ProgressBar {
     let target =
         if std::io::stderr().is_terminal() { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
     let template = format!("{{wide_bar}} {{pos}} of {{len}} {of_what}, {{rate}}, {{eta}} left");
     let style = ProgressStyle::with_template(&template).map(|style| {
         style.with_key("rate", |state: &ProgressState, line: &mut dyn Write| {
-            // Writing into a line that is kept in memory doesn't fail.
+            // Writing to an in-memory line does not fail.
             let _ = write!(line, "{:.0}/s", state.per_sec());
         })
     });

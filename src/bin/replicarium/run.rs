@@ -1,4 +1,4 @@
-//! `replicarium run`: one run, told in full.
+//! `replicarium run`: one run with a full report.
 
 use std::path::PathBuf;
 
@@ -13,7 +13,7 @@ use replicarium::session::Session;
 use replicarium::sim::{Span, Time};
 use serde::Serialize;
 
-use crate::course::Course;
+use crate::course::RunEnd;
 use crate::input::Ran;
 use crate::interruption::Interruption;
 use crate::length::Length;
@@ -23,7 +23,7 @@ use crate::orders::{self, Order};
 use crate::output::Target;
 use crate::trace::{self, CSV, HISTORY, OutputFile, Trace};
 use crate::value::seconds;
-use crate::{Ending, table, value};
+use crate::{ExitStatus, table, value};
 
 /// How many refused commands the text lists; JSON has them all.
 const REFUSALS_SHOWN: usize = 20;
@@ -56,27 +56,27 @@ pub struct Arguments {
     history: Option<PathBuf>,
 }
 
-/// What a run came to.
+/// The result of a run.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RunReport {
     scenario: String,
     title: String,
-    /// The variation that is on.
+    /// The active variation.
     variation: Option<TryReport>,
     seed: u64,
-    /// When the initial files were written, from which the text counts.
+    /// When the initial files were written. Times in the text are measured from here.
     #[serde(skip)]
     start: Time,
     /// When the run ended, in milliseconds since the world began.
     now_ms: f64,
-    /// How long it was, counted from when the opening files were written.
+    /// Its length, measured from when the initial files were written.
     ran_ms: f64,
-    /// How long it was to be, counted from there too.
+    /// The requested length, measured in the same way.
     asked_ms: f64,
     /// Whether it was interrupted before its end.
     interrupted: bool,
-    /// Why it could not go on, in one sentence, if it was full before its end.
+    /// The message about the size limit, if the run reached one before its end.
     full: Option<String>,
     /// How many events there were.
     pub events: usize,
@@ -86,9 +86,9 @@ pub struct RunReport {
     skipped_commands: Vec<String>,
     /// The warning that another engine recorded the link, or that the scenario was written for an earlier one.
     engine_notice: Option<String>,
-    /// Each of them, with its reason.
+    /// The scenario's refused commands, each with its reason.
     refusals: Vec<EventReport>,
-    /// Set if the scenario has chaos, but no fault of it began in this run.
+    /// Set if the scenario has chaos that generated no fault in this run.
     pub chaos_notice: Option<String>,
     /// Set if an initial file was not acknowledged before the run began.
     opening_notice: Option<String>,
@@ -102,13 +102,13 @@ pub struct RunReport {
     expectations: Vec<ExpectationReport>,
     /// The invariants that did not hold.
     violations: Vec<ViolationReport>,
-    /// Whether it came to its end, no expectation failed and no invariant was violated.
+    /// Whether it reached its end with no failed expectation and no violated invariant.
     passed: bool,
 }
 
 impl RunReport {
-    /// The report of a session as it is now, which was to last so long and took this course.
-    pub fn new(session: &Session, asked: Span, course: Course) -> Self {
+    /// The report of a session's current state. `asked` is the requested length.
+    pub fn new(session: &Session, asked: Span, course: RunEnd) -> Self {
         let scenario = session.scenario();
         let expectations = ExpectationReport::all(session);
         let violations = ViolationReport::all(session);
@@ -123,8 +123,8 @@ impl RunReport {
             now_ms: milliseconds(session.now()),
             ran_ms: span_milliseconds(session.now().since(session.start())),
             asked_ms: span_milliseconds(asked),
-            interrupted: course == Course::Interrupted,
-            full: if let Course::Full(full) = course { Some(full.to_string()) } else { None },
+            interrupted: course == RunEnd::Interrupted,
+            full: if let RunEnd::Full(full) = course { Some(full.to_string()) } else { None },
             events: session.events().len(),
             refused_commands: session.refused(),
             skipped_commands: Vec::new(),
@@ -137,7 +137,7 @@ impl RunReport {
             unpromised_loss: ledger.unpromised_loss(),
             metrics: MetricsReport::new(session),
             consistency: ConsistencySummary::new(session),
-            passed: course == Course::Whole && is_well,
+            passed: course == RunEnd::Complete && is_well,
             expectations,
             violations,
         }
@@ -151,15 +151,15 @@ impl RunReport {
         failed.map(|expectation| expectation.sentence.clone()).chain(violated).collect()
     }
 
-    fn ending(&self) -> Ending {
+    fn ending(&self) -> ExitStatus {
         if self.interrupted {
-            Ending::Interrupted
+            ExitStatus::Interrupted
         } else if self.passed {
-            Ending::Well
+            ExitStatus::Success
         } else if self.full.is_some() && self.failures().is_empty() {
-            Ending::Full
+            ExitStatus::Full
         } else {
-            Ending::Badly
+            ExitStatus::Failure
         }
     }
 
@@ -198,16 +198,16 @@ impl RunReport {
         for notice in self.opening_notice.iter().chain(&self.chaos_notice) {
             lines.add(notice);
         }
-        lines.leave_one_out();
+        lines.blank();
         lines.append(&table::pairs([
             ("Ran for".to_owned(), seconds(self.ran_ms)),
             ("Events".to_owned(), self.events.to_string()),
             ("Planned commands refused".to_owned(), self.refused_commands.to_string()),
             ("Trace hash".to_owned(), self.trace_hash.clone()),
         ]));
-        lines.leave_one_out();
+        lines.blank();
         lines.add(format_args!("{} {}", self.ledger.headline, self.ledger.detail));
-        lines.leave_one_out();
+        lines.blank();
         lines.append(&table::ledger(&self.ledger));
         if !self.refusals.is_empty() {
             lines.head("Refused commands");
@@ -230,7 +230,7 @@ impl RunReport {
             lines.append(&table::pairs(rows));
         }
         if self.violations.is_empty() {
-            lines.leave_one_out();
+            lines.blank();
             match &self.unpromised_loss {
                 Some(clause) => lines.add(format_args!("Every invariant held, but {clause}.")),
                 None => lines.add("Every invariant held."),
@@ -250,8 +250,8 @@ impl RunReport {
     }
 }
 
-/// Runs a scenario and tells what became of it.
-pub fn run(arguments: &Arguments) -> Result<Ending> {
+/// Runs a scenario and prints its report.
+pub fn run(arguments: &Arguments) -> Result<ExitStatus> {
     let takes_output = arguments.trace.as_deref().is_some_and(trace::is_standard_output);
     let target = if takes_output { Target::Error } else { Target::Output };
     let input = arguments.choice.load()?;
@@ -263,7 +263,7 @@ pub fn run(arguments: &Arguments) -> Result<Ending> {
     let length = arguments.length.of(&input);
     let seed = arguments.seed.unwrap_or(input.seed());
     let Ran { session, course, skipped } = input.run(seed, &arguments.orders, length, interruption)?;
-    // A trace that can't be written does not take the report with it.
+    // Print the report even if an output file can't be written.
     let traced = trace.map_or(Ok(()), |trace| trace.write(&session));
     let traced = traced.and(figures.map_or(Ok(()), |file| file.write(&figures_csv(&session))));
     let traced = traced.and(history.map_or(Ok(()), |file| file.write(&write_json_lines(&session.history()))));

@@ -1,4 +1,4 @@
-//! `replicarium scenarios`: what there is to run.
+//! `replicarium scenarios`: lists the built-in scenarios.
 
 use anyhow::{Result, bail};
 use clap::Args;
@@ -9,7 +9,7 @@ use replicarium::text::quoted;
 use crate::input::Input;
 use crate::lines::Lines;
 use crate::output::{self, Target};
-use crate::{Ending, link, suggest};
+use crate::{ExitStatus, link, suggest};
 
 #[derive(Args)]
 pub struct Arguments {
@@ -22,13 +22,13 @@ pub struct Arguments {
 }
 
 /// Lists the built-in scenarios, or writes the text of one.
-pub fn list(arguments: &Arguments) -> Result<Ending> {
+pub fn list(arguments: &Arguments) -> Result<ExitStatus> {
     let target = Target::Output;
     if let Some(slug) = &arguments.slug {
         if let Some(link) = link::in_argument(slug)? {
             target.write(&Input::from_link(link)?.scenario.to_toml())?;
             output::note("this is only the link's scenario, without its seed and commands");
-            return Ok(Ending::Well);
+            return Ok(ExitStatus::Success);
         }
         let Some(scenario) = Scenario::by_slug(slug) else {
             let meant = suggest::nearest(slug, Scenario::all().iter().map(|one| one.slug()));
@@ -36,7 +36,7 @@ pub fn list(arguments: &Arguments) -> Result<Ending> {
             bail!("there is no built-in scenario {}{meant}", quoted(slug));
         };
         target.write(&scenario.to_toml())?;
-        return Ok(Ending::Well);
+        return Ok(ExitStatus::Success);
     }
     let scenarios: Vec<ScenarioReport> =
         Scenario::all().iter().map(|scenario| ScenarioReport::from(&**scenario)).collect();
@@ -54,5 +54,5 @@ pub fn list(arguments: &Arguments) -> Result<Ending> {
         }
         target.lines(&lines)?;
     }
-    Ok(Ending::Well)
+    Ok(ExitStatus::Success)
 }

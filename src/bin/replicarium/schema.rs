@@ -3,11 +3,11 @@
 use anyhow::Result;
 use replicarium::session::scenario_schema;
 
-use crate::Ending;
+use crate::ExitStatus;
 use crate::output::Target;
 
 /// Writes the JSON schema of the scenario format.
-pub fn print() -> Result<Ending> {
+pub fn print() -> Result<ExitStatus> {
     Target::Output.write(&scenario_schema())?;
-    Ok(Ending::Well)
+    Ok(ExitStatus::Success)
 }

@@ -1,14 +1,14 @@
-//! What somebody may have meant by a name that there is not.
+//! Suggestions for mistyped names.
 
 use strsim::normalized_damerau_levenshtein;
 
-/// How alike two names have to be, from 0 for nothing in common to 1 for the same: `notes` and `note` are.
-const LIKENESS_MIN: f64 = 0.7;
+/// The least similarity for a suggestion, from 0 to 1. `notes` and `note` are similar enough.
+const SIMILARITY_MIN: f64 = 0.7;
 
-/// The name that is most like this one, if any is like it at all.
+/// The most similar known name, if it is similar enough.
 pub fn nearest<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let likeness = known.into_iter().map(|known| (normalized_damerau_levenshtein(name, known), known));
-    let alike = likeness.filter(|(likeness, _)| *likeness >= LIKENESS_MIN);
+    let similarity = known.into_iter().map(|known| (normalized_damerau_levenshtein(name, known), known));
+    let alike = similarity.filter(|(similarity, _)| *similarity >= SIMILARITY_MIN);
     alike.max_by(|(one, _), (other, _)| one.total_cmp(other)).map(|(_, known)| known)
 }
 
@@ -17,7 +17,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_nearest_name_is_suggested_and_none_that_is_far() {
+    fn the_nearest_name_is_suggested_only_if_it_is_similar() {
         let known = ["three-copies", "three-coordinators", "twice"];
         assert_eq!(nearest("tree-copies", known), Some("three-copies"));
         assert_eq!((nearest("", known), nearest("chaos-monkey", known)), (None, None));

@@ -12,14 +12,14 @@ use replicarium::report::{MetricsReport, OperationsReport, TimesReport};
 use replicarium::sim::Span;
 
 use self::summary::{MEASURED, SeedReport, SweepReport};
-use crate::course::Course;
+use crate::course::RunEnd;
 use crate::input::{Input, Ran};
 use crate::interruption::Interruption;
 use crate::length::Length;
 use crate::load::Choice;
 use crate::output::{self, Target};
 use crate::run::RunReport;
-use crate::{Ending, progress, value};
+use crate::{ExitStatus, progress, value};
 
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
@@ -42,8 +42,8 @@ pub struct Arguments {
     json: bool,
 }
 
-/// Runs a scenario under many seeds and tells how often it went wrong.
-pub fn sweep(arguments: &Arguments) -> Result<Ending> {
+/// Runs a scenario under many seeds and reports how often it fails.
+pub fn sweep(arguments: &Arguments) -> Result<ExitStatus> {
     let target = Target::Output;
     let input = arguments.choice.load()?;
     let last_seed = arguments.first_seed.checked_add(arguments.seeds - 1);
@@ -60,9 +60,9 @@ pub fn sweep(arguments: &Arguments) -> Result<Ending> {
     let pool = ThreadPoolBuilder::new().num_threads(threads).build().context("the threads can't be started")?;
     let interruption = Interruption::watch()?;
     let bar = progress::bar(arguments.seeds, "seeds");
-    // Seeds are handed out one by one, so that a sweep that is interrupted has run the first ones, all but a few. None is
-    // begun after that.
-    let seeds = (arguments.first_seed..=last_seed).take_while(|_| !interruption.has_come()).par_bridge();
+    // Seeds are handed out one by one, so an interrupted sweep has run nearly all of the first seeds. No seed starts
+    // after the interruption.
+    let seeds = (arguments.first_seed..=last_seed).take_while(|_| !interruption.is_requested()).par_bridge();
     let run = |seed| one_run(&input, seed, length, interruption).transpose();
     let runs: Result<Vec<SeedReport>> = pool.install(|| seeds.progress_with(bar.clone()).filter_map(run).collect());
     let mut runs = runs?;
@@ -86,13 +86,13 @@ pub fn sweep(arguments: &Arguments) -> Result<Ending> {
     Ok(report.ending())
 }
 
-/// Runs one seed; none if it is interrupted, since half a run tells nothing about a whole one.
+/// Runs one seed. Returns `None` if it is interrupted, since a partial run is not comparable.
 fn one_run(input: &Input, seed: u64, length: Span, interruption: Interruption) -> Result<Option<SeedReport>> {
     let Ran { session, course, skipped } = input.run_quietly(seed, &[], length, interruption)?;
     let full = match course {
-        Course::Interrupted => return Ok(None),
-        Course::Full(full) => Some(full),
-        Course::Whole => None,
+        RunEnd::Interrupted => return Ok(None),
+        RunEnd::Full(full) => Some(full),
+        RunEnd::Complete => None,
     };
     let report = RunReport::new(&session, length, course);
     let lost = report.ledger.count(Verdict::LostAcknowledged);
@@ -111,7 +111,7 @@ fn one_run(input: &Input, seed: u64, length: Span, interruption: Interruption) -
     }))
 }
 
-/// What is told of a run's metrics, in the order of [`MEASURED`].
+/// The metrics of a run that a sweep summarizes, in the order of [`MEASURED`].
 #[expect(clippy::cast_precision_loss, reason = "no run sends as many bytes as a float has whole numbers")]
 fn measured(metrics: &MetricsReport) -> [Option<f64>; MEASURED.len()] {
     let latency = |operations: &OperationsReport, which: fn(&TimesReport) -> f64| {

@@ -1,4 +1,4 @@
-//! Tables for people: columns by spaces, as narrow as they can be.
+//! Plain-text tables with columns as narrow as possible.
 
 use comfy_table::{Table, presets};
 use replicarium::report::LedgerReport;
@@ -11,7 +11,7 @@ pub fn table(headings: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> 
     let mut table = Table::new();
     table.load_style(presets::NOTHING).set_header(headings.iter().copied());
     for row in rows {
-        // Escaped before it is laid out, so that a cell is one line and as wide as it is told.
+        // Escape before the layout, so that each cell is one line and its width is right.
         table.add_row(row.iter().map(|cell| visible(cell).into_owned()).collect::<Vec<_>>());
     }
     finish(table)
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cell_is_one_line_whatever_is_in_it() {
+    fn control_characters_in_a_cell_are_escaped() {
         let laid_out = pairs([("a\u{1b}\nb".to_owned(), "c".to_owned())]);
         assert_eq!(laid_out.as_str(), "a\\u{1b}\\nb  c\n");
     }

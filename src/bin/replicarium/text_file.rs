@@ -1,11 +1,11 @@
-//! Text files as people save them.
+//! Decodes text files in the encodings that editors save.
 
 use anyhow::{Context as _, Result};
 use replicarium::session::Decoded;
 
 use crate::output;
 
-/// The text of a file, however its editor saved it; says on the standard error what was unusual about it.
+/// The text of a file, however its editor saved it. Prints a note if the encoding is unusual.
 pub fn decode(bytes: &[u8], name: &str) -> Result<String> {
     let decoded =
         Decoded::from_bytes(bytes).with_context(|| format!("{name} is not a text file; save it as plain text"))?;

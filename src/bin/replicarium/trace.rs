@@ -1,4 +1,4 @@
-//! The files that a run leaves: its events, its metrics and its history.
+//! A run's output files: its events, its metrics and its history.
 
 use std::fs::File;
 use std::io::{self, BufWriter, Write};
@@ -10,7 +10,7 @@ use replicarium::session::Session;
 use replicarium::text::quoted;
 
 use crate::load::Choice;
-use crate::output::unless_reader_has_left;
+use crate::output::ignore_broken_pipe;
 
 /// Where a trace goes.
 pub struct Trace {
@@ -24,8 +24,7 @@ pub fn is_standard_output(path: &Path) -> bool {
 }
 
 impl Trace {
-    /// Opens the file before the run begins, so that a path that can't be written costs nobody a run. `scenario` is
-    /// the file that the run is read from, if it is one.
+    /// Opens the file before the run, so that a bad path fails early. `scenario` is the input file, if there is one.
     pub fn open(path: &Path, scenario: Option<&Path>) -> Result<Self> {
         let out: Box<dyn Write> = if is_standard_output(path) {
             Box::new(io::stdout())
@@ -40,7 +39,7 @@ impl Trace {
 
     /// Writes all events of the session up to now, one a line.
     pub fn write(mut self, session: &Session) -> Result<()> {
-        unless_reader_has_left(self.write_events(session)).with_context(|| failed(&self.path))
+        ignore_broken_pipe(self.write_events(session)).with_context(|| failed(&self.path))
     }
 
     fn write_events(&mut self, session: &Session) -> io::Result<()> {
@@ -77,7 +76,7 @@ impl OutputFile {
     }
 }
 
-/// Whether a path is that of the file that the scenario is read from.
+/// Whether a path refers to the scenario's own file.
 fn is_same(scenario: Option<&Path>, path: &Path) -> bool {
     let same = |scenario: &Path| Some(scenario.canonicalize().ok()? == path.canonicalize().ok()?);
     scenario.and_then(same) == Some(true)

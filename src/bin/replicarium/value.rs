@@ -1,4 +1,4 @@
-//! The values of options as people write them.
+//! Parses and formats the values of options.
 
 use replicarium::report::milliseconds;
 use replicarium::session::{RUN_LIMIT, parse_span};
@@ -36,7 +36,7 @@ pub fn seed(text: &str) -> Result<u64, String> {
     whole::<0, { u64::MAX }>(text)
 }
 
-/// A length of time for people, in seconds.
+/// A duration as text, in seconds.
 pub fn shown(span: Span) -> String {
     (Time::ZERO + span).to_string()
 }

@@ -8,13 +8,13 @@ use replicarium::sim::{Span, Time};
 use replicarium::text;
 use serde::Serialize;
 
-use crate::course::Course;
+use crate::course::RunEnd;
 use crate::input::Ran;
 use crate::interruption::Interruption;
 use crate::lines::Lines;
 use crate::load::{Choice, quoted};
 use crate::output::Target;
-use crate::{Ending, progress, suggest, table, value};
+use crate::{ExitStatus, progress, suggest, table, value};
 
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
@@ -35,7 +35,7 @@ pub struct Arguments {
 }
 
 /// Explains what is wrong with a file, and searches for the cheapest change that would have saved it.
-pub fn why(arguments: &Arguments) -> Result<Ending> {
+pub fn why(arguments: &Arguments) -> Result<ExitStatus> {
     let target = Target::Output;
     if arguments.file.trim().is_empty() {
         bail!("the file name is empty; expected a name such as notes.txt");
@@ -45,26 +45,26 @@ pub fn why(arguments: &Arguments) -> Result<Ending> {
     let length = arguments.at.unwrap_or(input.length());
     let Ran { session, course, .. } = input.run(arguments.seed.unwrap_or(input.seed()), &[], length, interruption)?;
     match course {
-        Course::Whole => {}
-        Course::Full(full) => bail!("the run can't be explained at {}: {full}", value::shown(length)),
-        Course::Interrupted => return tell_interrupted(arguments, target),
+        RunEnd::Complete => {}
+        RunEnd::Full(full) => bail!("the run can't be explained at {}: {full}", value::shown(length)),
+        RunEnd::Interrupted => return report_interrupted(arguments, target),
     }
     let mut causes = match CauseSearch::new(&session, &arguments.file) {
         Ok(causes) => causes,
-        Err(well @ WhyError::NothingWrong(_)) => return tell_well(arguments, target, &session, &well),
+        Err(well @ WhyError::NothingWrong(_)) => return report_healthy(arguments, target, &session, &well),
         Err(error) => bail!("{error}{}", suggestion(&session, &arguments.file)),
     };
-    while !interruption.has_come() && causes.go_on(|| !interruption.has_come()).is_some() {}
+    while !interruption.is_requested() && causes.go_on(|| !interruption.is_requested()).is_some() {}
     let mut remedies = Remedies::new(&session, &arguments.file)?;
     let bar = progress::bar(remedies.progress().total as u64, "changes");
-    while let Some(progress) = if interruption.has_come() { None } else { remedies.step() } {
+    while let Some(progress) = if interruption.is_requested() { None } else { remedies.step() } {
         bar.set_position(progress.done as u64);
     }
     bar.finish_and_clear();
     let report = WhyReport::new(causes.explanation(), &remedies.finish());
     let explained = Explained {
         start: session.start(),
-        interrupted: interruption.has_come() && !report.remedy.is_complete,
+        interrupted: interruption.is_requested() && !report.remedy.is_complete,
         report,
     };
     if arguments.json {
@@ -72,14 +72,14 @@ pub fn why(arguments: &Arguments) -> Result<Ending> {
     } else {
         target.lines(&explained.lines())?;
     }
-    Ok(if explained.interrupted { Ending::Interrupted } else { Ending::Well })
+    Ok(if explained.interrupted { ExitStatus::Interrupted } else { ExitStatus::Success })
 }
 
-/// An explanation, and what was found of a remedy.
+/// An explanation with the result of the search for a remedy.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Explained {
-    /// When the opening files are written, from which people count.
+    /// When the initial files were written. Times in the text are measured from here.
     #[serde(skip)]
     start: Time,
     #[serde(flatten)]
@@ -88,7 +88,7 @@ struct Explained {
     interrupted: bool,
 }
 
-/// What JSON says where there is nothing to explain: the fields of the report that have something to tell.
+/// The JSON when there is nothing to explain. It has a subset of the report's fields.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct NoExplanation<'a> {
@@ -99,20 +99,20 @@ struct NoExplanation<'a> {
     interrupted: bool,
 }
 
-/// Tells that nothing is wrong with the file, which is an answer and no wrong input.
-fn tell_well(arguments: &Arguments, target: Target, session: &Session, well: &WhyError) -> Result<Ending> {
+/// Reports that nothing is wrong with the file. That is a valid answer, not an input error.
+fn report_healthy(arguments: &Arguments, target: Target, session: &Session, well: &WhyError) -> Result<ExitStatus> {
     let row = session.ledger().rows.into_iter().find(|row| row.name == arguments.file);
     let risk = row.and_then(|row| Some(format!(" {} {}", session.risk(row.file)?, row.reason))).unwrap_or_default();
-    tell_nothing(arguments, target, &format!("{}.{risk}", capital(&well.to_string())), false)?;
-    Ok(Ending::Well)
+    report_no_explanation(arguments, target, &format!("{}.{risk}", capital(&well.to_string())), false)?;
+    Ok(ExitStatus::Success)
 }
 
-fn tell_interrupted(arguments: &Arguments, target: Target) -> Result<Ending> {
-    tell_nothing(arguments, target, "Interrupted before the run reached the time to explain.", true)?;
-    Ok(Ending::Interrupted)
+fn report_interrupted(arguments: &Arguments, target: Target) -> Result<ExitStatus> {
+    report_no_explanation(arguments, target, "Interrupted before the run reached the time to explain.", true)?;
+    Ok(ExitStatus::Interrupted)
 }
 
-fn tell_nothing(arguments: &Arguments, target: Target, summary: &str, interrupted: bool) -> Result<()> {
+fn report_no_explanation(arguments: &Arguments, target: Target, summary: &str, interrupted: bool) -> Result<()> {
     if arguments.json {
         let file = &arguments.file;
         return target.json(&NoExplanation { file, trouble: None, summary, steps: [], interrupted });
@@ -122,7 +122,7 @@ fn tell_nothing(arguments: &Arguments, target: Target, summary: &str, interrupte
     target.lines(&lines)
 }
 
-/// Which files there are, for somebody who asks for another.
+/// A "did you mean" hint for an unknown file name.
 fn suggestion(session: &Session, file: &str) -> String {
     let rows = session.view().ledger.rows;
     let names = rows.iter().map(|row| row.name.as_str());
@@ -139,15 +139,15 @@ impl Explained {
         let report = &self.report;
         let mut lines = Lines::default();
         lines.add(format_args!("{}: {}", report.file, report.trouble.as_str()));
-        lines.leave_one_out();
+        lines.blank();
         lines.add(&report.summary);
-        lines.leave_one_out();
+        lines.blank();
         let steps = report.steps.iter().map(|step| (value::moment(step.at_ms, self.start), step.sentence.clone()));
         lines.append(&table::pairs(steps));
-        lines.leave_one_out();
+        lines.blank();
         if let Some(causes) = &report.causes {
             lines.add(&causes.sentence);
-            lines.leave_one_out();
+            lines.blank();
         }
         let remedy = &report.remedy;
         let runs = if remedy.runs == 1 { "1 run".to_owned() } else { format!("{} runs", remedy.runs) };
@@ -158,22 +158,22 @@ impl Explained {
         }
         match (&remedy.evidence, &remedy.confirmation) {
             (Some(evidence), Some(confirmation)) => {
-                tell(&mut lines, [&remedy.sentence, evidence, confirmation], &remedy.settings);
+                add_remedy(&mut lines, [&remedy.sentence, evidence, confirmation], &remedy.settings);
             }
             _ => lines.add(format_args!("  {}", remedy.sentence)),
         }
         if let Some(alternative) = &remedy.alternative {
-            lines.leave_one_out();
+            lines.blank();
             lines.add("A cheaper alternative, which makes some requests fail instead:");
             let sentences = [&alternative.sentence, &alternative.evidence, &alternative.confirmation];
-            tell(&mut lines, sentences, &alternative.settings);
+            add_remedy(&mut lines, sentences, &alternative.settings);
         }
         lines
     }
 }
 
-/// Tells some changes, what comes of them, and how to run the scenario again with them.
-fn tell(lines: &mut Lines, sentences: [&String; 3], settings: &[String]) {
+/// Adds a remedy's sentences, and the options that rerun the scenario with it.
+fn add_remedy(lines: &mut Lines, sentences: [&String; 3], settings: &[String]) {
     for sentence in sentences {
         lines.add(format_args!("  {sentence}"));
     }

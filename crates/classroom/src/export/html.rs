@@ -54,7 +54,7 @@ fn escape(text: &str) -> String {
     quick_xml::escape::escape(visible(text)).into_owned()
 }
 
-/// How many students have each score, the highest first. On a long scale, scores that nobody has are left out.
+/// How many students have each score, highest first. On a long scale, empty scores are left out.
 fn distribution(class: &Class<'_>, scores: &[u32]) -> Vec<(String, usize)> {
     let maximum = class.exercise.maximum();
     let counts = (0..=maximum).rev().map(|score| (score, scores.iter().filter(|own| **own == score).count()));

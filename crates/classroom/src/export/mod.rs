@@ -40,7 +40,7 @@ impl Class<'_> {
     }
 }
 
-/// The score for people.
+/// The score as readable text.
 fn points(row: &Row) -> String {
     match (&row.grade, row.status) {
         (Some(grade), _) => format!("{} of {}", grade.score, grade.maximum),

@@ -17,7 +17,7 @@ use crate::host::{FileKind, Host, Metadata};
 use crate::text::{has_extension, quoted_path};
 
 const MIB: usize = 1 << 20;
-/// The most folders above a file.
+/// The deepest allowed nesting of folders.
 const DEPTH_LIMIT: usize = 32;
 
 /// The limits of an archive. Those of a class also apply to all input together.
@@ -221,7 +221,7 @@ impl Collector<'_> {
             return self.entries(intake, place, &bytes, limits);
         }
         let result = self.entries(intake, place, &bytes, limits);
-        // Unpacking the student's archive from the class's was work too.
+        // The student's archive itself counts towards the limit too.
         intake.read_bytes += bytes.len();
         result
     }
@@ -230,7 +230,7 @@ impl Collector<'_> {
         let mut archive = Archive::open(bytes, limits.entries)?;
         let entries = archive.entries()?;
         intake.count(entries.len(), 0, limits)?;
-        // The sizes that the archive claims allow a refusal before anything is unpacked.
+        // Check the declared sizes first, so that an oversized archive is rejected before anything is unpacked.
         limits.check_read(entries.iter().map(|entry| entry.size.min(bytes_to_read(entry.size) as u64)).sum())?;
         for entry in entries {
             let parts = &entry.parts;

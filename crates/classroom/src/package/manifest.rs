@@ -1,4 +1,4 @@
-//! `imsmanifest.xml`: what a learning platform reads of a package.
+//! `imsmanifest.xml`, which describes a package to a learning platform.
 
 use anyhow::Result;
 use quick_xml::Writer;
@@ -10,7 +10,7 @@ use super::Version;
 /// The page that the platform opens.
 const LAUNCHED: &str = "embed/scorm.html";
 
-/// What the two versions write differently.
+/// The differences between the two SCORM versions.
 struct Dialect {
     package: &'static str,
     scorm: &'static str,
@@ -27,7 +27,7 @@ impl Dialect {
                 version: "1.2",
                 kind: "adlcp:scormtype",
             },
-            // Platforms of the fourth edition take packages of the third, but not the other way round.
+            // Platforms for the fourth edition accept packages of the third, but not the other way round.
             Version::Second => Self {
                 package: "http://www.imsglobal.org/xsd/imscp_v1p1",
                 scorm: "http://www.adlnet.org/xsd/adlcp_v1p3",
@@ -59,7 +59,7 @@ pub(super) fn manifest<'a>(version: Version, title: &str, files: impl Iterator<I
             writer.create_element("organization").with_attribute(("identifier", "course")).write_inner_content(
                 |writer| {
                     text(writer, "title", &title)?;
-                    // Some platforms offer both versions, so the page is told which one is meant.
+                    // Some platforms offer both versions, so the address tells the page which one to use.
                     let parameters = format!("?scorm={}", version.name());
                     let item = writer.create_element("item").with_attributes([
                         ("identifier", "assignment"),

@@ -21,14 +21,14 @@ pub fn of(exercise: &Exercise, submission: &Submission, grade: &GradeReport) -> 
     beliefs.into_iter().collect()
 }
 
-/// How far apart in time the faults are, in microseconds. None unless the submission has all the try's settings and
-/// faults.
+/// The total time between the try's faults and the submission's, in microseconds. `None` unless the submission has all
+/// the try's settings and faults.
 fn distance(trial: &Trial, submission: &Submission) -> Option<u64> {
     let value = |setting: &Override| setting.value.replace(['"', '\'', ' '], "");
     let is_same = |a: &Override, b: &Override| modern_key(&a.key) == modern_key(&b.key) && value(a) == value(b);
     let has_settings = trial.overrides.iter().all(|one| submission.overrides.iter().any(|own| is_same(one, own)));
     let faults: Vec<_> = trial.commands.iter().filter(|timed| timed.command.is_fault()).collect();
-    // A try with neither would match any submission, so it needs the very same commands.
+    // A try with neither settings nor faults would match any submission, so its commands must match exactly.
     let is_specific = !trial.overrides.is_empty()
         || !faults.is_empty()
         || (submission.overrides.is_empty() && submission.commands == trial.commands);

@@ -9,7 +9,7 @@ use replicarium_engine::text::quoted;
 use crate::students::Student;
 use crate::text::list;
 
-/// What the teacher requires of a submission, beside its criteria.
+/// The teacher's requirements for a submission, in addition to the exercise's criteria.
 #[derive(Default)]
 pub struct Rules {
     pub assignment_key: Option<String>,
@@ -18,7 +18,7 @@ pub struct Rules {
 }
 
 impl Rules {
-    /// The notes for the teacher about a submission that may be graded.
+    /// Rejects a submission that breaks a rule, or returns the notes for the teacher.
     pub fn check(&self, submission: &Submission, provenance: &Provenance, student: &Student) -> Result<Vec<String>> {
         let mut notes = Vec::new();
         if let Some(least) = self.min_revision {
@@ -70,7 +70,7 @@ fn check_variant(
     }
 }
 
-/// What two submissions share if one is a copy of the other with another name.
+/// A submission's text without its name and engine, for detecting copies.
 pub fn fingerprint(submission: &Submission) -> Option<String> {
     let is_empty = submission.answers.is_empty() && submission.overrides.is_empty() && submission.commands.is_empty();
     Submission { name: None, engine: String::new(), ..submission.clone() }.text().filter(|_| !is_empty)

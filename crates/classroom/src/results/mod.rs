@@ -118,7 +118,7 @@ impl Row {
     }
 }
 
-/// Notes in each row who else submitted the very same attempt.
+/// Adds a note to each row that names the other students with an identical submission.
 pub fn note_identical(rows: &mut [Row]) {
     let students: Vec<_> = rows.iter().map(|row| (row.label().to_owned(), row.fingerprint.as_deref())).collect();
     let notes = integrity::identical(&students);

@@ -1,4 +1,4 @@
-//! Tells students apart where no platform names them: by folder, or else by file.
+//! Groups uploads by student when no platform names them: by folder, or else by file.
 
 use crate::intake::{Content, Upload};
 

@@ -6,7 +6,7 @@ use super::Student;
 use crate::intake::Upload;
 use crate::text::is_number;
 
-/// The student whom a platform names in a path.
+/// The student that a platform names in a path.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Owner {
     pub student: Student,

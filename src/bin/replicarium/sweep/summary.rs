@@ -1,16 +1,16 @@
-//! What a sweep came to.
+//! The result of a sweep.
 
 use replicarium::session::{RunIsFull, Scenario};
 use serde::Serialize;
 
 use crate::interval::Share;
 use crate::lines::Lines;
-use crate::{Ending, table};
+use crate::{ExitStatus, table};
 
-/// How many seeds of a kind are told one by one to people; JSON has them all.
+/// How many seeds of each kind the text lists. The JSON has them all.
 const SEEDS_SHOWN: usize = 20;
 
-/// What of each run is told as a spread over all of them.
+/// The metrics whose range over all runs is reported.
 pub const MEASURED: [&str; 7] = [
     "writes: availability, %",
     "writes: median latency, ms",
@@ -21,19 +21,19 @@ pub const MEASURED: [&str; 7] = [
     "bytes sent",
 ];
 
-/// What one seed came to.
+/// The result of one seed.
 pub struct SeedReport {
     pub seed: u64,
-    /// Why it did not come to its end, if it didn't.
+    /// The size limit that it reached before its end, if any.
     pub full: Option<RunIsFull>,
     pub events: usize,
     pub lost_files: usize,
     pub unavailable_files: usize,
     /// `yes`, `no` or `unknown`.
     pub linearizable: &'static str,
-    /// Whether the scenario has chaos, but no fault of it began.
+    /// Whether the scenario has chaos that generated no fault.
     pub drew_no_fault: bool,
-    /// What was measured, for each of [`MEASURED`] where it happened.
+    /// The value of each metric in [`MEASURED`], if the run has one.
     pub measured: [Option<f64>; MEASURED.len()],
     /// What failed, as sentences.
     pub failures: Vec<String>,
@@ -41,7 +41,7 @@ pub struct SeedReport {
     pub skips_commands: bool,
 }
 
-/// What all seeds came to.
+/// The result of all seeds.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SweepReport {
@@ -49,58 +49,58 @@ pub struct SweepReport {
     title: String,
     /// How many seeds were run.
     seeds: usize,
-    /// How many were to be run.
+    /// How many seeds were requested.
     seeds_asked: u64,
     /// Whether the sweep was interrupted before all of them were run.
     interrupted: bool,
     events: usize,
-    /// Of the runs that came to their end, those in which no expectation failed and no invariant was violated.
+    /// The share of complete runs with no failed expectation and no violated invariant.
     passed: Share,
-    /// Of the same, those at whose end an acknowledged write was lost.
+    /// The share of complete runs that ended with a lost acknowledged write.
     lost_acknowledged: Share,
-    /// Of the same, those at whose end a file could not be reached.
+    /// The share of complete runs that ended with an unavailable file.
     unavailable: Share,
-    /// Of the same, those whose history is not linearizable.
+    /// The share of complete runs whose history is not linearizable.
     not_linearizable: Share,
     /// The seeds of those runs, and of the runs that the judge could not decide.
     not_linearizable_seeds: Vec<u64>,
     undecided_seeds: Vec<u64>,
     /// In how many runs the scenario's chaos drew no fault.
     runs_without_faults: usize,
-    /// How what was measured spreads over them.
+    /// The range of each metric over the complete runs.
     metrics: Vec<Spread>,
-    /// The seeds under which something failed, in runs that did not come to their end too.
+    /// The seeds with a failure, including those of incomplete runs.
     failures: Vec<Notable>,
-    /// The seeds whose runs were full before their end.
+    /// The seeds whose runs reached a size limit before their end.
     full: Vec<Notable>,
 }
 
-/// How one measure spreads over the runs in which it happened.
+/// The range of one metric over the runs that have a value for it.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Spread {
     measure: &'static str,
-    /// In how many runs it happened.
+    /// How many runs have a value.
     runs: usize,
     least: f64,
-    /// Half of the runs had no more.
+    /// The lower median.
     median: f64,
     most: f64,
 }
 
-/// A seed that is worth a look.
+/// A seed that failed or reached a limit.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Notable {
     seed: u64,
-    /// What is the matter with it, as sentences.
+    /// The reasons, as sentences.
     reasons: Vec<String>,
     /// The command that repeats the run.
     repeat: String,
 }
 
 impl SweepReport {
-    /// `repeat` is the command that repeats a run but for its seed.
+    /// `repeat` is the command that repeats a run, without `--seed`.
     pub fn new(repeat: &str, scenario: &Scenario, seeds_asked: u64, runs: &[SeedReport]) -> Self {
         let whole: Vec<&SeedReport> = runs.iter().filter(|run| run.full.is_none()).collect();
         let share = |is_so: &dyn Fn(&SeedReport) -> bool| {
@@ -133,15 +133,15 @@ impl SweepReport {
         }
     }
 
-    pub fn ending(&self) -> Ending {
+    pub fn ending(&self) -> ExitStatus {
         if self.interrupted {
-            Ending::Interrupted
+            ExitStatus::Interrupted
         } else if !self.failures.is_empty() {
-            Ending::Badly
+            ExitStatus::Failure
         } else if !self.full.is_empty() {
-            Ending::Full
+            ExitStatus::Full
         } else {
-            Ending::Well
+            ExitStatus::Success
         }
     }
 
@@ -151,7 +151,7 @@ impl SweepReport {
         if self.interrupted {
             lines.add(format_args!("Interrupted after {} of {} seeds.", self.seeds, self.seeds_asked));
         }
-        lines.leave_one_out();
+        lines.blank();
         let mut rows = vec![
             ("Passed".to_owned(), self.passed.sentence()),
             ("Lost an acknowledged write".to_owned(), self.lost_acknowledged.sentence()),
@@ -181,12 +181,12 @@ impl SweepReport {
                 let (least, median, most) = (number(spread.least), number(spread.median), number(spread.most));
                 vec![spread.measure.to_owned(), spread.runs.to_string(), least, median, most]
             });
-            lines.leave_one_out();
+            lines.blank();
             lines.append(&table::table(&["metric", "runs", "min", "median", "max"], rows));
         }
         for (what, seeds) in [("failed", &self.failures), ("reached a run limit", &self.full)] {
             for one in seeds.iter().take(SEEDS_SHOWN) {
-                lines.leave_one_out();
+                lines.blank();
                 lines.add(format_args!("Seed {} {what}. Reproduce it with:", one.seed));
                 lines.add(format_args!("    {}", one.repeat));
                 for reason in &one.reasons {
@@ -195,7 +195,7 @@ impl SweepReport {
             }
             let more = seeds.len().saturating_sub(SEEDS_SHOWN);
             if more > 0 {
-                lines.leave_one_out();
+                lines.blank();
                 lines.add(format_args!("{more} more {what}. Use --json to list them all."));
             }
         }
@@ -204,7 +204,7 @@ impl SweepReport {
 }
 
 impl Spread {
-    /// None if it happened in no run.
+    /// `None` if no run has a value.
     fn new(measure: usize, runs: &[&SeedReport]) -> Option<Self> {
         let mut values: Vec<f64> = runs.iter().filter_map(|run| run.measured[measure]).collect();
         values.sort_by(f64::total_cmp);
@@ -224,7 +224,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_spread_is_over_the_runs_in_which_it_happened() {
+    fn a_spread_covers_only_the_runs_with_a_value() {
         let run = |value| SeedReport {
             skips_commands: false,
             seed: 1,
