@@ -67,15 +67,23 @@ impl Session {
     pub fn step_to(&mut self, stop: Stop, limit: Time) -> bool {
         let known = self.events().len();
         while self.now() < limit && self.check_room().is_ok() {
-            // An upcoming command also produces an event.
-            let command = self.next_command(limit).map(|(timed, _)| timed.at);
-            let next = [self.world.next_at(), command].into_iter().flatten().min().unwrap_or(limit).min(limit);
-            self.advance(next.max(self.now() + Span::from_micros(1)));
+            self.advance(self.next_moment(limit).max(self.now() + Span::from_micros(1)));
             if self.events().skip(known).iter().any(|event| stop.is_at(&event)) {
                 return true;
             }
         }
         false
+    }
+
+    /// Runs everything that is due at the next moment, or advances to `limit` if nothing is due by then.
+    pub(crate) fn run_next_moment(&mut self, limit: Time) {
+        self.advance_without_saving(self.next_moment(limit));
+    }
+
+    /// The next time at which the world has work or a command is due, capped at `limit`.
+    fn next_moment(&self, limit: Time) -> Time {
+        let command = self.next_command(limit).map(|(timed, _)| timed.at);
+        [self.world.next_at(), command].into_iter().flatten().fold(limit, Time::min)
     }
 }
 

@@ -25,8 +25,21 @@ impl Session {
         let to = to.max(self.start).min(self.end);
         let nearest = self.saved.last_until(to).filter(|_| to != self.now());
         let from = nearest.map_or_else(|| self.snapshot(), |(_, saved)| saved.clone());
+        Visit { copy: self.copy_from(from), to, stride: Stride::default() }
+    }
+
+    /// A copy that continues this run from now on, without its past events, invariant checks or metrics.
+    pub(crate) fn unobserved_copy(&self) -> Self {
+        let mut copy = self.copy_from(self.snapshot());
+        copy.become_experiment();
+        copy.observer.meter = None;
+        copy
+    }
+
+    /// A copy that continues this run from a saved world, without the events before it.
+    fn copy_from(&self, from: Saved) -> Self {
         let Saved { world, observer, live_chaos, commands, planned, refused, events: _ } = from;
-        let copy = Self {
+        Self {
             recording: self.recording.clone(),
             scenario: Arc::clone(&self.scenario),
             seed: self.seed,
@@ -43,8 +56,7 @@ impl Session {
             start: self.start,
             opening_events: self.opening_events,
             end: self.end,
-        };
-        Visit { copy, to, stride: Stride::default() }
+        }
     }
 }
 

@@ -1,91 +1,111 @@
-//! Looks ahead into the recorded future by running a copy of the world, without changing the session.
-
-use std::sync::Arc;
+//! Looks ahead into the recorded future by running a copy of the session, without changing the original.
 
 use replicarium_engine::sim::Time;
-use replicarium_engine::world::{Command, World};
-use replicarium_scenario::TimedCommand;
+use replicarium_engine::world::World;
 
-use crate::session::events::Events;
 use crate::session::{EventList, Session};
 
-/// A copy of a session's world that runs ahead with the recorded commands.
+/// A copy of a session that runs ahead of it.
 #[derive(Clone)]
 pub(super) struct Ahead {
     /// The time at which it was copied.
     pub began: Time,
-    pub world: World,
-    events: Events,
-    plan: Arc<[TimedCommand]>,
-    planned: usize,
-    commands: Vec<TimedCommand>,
-    given: usize,
+    copy: Session,
 }
 
 impl Ahead {
     pub fn new(session: &Session) -> Self {
-        Self {
-            began: session.now(),
-            world: session.world.clone(),
-            events: Events::default(),
-            plan: Arc::clone(&session.plan),
-            planned: session.planned,
-            commands: session.commands[session.given..].to_vec(),
-            given: 0,
-        }
+        Self { began: session.now(), copy: session.unobserved_copy() }
     }
 
-    /// Advances to `until`, or until there are `most` new events. Returns whether `until` was reached.
+    /// Advances to `until`, or until there are at least `most` new events. Returns whether `until` was reached.
+    ///
+    /// It stops only between moments, because callers take all events up to its current time to be known.
     pub fn run(&mut self, until: Time, most: usize) -> bool {
-        let enough = self.events().len() + most;
-        while self.events().len() < enough {
-            match self.next_command(until) {
-                Some(at) if self.world.next_at().is_none_or(|next| next > at) => {
-                    self.world.advance(at);
-                    self.give();
-                }
-                _ if self.world.next_at().is_some_and(|next| next <= until) => self.world.step(),
-                _ => {
-                    self.world.advance(until);
-                    return true;
-                }
-            }
-            self.events.append(self.world.take_events());
+        let enough = self.events().len().saturating_add(most);
+        while self.copy.now() < until && self.events().len() < enough {
+            self.copy.run_next_moment(until);
         }
-        false
+        self.copy.now() >= until
+    }
+
+    pub fn world(&self) -> &World {
+        &self.copy.world
     }
 
     /// The events since it was copied.
     pub fn events(&self) -> EventList<'_> {
-        self.events.past()
+        self.copy.events()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use replicarium_engine::sim::{ServerId, Span};
+    use replicarium_engine::world::{Command, EventKind, RandomFault, RandomFaultKind};
+    use replicarium_scenario::Scenario;
+
+    use super::*;
+    use crate::analysis::causality::Causality;
+
+    fn begin(plan: &str) -> Session {
+        let text = format!("version = 2\n[[files]]\nname = \"a.txt\"\ntext = \"x\"\n{plan}");
+        Session::new(&Arc::new(Scenario::parse("a.toml", &text).expect("the input is valid")), 7)
     }
 
-    fn next_command(&self, until: Time) -> Option<Time> {
-        let at = |timed: &TimedCommand| Some(timed.at).filter(|at| *at <= until);
-        let planned = self.plan.get(self.planned).and_then(at);
-        let given = self.commands.get(self.given).and_then(at);
-        match (planned, given) {
-            (Some(planned), Some(given)) => Some(planned.min(given)),
-            (planned, given) => planned.or(given),
+    fn advance(session: &mut Session, milliseconds: u64) {
+        session.advance(session.now() + Span::from_millis(milliseconds));
+    }
+
+    /// Looks ahead from a time in the past to the end, `most` events at a time, and compares with the real run.
+    fn assert_matches_the_run(run: &Session, from_milliseconds: u64, most: usize) {
+        let mut session = run.clone();
+        session.seek(run.start() + Span::from_millis(from_milliseconds));
+        let mut causality = Causality::default();
+        causality.refresh(&session);
+        while causality.look_ahead(&session, run.end(), most) {}
+        let known = causality.known(&session);
+        for event in run.events() {
+            assert_eq!(known.find(event.id), Some(event), "from {from_milliseconds} ms, {most} at a time");
+        }
+        assert_eq!((known.last_id(), causality.known_to(&session)), (run.events().last_id(), run.end()));
+    }
+
+    #[test]
+    fn looking_ahead_includes_random_faults() {
+        let mut session = begin("");
+        advance(&mut session, 100);
+        let lasts = Span::from_millis(300);
+        let faults = vec![RandomFault { kind: RandomFaultKind::Crash, per_minute_hundredths: 6_000, lasts }];
+        session.apply(Command::BeginChaos { faults, span: Span::from_millis(10_000) }).expect("the rate is valid");
+        advance(&mut session, 2_000);
+        session.apply(Command::EndChaos).expect("chaos has begun");
+        advance(&mut session, 1_000);
+        assert!(session.chaos().total() > 1, "{:?}", session.chaos());
+        for from in [200, 0, 2_100] {
+            assert_matches_the_run(&session, from, 50);
         }
     }
 
-    /// Applies the next command, in the same order as the session, so that the same planned commands are refused.
-    fn give(&mut self) {
-        let (planned, given) = (self.plan.get(self.planned), self.commands.get(self.given));
-        let is_planned = match (planned, given) {
-            (Some(planned), Some(given)) => planned.at <= given.at,
-            (planned, _) => planned.is_some(),
-        };
-        let command: Option<Command> = if is_planned { planned } else { given }.map(|timed| timed.command.clone());
-        if is_planned {
-            self.planned += 1;
-        } else {
-            self.given += 1;
+    #[test]
+    fn looking_ahead_includes_refusals_of_planned_commands() {
+        let mut session = begin("[[at]]\ntime = \"100 ms\"\ncrash = \"S2\"\n");
+        advance(&mut session, 50);
+        session.apply(Command::Kill { server: ServerId(2) }).expect("the server is running");
+        advance(&mut session, 300);
+        assert!(session.events().iter().any(|event| matches!(event.kind, EventKind::CommandRefused { .. })));
+        assert_matches_the_run(&session, 0, 50);
+    }
+
+    #[test]
+    fn looking_ahead_includes_all_events_of_the_last_moment() {
+        let mut session = begin("");
+        advance(&mut session, 100);
+        for server in [ServerId(2), ServerId(3)] {
+            session.apply(Command::Crash { server }).expect("the server is running");
         }
-        if let Some(command) = command {
-            // A refused command changes nothing and produces no event here.
-            let _ = self.world.apply(command);
-        }
+        assert_matches_the_run(&session, 0, 1);
     }
 }

@@ -90,7 +90,7 @@ impl Causality {
             self.commands.clone_from(&session.commands);
         }
         let now = session.now();
-        self.ahead = self.ahead.take().filter(|ahead| ahead.began <= now && now <= ahead.world.now());
+        self.ahead = self.ahead.take().filter(|ahead| ahead.began <= now && now <= ahead.world().now());
         self.landmarks.note_some(session.events(), most);
         self.noted_to = self.noted_to.max(now);
         // Compute the losses only at the end of the run.
@@ -107,7 +107,7 @@ impl Causality {
         self.landmarks.is_behind(session.events())
     }
 
-    /// Runs a copy of the world ahead, up to `until` or the end of the recording. Each call simulates about `most`
+    /// Runs a copy of the session ahead, up to `until` or the end of the recording. Each call simulates about `most`
     /// events, and returns whether there is more to do.
     pub fn look_ahead(&mut self, session: &Session, until: Time, most: usize) -> bool {
         let until = until.min(session.end());
@@ -117,7 +117,7 @@ impl Causality {
         let ahead = self.ahead.get_or_insert_with(|| Ahead::new(session));
         let is_done = ahead.run(until, most);
         self.landmarks.note_some(ahead.events(), usize::MAX);
-        self.noted_to = self.noted_to.max(ahead.world.now());
+        self.noted_to = self.noted_to.max(ahead.world().now());
         !is_done
     }
 
@@ -220,7 +220,7 @@ impl Causality {
     }
 
     fn looked_to(&self) -> Time {
-        self.ahead.as_ref().map_or(Time::ZERO, |ahead| ahead.world.now())
+        self.ahead.as_ref().map_or(Time::ZERO, |ahead| ahead.world().now())
     }
 
     /// Uses the furthest world, since a future event may mention a file that the session doesn't know yet.
@@ -234,7 +234,7 @@ impl Causality {
 
     fn furthest<'a>(&'a self, session: &'a Session) -> &'a World {
         match &self.ahead {
-            Some(ahead) if ahead.world.now() > session.now() => &ahead.world,
+            Some(ahead) if ahead.world().now() > session.now() => ahead.world(),
             _ => &session.world,
         }
     }
