@@ -6,10 +6,13 @@ pub const EXERCISE_SIZE_LIMIT_BYTES: usize = 256 << 10;
 pub const SUBMISSION_SIZE_LIMIT_BYTES: usize = 256 << 10;
 /// The maximum number of commands in a submission.
 pub const COMMANDS_LIMIT: usize = 500;
-/// The maximum number of answers to a question, and of answers in a submission.
+/// The maximum number of answers that a question offers.
 pub const ANSWERS_LIMIT: usize = 12;
 /// The maximum length of an exercise's other lists, such as its criteria.
 pub(super) const ENTRIES_LIMIT: usize = 40;
+/// The maximum number of questions in an exercise: `[[happened]]`, `[[question]]` and one `[predict]`. A submission
+/// may answer all of them.
+pub(super) const QUESTIONS_LIMIT: usize = 2 * ENTRIES_LIMIT + 1;
 /// The maximum number of seeds in a criterion's range, and of secret seeds.
 pub const SEEDS_LIMIT: u64 = 1_000;
 /// The maximum length of a title.

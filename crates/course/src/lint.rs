@@ -11,6 +11,7 @@ use super::draw::Choices;
 use super::error::ExerciseError;
 use super::findings::{Complaint, Findings};
 use super::grade::{CriterionGrade, Grade, Grading, grade};
+use super::limits::COMMANDS_LIMIT;
 use super::question::{Question, Right};
 use super::run::Attempt;
 use super::secret::Secret;
@@ -312,10 +313,18 @@ fn check_criteria(exercise: &Exercise, empty_attempt: &Grade, findings: &mut Fin
     }
 }
 
-/// Checks that there are enough solutions and wrong attempts, without running them.
+/// Checks that there are enough solutions and wrong attempts, and that the solutions can be submitted, without
+/// running them.
 fn check_trials(exercise: &Exercise, findings: &mut Findings) {
     if exercise.solutions.is_empty() {
         findings.add("solution", "expected at least one solution that gets all points");
+    }
+    for (number, trial) in (1..).zip(&exercise.solutions) {
+        let count = trial.commands.len();
+        if count > COMMANDS_LIMIT {
+            let message = format!("it has {count} commands, but a submission can have at most {COMMANDS_LIMIT}");
+            findings.add(format!("solution {number}"), message);
+        }
     }
     if exercise.wrong.len() < MIN_WRONG_ATTEMPTS {
         findings

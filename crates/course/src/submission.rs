@@ -13,7 +13,7 @@ use serde::Deserialize;
 
 use super::error::ExerciseError;
 use super::fields;
-use super::limits::{ANSWERS_LIMIT, COMMANDS_LIMIT, SUBMISSION_SIZE_LIMIT_BYTES};
+use super::limits::{COMMANDS_LIMIT, QUESTIONS_LIMIT, SUBMISSION_SIZE_LIMIT_BYTES};
 use super::task::{Exercise, Trial};
 
 /// The version of the format.
@@ -123,8 +123,8 @@ impl Submission {
             let message = format!("expected at most {COMMANDS_LIMIT} commands, not {}", form.at.len());
             return Err(locate(Problem::new("at", message)));
         }
-        if form.answers.len() > ANSWERS_LIMIT {
-            let message = format!("expected at most {ANSWERS_LIMIT} answers, not {}", form.answers.len());
+        if form.answers.len() > QUESTIONS_LIMIT {
+            let message = format!("expected at most {QUESTIONS_LIMIT} answers, not {}", form.answers.len());
             return Err(locate(Problem::new("answers", message)));
         }
         for (field, text) in [("name", &form.name), ("student", &form.student)] {
@@ -230,6 +230,7 @@ fn string(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::limits::ENTRIES_LIMIT;
 
     const TEXT: &str = "submission = 1\nexercise = \"lose-an-ok\"\nrevision = 1\nengine = \"0.1.0\"\nseed = 61\n\
                         name = \"Ada \\\"L\\\"\"\nset = [\"protocol.acks = none\"]\n\n[answers]\n\"q\" = \"v2\"\n\n\
@@ -255,6 +256,47 @@ mod tests {
         ] {
             let error = Submission::read("a.toml", source).expect_err("the input is invalid").to_string();
             assert!(error.contains(said) && !error.contains('\n'), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_submission_can_answer_every_question_of_the_largest_exercise() {
+        let mut text = "version = 1\nkind = \"diagnose\"\ntitle = \"T\"\nsummary = \"S\"\ngoal = \"G\"\nminutes = 5\n\
+                        text = \"T\"\n[scenario]\ntext = \"version = 2\\n\"\n"
+            .to_owned();
+        let lists = ["[[happened]]", "[[question]]"].into_iter().flat_map(|list| [list; ENTRIES_LIMIT]);
+        for (number, header) in lists.chain(["[predict]"]).enumerate() {
+            let answer = |id| format!("{{ id = '{id}', text = 'T', because = 'B', expect = [{{ primary = 'S1' }}] }}");
+            let _ =
+                writeln!(text, "{header}\nid = 'q{number}'\nask = 'Q'\nanswer = [{}, {}]", answer("a"), answer("b"));
+        }
+        let exercise = Exercise::parse("large.toml", &text).expect("the input is valid");
+        let mut submission = Submission::new(&exercise);
+        let questions = exercise.predict.iter().chain(exercise.asked());
+        submission.answers = questions.map(|question| (question.id.clone(), "a".to_owned())).collect();
+        let read =
+            |submission: &Submission| Submission::read("a.toml", &submission.text().expect("it has no commands"));
+        assert_eq!(read(&submission).as_ref(), Ok(&submission));
+
+        submission.answers.insert("extra".to_owned(), "a".to_owned());
+        let error = read(&submission).expect_err("no exercise has that many questions").to_string();
+        assert!(error.contains("expected at most 81 answers, not 82"), "{error}");
+    }
+
+    #[test]
+    fn lint_reports_a_solution_that_is_too_long_to_submit() {
+        let text = "version = 1\nkind = 'break'\ntitle = 'T'\nsummary = 'S'\ngoal = 'G'\nminutes = 5\ntext = 'T'\n\
+                    [scenario]\ntext = 'version = 2'\n[allow]\ncommands = ['heal_all']\nbecause = 'B'\n\
+                    [[criterion]]\nid = 'c'\ntitle = 'T'\ninvariants = true\n[[solution]]\n";
+        for count in [COMMANDS_LIMIT, COMMANDS_LIMIT + 1] {
+            let commands = "[[solution.at]]\ntime = '1 ms'\nheal_all = true\n".repeat(count);
+            let exercise = Exercise::parse("long.toml", &format!("{text}{commands}")).expect("the input is valid");
+            let solution = Submission::of(&exercise, exercise.solutions.first());
+            let is_refused =
+                Submission::read("a.toml", &solution.text().expect("every command can be written")).is_err();
+            let complaints = crate::lint::Linting::new(exercise, &|_| true).finish().complaints;
+            let is_reported = complaints.iter().any(|complaint| complaint.message.contains("a submission"));
+            assert_eq!((is_refused, is_reported), (count > COMMANDS_LIMIT, count > COMMANDS_LIMIT), "{complaints:?}");
         }
     }
 
