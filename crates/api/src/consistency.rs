@@ -84,11 +84,13 @@ fn read(history: &JsValue) -> Result<HistoryFile, Error> {
 
 /// Checks whether a history of client operations is linearizable.
 ///
-/// @param history - Jepsen's log, EDN or JSON, Porcupine's key-value text, or JSON lines as `session.history()` gives them.
+/// @param history - Jepsen's log, EDN or JSON, Porcupine's key-value text, or JSON lines as `session.history()` returns
+/// them.
 /// @param options - The initial value, and the meaning of a failed compare-and-set.
-/// @returns The report, with the detected format, notes on what was ignored, and a picture of the worst key. If an initial
-/// value makes the history linearizable, `suggestedInitial` has it.
-/// @throws Error if the options are wrong, or if the history is damaged, too large or not of registers; the message names the line.
+/// @returns The report, with the detected format, notes on what was ignored, and a picture of the worst key. If an
+/// initial value makes the history linearizable, `suggestedInitial` has it.
+/// @throws Error if the options are invalid, or the history is malformed, too large or not a register history. The
+/// message names the line.
 #[wasm_bindgen(
     js_name = check,
     unchecked_return_type = "ConsistencyReport & { format: string; notes: string[]; suggestedInitial?: string; svg: string | null }"

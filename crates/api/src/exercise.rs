@@ -11,13 +11,14 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use super::convert::{error, is_nullish, text, to_js};
 use super::guard::guarded;
 
-/// Grades a submission to an exercise, by running it again.
+/// Grades a submission to an exercise by replaying it.
 ///
 /// @param exercise - The text of the exercise, in TOML.
-/// @param name - The short name of the exercise, which is the name of its file without the ending.
+/// @param name - The short name of the exercise, which is its file name without the extension.
 /// @param submission - The text of the submission, in TOML.
-/// @param secret - The text of a secret, as in `seeds = [71, 2026]`: criteria that use many seeds are checked with these as well.
-/// @throws Error if one of the texts is wrong, or the submission belongs to another exercise.
+/// @param secret - The text of a file of secret seeds, such as `seeds = [71, 2026]`. Criteria that use many seeds are
+/// also checked with these.
+/// @throws Error if one of the texts is invalid, or the submission belongs to another exercise.
 #[wasm_bindgen(unchecked_return_type = "GradeReport")]
 pub fn grade(
     #[wasm_bindgen(unchecked_param_type = "string")] exercise: &JsValue,

@@ -21,9 +21,9 @@ use wasm_bindgen::prelude::wasm_bindgen;
 use super::convert::{self, error, is_nullish, overrides, span, text, to_js, whole};
 use super::guard::{calling_back, guarded};
 
-/// A run of a scenario under a seed, with the commands that are given to it.
+/// A run of a scenario with a seed, and the commands applied to it.
 ///
-/// The same scenario, seed and commands give the same events on every machine.
+/// The same scenario, seed and commands produce the same events on every machine.
 #[wasm_bindgen]
 pub struct Session {
     // All methods take `&self`, so that an aborted call leaves no exclusive borrow in the bindings.
@@ -51,13 +51,13 @@ impl Session {
 
 #[wasm_bindgen]
 impl Session {
-    /// Begins a run. Its opening files are written and acknowledged when this returns.
+    /// Starts a run and writes the scenario's initial files. See `openingNotice` for files that were not acknowledged.
     ///
     /// @param scenario - The short name of a built-in scenario, or the text of a scenario in TOML.
-    /// @param seed - A whole number from 0 to 2^53 - 1; the scenario's own if left out.
-    /// @param settings - Settings over the scenario's own, as in `{ "protocol.acks": "none" }`.
-    /// @throws Error if there is no such scenario, its text is wrong, a setting does not exist, or too much happens
-    /// before its files are written.
+    /// @param seed - An integer from 0 to 2^53 - 1. Defaults to the scenario's seed.
+    /// @param settings - Overrides of the scenario's settings, such as `{ "protocol.acks": "none" }`.
+    /// @throws Error if there is no such scenario, its text is invalid, a setting does not exist, or the run reaches a
+    /// size limit before its initial files are written.
     #[wasm_bindgen(constructor)]
     pub fn new(
         #[wasm_bindgen(unchecked_param_type = "string")] scenario: &JsValue,
@@ -75,8 +75,8 @@ impl Session {
 
     /// Opens a link that was made by `link()` or copied on the page.
     ///
-    /// @param link - The part of the address after `#`.
-    /// @throws Error if the link is damaged or asks for what can't be done.
+    /// @param link - The part of the URL after `#`.
+    /// @throws Error if the link is corrupt or describes a run that can't be replayed.
     #[wasm_bindgen(js_name = fromLink)]
     pub fn from_link(#[wasm_bindgen(unchecked_param_type = "string")] link: &JsValue) -> Result<Session, Error> {
         guarded(|| {
@@ -85,20 +85,20 @@ impl Session {
         })
     }
 
-    /// The time now, in milliseconds of virtual time since the world began.
+    /// The current time, in milliseconds of virtual time since the simulation began.
     #[wasm_bindgen(getter)]
     pub fn now(&self) -> Result<f64, Error> {
         self.read(|session| Ok(milliseconds(session.now())))
     }
 
-    /// The time at which the opening files were written, in milliseconds since the world began. The times of a
+    /// The time at which the initial files were written, in milliseconds since the simulation began. The times of a
     /// scenario's plan count from here.
     #[wasm_bindgen(getter)]
     pub fn start(&self) -> Result<f64, Error> {
         self.read(|session| Ok(milliseconds(session.start())))
     }
 
-    /// The furthest time that was reached, in milliseconds since the world began.
+    /// The furthest time that the run has reached, in milliseconds since the simulation began.
     #[wasm_bindgen(getter)]
     pub fn end(&self) -> Result<f64, Error> {
         self.read(|session| Ok(milliseconds(session.end())))
@@ -111,8 +111,8 @@ impl Session {
         self.read(|session| Ok(session.seed() as f64))
     }
 
-    /// A one-line warning that the run may play differently than its author saw it: another engine made its link, or its
-    /// scenario was written for an earlier one. Otherwise `undefined`.
+    /// A one-line warning that the run may play differently than its author saw it: another engine made its link, or
+    /// its scenario was written for an earlier one. Otherwise `undefined`.
     #[wasm_bindgen(getter, js_name = engineNotice)]
     pub fn engine_notice(&self) -> Result<Option<String>, Error> {
         self.read(|session| Ok(session.engine_notice()))
@@ -124,10 +124,10 @@ impl Session {
         self.read(|session| Ok(session.opening_notice()))
     }
 
-    /// Gives a command now, as in `{ kill: "S1" }`. Given in the past, it replaces all that was to come.
+    /// Applies a command now, such as `{ kill: "S1" }`. After a seek into the past, this discards the recorded future.
     ///
-    /// @returns The number of the operation that a client began by it, as in `view().operations`, if it asks a client for one.
-    /// @throws Error if there is no such command, or it can't be carried out as things stand; then nothing changes.
+    /// @returns The ID of the client operation that the command started, if any, as listed in `view().operations`.
+    /// @throws Error if the command is unknown or is invalid in the current state. Nothing changes in that case.
     pub fn apply(
         &self,
         #[wasm_bindgen(unchecked_param_type = "Command")] command: JsValue,
@@ -138,12 +138,13 @@ impl Session {
         })
     }
 
-    /// A client writes bytes to a file, on every server if it is a new one. `apply` writes texts, and says where.
+    /// Makes a client write bytes to a file. A new file is placed on every server. To write text or choose the
+    /// placement, use `apply`.
     ///
     /// @param file - The name of the file.
-    /// @param bytes - Its content, of at most 4 MiB.
-    /// @returns The number of the operation, as in `view().operations`.
-    /// @throws Error if it can't be carried out as things stand; then nothing changes.
+    /// @param bytes - The contents, at most 4 MiB.
+    /// @returns The ID of the operation, as listed in `view().operations`.
+    /// @throws Error if the write is invalid in the current state. Nothing changes in that case.
     pub fn write(
         &self,
         #[wasm_bindgen(unchecked_param_type = "string")] file: &JsValue,
@@ -159,10 +160,10 @@ impl Session {
         })
     }
 
-    /// Lets time pass.
+    /// Advances the simulation by a duration.
     ///
-    /// @param milliseconds - How much virtual time, from 0 to an hour.
-    /// @throws Error if it is not in that range, or if the run has as many events or bytes as one may have.
+    /// @param milliseconds - The duration in virtual time, from 0 to an hour.
+    /// @throws Error if the duration is out of range, or the run reaches its limit of events or written bytes.
     pub fn advance(
         &self,
         #[wasm_bindgen(unchecked_param_type = "number")] milliseconds: &JsValue,
@@ -174,10 +175,11 @@ impl Session {
         })
     }
 
-    /// Lets time pass up to a moment.
+    /// Advances the simulation to a given time.
     ///
-    /// @param milliseconds - The moment, in milliseconds since the world began, from `now` to an hour.
-    /// @throws Error if it is not in that range (`seek` goes back), or if the run has as many events or bytes as one may have.
+    /// @param milliseconds - The target time, in milliseconds since the simulation began, from `now` to an hour.
+    /// @throws Error if the time is out of range (use `seek` to go back), or the run reaches its limit of events or
+    /// written bytes.
     #[wasm_bindgen(js_name = advanceTo)]
     pub fn advance_to(
         &self,
@@ -193,11 +195,10 @@ impl Session {
         })
     }
 
-    /// Goes to a moment between `start` and `end`; what is after it is kept. A moment before or after them
-    /// counts as the nearer of the two.
+    /// Seeks to a time, clamped to the range from `start` to `end`. The recorded future is kept.
     ///
-    /// @param milliseconds - The moment, in milliseconds since the world began, from 0 to an hour.
-    /// @throws Error if it is not in that range.
+    /// @param milliseconds - The target time, in milliseconds since the simulation began, from 0 to an hour.
+    /// @throws Error if the time is negative or more than an hour.
     pub fn seek(&self, #[wasm_bindgen(unchecked_param_type = "number")] milliseconds: &JsValue) -> Result<(), Error> {
         let to = Time::ZERO + span(milliseconds, "the time to seek to")?;
         self.change(|session| {
@@ -206,15 +207,15 @@ impl Session {
         })
     }
 
-    /// A picture of this moment.
+    /// A snapshot of the current state.
     #[wasm_bindgen(unchecked_return_type = "ViewReport")]
     pub fn view(&self) -> Result<JsValue, Error> {
         self.read(|session| to_js(&ViewReport::from(&session.view())))
     }
 
-    /// The events up to now, first to last.
+    /// The events up to now, oldest first.
     ///
-    /// @param from - The number of the first event to tell; 1 if left out.
+    /// @param from - The ID of the first event to return. Defaults to 1.
     #[wasm_bindgen(unchecked_return_type = "EventReport[]")]
     pub fn events(
         &self,
@@ -227,7 +228,7 @@ impl Session {
         })
     }
 
-    /// The events up to now as JSON lines: each as an object on a line of its own.
+    /// The events up to now as JSON lines, one object per line.
     #[wasm_bindgen(js_name = jsonLines)]
     pub fn json_lines(&self) -> Result<String, Error> {
         self.read(|session| Ok(replicarium_report::json_lines(session)))
@@ -244,13 +245,13 @@ impl Session {
         self.read(|session| to_js(&replicarium_report::ConsistencySummary::new(session)))
     }
 
-    /// What was measured up to now as CSV: a figure, its value and its unit in each row.
+    /// The metrics so far as CSV. Each row has a metric's name, value and unit.
     #[wasm_bindgen(js_name = figuresCsv)]
     pub fn figures_csv(&self) -> Result<String, Error> {
         self.read(|session| Ok(replicarium_report::figures_csv(session)))
     }
 
-    /// The text of the scenario, in TOML; what was set over it is told in comments at its head.
+    /// The scenario as TOML. Comments at the top list any overrides.
     #[wasm_bindgen(js_name = scenarioToml)]
     pub fn scenario_toml(&self) -> Result<String, Error> {
         self.read(|session| Ok(session.scenario().to_toml()))
@@ -262,29 +263,29 @@ impl Session {
         self.read(|session| to_js(&LedgerReport::from(&session.ledger())))
     }
 
-    /// What became of the scenario's expectations up to now.
+    /// The results of the scenario's expectations so far.
     #[wasm_bindgen(unchecked_return_type = "ExpectationReport[]")]
     pub fn expectations(&self) -> Result<JsValue, Error> {
         self.read(|session| to_js(&ExpectationReport::all(session)))
     }
 
-    /// What was measured from when the opening files were written until now: availability, latencies, lags,
-    /// failovers, copies over time, repairs, bytes.
+    /// The metrics since the initial files were written: availability, latency, replication lag, failovers, copies over
+    /// time, repairs and bytes.
     #[wasm_bindgen(unchecked_return_type = "MetricsReport")]
     pub fn metrics(&self) -> Result<JsValue, Error> {
         self.read(|session| to_js(&MetricsReport::new(session)))
     }
 
-    /// The invariants that did not hold up to now, first to last: an engine without faults has none.
+    /// The invariant violations so far, oldest first. A violation indicates a bug in the engine.
     #[wasm_bindgen(unchecked_return_type = "ViolationReport[]")]
     pub fn violations(&self) -> Result<JsValue, Error> {
         self.read(|session| to_js(&ViolationReport::all(session)))
     }
 
-    /// Tries every single fault from the present state, and tells the smallest sets that lose acknowledged data or
-    /// stop service. The session itself stays as it is.
+    /// Tries every single fault from the current state, and reports the minimal sets of faults that lose acknowledged
+    /// data or stop service. The session does not change.
     ///
-    /// @throws Error if `onProgress` throws; it is that very error.
+    /// @throws Error if the options are invalid. An error thrown by `onProgress` is rethrown.
     #[wasm_bindgen(unchecked_return_type = "AuditReport")]
     pub fn audit(
         &self,
@@ -303,10 +304,10 @@ impl Session {
     }
 
     /// Explains what is wrong with a file now, and searches for the cheapest change of settings that would have
-    /// saved it, by making the same run again with each.
+    /// saved it. The search repeats the run with each candidate change.
     ///
     /// @param file - The name of the file.
-    /// @throws Error if there is no such file or nothing is wrong with it; and what `onProgress` throws.
+    /// @throws Error if there is no such file or nothing is wrong with it. An error thrown by `onProgress` is rethrown.
     #[wasm_bindgen(unchecked_return_type = "WhyReport")]
     pub fn why(
         &self,
@@ -322,13 +323,13 @@ impl Session {
         })
     }
 
-    /// Compares this run with another one, from when the opening files were written to a common end: what is the same,
-    /// the first difference, what came of both, and which is better. Each goes on with the commands that were given to
-    /// it; both sessions themselves stay as they are.
+    /// Compares this run with another one, from when the initial files were written to a common end. Reports what the
+    /// runs share, where they diverge, their outcomes, and which did better. Each run replays its own commands. Neither
+    /// session changes.
     ///
-    /// @param other - The other run: this one is A, the other one B. Give both the same seed.
-    /// @param options - How long both run.
-    /// @throws Error if the options are wrong; and what `onProgress` throws.
+    /// @param other - The run to compare with, which the report calls B. This run is A. Give both the same seed.
+    /// @param options - The duration of the comparison.
+    /// @throws Error if the options are invalid. An error thrown by `onProgress` is rethrown.
     #[wasm_bindgen(unchecked_return_type = "ComparisonReport")]
     pub fn compare(
         &self,
@@ -350,12 +351,13 @@ impl Session {
         })
     }
 
-    /// The link that brings another browser or program to this very moment: scenario, seed, time and commands.
+    /// A link that reproduces the current state in another browser or program. It encodes the scenario, seed, time and
+    /// commands.
     pub fn link(&self) -> Result<String, Error> {
         self.read(|session| Ok(session.to_link()))
     }
 
-    /// The BLAKE3 hash, in hex, of all events up to now: equal wherever the same run is made.
+    /// The BLAKE3 hash, in hex, of all events up to now. The same run has the same hash on every machine.
     #[wasm_bindgen(js_name = traceHash)]
     pub fn trace_hash(&self) -> Result<String, Error> {
         self.read(|session| Ok(session.trace_hash()))

@@ -1,4 +1,4 @@
-// What goes into the engine.
+// The engine's input types.
 
 /** A server, as in `S1`. */
 export type ServerName = `S${number}`;
@@ -9,7 +9,7 @@ export type CoordinatorName = "coordinator" | `coordinator ${number}`;
 /** A server, a node of the coordinator or a client. */
 export type NodeName = ServerName | CoordinatorName | `client ${number}`;
 
-/** A number of bytes, or a text with a unit as in `64 KiB`. */
+/** A number of bytes, or a string with a unit, such as `64 KiB`. */
 export type Bytes = number | string;
 
 /** How many copies a new file has: one on every server (the default), one on one server, or a number of them on the ring. */
@@ -17,11 +17,11 @@ export type Copies = "every server" | `one server ${ServerName}` | number;
 
 /** Each command by its name, as in the entries of `[[at]]` of a scenario. */
 export interface Commands {
-    /** Adds a server; by default in the zone with the fewest servers, the first of equals. */
+    /** Adds a server; by default in the first zone with the fewest servers. */
     add_server: { zone?: string };
     /** Removes a server cleanly, as soon as nothing depends on it. */
     remove_server: ServerName;
-    /** A client writes a file: a given text, or a made-up text of this size. */
+    /** A client writes a file: the given text, or generated text of the given size. */
     write: { file: string; copies?: Copies; client?: NodeName; via?: ServerName } & ({ text: string } | { size: Bytes });
     /** A client reads a file. */
     read: { file: string; from?: "primary" | "nearest" | "any" | ServerName; client?: NodeName; via?: ServerName };
@@ -43,11 +43,11 @@ export interface Commands {
     resume: ServerName;
     /** The disk of this server is wiped. */
     wipe: ServerName;
-    /** One bit of one copy on a disk flips, and nobody notices. */
+    /** One bit of one copy on a disk flips silently. */
     rot: { server: ServerName; file: string; bit?: number };
     /** A disk becomes slow, or full, or normal again. */
     disk: { server: ServerName; full?: boolean; slow_factor?: number };
-    /** A server's clock is set off (a time such as `-20 ms`), and runs fast or slow from now on. */
+    /** A server's clock gets an offset, such as `-20 ms`, and drifts from now on. */
     clock: { server: ServerName; offset?: string; drift_ppm?: number };
     /** The link between these two nodes is cut, both ways. */
     cut: [NodeName, NodeName];
@@ -57,7 +57,7 @@ export interface Commands {
     heal: [NodeName, NodeName];
     /** Every cut and every bad link is healed. */
     heal_all: true;
-    /** A set of nodes is cut off from all others: both ways, or only what goes into or out of it. */
+    /** A set of nodes is cut off from all others: in both directions, or only for incoming or outgoing messages. */
     partition: { side: NodeName[]; direction?: "both" | "into" | "out of" };
     /** A link loses, duplicates, reorders or delays messages from now on; a field that you leave out becomes normal. */
     link: {
@@ -69,15 +69,15 @@ export interface Commands {
         reorder_percent?: number;
         slow_factor?: number;
     };
-    /** This zone, as in `A`, loses its power: all its servers crash. */
+    /** This zone, as in `A`, loses power: all its servers crash. */
     zone_outage: string;
-    /** The power of this zone is back: its crashed servers start again. */
+    /** Power returns to this zone, and its crashed servers restart. */
     zone_return: string;
     /** This node of the coordinator stops; its disk is kept. */
     crash_coordinator: CoordinatorName;
     /** This node of the coordinator starts again. */
     restart_coordinator: CoordinatorName;
-    /** An operator promotes this server, whatever it lacks. */
+    /** An operator promotes this server, even if it is missing updates. */
     promote: ServerName;
     /** The election timer of this server expires now, in a protocol that elects its own leader. */
     force_timeout: ServerName;
@@ -95,12 +95,12 @@ export type Command = {
 }[keyof Commands];
 
 /**
- * Settings that override a scenario's own, as in `{ "protocol.acks": "none" }`; `{ variation: 1 }` turns on the first of its
- * variations, with all its settings.
+ * Settings that override a scenario's own, as in `{ "protocol.acks": "none" }`; `{ variation: 1 }` selects the scenario's
+ * first variation, with all its settings.
  */
 export type Settings = Record<string, string | number | boolean>;
 
-/** What a history file doesn't say. */
+/** Options for details that a history file doesn't record. */
 export interface CheckOptions {
     /** The value that every key starts with: a number, or a string that spells it as the file does. */
     initial?: string | number;
@@ -108,15 +108,15 @@ export interface CheckOptions {
     failedCas?: "no-effect" | "mismatch";
 }
 
-/** How far an audit goes. */
+/** The options of an audit. */
 export interface AuditOptions {
-    /** Whether to try pairs of faults after the single ones. By default not. */
+    /** Whether to try pairs of faults after the single ones. The default is false. */
     pairs?: boolean;
 }
 
-/** How far a comparison goes. */
+/** The options of a comparison. */
 export interface CompareOptions {
-    /** How long both run, in milliseconds from when the opening files were written; by default as long as the longer one would. */
+    /** The duration of both runs, in milliseconds after the initial files were written. Defaults to that of the longer run. */
     untilMs?: number;
 }
 

@@ -6,83 +6,84 @@ use serde::Serialize;
 
 use super::{HarmLabel, milliseconds, node_name};
 
-/// The answer of an audit.
+/// The result of an audit.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct AuditReport {
-    /// The moment from which every fault was tried, in milliseconds since the world began.
+    /// The time at which each fault was injected, in milliseconds since the simulation began.
     pub at_ms: f64,
-    /// The minimal sets of faults that lose acknowledged data or stop reads, writes or services: single faults first.
+    /// The minimal sets of faults that lose acknowledged data or stop reads, writes or services. Single faults come
+    /// first.
     pub findings: Vec<FindingReport>,
-    /// What is harmed already, without any further fault.
+    /// The harm that exists even without a further fault.
     pub already: Vec<HarmReport>,
-    /// The single faults that harm nothing.
+    /// The single faults that cause no harm.
     pub survived: Vec<FaultReport>,
-    /// The single faults that had harmed nothing when the time for settling ran out: the policy's own waits are longer,
-    /// and it is open whether they are survived.
+    /// The single faults that had caused no harm when the settling time ran out. The policy's timeouts are longer than
+    /// that, so their outcome is unknown.
     pub unsettled: Vec<FaultReport>,
-    /// How many single faults were tried.
+    /// The number of single faults that were tried.
     pub singles_tried: usize,
-    /// How many pairs were tried.
+    /// The number of pairs of faults that were tried.
     pub pairs_tried: usize,
-    /// Whether all that was planned was tried; not so when the audit was cancelled.
+    /// Whether every planned case was tried. False if the audit was cancelled.
     pub is_complete: bool,
-    /// What was left out, and why, in sentences.
+    /// Sentences that explain what the audit skipped, and why.
     pub notes: Vec<String>,
 }
 
-/// A minimal set of faults and what it does.
+/// A minimal set of faults and the harm that it causes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct FindingReport {
     /// One fault, or two that happen together.
     pub faults: Vec<FaultReport>,
-    /// What they do, the worst first.
+    /// The harm that the faults cause, worst first.
     pub harms: Vec<HarmReport>,
-    /// All of it in one sentence.
+    /// The finding in one sentence.
     pub sentence: String,
 }
 
-/// A fault.
+/// A fault that an audit tried.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct FaultReport {
-    /// What is done, as in `kill`, `crash`, `zone loss`, `link cut`.
+    /// The kind of fault, such as `kill`, `crash`, `zone loss` or `link cut`.
     pub kind: String,
-    /// To what: a server, a zone, a node of the coordinator, or the two ends of a link.
+    /// Its target: a server, a zone, a coordinator node, or the two ends of a link.
     pub of: Vec<String>,
     /// The fault as the subject of a sentence, as in `killing S1`.
     pub description: String,
 }
 
-/// What is done to files or services, for one reason.
+/// One kind of harm, with the files or services that suffer it for the same reason.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct HarmReport {
-    /// The harm.
+    /// The kind of harm.
     pub harm: HarmLabel,
-    /// The names of the files, or of the services where they are what stops, in alphabetical order.
+    /// The names of the affected files or services, in alphabetical order.
     pub files: Vec<String>,
-    /// The only client that it is done to, by its own cut link; left out where it is done to all clients.
+    /// The only client affected, because its own link is cut. Omitted if all clients are affected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
-    /// Why, as the end of a sentence: it is the same for all of them.
+    /// The reason, as a clause that can follow "because".
     pub reason: String,
-    /// The harm as the rest of a sentence, as in `blocks reads of a.txt for C1 because …`.
+    /// The harm as the predicate of a sentence, as in `blocks reads of a.txt for C1 because …`.
     pub description: String,
 }
 
-/// How far an audit is.
+/// The progress of an audit, a search for a remedy, or a comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 pub struct ProgressReport {
-    /// How many cases were tried.
+    /// The number of steps completed.
     pub done: usize,
-    /// How many there are.
+    /// The total number of steps.
     pub total: usize,
 }
 

@@ -10,43 +10,43 @@ use super::{ImportanceLabel, JudgementLabel, LandmarkLabel, MoodLabel, span_mill
 /// The maximum number of differences in a report.
 const DIFFERENCES_LIMIT: usize = 200;
 
-/// Two runs, compared. Times are milliseconds of virtual time since the opening files were written.
+/// A comparison of two runs. Times are milliseconds of virtual time since the initial files were written.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct ComparisonReport {
-    /// The first world.
+    /// The first run.
     pub a: WorldReport,
-    /// The second world.
+    /// The second run.
     pub b: WorldReport,
-    /// How long both ran.
+    /// The duration of both runs.
     pub length_ms: f64,
-    /// What is the same.
+    /// What the two setups have in common.
     pub same: Vec<SharedReport>,
-    /// What differs: settings by their keys, and `seed`, `plan`, `random faults` or `commands`.
+    /// How the setups differ: settings by their keys, and `seed`, `plan`, `random faults` or `commands`.
     pub different: Vec<ContrastReport>,
-    /// The first event that is not the same in both; left out if all are.
+    /// The first event at which the runs diverge. Omitted if all their events are the same.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first_difference: Option<FirstDifferenceReport>,
-    /// What is told of one world and did not happen in the other at the same time, in the order of times.
+    /// The notable events of one run that did not happen at the same time in the other, in chronological order.
     pub differences: Vec<DifferenceReport>,
-    /// Whether there are more of them than are told.
+    /// Whether `differences` was truncated.
     pub more_differences: bool,
-    /// What came of both at the end.
+    /// The final metrics of both runs.
     pub outcomes: Vec<OutcomeReport>,
-    /// All of it in one or two sentences.
+    /// The comparison in one or two sentences.
     pub summary: String,
-    /// Why they end before the time that was asked for, in one sentence, if they do.
+    /// The size limit that ended the runs before the requested time, as a sentence. Omitted if none did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub full: Option<String>,
 }
 
-/// One of the two worlds.
+/// One of the two compared runs.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct WorldReport {
-    /// What it is called.
+    /// The run's name.
     pub name: String,
     /// The short name of its scenario.
     pub scenario: String,
@@ -54,141 +54,141 @@ pub struct WorldReport {
     pub title: String,
     /// Its seed.
     pub seed: u64,
-    /// What was set over its scenario's own settings, as in `protocol.acks=none`.
+    /// The overrides of its scenario's settings, such as `protocol.acks=none`.
     pub settings: Vec<String>,
-    /// How many events it had.
+    /// The number of events in the run.
     pub events: usize,
     /// The BLAKE3 hash of its events.
     pub trace_hash: String,
-    /// How many commands of the other run could not be carried out in it.
+    /// The number of the other run's commands that could not be applied to this one.
     pub skipped_commands: usize,
-    /// What is true of it at the end.
+    /// The run's final state.
     pub situation: SituationReport,
 }
 
-/// What is true of a world.
+/// A summary of a run's state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct SituationReport {
-    /// How good it is.
+    /// How good the state is.
     pub mood: MoodLabel,
     /// The verdict in two or three words.
     pub verdict: String,
-    /// What is true.
+    /// The state, in one or two sentences.
     pub sentence: String,
-    /// Why, or what else.
+    /// The reason, or further detail.
     pub detail: String,
 }
 
-/// Something in which both are the same.
+/// Something that both setups have in common.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct SharedReport {
-    /// What it is.
+    /// The shared part of the setup.
     pub what: String,
-    /// More about it; may be empty.
+    /// Further detail. May be empty.
     pub detail: String,
 }
 
-/// Something in which they differ.
+/// A difference between the two setups.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct ContrastReport {
-    /// What it is.
+    /// The setting or other input that differs.
     pub key: String,
-    /// What it is in A.
+    /// Its value in A.
     pub a: String,
-    /// What it is in B.
+    /// Its value in B.
     pub b: String,
 }
 
-/// The first difference of what happened.
+/// The point at which two runs diverge.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct FirstDifferenceReport {
-    /// When it is.
+    /// The time at which they diverge.
     pub at_ms: f64,
-    /// The event of A at that place; left out if nothing more happens in A.
+    /// A's event at that point. Omitted if A has no more events.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub a: Option<PartingReport>,
-    /// The event of B at that place.
+    /// B's event at that point. Omitted if B has no more events.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub b: Option<PartingReport>,
 }
 
-/// What one world did where they part.
+/// One run's event at the point where the runs diverge.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct PartingReport {
-    /// When.
+    /// The time of the event.
     pub at_ms: f64,
     /// What happened, in one sentence.
     pub sentence: String,
 }
 
-/// Something that happened in one world and not at the same time in the other.
+/// An event of one run that did not happen at the same time in the other.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct DifferenceReport {
-    /// When.
+    /// The time of the event.
     pub at_ms: f64,
-    /// In which world, `A` or `B`.
+    /// The run in which it happened, `A` or `B`.
     #[cfg_attr(feature = "api", tsify(type = "\"A\" | \"B\""))]
     pub world: String,
     /// What happened, in one sentence.
     pub sentence: String,
-    /// How much it matters.
+    /// The importance of the event.
     pub importance: ImportanceLabel,
-    /// What it is marked for; left out for what is only told.
+    /// Its marker on the timeline. Omitted if it has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mark: Option<LandmarkLabel>,
-    /// When the same happened in the other world; left out if it never did.
+    /// The time of the matching event in the other run. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub in_the_other_ms: Option<f64>,
 }
 
-/// One number of what came of it, in both worlds.
+/// One metric, measured in both runs.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct OutcomeReport {
-    /// A short name that stays the same, such as `lost`.
+    /// A stable identifier, such as `lost`.
     pub key: String,
-    /// What is measured.
+    /// The metric's human-readable name.
     pub label: String,
-    /// In A.
+    /// The value in A.
     pub a: MeasureReport,
-    /// In B.
+    /// The value in B.
     pub b: MeasureReport,
-    /// The difference of B from A, in the unit of both; left out where there is nothing to subtract.
+    /// B minus A, in the unit of the values. Omitted if either has no value.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub delta: Option<f64>,
-    /// The difference for people.
+    /// The difference, formatted for display.
     pub delta_text: String,
     /// How B compares with A.
     pub judgement: JudgementLabel,
 }
 
-/// A number of what came of a world.
+/// The value of a metric in one run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct MeasureReport {
-    /// The number; left out where nothing was measured, or it never happened.
+    /// The number. Omitted if nothing was measured, or the event never happened.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<f64>,
-    /// Of how many, where it is a part of something.
+    /// The total, if the value is part of one, such as the 20 in `18 of 20`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub of: Option<f64>,
-    /// The unit: `ms`, `bytes`, or nothing for a count.
+    /// The unit: `ms`, `bytes`, or empty for a count.
     pub unit: String,
-    /// For people, as in `18 of 20`, `56.8 ms`, `never` or `–`.
+    /// The value formatted for display, such as `18 of 20`, `56.8 ms`, `never` or `–`.
     pub text: String,
 }
 

@@ -28,9 +28,9 @@ pub struct ConsistencySummary {
     pub sentence: String,
     /// What the policy promises about that file, as a sentence.
     pub promise: Option<String>,
-    /// How many reads were stale.
+    /// The number of stale reads.
     pub stale_reads: usize,
-    /// How many reads returned a write that was later rolled back.
+    /// The number of reads that returned a write that was later rolled back.
     pub rolled_back_reads: usize,
     /// The first ten different anomalies, as sentences.
     pub anomalies: Vec<String>,

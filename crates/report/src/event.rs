@@ -8,28 +8,29 @@ use serde_json::{Map, Value};
 use super::named::Named;
 use super::{ImportanceLabel, milliseconds};
 
-/// One event.
+/// An event of a run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct EventReport {
-    /// Its number; numbers grow by one from event to event.
+    /// The event's ID. IDs are consecutive.
     pub id: u64,
-    /// When it happened, in milliseconds since the world began.
+    /// The time of the event, in milliseconds since the simulation began.
     pub at_ms: f64,
-    /// The number of the event that caused it; left out for a command and for what only time brings about.
+    /// The ID of the event that caused it. Omitted for a command, and for an event caused only by the passing of time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<u64>,
-    /// What happened, as in `ServerKilled`.
+    /// The kind of event, such as `ServerKilled`.
     pub kind: String,
-    /// How much it matters to someone who watches.
+    /// How much the event matters to an observer.
     pub importance: ImportanceLabel,
     /// What happened, as one plain sentence.
     pub sentence: String,
-    /// The protocol that alone knows of such events, as in `PrimaryReplica`; left out for what can happen in any group.
+    /// The protocol that this kind of event is specific to, such as `PrimaryReplica`. Omitted for events that can occur
+    /// under any protocol.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub protocol: Option<String>,
-    /// What it happened to, by the names of the fields of its kind.
+    /// The event's fields, which depend on its kind.
     #[cfg_attr(feature = "api", tsify(type = "Record<string, unknown>"))]
     pub data: Map<String, Value>,
 }

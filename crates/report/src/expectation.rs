@@ -5,18 +5,18 @@ use serde::Serialize;
 
 use super::{FulfilmentLabel, milliseconds};
 
-/// What became of one expectation.
+/// The result of checking one expectation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct ExpectationReport {
-    /// When it should come true, in milliseconds since the world began.
+    /// The time of the check, in milliseconds since the simulation began.
     pub at_ms: f64,
-    /// Whether it did.
+    /// Whether the expectation was met.
     pub fulfilment: FulfilmentLabel,
-    /// What was expected and what was found, in one sentence.
+    /// What was found, followed by the goal unless that would repeat it. This is often two sentences.
     pub sentence: String,
-    /// Why it was expected; may be empty.
+    /// The scenario's reason for the expectation. May be empty.
     pub because: String,
 }
 

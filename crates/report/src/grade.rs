@@ -3,49 +3,49 @@
 use replicarium_course::{CriterionGrade, Grade};
 use serde::Serialize;
 
-/// What a submission is worth.
+/// The grade of a submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct GradeReport {
     /// The short name of the exercise.
     pub exercise: String,
-    /// Its title.
+    /// The title of the exercise.
     pub title: String,
-    /// The seed of the variant, as digits.
+    /// The seed of the variant, as a decimal string.
     pub seed: String,
-    /// The name that the submission gives, if it gives one.
+    /// The name in the submission, if it has one.
     pub name: Option<String>,
-    /// The points that it gets.
+    /// The points earned.
     pub score: u32,
-    /// The points that there are.
+    /// The points available.
     pub maximum: u32,
-    /// Whether it gets them all.
+    /// Whether the submission earned all the points.
     pub passed: bool,
-    /// Why nothing of it is graded, if it does what the exercise doesn't allow.
+    /// Why the submission was not graded, if it breaks the exercise's rules.
     pub refusal: Option<String>,
-    /// Each criterion and question, in the order of the exercise.
+    /// The result for each criterion and question, in the order of the exercise.
     pub criteria: Vec<CriterionReport>,
-    /// What else is to be said, in sentences.
+    /// Further remarks, as sentences.
     pub notes: Vec<String>,
 }
 
-/// What one criterion or question gives.
+/// The result for one criterion or question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct CriterionReport {
     /// Its short name.
     pub id: String,
-    /// What it asks for.
+    /// The requirement or the question.
     pub title: String,
-    /// The points that it gives.
+    /// The points earned.
     pub score: u32,
-    /// The points that it could give.
+    /// The points available.
     pub maximum: u32,
-    /// Whether it is met.
+    /// Whether the criterion is met, or the answer is correct.
     pub passed: bool,
-    /// Why it counts or not, and then what was found, in sentences.
+    /// The explanation of the result, followed by what was observed in the run.
     pub feedback: String,
 }
 

@@ -12,71 +12,71 @@ labels!(
     "better" => Better = Judgement::Better,
     /// B is worse.
     "worse" => Worse = Judgement::Worse,
-    /// They are the same, or differ by less than is known, or in what favours neither.
+    /// They are equal within the measurement's noise, or neither direction is better.
     "same" => Same = Judgement::Same,
     /// They can't be compared: one of them has nothing to measure.
     "neither" => Neither = Judgement::Neither,
 );
 labels!(
-    /// How good it is, what is true of a world.
+    /// How good a run's state is.
     MoodLabel(Mood):
-    /// What was acknowledged is lost.
+    /// Acknowledged data is lost.
     "bad" => Bad = Mood::Bad,
-    /// Somebody waits or does not know, or one more failure can lose something.
+    /// A client is waiting or doesn't know an outcome, or a file is unavailable or at risk.
     "waiting" => Waiting = Mood::Waiting,
     /// All is well.
     "good" => Good = Mood::Good,
 );
 labels!(
-    /// What a moment is marked for.
+    /// The kind of marker on a run's timeline.
     LandmarkLabel(Landmark):
-    /// A client was told ok.
+    /// A write was acknowledged, or a call was answered.
     "told ok" => ToldOk = Landmark::ToldOk,
-    /// A client was told no.
+    /// A request was refused.
     "refused" => Refused = Landmark::Refused,
-    /// A client will never know.
+    /// A request ended with an unknown outcome.
     "outcome unknown" => Unknown = Landmark::Unknown,
-    /// Something broke.
+    /// A fault occurred.
     "fault" => Fault = Landmark::Fault,
     /// An acknowledged write is lost.
     "acknowledged write lost" => Loss = Landmark::Loss,
     /// A group has a new primary.
     "new primary" => NewPrimary = Landmark::NewPrimary,
-    /// Something that was broken works again.
+    /// A fault ended.
     "restart" => Restart = Landmark::Restart,
 );
 labels!(
-    /// What a server is in a group, by its own belief.
+    /// The role that a server believes it has in a group.
     RoleLabel(Role):
-    /// It gets all the updates.
+    /// The server receives all writes.
     "primary" => Primary = Role::Primary,
-    /// It follows the primary and has all that was acknowledged.
+    /// The server follows the primary and is in sync.
     "replica" => Replica = Role::Replica,
-    /// It catches up.
+    /// The server is up, but is still catching up or waiting to be admitted.
     "joining" => Joining = Role::Joining,
-    /// It does not run.
+    /// The server is not running.
     "down" => Down = Role::Down,
 );
 labels!(
-    /// How much an event matters to someone who watches.
+    /// How much an event matters to an observer.
     ImportanceLabel(Importance):
-    /// The ordinary traffic.
+    /// Ordinary traffic.
     "routine" => Routine = Importance::Routine,
     /// Worth reading.
     "notable" => Notable = Importance::Notable,
-    /// An acknowledgement or a good end.
+    /// An acknowledgement or a successful outcome.
     "good" => Good = Importance::Good,
-    /// Something waits.
+    /// Something is waiting.
     "waiting" => Waiting = Importance::Waiting,
-    /// Something broke.
+    /// A fault occurred.
     "fault" => Fault = Importance::Fault,
-    /// Something was lost, or nobody knows.
+    /// Something was lost, or its outcome is unknown.
     "loss" => Loss = Importance::Loss,
-    /// A primary fell or rose.
+    /// A primary was deposed or promoted.
     "failover" => Failover = Importance::Failover,
 );
 labels!(
-    /// What a message is for.
+    /// The kind of a message.
     MessageLabel(MessageKind):
     /// A client's request.
     "request" => Request = MessageKind::Request,
@@ -84,9 +84,9 @@ labels!(
     "answer" => Answer = MessageKind::Answer,
     /// An update, from the primary to a replica.
     "update" => Update = MessageKind::Update,
-    /// A replica's message that it has received an update.
+    /// A replica's acknowledgement of an update.
     "ack" => Ack = MessageKind::Ack,
-    /// A sign of life.
+    /// A periodic signal that the sender is alive.
     "heartbeat" => Heartbeat = MessageKind::Heartbeat,
     /// Part of a failover.
     "election" => Election = MessageKind::Election,
@@ -98,49 +98,49 @@ labels!(
     "vote refused" => VoteRefused = MessageKind::VoteRefused,
     /// A full copy of all files.
     "full copy" => FullCopy = MessageKind::FullCopy,
-    /// Anything else between servers.
+    /// Any other message between servers.
     "control" => Control = MessageKind::Control,
 );
 labels!(
-    /// What a client asked for.
+    /// The kind of a client's operation.
     OperationLabel(OperationKind):
-    /// To write a file.
+    /// A write to a file.
     "write" => Write = OperationKind::Write,
-    /// To read a file.
+    /// A read of a file.
     "read" => Read = OperationKind::Read,
-    /// To delete a file.
+    /// A deletion of a file.
     "delete" => Delete = OperationKind::Delete,
-    /// To be served by a service.
+    /// A call to a service.
     "call" => Call = OperationKind::Call,
 );
 labels!(
-    /// What a client knows of an operation.
+    /// The outcome of an operation as the client sees it.
     OutcomeLabel(OutcomeView):
     /// No answer yet.
     "pending" => Pending = OutcomeView::Pending,
-    /// It was told ok.
+    /// The operation succeeded.
     "ok" => Ok = OutcomeView::Ok { .. },
-    /// It was told no; nothing was done.
+    /// The operation was refused and had no effect.
     "refused" => Refused = OutcomeView::Refused(_),
-    /// No answer came in time: it may or may not have been done.
+    /// No answer arrived in time, so the operation may or may not have taken effect.
     "unknown" => Unknown = OutcomeView::Unknown,
 );
 labels!(
-    /// Whether an expectation came true.
+    /// Whether an expectation was met.
     FulfilmentLabel(Fulfilment):
-    /// It came true.
+    /// The expectation was met.
     "met" => Met = Fulfilment::Met,
-    /// It did not.
+    /// The expectation was not met.
     "failed" => Failed = Fulfilment::Failed,
-    /// Its time has not come.
+    /// The run has not reached the expectation's time yet.
     "open" => Open = Fulfilment::Open,
 );
 labels!(
-    /// What faults can do to clients.
+    /// The harm that faults can cause to clients.
     HarmLabel(Harm):
-    /// What a client was told is kept is gone.
+    /// Acknowledged data is lost.
     "loses data" => LosesData = Harm::LosesData,
-    /// A file can't be read, though it may not be lost.
+    /// A file can't be read, though it may still be intact.
     "stops reads" => StopsReads = Harm::StopsReads,
     /// A file can't be written.
     "stops writes" => StopsWrites = Harm::StopsWrites,
@@ -150,15 +150,15 @@ labels!(
 labels!(
     /// What is wrong with a file.
     TroubleLabel(Trouble):
-    /// What a client was told is kept is gone.
+    /// An acknowledged write is lost.
     "lost after it was acknowledged" => Lost = Trouble::Lost,
-    /// It is gone, and no client was ever told ok.
+    /// The file is lost, but was never acknowledged.
     "lost, never acknowledged" => LostUnacknowledged = Trouble::LostUnacknowledged,
-    /// It exists, and no client can reach it.
+    /// The file exists, but no client can read it, or no leader accepts its writes.
     "unavailable" => Unavailable = Trouble::Unavailable,
-    /// A read, or a copy, is older than what was acknowledged.
+    /// A read or a copy is older than the last acknowledged version.
     "stale" => Stale = Trouble::Stale,
-    /// A read gave corrupt bytes, or a copy is corrupt.
+    /// A read returned corrupt bytes, or a copy is corrupt.
     "corrupt" => Corrupt = Trouble::Corrupt,
     /// A client was refused, or got no answer.
     "failed" => Failed = Trouble::Failed,

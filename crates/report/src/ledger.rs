@@ -11,7 +11,7 @@ use super::{Health, VerdictLabel};
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct LedgerReport {
-    /// The worst that can be said of the acknowledged data, as a headline.
+    /// The worst state of any acknowledged data, as a headline.
     pub headline: String,
     /// The sentence below the headline.
     pub detail: String,
@@ -30,14 +30,14 @@ pub struct LedgerRowReport {
     pub verdict: VerdictLabel,
     /// The verdict's reason in one sentence.
     pub reason: String,
-    /// Whether nothing of the file is lost.
+    /// Whether none of the file's data is lost.
     pub intact: bool,
-    /// Whether some client that reads the file gets an answer.
+    /// Whether at least one client's read of the file gets an answer.
     pub reachable: bool,
-    /// The last version that a client was told ok for; left out if there is none.
+    /// The last acknowledged version. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acknowledged: Option<u64>,
-    /// The copy on each server that should have one, or has one, in the order of their numbers.
+    /// The copy on each server that has or should have one, ordered by server number.
     pub copies: Vec<CopyReport>,
 }
 
@@ -48,7 +48,7 @@ pub struct LedgerRowReport {
 pub struct CopyReport {
     /// The server.
     pub server: String,
-    /// How it compares with what was acknowledged.
+    /// How the copy compares with the last acknowledged version.
     pub health: Health,
 }
 

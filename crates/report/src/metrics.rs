@@ -6,55 +6,55 @@ use serde::Serialize;
 
 use super::{milliseconds, span_milliseconds};
 
-/// What was measured from when the opening files were written until now.
+/// The metrics of a run, from when the initial files were written until now.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct MetricsReport {
-    /// When the measuring began, in milliseconds since the world began.
+    /// The start of the measurement, in milliseconds since the simulation began.
     pub from_ms: f64,
-    /// When it ended: now.
+    /// The end of the measurement, which is the current time.
     pub until_ms: f64,
     /// Writes and deletions.
     pub writes: OperationsReport,
     /// Reads.
     pub reads: OperationsReport,
-    /// Calls of services.
+    /// Service calls.
     pub calls: OperationsReport,
-    /// Reads that found a version older than the last one acknowledged when they began.
+    /// The number of reads that returned a version older than the last one acknowledged before the read began.
     pub stale_reads: u64,
-    /// Reads that got corrupt bytes.
+    /// The number of reads that returned corrupt bytes.
     pub corrupt_reads: u64,
     /// The earlier name of `corruptReads`.
     pub damaged_reads: u64,
-    /// How far each replica of each group is and was behind its primary.
+    /// The replication lag of each replica in each group.
     pub lags: Vec<LagReport>,
-    /// The last failovers, oldest first.
+    /// The most recent failovers, oldest first.
     pub failovers: Vec<FailoverReport>,
-    /// How many failovers there were.
+    /// The total number of failovers.
     pub failover_count: u64,
-    /// How many copies of files there were over time.
+    /// The number of copies of each file over time.
     pub copies: CopiesReport,
-    /// Copies that were made anew on another server.
+    /// Repairs that rebuilt a copy on another server.
     pub repairs: RepairsReport,
-    /// Corrupt copies that were replaced by good ones.
+    /// Repairs that replaced a corrupt copy with a good one.
     pub rot_repairs: RepairsReport,
-    /// Messages that were sent.
+    /// The number of messages sent.
     pub messages_sent: u64,
-    /// Messages that were lost, whatever the reason.
+    /// The number of messages lost, for any reason.
     pub messages_lost: u64,
-    /// Bytes that were sent over all links, headers included.
+    /// The bytes sent over all links, including headers.
     pub sent_bytes: u64,
-    /// Bytes that were written to all disks, headers included.
+    /// The bytes written to all disks, including headers.
     pub written_bytes: u64,
-    /// Bytes of files on all disks now.
+    /// The bytes of file data currently on all disks.
     pub stored_bytes: u64,
-    /// Bytes of contents that primaries logged for clients.
+    /// The bytes of file contents that primaries logged for clients.
     pub logged_bytes: u64,
-    /// Bytes written to disks for each byte that was logged; left out if none was.
+    /// The bytes written to disk per byte logged. Omitted if nothing was logged.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_amplification: Option<f64>,
-    /// The same for people: what never happened is left out.
+    /// The same metrics, formatted for display. Rows about things that never happened are omitted.
     pub rows: Vec<MetricsRow>,
 }
 
@@ -63,7 +63,7 @@ pub struct MetricsReport {
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct MetricsRow {
-    /// What was measured.
+    /// The name of the metric.
     pub label: String,
     /// The value, or `–` if there is none.
     pub value: String,
@@ -71,56 +71,56 @@ pub struct MetricsRow {
     pub unit: String,
 }
 
-/// How the operations of one kind went.
+/// The metrics for one kind of operation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct OperationsReport {
-    /// How many began.
+    /// The number of operations that started.
     pub started: u64,
-    /// How many clients were told ok.
+    /// The number that succeeded before the client timed out.
     pub ok: u64,
-    /// How many were refused: nothing was done.
+    /// The number that were refused or never sent, and so had no effect.
     pub refused: u64,
-    /// How many ended without an answer.
+    /// The number that ended with an unknown outcome.
     pub unknown: u64,
-    /// How often one was sent again.
+    /// The total number of retries.
     pub retries: u64,
-    /// Of a hundred that have ended, how many were told ok; left out if none ended.
+    /// The percentage of finished operations that succeeded. Omitted if none has finished.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub availability_percent: Option<f64>,
-    /// How many were told ok per second.
+    /// Successful operations per second.
     pub per_second: f64,
-    /// How long those took that were told ok.
+    /// The latency of successful operations as the client sees it, including retries.
     pub latency: TimesReport,
-    /// The longest time for which a client that wanted something was told no ok, in milliseconds.
+    /// The longest time that any one client waited without a success, in milliseconds.
     pub longest_gap_ms: f64,
 }
 
-/// How long something took. All are zero if it never happened.
+/// A distribution of durations, in milliseconds. All fields are zero if there are no samples.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct TimesReport {
-    /// How often it happened.
+    /// The number of samples.
     pub count: u64,
-    /// The shortest time, in milliseconds.
+    /// The minimum.
     pub least_ms: f64,
-    /// The mean time.
+    /// The mean.
     pub mean_ms: f64,
-    /// Half of the times were not longer, within 1 %.
+    /// The median, accurate to 1 %.
     pub median_ms: f64,
-    /// 90 % of the times were not longer, within 1 %.
+    /// The 90th percentile, accurate to 1 %.
     pub p90_ms: f64,
-    /// 99 % of the times were not longer, within 1 %.
+    /// The 99th percentile, accurate to 1 %.
     pub p99_ms: f64,
-    /// 99.9 % of the times were not longer, within 1 %.
+    /// The 99.9th percentile, accurate to 1 %.
     pub p999_ms: f64,
-    /// The longest time.
+    /// The maximum.
     pub most_ms: f64,
 }
 
-/// How far a replica is and was behind its primary.
+/// The replication lag of one replica.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -129,11 +129,11 @@ pub struct LagReport {
     pub server: String,
     /// The number of the group; 0 is the group of all servers.
     pub group: u16,
-    /// How many updates of the primary are not on this disk now.
+    /// The number of the primary's updates that are not yet on the replica's disk.
     pub updates_behind: u64,
-    /// The most updates that it was behind.
+    /// The highest value of `updatesBehind` so far.
     pub most_updates_behind: u64,
-    /// The time from when the primary logged an update until it was on this disk.
+    /// The time from when the primary logged an update until it was on the replica's disk.
     pub time: TimesReport,
 }
 
@@ -148,15 +148,17 @@ pub struct FailoverReport {
     pub epoch: u64,
     /// The new primary.
     pub server: String,
-    /// When the new primary knew that it is, in milliseconds since the world began.
+    /// The time at which the new primary took over, in milliseconds since the simulation began.
     pub leads_ms: f64,
     /// The earlier name of `leadsMs`.
     pub reigns_ms: f64,
-    /// From the fault to the new primary, in milliseconds; from the beginning of the search if there was no fault.
+    /// The milliseconds from the fault until the new primary took over. If there was no fault, they count from the
+    /// start of the election.
     pub until_primary_ms: f64,
-    /// Of it, from the suspicion on.
+    /// The milliseconds from when the old primary was suspected until the new one took over. If it was not suspected,
+    /// they count from the start of the election.
     pub from_suspicion_ms: f64,
-    /// From the fault to the first acknowledged change; left out if there was none.
+    /// The milliseconds from the fault to the first acknowledged change. Omitted if there was none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until_acknowledged_ms: Option<f64>,
 }
@@ -166,20 +168,20 @@ pub struct FailoverReport {
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct RepairsReport {
-    /// How many were begun.
+    /// The number of repairs that started.
     pub started: u64,
-    /// How long those took that have ended.
+    /// The durations of the finished repairs.
     pub time: TimesReport,
 }
 
-/// How many servers had the last acknowledged version of each file on disk, intact, over time.
+/// The number of servers with an intact copy of each file's last acknowledged version on disk, over time.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct CopiesReport {
     /// The names of the files.
     pub files: Vec<String>,
-    /// How far apart the points are, in milliseconds.
+    /// The interval between points, in milliseconds.
     pub interval_ms: f64,
     /// The points, oldest first.
     pub points: Vec<CopiesPoint>,
@@ -190,9 +192,9 @@ pub struct CopiesReport {
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct CopiesPoint {
-    /// When, in milliseconds since the world began.
+    /// The time, in milliseconds since the simulation began.
     pub at_ms: f64,
-    /// The number for each of the files that there was by then.
+    /// The number of copies of each file that existed by then, in the order of `files`.
     pub counts: Vec<u16>,
 }
 

@@ -10,7 +10,7 @@ use super::span_milliseconds;
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct ScenarioReport {
-    /// The short name by which it is run.
+    /// The short name that selects the scenario.
     pub slug: String,
     /// Its title.
     pub title: String,
@@ -18,14 +18,13 @@ pub struct ScenarioReport {
     pub teaches: String,
     /// What it is about, in one to three sentences.
     pub story: String,
-    /// A question that one action answers.
+    /// A question that the learner can answer with one action.
     pub invitation: String,
-    /// The seed of a run for which no other is asked.
+    /// The default seed.
     pub seed: u64,
-    /// How long a run lasts for which no other time is asked, in milliseconds, counted from when the opening files are
-    /// written.
+    /// The default duration of a run, in milliseconds after the initial files are written.
     pub until_ms: f64,
-    /// What the invitation asks for, as variations that can be run: the first one with the setting `variation` 1.
+    /// The variations that answer the invitation. The setting `variation` selects one, counting from 1.
     pub tries: Vec<TryReport>,
 }
 
@@ -34,13 +33,13 @@ pub struct ScenarioReport {
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct TryReport {
-    /// What it does, as its button on the page says.
+    /// The label of its button on the page.
     pub title: String,
     /// What stays the same, or what to watch.
     pub note: String,
-    /// What it shows.
+    /// The lesson that it teaches.
     pub answer: String,
-    /// The settings that it changes, each as in `protocol.fencing=true`.
+    /// The settings that it changes, such as `protocol.fencing=true`.
     pub settings: Vec<String>,
     /// The names of the planned commands that it leaves out.
     pub without: Vec<String>,

@@ -12,28 +12,28 @@ use super::{
     Health, LedgerReport, MessageLabel, OperationLabel, OutcomeLabel, RoleLabel, StatusLabel, milliseconds, node_name,
 };
 
-/// A picture of a session at one moment.
+/// A snapshot of a session.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct ViewReport {
-    /// The moment, in milliseconds since the world began.
+    /// The time of the snapshot, in milliseconds since the simulation began.
     pub now_ms: f64,
-    /// The servers in the order of their numbers.
+    /// The servers, ordered by number.
     pub servers: Vec<ServerReport>,
-    /// What the coordinator knows and does.
+    /// The coordinator's state.
     pub coordinator: CoordinatorReport,
     /// The links between servers, and between servers and the coordinator.
     pub links: Vec<LinkReport>,
-    /// The messages under way, in the order in which they were sent.
+    /// The messages in flight, in the order in which they were sent.
     pub messages: Vec<MessageReport>,
-    /// The last operations of all clients, oldest first.
+    /// The most recent operations of all clients, oldest first.
     pub operations: Vec<OperationReport>,
     /// The survival ledger.
     pub ledger: LedgerReport,
-    /// The policy, for people to read.
+    /// The policy, formatted for display.
     pub policy: Vec<PolicyRow>,
-    /// What files on several servers are promised under it, as sentences.
+    /// The policy's guarantees for replicated files, as sentences.
     pub promises: Vec<String>,
 }
 
@@ -42,9 +42,9 @@ pub struct ViewReport {
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct PolicyRow {
-    /// What it is about.
+    /// The name of the rule.
     pub label: String,
-    /// What it says.
+    /// The rule's value.
     pub value: String,
 }
 
@@ -57,34 +57,34 @@ pub struct ServerReport {
     pub server: String,
     /// Its failure domain, as in `Zone A`.
     pub zone: String,
-    /// Whether it runs.
+    /// Whether it is up, paused, crashed or killed.
     pub status: StatusLabel,
-    /// What it is in the group of all servers, by its own belief.
+    /// The role that it believes it has in the group of all servers.
     pub role: RoleLabel,
     /// The highest epoch that it has seen.
     pub epoch: u64,
     /// Whether the coordinator suspects it.
     pub suspected: bool,
-    /// What it is in each group of which it has a part, by its own belief.
+    /// The role that it believes it has in each of its groups.
     pub groups: Vec<ServerGroupReport>,
-    /// The bytes of files on its disk.
+    /// The bytes of file data on its disk.
     pub used_bytes: u64,
-    /// How much faster than the truth its clock runs, in parts per million.
+    /// The drift of its clock, in parts per million. A positive value means that the clock runs fast.
     pub clock_drift_ppm: i32,
-    /// The copies on it.
+    /// The file copies that it stores.
     pub copies: Vec<FileCopyReport>,
 }
 
-/// What a server is in one group.
+/// A server's role in one group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct ServerGroupReport {
     /// The number of the group; 0 is the group of all servers.
     pub group: u16,
-    /// What the server is in it.
+    /// The server's role in the group.
     pub role: RoleLabel,
-    /// The highest epoch that it has seen.
+    /// The highest epoch that the server has seen in the group.
     pub epoch: u64,
 }
 
@@ -97,49 +97,49 @@ pub struct FileCopyReport {
     pub file: String,
     /// The version of this copy.
     pub version: u64,
-    /// How it compares with what was acknowledged.
+    /// How the copy compares with the last acknowledged version.
     pub health: Health,
-    /// Whether it is on disk yet; if not, a crash loses it.
+    /// Whether the copy is on disk yet. If not, a crash loses it.
     pub on_disk: bool,
     /// Its size in bytes.
     pub size_bytes: u64,
 }
 
-/// What the coordinator knows and does.
+/// The coordinator's state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct CoordinatorReport {
-    /// The nodes of it that run.
+    /// The coordinator nodes that are running.
     pub nodes_up: Vec<String>,
-    /// The node that leads, by its own belief; left out if none does.
+    /// The running node that believes it is the leader. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub leader: Option<String>,
-    /// The servers that it suspects.
+    /// The servers that the coordinator suspects of having failed.
     pub suspects: Vec<String>,
-    /// What it has decided about each group.
+    /// The coordinator's view of each group.
     pub groups: Vec<GroupReport>,
 }
 
-/// A replica group or a service, as the coordinator decided.
+/// The coordinator's view of a replica group or a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct GroupReport {
     /// Its number; 0 is the group of all servers.
     pub group: u16,
-    /// The epoch of the last decision about it.
+    /// The epoch of the coordinator's last decision about the group.
     pub epoch: u64,
-    /// Its primary; left out if it has none.
+    /// Its primary. Omitted if it has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub primary: Option<String>,
-    /// The servers that have all that was acknowledged.
+    /// The in-sync servers.
     pub in_sync: Vec<String>,
-    /// The servers that catch up.
+    /// The servers that are catching up.
     pub joining: Vec<String>,
-    /// Whether a new primary is looked for.
+    /// Whether a new primary is being elected.
     pub electing: bool,
-    /// Whether nobody takes the primary's place until an operator names a server.
+    /// Whether the failover is waiting for an operator to promote a server.
     pub waits_for_operator: bool,
 }
 
@@ -152,69 +152,69 @@ pub struct LinkReport {
     pub first: String,
     /// The other end.
     pub second: String,
-    /// Whether it is cut, in one direction at least.
+    /// Whether it is cut in at least one direction.
     pub cut: bool,
-    /// If it is cut in one direction only, who sends in vain; else left out.
+    /// The node whose messages are lost, if the link is cut in one direction only. Otherwise omitted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cut_from: Option<String>,
-    /// Whether it loses, doubles, reorders or delays messages.
+    /// Whether it loses, duplicates, reorders or delays messages.
     pub bad: bool,
 }
 
-/// A message under way: at `(nowMs - sentMs) / (arrivesMs - sentMs)` of its way.
+/// A message in flight. The fraction of its path that it has travelled is `(nowMs - sentMs) / (arrivesMs - sentMs)`.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct MessageReport {
-    /// Its number.
+    /// The message's ID.
     pub message: u64,
-    /// Who sent it.
+    /// The sender.
     pub from: String,
-    /// To whom.
+    /// The receiver.
     pub to: String,
-    /// What it is for.
+    /// The kind of message.
     pub kind: MessageLabel,
-    /// When it was sent, in milliseconds since the world began.
+    /// When it was sent, in milliseconds since the simulation began.
     pub sent_ms: f64,
-    /// When it arrives, or would have.
+    /// When it arrives, or would have arrived if it had not been lost.
     pub arrives_ms: f64,
-    /// When it was lost; left out if it was not.
+    /// When it was lost. Omitted if it was not.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lost_ms: Option<f64>,
-    /// Whether nobody will be there to receive it as things stand.
+    /// Whether it is lost, or its receiver is currently down.
     pub doomed: bool,
 }
 
-/// An operation of a client.
+/// A client's operation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct OperationReport {
-    /// Its number.
+    /// The operation's ID.
     pub operation: u64,
     /// The client.
     pub client: String,
-    /// What was asked for.
+    /// The kind of operation.
     pub kind: OperationLabel,
     /// The name of the file or the service.
     pub file: String,
-    /// When it was asked, in milliseconds since the world began.
+    /// When the operation started, in milliseconds since the simulation began.
     pub started_ms: f64,
-    /// When the client learned the outcome; left out while it has not.
+    /// When the client learned the outcome. Omitted while the operation is pending.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended_ms: Option<f64>,
-    /// What the client knows of it.
+    /// The outcome as the client sees it.
     pub outcome: OutcomeLabel,
-    /// The version that was written or read; left out where there is none.
+    /// The version that was written or read. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub version: Option<u64>,
-    /// What was read, where it is text; left out otherwise.
+    /// The contents that were read. Omitted unless they are text.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
-    /// Why it was refused; left out if it was not.
+    /// Why it was refused. Omitted if it was not.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// All values that a read returned, oldest first; left out unless there were several.
+    /// All values that a read returned, oldest first. Omitted unless there were several.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub siblings: Vec<SiblingReport>,
 }
@@ -225,7 +225,7 @@ pub struct OperationReport {
 pub struct SiblingReport {
     /// Its version.
     pub version: u64,
-    /// Its contents, where they are text; left out otherwise.
+    /// Its contents. Omitted unless they are text.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
 }

@@ -6,16 +6,16 @@ use serde::Serialize;
 
 use super::milliseconds;
 
-/// An invariant that did not hold.
+/// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct ViolationReport {
     /// The name of the invariant, as in `one-primary-per-epoch`.
     pub invariant: String,
-    /// When that was noticed, in milliseconds since the world began.
+    /// The time at which it was detected, in milliseconds since the simulation began.
     pub at_ms: f64,
-    /// The number of the event at which it was noticed; left out if there is none.
+    /// The ID of the event at which it was detected. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub event: Option<u64>,
     /// What is wrong, in one sentence.

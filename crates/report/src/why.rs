@@ -6,123 +6,125 @@ use serde::Serialize;
 
 use super::{TroubleLabel, milliseconds};
 
-/// Why something is wrong with a file, and the cheapest change of settings that would have saved it.
+/// An explanation of a file's problem, and the cheapest change of settings that would have prevented it.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct WhyReport {
     /// The name of the file.
     pub file: String,
-    /// What is wrong.
+    /// The kind of problem.
     pub trouble: TroubleLabel,
-    /// All of it in one sentence.
+    /// The explanation in one sentence.
     pub summary: String,
-    /// The events that led to it, in the order in which they happened.
+    /// The events that led to the problem, in chronological order.
     pub steps: Vec<StepReport>,
-    /// Which faults caused it; left out if the search for them was interrupted.
+    /// The faults that caused the problem. Omitted if the search for them was interrupted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub causes: Option<CausesReport>,
-    /// What would have saved it.
+    /// The change that would have prevented the problem.
     pub remedy: RemedyReport,
 }
 
-/// What repeating the run with fewer faults has shown.
+/// The faults that caused a problem, found by repeating the run with fewer faults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct CausesReport {
     /// The result in a few sentences.
     pub sentence: String,
-    /// The faults without which the trouble does not happen, as the `event` of their steps.
+    /// The faults without which the problem does not occur, identified by the `event` of their steps.
     pub necessary: Vec<u64>,
-    /// Faults that cause it together with the necessary ones, but that other faults of the run can replace.
+    /// Faults that cause the problem together with the necessary ones, but that other faults of the run can replace.
     pub contributing: Vec<u64>,
-    /// How many faults occurred until then.
+    /// The number of faults that had occurred by then.
     pub faults: usize,
-    /// For how many of them it is known whether they are needed.
+    /// The number of those faults that are known to be needed or not needed.
     pub tested: usize,
     /// False if the search stopped at its limit.
     pub is_complete: bool,
 }
 
-/// One event that matters.
+/// One event of an explanation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct StepReport {
-    /// The number of the event.
+    /// The event's ID.
     pub event: u64,
-    /// When it happened, in milliseconds since the world began.
+    /// When it happened, in milliseconds since the simulation began.
     pub at_ms: f64,
-    /// What happened, and what it means here.
+    /// What happened, and how it relates to the problem.
     pub sentence: String,
 }
 
-/// The answer of a search for a remedy, in which the same run was made again with other settings.
+/// The result of a search for a remedy, which repeats the run with other settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct RemedyReport {
-    /// The answer in a few sentences: what to change, what it costs, and whether clients are then told less.
+    /// The result in a few sentences: what to change, what it costs, and whether clients then get fewer
+    /// acknowledgements or answers.
     pub sentence: String,
-    /// Each change that together would have saved the file, as an order; empty if none was found.
+    /// The changes that together would have saved the file, each as an instruction. Empty if no remedy was found.
     pub changes: Vec<String>,
-    /// The changes as settings over the scenario's own, such as `protocol.acks=1`: what `--set` takes on the command
-    /// line. Empty if none were found, or settings alone don't make them, as where a planned command is left out.
+    /// The changes as overrides for `--set`, such as `protocol.acks=1`. Empty if no remedy was found, or if settings
+    /// alone can't express it, for example because it removes a planned command.
     pub settings: Vec<String>,
-    /// What became of the file with them; left out if none were found.
+    /// What happened to the file with the changes. Omitted if no remedy was found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub evidence: Option<String>,
-    /// Which other runs confirmed them; left out if none were found.
+    /// Which other runs confirmed the remedy. Omitted if no remedy was found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confirmation: Option<String>,
-    /// What clients were told about the file, in the run as it was and with the changes; left out if none were found.
+    /// The file's acknowledgements, without and with the changes. Omitted if no remedy was found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub told: Option<ToldReport>,
-    /// Whether clients are then not told ok of all that they were told ok of, or not answered where they were. Such
-    /// changes are the answer only if no others save the file.
+    /// Whether clients lose some of the acknowledgements or answers that they got in the original run. Such a remedy is
+    /// chosen only if no other saves the file.
     pub withholds: bool,
-    /// Cheaper changes under which clients are told less: better a no than a false yes. Left out if there are none.
+    /// A cheaper remedy that withholds acknowledgements or answers, since a refusal is better than a false
+    /// acknowledgement. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alternative: Option<AlternativeReport>,
-    /// How many runs were made.
+    /// The number of runs that the search simulated.
     pub runs: usize,
-    /// Whether the search came to its end; not so when it was cancelled or reached its limit.
+    /// Whether the search finished. False if it was cancelled or reached its limit.
     pub is_complete: bool,
 }
 
-/// Cheaper changes under which clients are told less.
+/// A cheaper remedy under which clients get fewer acknowledgements or answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct AlternativeReport {
-    /// What to change, what it costs, and what clients are then no longer told.
+    /// What to change, what it costs, and which acknowledgements or answers clients lose.
     pub sentence: String,
-    /// Each of the changes, as an order.
+    /// The changes, each as an instruction.
     pub changes: Vec<String>,
-    /// The changes as settings over the scenario's own; empty if settings alone don't make them.
+    /// The changes as overrides of the scenario's settings. Empty if settings alone can't express them.
     pub settings: Vec<String>,
-    /// What became of the file with them.
+    /// What happened to the file with the changes.
     pub evidence: String,
-    /// Which other runs confirmed them.
+    /// Which other runs confirmed the remedy.
     pub confirmation: String,
-    /// What clients were told about the file, in the run as it was and with the changes.
+    /// The file's acknowledgements, without and with the changes.
     pub told: ToldReport,
 }
 
-/// What clients were told about a file without and with the changes.
+/// A file's acknowledgements, without and with a remedy's changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct ToldReport {
-    /// How many writes and deletions of the file were acknowledged, in the run as it was.
+    /// The number of writes and deletions of the file that were acknowledged in the original run.
     pub acknowledged_before: usize,
-    /// How many are with the changes.
+    /// The number that were acknowledged with the changes.
     pub acknowledged_with: usize,
-    /// The last version that was acknowledged, in the run as it was; left out if none was.
+    /// The last acknowledged version in the original run. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub version_before: Option<u64>,
-    /// The last version that is with the changes; left out if none is.
+    /// The last acknowledged version with the changes. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub version_with: Option<u64>,
 }

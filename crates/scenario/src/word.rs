@@ -29,45 +29,45 @@ words!(
     "out of" => Direction::OutOf,
 );
 read_labels!(
-    /// What became of a file.
+    /// The state of a file's acknowledged data.
     VerdictLabel(Verdict):
-    /// At least two running servers have what was acknowledged.
+    /// A client can read the file, and at least two running servers have the acknowledged data.
     "safe" => Safe,
-    /// One more failure can lose it.
+    /// A client can read the file, but one more failure can lose it or make it unreachable.
     "at risk" => AtRisk,
-    /// It exists, but no client can reach it now.
+    /// The file is intact, but no client can read it now.
     "unavailable" => Unavailable,
-    /// What the client was told is kept is gone.
+    /// An acknowledged write is lost, or an acknowledged deletion was undone.
     "lost after it was acknowledged" | "lost" => LostAcknowledged,
-    /// The client was never told ok, and no copy is left.
+    /// The write was never acknowledged, and no copy is left.
     "lost, never acknowledged" => LostUnacknowledged,
-    /// A write is under way and nothing was acknowledged yet.
+    /// A write is in progress, and nothing has been acknowledged yet.
     "pending" => Pending,
-    /// It was deleted, as a client had asked.
+    /// A client deleted the file.
     "deleted" => Deleted,
 );
 read_labels!(
-    /// How a copy compares with what was acknowledged.
+    /// How a copy compares with the last acknowledged version of its file.
     Health(CopyHealth):
-    /// It has the last acknowledged write.
+    /// The copy has the last acknowledged write.
     "fresh" => Fresh,
-    /// It lacks the last acknowledged write.
+    /// The copy lacks the last acknowledged write.
     "stale" => Stale,
-    /// Its bytes are corrupt.
+    /// The copy's bytes are corrupt.
     "corrupt" => Corrupt,
-    /// There is none, or its disk is lost.
+    /// The server has no copy, or its disk was lost.
     "missing" => Missing,
 );
 read_labels!(
-    /// Whether a server runs.
+    /// The status of a server.
     StatusLabel(ServerStatus):
-    /// It runs.
+    /// The server is running.
     "up" => Up,
-    /// It does nothing for a while.
+    /// The server is frozen until it is resumed.
     "paused" => Paused,
-    /// It stopped; its disk is kept.
+    /// The server has stopped, but its disk is intact.
     "crashed" => Crashed,
-    /// It stopped, and its disk is lost.
+    /// The server has stopped, and its disk is lost.
     "killed" => Killed,
 );
 
