@@ -1,27 +1,22 @@
 //! Node, npm, and the npm packages kept in the project's cache.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, bail};
 
 use crate::process::{command, find, output, stream};
 use crate::{apt, project};
 
-/// Where the cached npm packages put their programs.
-pub fn bin(cache: &Path) -> PathBuf {
-    modules(cache).join(".bin")
-}
-
-/// The folder below which the cached npm packages are.
+/// The folder whose `node_modules` has the cached npm packages.
 pub fn folder() -> PathBuf {
-    project::cache().join("npm")
+    project::npm_prefix()
 }
 
-/// The folder of a cached npm package, once it is wholly installed.
+/// The folder of a cached npm package, if it is completely installed.
 pub fn package(name: &str) -> Option<PathBuf> {
-    let modules = modules(&project::cache());
-    // npm writes this list last, so that half an install is never taken for a whole one.
+    let modules = folder().join("node_modules");
+    // npm writes this list last, so a partial install is never mistaken for a complete one.
     let list = fs::read_to_string(modules.join(".package-lock.json")).ok()?;
     let folder = modules.join(name);
     (list.contains(&format!("\"node_modules/{name}\"")) && folder.is_dir()).then_some(folder)
@@ -33,7 +28,7 @@ pub fn version() -> Option<String> {
     output(command("node").arg("--version"))
 }
 
-/// Gets Node and npm from the operating system.
+/// Installs Node and npm from the system's packages, if they are missing.
 pub fn install_node() -> Result<()> {
     if version().is_none() {
         apt::install(&["nodejs", "npm"])?;
@@ -44,7 +39,7 @@ pub fn install_node() -> Result<()> {
     Ok(())
 }
 
-/// Installs an npm package into the project's cache, getting Node first where it is missing.
+/// Installs an npm package into the project's cache, and Node first if it is missing.
 pub fn install(name: &str, version: &str) -> Result<()> {
     install_node()?;
     let folder = folder();
@@ -54,8 +49,4 @@ pub fn install(name: &str, version: &str) -> Result<()> {
         command("npm").current_dir(&folder).args(["install", "--no-audit", "--no-fund", "--prefix", "."]).arg(package),
         None,
     )
-}
-
-fn modules(cache: &Path) -> PathBuf {
-    cache.join("npm").join("node_modules")
 }

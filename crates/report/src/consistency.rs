@@ -1,10 +1,10 @@
-//! What the consistency judge says of a run, in brief.
+//! A summary of the consistency judge's verdict on a run.
 
 use replicarium_consistency::{AnomalyKind, Level};
 use replicarium_session::Session;
 use serde::Serialize;
 
-/// The most anomalies that are spelled out.
+/// The maximum number of anomalies that are spelled out.
 const EXAMPLES_LIMIT: usize = 10;
 
 /// Whether what the clients saw is consistent.
@@ -28,9 +28,9 @@ pub struct ConsistencySummary {
     pub sentence: String,
     /// What the policy promises about that file, as a sentence.
     pub promise: Option<String>,
-    /// How many reads were stale.
+    /// The number of stale reads.
     pub stale_reads: usize,
-    /// How many reads returned a write that was later rolled back.
+    /// The number of reads that returned a write that was later rolled back.
     pub rolled_back_reads: usize,
     /// The first ten different anomalies, as sentences.
     pub anomalies: Vec<String>,

@@ -1,4 +1,4 @@
-//! Events, each with its sentence and with what it is made of.
+//! Events, each with its sentence and its data.
 
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::Session;
@@ -8,28 +8,29 @@ use serde_json::{Map, Value};
 use super::named::Named;
 use super::{ImportanceLabel, milliseconds};
 
-/// One event.
+/// An event of a run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct EventReport {
-    /// Its number; numbers grow by one from event to event.
+    /// The event's ID. IDs are consecutive.
     pub id: u64,
-    /// When it happened, in milliseconds since the world began.
+    /// The time of the event, in milliseconds since the simulation began.
     pub at_ms: f64,
-    /// The number of the event that caused it; left out for a command and for what only time brings about.
+    /// The ID of the event that caused it. Omitted for a command, and for an event caused only by the passing of time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<u64>,
-    /// What happened, as in `ServerKilled`.
+    /// The kind of event, such as `ServerKilled`.
     pub kind: String,
-    /// How much it matters to someone who watches.
+    /// How much the event matters to an observer.
     pub importance: ImportanceLabel,
     /// What happened, as one plain sentence.
     pub sentence: String,
-    /// The protocol that alone knows of such events, as in `PrimaryReplica`; left out for what can happen in any group.
+    /// The protocol that this kind of event is specific to, such as `PrimaryReplica`. Omitted for events that can occur
+    /// under any protocol.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub protocol: Option<String>,
-    /// What it happened to, by the names of the fields of its kind.
+    /// The event's fields, which depend on its kind.
     #[cfg_attr(feature = "api", tsify(type = "Record<string, unknown>"))]
     pub data: Map<String, Value>,
 }
@@ -38,13 +39,13 @@ impl EventReport {
     /// The report of one of the session's events.
     #[must_use]
     pub fn new(session: &Session, event: &Event) -> Self {
-        // An event has nothing that JSON could not hold: all that it consists of has names.
-        let (mut kind, data) = taken_apart(event.kind.serialize(Named(session)).unwrap_or_default());
+        // Every event can be serialized as JSON, since all its fields are named.
+        let (mut kind, data) = split_variant(event.kind.serialize(Named(session)).unwrap_or_default());
         let (mut data, mut protocol) = (fields(data), None);
         if let Some(fact) = data.remove("fact") {
-            // What only one protocol knows of is told like everything else, and says whose it is.
-            let (owner, own) = taken_apart(fact);
-            let (name, own) = taken_apart(own);
+            // Flatten a protocol-specific fact into an ordinary event, and record its protocol.
+            let (owner, own) = split_variant(fact);
+            let (name, own) = split_variant(own);
             data.extend(fields(own));
             (kind, protocol) = (name, Some(owner));
         }
@@ -66,8 +67,8 @@ impl EventReport {
     }
 }
 
-/// A value that is one of several, as its name and what it holds.
-fn taken_apart(value: Value) -> (String, Value) {
+/// Splits a serialized enum value into its variant name and its contents.
+fn split_variant(value: Value) -> (String, Value) {
     match value {
         Value::Object(fields) => fields.into_iter().next().unwrap_or_default(),
         Value::String(name) => (name, Value::Null),
@@ -75,7 +76,7 @@ fn taken_apart(value: Value) -> (String, Value) {
     }
 }
 
-/// The fields of a value that has any.
+/// The fields of an object; empty for any other value.
 fn fields(value: Value) -> Map<String, Value> {
     if let Value::Object(fields) = value { fields } else { Map::new() }
 }
@@ -89,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_event_is_told_with_its_sentence_and_its_data() {
+    fn an_event_is_reported_with_its_sentence_and_its_data() {
         let mut session = Session::new(&Scenario::all()[0], 61);
         session.apply(Command::Kill { server: ServerId(1) }).unwrap();
         session.advance(session.now() + Span::from_millis(1_000));
@@ -109,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn what_only_a_protocol_knows_of_is_told_with_its_name() {
+    fn a_protocol_specific_event_names_its_protocol() {
         let mut session = Session::new(&Scenario::all()[0], 61);
         for command in [Command::Crash { server: ServerId(2) }, Command::Restart { server: ServerId(2) }] {
             session.apply(command).unwrap();
