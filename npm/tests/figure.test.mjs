@@ -13,7 +13,7 @@ test("a server that renders pages can import the figure", async () => {
 
 test("the files that the figure names for a bundler are in the package", () => {
   const script = createRequire(import.meta.url).resolve("replicarium/figure");
-  const named = new Set(readFileSync(script, "utf8").match(/(program|playground)-[0-9a-f]+(\.js|_bg\.wasm)/g));
-  assert.equal(named.size, 4);
+  const named = new Set(readFileSync(script, "utf8").match(/program-[0-9a-f]{16}(\.js|_bg\.wasm)/g));
+  assert.equal(named.size, 2);
   assert.deepEqual([...named].filter((name) => !existsSync(join(dirname(script), name))), []);
 });

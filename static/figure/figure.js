@@ -1,8 +1,6 @@
 // Defines <replicarium-figure>. All figures of a page share one download of the simulator. See docs/figure.md.
-// A figure that the small program refuses is tried again with the full one, which has every protocol.
 
 /** @typedef {typeof import("./program.js")} Program */
-/** @typedef {"small" | "full"} Kind */
 
 const NAME = "replicarium-figure";
 const ATTRIBUTES = ["scenario", "link", "variation", "seed", "buttons", "caption", "history", "autoplay", "theme", "site"];
@@ -23,29 +21,20 @@ const STYLES = `
   }
   .status[role="alert"] { border: 2px dashed #d1453b }`;
 
-/** The files of each program, named in a way that bundlers find. */
-const FETCH = {
-  small: () => Promise.all([import("./program.js"), fetch(new URL("./program_bg.wasm", import.meta.url))]),
-  full: () => Promise.all([import("./full.js"), fetch(new URL("./full_bg.wasm", import.meta.url))]),
-};
-
-/** @type {Partial<Record<Kind, Promise<Program>>>} */
-const loading = {};
+/** @type {Promise<Program> | undefined} */
+let loading;
 /** @type {CSSStyleSheet | undefined} */
 let sheet;
-/** @type {Set<Kind>} */
-const stopped = new Set();
+let hasStopped = false;
 const panics = new EventTarget();
 
-/**
- * @param {Kind} kind
- * @returns {Promise<Program>}
- */
-async function download(kind) {
-  const [program, response] = await FETCH[kind]();
+/** @returns {Promise<Program>} */
+async function download() {
+  const wasm = fetch(new URL("./program_bg.wasm", import.meta.url));
+  const [program, response] = await Promise.all([import("./program.js"), wasm]);
   await program.default({ module_or_path: response });
   program.onPanic(() => {
-    stopped.add(kind);
+    hasStopped = true;
     panics.dispatchEvent(new Event("panic"));
   });
   return program;
@@ -77,9 +66,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   /** Counts the starts, so that one which is overtaken gives up. */
   #start = 0;
   #isVisible = false;
-  /** @type {Kind} */
-  #kind = "small";
-  /** What `play` or `pause` last asked of this start. @type {boolean | undefined} */
+  /** What `play` or `pause` asked for before the figure was there. @type {boolean | undefined} */
   #isPlaying;
   #shadow = this.attachShadow({ mode: "open" });
   #observer = new IntersectionObserver((entries) => {
@@ -87,10 +74,8 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     this.#figure?.setVisible(this.#isVisible);
   }, { threshold: [0, 0.3] });
   #onPanic = () => {
-    if (stopped.has(this.#kind)) {
-      this.#figure = undefined;
-      this.#fail(STOPPED);
-    }
+    this.#figure = undefined;
+    this.#fail(STOPPED);
   };
 
   constructor() {
@@ -144,34 +129,29 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
 
   /** @param {boolean} isPlaying */
   #setPlaying(isPlaying) {
-    this.#isPlaying = isPlaying;
+    this.#isPlaying = this.#figure ? undefined : isPlaying;
     this.#figure?.setPlaying(isPlaying);
   }
 
   #stop() {
     this.#start += 1;
-    if (this.#figure) {
-      this.#figure.unmount();
-      this.#figure = undefined;
-      this.#isPlaying = undefined;
-    }
+    this.#figure?.unmount();
+    this.#figure = undefined;
   }
 
-  /** @param {Kind} kind */
-  async #show(kind = "small") {
+  async #show() {
     this.#stop();
-    this.#kind = kind;
     const start = this.#start;
     this.#say("Loading the simulator…", "status");
-    const program = await (loading[kind] ??= download(kind)).catch((error) => {
-      loading[kind] = undefined;
+    const program = await (loading ??= download()).catch((error) => {
+      loading = undefined;
       console.error(error);
     });
     await parsed();
     if (start !== this.#start) {
       return;
     }
-    if (!program || stopped.has(kind)) {
+    if (!program || hasStopped) {
       this.#fail(program ? STOPPED : NOT_LOADED);
       return;
     }
@@ -188,23 +168,8 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
         this.#setPlaying(this.#isPlaying);
       }
     } catch (error) {
-      if (typeof error === "string") {
-        this.#refused(error);
-      } else {
-        this.#fail(STOPPED);
-      }
+      this.#fail(typeof error === "string" ? error : STOPPED);
     }
-  }
-
-  /** @param {string} message why the program can't show this figure */
-  #refused(message) {
-    if (this.#kind === "full") {
-      this.#fail(message);
-      return;
-    }
-    const isPlaying = this.#isPlaying;
-    void this.#show("full");
-    this.#isPlaying = isPlaying;
   }
 
   /** @returns {[string, string][]} */
@@ -221,7 +186,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
    */
   #notify(type, first, second) {
     if (type === "error") {
-      this.#refused(String(first));
+      this.#fail(String(first));
     } else {
       const names = type === "caption" || type === "action" ? DETAILS[type] : [];
       this.#emit(type, Object.fromEntries(names.map((name, index) => [name, [first, second][index]])));

@@ -1,16 +1,10 @@
-// The exports of the small program, `crates/simple/src/program.rs`. The build makes the module itself.
+// The exports of `crates/simple/src/program.rs`. The build makes the module itself.
 
 export default function init(options: { module_or_path: URL | Response }): Promise<unknown>;
 
 export function onPanic(report: () => void): void;
 
-export class FrontPage {
-  /** The functions are called for what this program can't read: the run of the address, or a card of the gallery. */
-  constructor(root: Element, onRun?: () => void, onCard?: (card: Element, slug: string) => void);
-  unmount(): void;
-}
-
-export function drawCard(card: Element, slug: string): void;
+export function mountFront(root: Element): void;
 
 export class Figure {
   /** Throws a sentence if an attribute or the scenario is wrong. */

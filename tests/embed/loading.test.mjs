@@ -9,7 +9,7 @@ import { dist, folder, serve, until, visit, within } from "./browser.mjs";
 import { assertAccessible } from "./simple.mjs";
 
 const files = folder(dist);
-const WASM = `figure/${readdirSync(`${dist}/figure`).find((name) => /^playground.*wasm$/.test(name))}`;
+const WASM = readdirSync(dist).find((name) => name.endsWith(".wasm"));
 const BINDINGS = WASM.replace("_bg.wasm", ".js");
 const wasm = files(WASM);
 const FAILED = "The simulator could not be loaded. Check your connection, then try again.";

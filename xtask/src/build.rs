@@ -33,17 +33,17 @@ fn compile(project: &Project, toolchain: Toolchain) -> Result<Beside> {
     Beside::start(&mut cargo_build(project, toolchain, How::Small))
 }
 
-/// Compiles the full program.
+/// Compiles the lab's program.
 fn cargo_build(project: &Project, toolchain: Toolchain, how: How) -> Command {
     let mut cargo = cargo("build", project, toolchain, how);
     cargo.args(["--bin", "playground", "--no-default-features", "--features", how.features()]);
     cargo
 }
 
-/// Compiles the small program. It needs a build of its own, since cargo gives the engine all features that a build asks for.
-fn cargo_build_small(project: &Project, toolchain: Toolchain, how: How) -> Command {
+/// Compiles the simple view's program. It needs a build of its own, since cargo unifies the features of one build.
+fn cargo_build_simple(project: &Project, toolchain: Toolchain, how: How) -> Command {
     let mut cargo = cargo("rustc", project, toolchain, how);
-    cargo.args(["--package", "replicarium-simple", "--lib", "--crate-type", "cdylib"]);
+    cargo.args(["--package", "replicarium-simple", "--lib", "--crate-type", "cdylib", "--features", "program"]);
     cargo
 }
 
@@ -87,8 +87,8 @@ impl How {
 pub fn build(project: &Project, toolchain: Toolchain, how: How) -> Result<()> {
     let dist = project.dist();
     let is_optimized = how.profile() == SMALL && setup::has_wasm_opt();
-    let mut full = cargo_build(project, toolchain, how);
-    let mut small = cargo_build_small(project, toolchain, how);
+    let mut lab = cargo_build(project, toolchain, how);
+    let mut simple = cargo_build_simple(project, toolchain, how);
     let mut trunk = command("trunk");
     trunk
         .current_dir(project.root())
@@ -108,17 +108,17 @@ pub fn build(project: &Project, toolchain: Toolchain, how: How) -> Result<()> {
         trunk.env("NO_COLOR", "true");
     }
     let mut target = toolchain.target(project);
-    if how == How::Smallest && with_small_std([&mut full, &mut small, &mut trunk], project, toolchain)? {
+    if how == How::Smallest && with_small_std([&mut lab, &mut simple, &mut trunk], project, toolchain)? {
         target = project.target().join(SMALLEST_TARGET);
     }
     let wasm = target.join(TARGET).join(how.profile()).join("replicarium_simple.wasm");
     let both = || {
-        run(&mut small)?;
+        run(&mut simple)?;
         thread::scope(|scope| {
-            let simple = scope.spawn(|| simple_view::bind(project, &wasm, is_optimized));
-            run(&mut full)?;
+            let binding = scope.spawn(|| simple_view::bind(project, &wasm, is_optimized));
+            run(&mut lab)?;
             run(&mut trunk)?;
-            simple.join().map_err(|_| anyhow!("building the simple view panicked"))?
+            binding.join().map_err(|_| anyhow!("building the simple view panicked"))?
         })
     };
     under("build the page", both).0.context("the page can't be built")?;

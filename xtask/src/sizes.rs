@@ -16,12 +16,13 @@ pub fn print(folder: &Path) -> Result<()> {
 /// Prints the same for what each view of the built site downloads.
 pub fn print_site(dist: &Path) -> Result<()> {
     let folder = dist.join("figure");
+    let (simple, lab) = (downloads(&folder, "program-")?, downloads(dist, "playground-")?);
     for (view, entry, program) in [
-        ("front page", dist.join("index.html"), "program-"),
-        ("figure", folder.join("figure.js"), "program-"),
-        ("lab", dist.join("index.html"), "playground-"),
+        ("front page", dist.join("index.html"), &simple),
+        ("figure", folder.join("figure.js"), &simple),
+        ("lab", dist.join("index.html"), &lab),
     ] {
-        print_table(view, &[vec![entry], downloads(&folder, program)?].concat())?;
+        print_table(view, &[vec![entry], program.clone()].concat())?;
     }
     Ok(())
 }

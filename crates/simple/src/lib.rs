@@ -1,6 +1,8 @@
 //! The simple view: one stage, one caption and a few buttons. It is the front page, and a figure in any other page.
 //!
-//! Everything but [`view`] and [`program`] is free of the browser, and tested natively.
+//! Everything but [`view`] and `program` is free of the browser, and tested natively.
+
+#![cfg_attr(not(feature = "program"), allow(dead_code, reason = "much of it is reached only from `program`"))]
 
 pub mod action;
 mod featured;
@@ -9,6 +11,7 @@ mod history;
 mod layout;
 mod options;
 mod pace;
+#[cfg(feature = "program")]
 pub mod program;
 mod rebuilt;
 pub mod run;

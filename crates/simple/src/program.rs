@@ -1,17 +1,12 @@
 //! What `static/figure/figure.js` and the front page's loader call. `static/figure/program.d.ts` has the types.
-//!
-//! Both programs of the site export this. The small one is this crate alone, and lacks some protocols; the page turns to
-//! the full one for whatever the small one refuses.
 
 use js_sys::{Array, Function};
-use replicarium_scenario::Scenario;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::{AppHandle, Callback, Renderer};
 
 use crate::options::Options;
-use crate::view::examples::{Card, CardProps};
-use crate::view::front::{self, Fallback, Front};
+use crate::view::front::Front;
 use crate::view::player::{Message, Notice, Player, Props};
 use crate::view::shared_run::SharedRun;
 use crate::view::style;
@@ -29,39 +24,11 @@ pub fn on_panic(report: JsValue) {
     }));
 }
 
-/// The front page in an element of a shadow tree.
-#[wasm_bindgen]
-pub struct FrontPage(AppHandle<Front>);
-
-#[wasm_bindgen]
-impl FrontPage {
-    /// Shows the front page. With both functions, it calls `on_run` in place of reporting that a run can't be opened,
-    /// and `on_card` with the element and the slug of each card of the gallery that it can't draw.
-    #[wasm_bindgen(constructor)]
-    #[must_use]
-    pub fn mount(root: Element, on_run: Option<Function>, on_card: Option<Function>) -> Self {
-        let fallback = on_run.zip(on_card).map(|(on_run, on_card)| Fallback {
-            run: Callback::from(move |()| drop(on_run.call0(&JsValue::NULL))),
-            card: Callback::from(move |(card, slug): (Element, String)| {
-                drop(on_card.call2(&JsValue::NULL, &card, &slug.into()));
-            }),
-        });
-        style::adopt(&root);
-        Self(Renderer::<Front>::with_root_and_props(root, front::Props { fallback }).render())
-    }
-
-    /// Removes the front page.
-    pub fn unmount(self) {
-        self.0.destroy();
-    }
-}
-
-/// Replaces the content of a card of the gallery.
-#[wasm_bindgen(js_name = drawCard)]
-pub fn draw_card(card: Element, slug: &str) {
-    if let Some(scenario) = Scenario::by_slug(slug).cloned() {
-        Renderer::<Card>::with_root_and_props(card, CardProps { scenario }).render();
-    }
+/// Shows the front page in an element of a shadow tree.
+#[wasm_bindgen(js_name = mountFront)]
+pub fn mount_front(root: Element) {
+    style::adopt(&root);
+    Renderer::<Front>::with_root(root).render();
 }
 
 /// A figure in an element of a shadow tree.

@@ -24,7 +24,6 @@ fn listed(sources: &Sources) -> Vec<Listed> {
     // What is there in tests only is no part of the program.
     let (list, _) = list.split_once("#[cfg(test)]").unwrap_or((list, ""));
     let entries = list.lines().map(|line| line.trim().trim_end_matches(',')).filter(|line| !line.is_empty());
-    let entries = entries.filter(|line| *line != r#"#[cfg(feature = "all-protocols")]"#);
     let entries = entries.map(|entry| entry.split_once(": "));
     let folder = |name: &str| {
         let folder = ["replication", name].map(str::to_owned).to_vec();

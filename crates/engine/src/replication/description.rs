@@ -110,10 +110,8 @@ impl Description {
 
     /// What a read and a write wait for, if any member coordinates them.
     #[must_use]
-    #[inline]
     pub const fn quorums(self) -> Option<Quorums> {
-        // A build without such protocols then drops the code that handles them.
-        if Redundancy::HAS_LEADERLESS { self.quorums } else { None }
+        self.quorums
     }
 
     /// On how many servers of the ring a file lives, if the protocol decides that.
@@ -124,9 +122,8 @@ impl Description {
 
     /// How many shards rebuild a file; none if each server has a whole copy.
     #[must_use]
-    #[inline]
     pub const fn shards_needed(self) -> Option<usize> {
-        if Redundancy::HAS_LEADERLESS { self.shards_needed } else { None }
+        self.shards_needed
     }
 
     /// How many servers must keep a write for it to survive.

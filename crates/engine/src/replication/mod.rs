@@ -15,7 +15,6 @@ mod decisions;
 mod describe;
 mod description;
 mod detector;
-#[cfg(feature = "all-protocols")]
 pub mod erasure;
 mod file_map;
 mod group;
@@ -33,9 +32,7 @@ mod policy;
 pub mod primary_replica;
 mod promises;
 mod protocol;
-#[cfg(feature = "all-protocols")]
 pub mod quorum;
-#[cfg(feature = "all-protocols")]
 pub mod raft;
 mod redundancy;
 mod registry;

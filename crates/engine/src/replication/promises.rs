@@ -130,7 +130,7 @@ impl Contract {
     /// Whether any member takes a write, and waits for a fixed number of others.
     #[must_use]
     pub fn is_leaderless(&self) -> bool {
-        Redundancy::HAS_LEADERLESS && self.members == DecidedBy::Nobody && self.promises.acks.by != Acks::All
+        self.members == DecidedBy::Nobody && self.promises.acks.by != Acks::All
     }
 
     /// The little that a contract says about its protocol.

@@ -24,8 +24,8 @@ pub enum Redundancy {
 }
 
 impl Redundancy {
-    /// Whether this build has protocols without a leader. Code that asks this first is left out of one that has none.
-    pub const HAS_LEADERLESS: bool = cfg!(feature = "all-protocols");
+    /// Whether this build has protocols without a leader. Every build has them.
+    pub const HAS_LEADERLESS: bool = true;
 
     /// On how many servers of the ring a file lives, if the protocol decides that.
     #[must_use]
@@ -40,6 +40,6 @@ impl Redundancy {
     /// Whether no server leads.
     #[must_use]
     pub const fn is_leaderless(self) -> bool {
-        Self::HAS_LEADERLESS && !matches!(self, Self::Replicas)
+        !matches!(self, Self::Replicas)
     }
 }

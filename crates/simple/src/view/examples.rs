@@ -10,7 +10,6 @@ use replicarium_session::Session;
 use replicarium_stage::geometry::{Point, px};
 use replicarium_stage::hue::hue_index;
 use replicarium_stage::logs::Cell;
-use web_sys::Element;
 use yew::prelude::*;
 
 use crate::gallery::GALLERY;
@@ -19,15 +18,15 @@ use crate::run::Run;
 
 const THUMBNAIL: (f64, f64) = (640.0, 320.0);
 
-pub(super) fn gallery(chosen: &Callback<MouseEvent>, draw_elsewhere: Option<&Callback<(Element, String)>>) -> Html {
+pub(super) fn gallery(chosen: &Callback<MouseEvent>) -> Html {
     let example = |slug: &String| {
-        let card = match Scenario::by_slug(slug) {
-            Some(scenario) => html! { <Card scenario={Arc::clone(scenario)} /> },
-            None => html! { <Placeholder slug={slug.clone()} draw={draw_elsewhere?.clone()} /> },
-        };
+        let scenario = Scenario::by_slug(slug)?;
         Some(html! {
             <li>
-                <a href={format!("#/example/{slug}")} data-testid={format!("example-{slug}")} onclick={chosen.clone()}>{ card }</a>
+                <a href={format!("#/example/{slug}")} data-testid={format!("example-{slug}")} onclick={chosen.clone()}>
+                    <Thumbnail scenario={Arc::clone(scenario)} />
+                    <b>{ scenario.title.clone() }</b><span>{ scenario.teaches.clone() }</span>
+                </a>
                 { source(slug) }
             </li>
         })
@@ -60,40 +59,13 @@ fn source(slug: &str) -> Option<Html> {
 }
 
 #[derive(PartialEq, Properties)]
-struct PlaceholderProps {
-    slug: String,
-    draw: Callback<(Element, String)>,
+struct Props {
+    scenario: Arc<Scenario>,
 }
 
-/// The card of a scenario whose protocol this program lacks. It has only the title until the full program draws it.
+/// Each is drawn in a task of its own, so that the gallery opens at once.
 #[function_component]
-fn Placeholder(PlaceholderProps { slug, draw }: &PlaceholderProps) -> Html {
-    let place = use_node_ref();
-    use_effect_with((place.clone(), slug.clone(), draw.clone()), |(place, slug, draw)| {
-        let Some(place) = place.cast::<Element>() else { return };
-        let listed = Scenario::listed().iter().find(|(known, _)| known == slug);
-        let scenario_title = listed.map_or(slug.as_str(), |(_, title)| title);
-        // Made by hand, since Yew must own nothing that the other program replaces.
-        for (tag, class, text) in [("div", "thumbnail", ""), ("b", "", scenario_title)] {
-            if let Ok(part) = gloo::utils::document().create_element(tag) {
-                part.set_class_name(class);
-                part.set_text_content(Some(text));
-                place.append_child(&part).ok();
-            }
-        }
-        draw.emit((place, slug.clone()));
-    });
-    html! { <div class="contents" ref={place} /> }
-}
-
-#[derive(PartialEq, Properties)]
-pub(crate) struct CardProps {
-    pub(crate) scenario: Arc<Scenario>,
-}
-
-/// Each thumbnail is drawn in a task of its own, so that the gallery opens at once.
-#[function_component]
-pub(crate) fn Card(CardProps { scenario }: &CardProps) -> Html {
+fn Thumbnail(Props { scenario }: &Props) -> Html {
     let picture = use_state(Html::default);
     let set = picture.setter();
     use_effect_with(Arc::clone(scenario), |scenario| {
@@ -101,12 +73,7 @@ pub(crate) fn Card(CardProps { scenario }: &CardProps) -> Html {
         let task = Timeout::new(0, move || set.set(miniature(&scenario)));
         move || drop(task)
     });
-    html! {
-        <>
-            <svg class="thumbnail" viewBox={format!("0 0 {} {}", THUMBNAIL.0, THUMBNAIL.1)} aria-hidden="true">{ (*picture).clone() }</svg>
-            <b>{ scenario.title.clone() }</b><span>{ scenario.teaches.clone() }</span>
-        </>
-    }
+    html! { <svg class="thumbnail" viewBox={format!("0 0 {} {}", THUMBNAIL.0, THUMBNAIL.1)} aria-hidden="true">{ (*picture).clone() }</svg> }
 }
 
 /// The real stage just after the scenario's first fault, or else in the middle of its first operation.

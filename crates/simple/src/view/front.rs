@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use gloo::events::EventListener;
 use replicarium_scenario::Scenario;
-use web_sys::Element;
 use yew::prelude::*;
 
 use super::dialog::Dialog;
@@ -29,20 +28,6 @@ pub(crate) const BUTTONS: [Button; 9] = [
     Button::Undo,
     Button::Replay,
 ];
-
-#[derive(PartialEq, Properties)]
-pub(crate) struct Props {
-    pub(crate) fallback: Option<Fallback>,
-}
-
-/// Leaves to the full program what this one can't read.
-#[derive(PartialEq)]
-pub(crate) struct Fallback {
-    /// For the run that the address names.
-    pub(crate) run: Callback<()>,
-    /// For a card of the gallery: its element and its slug.
-    pub(crate) card: Callback<(Element, String)>,
-}
 
 pub(crate) enum Message {
     Routed,
@@ -83,7 +68,7 @@ fn source(fragment: &str) -> Result<Source, String> {
 
 impl Component for Front {
     type Message = Message;
-    type Properties = Props;
+    type Properties = ();
 
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link().clone();
@@ -131,12 +116,6 @@ impl Component for Front {
             </div>
         }
     }
-
-    fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        if let (Err(_), Some(fallback)) = (&self.source, &ctx.props().fallback) {
-            fallback.run.emit(());
-        }
-    }
 }
 
 impl Front {
@@ -151,10 +130,6 @@ impl Front {
     fn player(&self, ctx: &Context<Self>) -> Html {
         let source = match &self.source {
             Ok(source) => source.clone(),
-            Err(_) if ctx.props().fallback.is_some() => {
-                // The page shows the full program's download here.
-                return html! { <div key="loading" class="failed"><slot /></div> };
-            }
             Err(error) => {
                 return html! {
                     <div key="failed" class="failed">
@@ -190,10 +165,7 @@ impl Front {
     fn dialog(&self, ctx: &Context<Self>, sheet: &Sheet) -> Html {
         let closed = ctx.link().callback(|()| Message::Open(None));
         let (title, class, content) = match sheet {
-            Sheet::Examples => {
-                let draw_elsewhere = ctx.props().fallback.as_ref().map(|fallback| &fallback.card);
-                ("Examples".to_owned(), "gallery", examples::gallery(&closed.reform(|_| ()), draw_elsewhere))
-            }
+            Sheet::Examples => ("Examples".to_owned(), "gallery", examples::gallery(&closed.reform(|_| ()))),
             Sheet::About(scenario) => (scenario.title.clone(), "", examples::about(scenario)),
             Sheet::Share => {
                 let address = location().and_then(|location| location.href().ok()).unwrap_or_default();

@@ -6,7 +6,7 @@ pub mod caption;
 mod card;
 mod dialog;
 pub mod embedded;
-pub(crate) mod examples;
+mod examples;
 pub(crate) mod front;
 mod history;
 mod lab_link;

@@ -4,8 +4,7 @@
 //! time. A new protocol is one more name in the list.
 
 /// Gives the list of all protocols to a macro: the name of each one's folder, by which the policy has its settings, and its
-/// type. Links have a protocol's place in the list, so that a new one comes after the others. The front page's
-/// program is built without `all-protocols`; what it lacks comes last, so that the places are the same there.
+/// type. Links have a protocol's place in the list, so that a new one comes after the others.
 macro_rules! with_protocols {
     ($make:ident) => {
         $make! {
@@ -13,11 +12,8 @@ macro_rules! with_protocols {
             one_copy: OneCopy,
             service: Service,
             chain: Chain,
-            #[cfg(feature = "all-protocols")]
             raft: Raft,
-            #[cfg(feature = "all-protocols")]
             quorum: Quorum,
-            #[cfg(feature = "all-protocols")]
             erasure: Erasure,
             #[cfg(test)]
             toy: Toy,
