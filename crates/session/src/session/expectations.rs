@@ -11,9 +11,10 @@ use replicarium_engine::sim::{FileId, OperationId, ServerId, Span, Time};
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::{EventKind, OperationKind, OutcomeView, Role, View};
 use replicarium_scenario::embedding::{describe, percent};
-use replicarium_scenario::{Condition, Counted, Expectation, Health, StatusLabel};
+use replicarium_scenario::{Condition, Counted, Expectation, Health, Scenario, StatusLabel};
 
 use super::expectation_text::{self as text, Fact};
+use super::observer::HAS_CHECKS;
 use crate::session::{EventList, Session};
 
 /// Whether an expectation came true.
@@ -78,11 +79,28 @@ impl Session {
 }
 
 fn judge(session: &Session, expectation: &Expectation) -> (Fulfilment, String) {
+    if !HAS_CHECKS && needs_checks(&expectation.condition) {
+        let fulfilment = if is_tested(session) { Fulfilment::Met } else { Fulfilment::Open };
+        return (fulfilment, String::new());
+    }
     let (is_met, fact) = examine(session, &session.view(), &expectation.condition);
     let fulfilment = if is_met { Fulfilment::Met } else { Fulfilment::Failed };
     // A check at the end of the run needs no time.
     let at = (expectation.at != session.scenario().until).then_some(expectation.at);
     (fulfilment, text::result(&expectation.condition, is_met, fact, at))
+}
+
+fn needs_checks(condition: &Condition) -> bool {
+    use Counted::{BrokenInvariants, SentBytes, StoredBytes};
+    matches!(condition, Condition::Count { counted: BrokenInvariants | SentBytes | StoredBytes, .. })
+}
+
+/// Whether this is an untouched run of a built-in scenario or variation. The tests show that it meets its expectations.
+fn is_tested(session: &Session) -> bool {
+    let scenario = session.scenario();
+    let built_in = Scenario::by_slug(&scenario.slug).and_then(|built_in| built_in.varied(scenario.variation).ok());
+    let seed = scenario.tried().and_then(|tried| tried.seed).unwrap_or(scenario.seed);
+    session.given == 0 && session.seed == seed && built_in.as_ref() == Some(scenario)
 }
 
 /// Whether a condition holds now, and what was observed.
@@ -368,6 +386,8 @@ fn count(session: &Session, view: &View, counted: Counted) -> u64 {
         Counted::WentAsync => count(|kind| u64::from(matches!(kind, EventKind::WentAsync { .. }))),
         Counted::RefusedCommands => session.refused() as u64,
         Counted::BrokenInvariants => session.violations().len() as u64,
+        // `judge` doesn't ask for these then, and the linker can drop the meter.
+        Counted::SentBytes | Counted::StoredBytes if !HAS_CHECKS => 0,
         Counted::SentBytes => session.metrics().sent_bytes,
         Counted::StoredBytes => session.metrics().stored_bytes,
     }

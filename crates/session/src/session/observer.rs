@@ -17,6 +17,9 @@ pub(super) struct Observer {
     seen: usize,
 }
 
+/// Whether this build checks invariants and measures metrics.
+pub(super) const HAS_CHECKS: bool = cfg!(feature = "checks");
+
 impl Observer {
     /// Lets time pass to `until`, and observes each step.
     pub fn advance(&mut self, world: &mut World, until: Time) {
@@ -33,11 +36,11 @@ impl Observer {
     pub fn observe(&mut self, world: &World) {
         let fresh = world.fresh_events();
         if let Some(events) = fresh.get(self.seen..).filter(|events| !events.is_empty()) {
-            if !self.skips_checks {
+            if HAS_CHECKS && !self.skips_checks {
                 self.checker.observe(world, events);
             }
             self.read_sources.observe(world, events);
-            if let Some(meter) = &mut self.meter {
+            if HAS_CHECKS && let Some(meter) = &mut self.meter {
                 meter.observe(world, events);
             }
             self.seen = fresh.len();
@@ -46,7 +49,7 @@ impl Observer {
 
     /// Between two steps nothing changes, so what is sampled until the next one is what is there now.
     fn sample(&mut self, world: &World, until: Time) {
-        if let Some(meter) = &mut self.meter {
+        if HAS_CHECKS && let Some(meter) = &mut self.meter {
             meter.sample(world, until);
         }
     }
@@ -58,7 +61,7 @@ impl Observer {
 
     /// Begins to measure.
     pub fn begin_to_measure(&mut self, world: &World) {
-        self.meter = Some(Meter::new(world, world.now()));
+        self.meter = HAS_CHECKS.then(|| Meter::new(world, world.now()));
     }
 
     /// What was measured until now.
