@@ -238,28 +238,34 @@ test("a Raft figure shows its timers and logs, and takes a forced timeout and a 
   await close(page);
 });
 
-test("only the figures that need it get the full program, once, and they play as they were told to", async () => {
-  const page = await article(figure('scenario="three-copies"'), { height: 1400 });
-  await until(async () => (await events(page, "ready")).length === 1, "the first one is ready");
+test("the figures of every protocol share one download, and play as they were told to", async () => {
   requested.length = 0;
-  await page.locator("main").evaluate((main) => {
-    const raft = '<replicarium-figure scenario="raft-election" autoplay="false"></replicarium-figure>';
-    main.insertAdjacentHTML("beforeend", raft.repeat(2));
-    main.children[1].play();
+  const slugs = ["three-copies", "chain", "quorum-overlap", "erasure-any-two"];
+  const page = await article(`<div></div>${slugs.map((slug) => figure(`scenario="${slug}"`)).join("")}`, { height: 1400 });
+  await until(async () => (await events(page, "ready")).length === 4, "the first ones are ready");
+  await page.locator("main > div").evaluate((place) => {
+    place.innerHTML = '<replicarium-figure scenario="raft-election" autoplay="false"></replicarium-figure>'.repeat(2);
+    place.children[0].play();
   });
-  await until(async () => (await events(page, "ready")).length === 3, "all are ready");
-  assert.deepEqual(requested.map((path) => path.replace(/-[0-9a-f]+/, "")).sort(), ["figure/playground.js", "figure/playground_bg.wasm"]);
-  const [small, playing, paused] = await page.locator("replicarium-figure").all();
+  await until(async () => (await events(page, "ready")).length === 6, "all are ready");
+  const [playing, paused, other] = await page.locator("replicarium-figure").all();
   await until(() => moves(playing), "the Raft figure plays");
   assert.equal(await moves(paused), false);
-  await small.getByRole("button", { name: "Kill S1" }).click();
-  await hasSaid(small.getByTestId("caption"), /^S1 is gone/);
 
-  await small.evaluate((element, link) => {
+  await other.evaluate((element, link) => {
     element.removeAttribute("scenario");
     element.setAttribute("link", link);
   }, await linkOf(playing));
-  await small.getByTestId("log-S5").waitFor();
+  await other.getByTestId("log-S5").waitFor();
+  const fetched = requested.map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
+  assert.deepEqual(fetched, ["figure/figure.js", "figure/program.js", "figure/program_bg.wasm"]);
   assert.deepEqual(await events(page, "error"), []);
+  await close(page);
+});
+
+test("a variation that counts broken invariants ends with its answer, though this program checks none", async () => {
+  const page = await article(figure('scenario="raft-figure-8" variation="1"'));
+  await page.getByTestId("timeline").press("End");
+  await hasSaid(page.getByTestId("caption"), /^S1 commits and applies the entry/);
   await close(page);
 });

@@ -16,7 +16,7 @@ const site = await serve({
 });
 const address = `${site.origin}/some/path/`;
 const CONTROLS = "#front :is(a, button, input, select)";
-/** The Wasm programs that were fetched: `program` is the small one, and `playground` the full one. */
+/** The Wasm programs that were fetched: `program` is the simple view's, and `playground` the lab's. */
 const programs = () => requested.flatMap((path) => /(\w+)-\w+\.wasm$/.exec(path)?.[1] ?? []);
 
 async function open(fragment = "", size = { width: 1366, height: 768 }) {
@@ -65,49 +65,36 @@ test("following the caption by mouse shows update, ack, loss, survival, failover
   await close(page);
 });
 
-test("a Raft example and its link get the full program, and Back leaves a download that is under way", async () => {
-  let release;
-  const released = new Promise((resolve) => (release = resolve));
-  const slow = await serve({
-    "/figure/playground": async (request, response) => {
-      await released;
-      const type = request.url.endsWith(".wasm") ? "application/wasm" : "text/javascript";
-      response.writeHead(200, { "Content-Type": type }).end(files(request.url));
-    },
-    "/": files,
-  });
-  const page = await visit(slow.origin);
-  await page.getByTestId("examples").click();
-  await says(page.getByTestId("example-raft-election"), /\w/);
-  await page.getByTestId("example-raft-election").click();
-  await page.getByRole("progressbar", { name: "Loading the simulator" }).waitFor();
-  await assertAccessible(page);
-  await page.goBack();
-  await page.getByTestId("button-S3").click();
-  await says(page.getByTestId("server-S3"), /killed/);
-  release();
-  await page.getByTestId("examples").click();
-  await page.getByTestId("example-raft-election").locator("svg .server").first().waitFor();
-  assert.match(await page.getByTestId("server-S3").textContent(), /killed/, "the run goes on");
-  await page.getByTestId("example-raft-election").click();
+test("the gallery and the examples of every protocol need no second download", async () => {
+  requested.length = 0;
+  const page = await open();
+  for (const [slug, part] of [["quorum-overlap", "server-S1"], ["erasure-any-two", "rebuilt-state"], ["raft-election", "log-S5"]]) {
+    await page.getByTestId("examples").click();
+    await page.getByTestId(`example-${slug}`).locator("svg .server").first().waitFor();
+    await page.getByTestId(`example-${slug}`).click();
+    await page.getByTestId(part).waitFor();
+  }
   await page.getByTestId("timeout-S3").click();
   await page.getByTestId("share").click();
   const link = await page.getByTestId("share-link").inputValue();
   assert.match(link, /#\/view\//);
+  assert.deepEqual(programs(), ["program"]);
   await close(page);
 
   requested.length = 0;
   const other = await open(new URL(link).hash);
   await other.getByTestId("log-S5").waitFor();
-  assert.deepEqual(programs(), ["program", "playground"]);
+  assert.deepEqual(programs(), ["program"]);
   await close(other);
 });
 
-test("if the full program can't be fetched, a Raft example says so", async () => {
-  const broken = await serve({ "/": (path) => (/playground.*wasm$/.test(path) ? null : files(path)) });
-  const page = await visit(`${broken.origin}/#/example/raft-election`, { allowed: /404/ });
-  await says(page.getByRole("alert"), /could not be loaded/);
-  await page.getByRole("button", { name: "Try again" }).waitFor();
+test("a run continues behind the gallery", async () => {
+  const page = await open();
+  await page.getByTestId("button-S3").click();
+  await says(page.getByTestId("server-S3"), /killed/);
+  await page.getByTestId("examples").click();
+  await page.getByTestId("example-raft-election").locator("svg .server").first().waitFor();
+  assert.match(await page.getByTestId("server-S3").textContent(), /killed/);
   await close(page);
 });
 
