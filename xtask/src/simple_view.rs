@@ -15,6 +15,10 @@ const WASM: &str = "program_bg.wasm";
 const BINDINGS: &str = "program.js";
 /// The placeholder in `index.html` for the size of the Wasm.
 const UNKNOWN_SIZE: &str = "simple-size";
+/// Sorting by name puts the instances of a generic function side by side, where gzip finds what they have in common.
+/// Inlining them into their only callers would scatter them again.
+const OPTIMIZATIONS: [&str; 4] =
+    ["--one-caller-inline-max-function-size=20", "-Oz", "--reorder-functions-by-name", "--strip-debug"];
 
 fn work(project: &Project) -> PathBuf {
     project.target().join("simple-view")
@@ -35,7 +39,7 @@ pub fn bind(project: &Project, wasm: &Path, is_optimized: bool) -> Result<()> {
     run(bindgen.arg("--out-dir").arg(&work)).context("the simple view's bindings can't be made")?;
     if is_optimized {
         let wasm = work.join(WASM);
-        run(command("wasm-opt").args(["-Oz", "--strip-debug"]).arg(&wasm).arg("-o").arg(&wasm))
+        run(command("wasm-opt").args(OPTIMIZATIONS).arg(&wasm).arg("-o").arg(&wasm))
             .context("the simple view can't be optimized")?;
     }
     Ok(())
