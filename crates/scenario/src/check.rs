@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use replicarium_engine::client::workload_file_name;
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, Time, ZoneId};
+use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::{
     CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, Placement, ReadFrom, World,
@@ -33,7 +34,7 @@ pub(super) fn check(scenario: &Scenario, plan: &[String], expect: &str) -> Resul
     let mut known = Known {
         scenario,
         servers: settings.servers.len(),
-        zones: settings.servers.iter().copied().collect(),
+        zones: settings.servers.iter().copied().insert_all(),
         files: scenario.files.iter().map(|(name, _, _)| name.as_str()).collect(),
     };
     let mut before = Time::ZERO;
@@ -71,7 +72,7 @@ fn check_opening(scenario: &Scenario) -> Result<(), Problem> {
         if service.name.trim().is_empty() || !names.insert(&service.name) {
             return Err(Problem::new(format!("{field}.name"), "expected a unique service name"));
         }
-        let unique: BTreeSet<&ServerId> = service.servers.iter().collect();
+        let unique: BTreeSet<&ServerId> = service.servers.iter().insert_all();
         if service.servers.is_empty() || unique.len() < service.servers.len() {
             return Err(Problem::new(format!("{field}.servers"), "expected one or more servers, without duplicates"));
         }

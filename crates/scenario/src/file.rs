@@ -6,6 +6,7 @@ use replicarium_engine::client::ClientSettings;
 use replicarium_engine::notation::{Duration, Natural, Whole};
 use replicarium_engine::replication::{ControlForm, ProtocolForm};
 use replicarium_engine::sim::{NodeId, Span};
+use replicarium_engine::sort;
 use replicarium_engine::world::{CONTENTS_LIMIT_BYTES, Command, WorldSettings};
 use serde::Deserialize;
 
@@ -275,7 +276,7 @@ impl ScenarioForm {
         if let Some((number, form)) = varied {
             form.check_names(number, &self.at)?;
             plan.extend(form.added(number, self.at.len())?);
-            plan.sort_by_key(|(_, timed)| timed.at);
+            sort::by_key(&mut plan, |(_, timed)| timed.at);
         }
         if self.at.len() <= PLAN_LIMIT && varied.is_none() && plan.len() > PLAN_LIMIT {
             return Err(Problem::new("at", format!("expected at most {PLAN_LIMIT} commands, not {}", plan.len())));

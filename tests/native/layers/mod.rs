@@ -16,8 +16,9 @@ use arrows::{Arrows, arrows};
 use source::Source;
 
 /// The layers, each of which may use only those before it.
-const LAYERS: [&str; 20] = [
+const LAYERS: [&str; 21] = [
     "consistency",
+    "sort",
     "text",
     "sim",
     "notation",

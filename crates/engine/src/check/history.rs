@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::replication::{Change, Epoch, Revision, Revisions, Update, Version, WriteOrder};
 use crate::sim::{FileId, OperationId, SharedMap, Time};
+use crate::sort::InsertAll as _;
 
 /// One write that a primary, or whoever takes writes, has logged.
 #[derive(Clone, Debug)]
@@ -113,7 +114,7 @@ impl WriteHistory {
     pub fn on_coordinated(&mut self, update: &Update) {
         if let Some(written) = self.file(update.file).written.get_mut(&update.revision()) {
             let all: BTreeSet<_> =
-                [&written.replaces, &update.replaces].into_iter().flat_map(Revisions::as_slice).copied().collect();
+                [&written.replaces, &update.replaces].into_iter().flat_map(Revisions::as_slice).copied().insert_all();
             written.replaces = all.into_iter().collect();
         }
     }
@@ -385,7 +386,7 @@ impl FileHistory {
     /// be told.
     fn forget_ancestors(&mut self, revision: Revision) {
         let same = |revision: Revision| (revision.version, revision.write.operation);
-        let ancestors: BTreeSet<(Version, OperationId)> = self.lineage(revision).skip(1).map(same).collect();
+        let ancestors: BTreeSet<(Version, OperationId)> = self.lineage(revision).skip(1).map(same).insert_all();
         self.written.retain(|member, _| !ancestors.contains(&same(*member)));
     }
 }

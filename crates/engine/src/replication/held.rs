@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{Copy, Revision};
+use crate::sort::InsertAll as _;
 
 /// What a server has of a file on its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,5 +73,5 @@ impl<'a> Held<'a> {
 /// How many different intact shards of one revision there are.
 pub fn intact_shards<'a>(held: impl Iterator<Item = Held<'a>>, revision: Revision) -> usize {
     let index = |held: Held<'_>| held.shard().filter(|_| held.has_intact(revision)).map(|(index, _)| index);
-    held.filter_map(index).collect::<BTreeSet<u8>>().len()
+    held.filter_map(index).insert_all::<BTreeSet<u8>>().len()
 }

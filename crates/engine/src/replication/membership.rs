@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::Epoch;
 use super::mutation::{Mutation, broken};
 use crate::sim::{ServerId, mixed};
+use crate::sort::InsertAll as _;
 
 /// Which disk a server runs on and how often it has started: a changed disk has forgotten what the old
 /// one promised, and a new start has forgotten what was in memory.
@@ -124,6 +125,6 @@ impl Membership {
     pub fn holders(&self) -> usize {
         let forgetful = self.forgetful.iter().filter(|_| !broken(Mutation::ForgetForgetful));
         let departed = self.departed.iter().filter(|_| !broken(Mutation::ForgetDeparted));
-        self.in_sync.iter().chain(forgetful).chain(departed).collect::<BTreeSet<_>>().len()
+        self.in_sync.iter().chain(forgetful).chain(departed).insert_all::<BTreeSet<ServerId>>().len()
     }
 }

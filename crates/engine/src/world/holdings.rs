@@ -6,6 +6,7 @@ use super::engine::World;
 use crate::check::{CopyHealth, Holding, Oracle as _, Share};
 use crate::replication::{Copy, Held, Packet, Payload as _, Revision, intact_shards};
 use crate::sim::{Content, FileId, GroupId, NodeId, ServerId};
+use crate::sort::InsertAll as _;
 
 impl World {
     /// The members, and the other servers that have something of the file.
@@ -82,7 +83,7 @@ impl World {
         };
         let is_whole = |write: &Revision| {
             let pieces = stored.iter().chain(moving.iter().map(|(_, piece)| piece));
-            pieces.filter(|(_, copy)| is_of(copy, *write)).map(|(index, _)| index).collect::<BTreeSet<_>>().len()
+            pieces.filter(|(_, copy)| is_of(copy, *write)).map(|(index, _)| index).insert_all::<BTreeSet<u8>>().len()
                 >= needed
         };
         let useful = moving.iter().filter(|(_, (_, copy))| writes.iter().any(|write| is_of(copy, *write)));

@@ -15,6 +15,7 @@ use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Copy, GroupPlacement, GroupStatus, Held, Instance, Roles};
 use crate::say;
 use crate::sim::{Content, FileId, GroupId, ServerId};
+use crate::sort::InsertAll as _;
 
 /// The verdict on a file, and what it rests on.
 struct Assessment {
@@ -35,7 +36,7 @@ impl World {
                 instances.entry(group).or_default().push(id);
             }
         }
-        let under_way: BTreeSet<FileId> = self.files_under_way().collect();
+        let under_way: BTreeSet<FileId> = self.files_under_way().insert_all();
         let mut paths: BTreeMap<GroupId, ReadPaths> = BTreeMap::new();
         let row = |file| {
             let group = self.group_of_row(file);

@@ -19,6 +19,8 @@ use crate::replication::{
     Revision,
 };
 use crate::sim::{FileId, Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
+use crate::sort;
+use crate::sort::InsertAll as _;
 
 impl World {
     /// A picture of this moment.
@@ -148,7 +150,7 @@ impl World {
                 });
             }
         }
-        views.sort_by_key(|view| view.file);
+        sort::by_key(&mut views, |view| view.file);
         views
     }
 
@@ -243,7 +245,7 @@ impl World {
     fn client_cuts(&self) -> Vec<LinkView> {
         let is_client = |node: &NodeId| matches!(node, NodeId::Client(_));
         let with_client = self.network.cuts().filter(|(from, to)| is_client(from) || is_client(to));
-        let pairs: BTreeSet<(NodeId, NodeId)> = with_client.map(|(from, to)| (from.min(to), from.max(to))).collect();
+        let pairs: BTreeSet<(NodeId, NodeId)> = with_client.map(|(from, to)| (from.min(to), from.max(to))).insert_all();
         pairs.into_iter().map(|(first, second)| self.link_view(first, second)).collect()
     }
 

@@ -4,6 +4,7 @@ use super::engine::World;
 use crate::check::{Deletion, FileEvidence, Holding, Oracle as _, QuorumEvidence, ServedBy, Share};
 use crate::replication::{Copy, Roles, WriteOrder};
 use crate::sim::{FileId, GroupId, ServerId};
+use crate::sort;
 
 impl World {
     pub(super) fn quorum_evidence(&self, file: FileId, group: GroupId) -> QuorumEvidence {
@@ -69,7 +70,7 @@ impl World {
             };
             let all = members.iter().chain(self.catalogue.fallbacks(group)).copied();
             let mut asked: Vec<ServerId> = all.filter(answers).take(members.len() + 1).collect();
-            asked.sort_by_key(|server| *server != coordinator);
+            sort::by_key(&mut asked, |server| *server != coordinator);
             asked
         };
         members

@@ -6,6 +6,8 @@ use replicarium_engine::sim::{
     ClientId, CoordinatorId, DiskCondition, Latency, LinkQuality, NodeId, Purpose, ServerId, Span, Stream, Streams,
     Time, ZoneId,
 };
+use replicarium_engine::sort;
+use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, Direction, WorldSettings};
 
 use super::{CHAOS_COMMANDS_LIMIT, Chaos, FaultRate};
@@ -58,7 +60,7 @@ struct Scene<'a> {
 pub(super) fn kinds(chaos: &Chaos, settings: &WorldSettings) -> Vec<Kind> {
     let servers: Vec<u64> = (1..).zip(&settings.servers).map(|(number, _)| number).collect();
     let mut zones: Vec<u64> = settings.servers.iter().map(|zone| u64::from(zone.0)).collect();
-    zones.sort_unstable();
+    sort::by_key(&mut zones, |zone| *zone);
     zones.dedup();
     let coordinators = (1..=u64::from(settings.coordinators)).collect();
     let of_servers = |what, fault| Kind { what, fault, owners: servers.clone() };
@@ -107,7 +109,7 @@ fn wait_for_power(faults: &mut [Fault], zones: &[ZoneId]) {
         Command::ZoneOutage { zone } => Some(((zone, begin.at), end.as_ref()?.at)),
         _ => None,
     };
-    let outages: BTreeMap<(ZoneId, Time), Time> = faults.iter().filter_map(outage).collect();
+    let outages: BTreeMap<(ZoneId, Time), Time> = faults.iter().filter_map(outage).insert_all();
     for (begin, end) in faults {
         let (Command::Crash { server } | Command::Kill { server } | Command::RemoveServer { server }) = begin.command
         else {

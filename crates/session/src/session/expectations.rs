@@ -8,6 +8,7 @@ use replicarium_engine::check::CopyHealth;
 use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Span, Time};
+use replicarium_engine::sort;
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::{EventKind, OperationKind, OutcomeView, Role, View};
 use replicarium_scenario::embedding::{describe, percent};
@@ -54,7 +55,7 @@ impl Session {
     #[must_use]
     pub fn judge(&self, expectations: &[Expectation]) -> Vec<ExpectationResult> {
         let mut order: Vec<(usize, &Expectation)> = expectations.iter().enumerate().collect();
-        order.sort_by_key(|(index, expectation)| (expectation.at, *index));
+        sort::by_key(&mut order, |(index, expectation)| (expectation.at, *index));
         let mut past: Option<Self> = None;
         let mut results: BTreeMap<usize, ExpectationResult> = BTreeMap::new();
         for (index, expectation) in order {
@@ -250,7 +251,7 @@ fn examine_latency(
     most: Option<Span>,
 ) -> (bool, Fact) {
     let mut latencies = latencies(measured_events(session), kind);
-    latencies.sort_unstable();
+    sort::by_key(&mut latencies, |latency| *latency);
     let rank = (latencies.len() * percentile).div_ceil(100).max(1) - 1;
     let found = latencies.get(rank).copied();
     (found.is_some_and(|found| is_within(found, least, most)), text::latency(kind, percentile, found, latencies.len()))

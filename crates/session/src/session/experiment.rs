@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use replicarium_engine::sort;
 use replicarium_engine::world::{Command, Event};
 use replicarium_scenario::TimedCommand;
 
@@ -14,7 +15,7 @@ impl Session {
         let all = self.plan[..self.planned].iter().chain(self.live_chaos.given()).chain(&self.commands[..self.given]);
         let is_plain = |timed: &&TimedCommand| !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos);
         let mut all: Vec<TimedCommand> = all.filter(is_plain).cloned().collect();
-        all.sort_by_key(|timed| timed.at);
+        sort::by_key(&mut all, |timed| timed.at);
         all
     }
 

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use replicarium_engine::check::Verdict;
 use replicarium_engine::sim::{ServerId, Span, Time, ZoneId};
+use replicarium_engine::sort;
 use replicarium_engine::world::{Command, RandomFault, RandomFaultKind, World};
 use replicarium_scenario::TimedCommand;
 use replicarium_scenario::{Chaos, FaultRate};
@@ -43,7 +44,7 @@ impl ChaosTally {
             return "No faults have occurred yet.".to_owned();
         }
         let mut struck = self.struck.clone();
-        struck.sort_by_key(|(kind, count)| (core::cmp::Reverse(*count), *kind));
+        sort::by_key(&mut struck, |(kind, count)| (core::cmp::Reverse(*count), *kind));
         let kinds: Vec<String> = struck
             .iter()
             .map(|(kind, count)| {
@@ -168,7 +169,7 @@ impl LiveChaos {
                 number += 1;
             }
         }
-        strikes.sort_by_key(|strike| strike.timed.at);
+        sort::by_key(&mut strikes, |strike| strike.timed.at);
         self.strikes = Arc::from(strikes);
         self.done = 0;
     }

@@ -42,6 +42,7 @@ pub use recording::ENGINE_VERSION;
 use replicarium_engine::check::{Ledger, Metrics, Violation};
 use replicarium_engine::replication::Epoch;
 use replicarium_engine::sim::{FileId, GroupId, OperationId, ServerId, Span, Time};
+use replicarium_engine::sort;
 use replicarium_engine::world::{
     Command, CommandError, ConsensusView, Event, EventKind, MAIN_GROUP, MessageView, View, World, WorldSettings,
 };
@@ -115,7 +116,7 @@ impl Session {
         for timed in &mut plan {
             timed.at = start + timed.at.since(Time::ZERO);
         }
-        plan.sort_by_key(|timed| timed.at);
+        sort::by_key(&mut plan, |timed| timed.at);
         let saved = SavedWorlds::for_cluster(scenario.settings.servers.len());
         let mut session = Self {
             scenario,

@@ -58,7 +58,7 @@ pub(super) fn with_client_names(text: &str, view: &View) -> String {
             return word.to_owned();
         };
         let client = client_subject(NodeId::Client(client.id), view);
-        format!("{}{}", if index == 0 { client } else { client.to_lowercase() }, &word[name.len()..])
+        format!("{}{}", if index == 0 { client } else { client.to_ascii_lowercase() }, &word[name.len()..])
     };
     text.split(' ').enumerate().map(word).collect::<Vec<_>>().join(" ")
 }

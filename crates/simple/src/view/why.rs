@@ -20,10 +20,6 @@ pub(super) struct Question {
 impl Question {
     /// Has what the events show at once, and tells `answered` when the reruns have found the causes.
     pub(super) fn ask(session: &Session, file: &str, answered: Callback<Box<Explanation>>) -> Result<Self, String> {
-        // A program without the protocols that have quorums can then leave the analysis out.
-        if session.description().quorums().is_none() {
-            return Err("Open the lab to see why.".to_owned());
-        }
         let mut search =
             CauseSearch::new(session, file).map_err(|error| format!("There is no explanation: {error}."))?;
         let (explanation, is_open) = (search.explanation().clone(), Rc::new(()));

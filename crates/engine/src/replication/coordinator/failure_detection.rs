@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::replication::{Detector, HeartbeatHistory, Incarnation};
 use crate::sim::{ServerId, Span, Time};
+use crate::sort::InsertAll as _;
 
 /// What is known of a server.
 #[derive(Clone, Debug)]
@@ -42,7 +43,7 @@ impl FailureDetection {
             incarnation,
             suspected_since: None,
         };
-        let servers = servers.map(|(server, incarnation)| (server, seen(incarnation))).collect();
+        let servers = servers.map(|(server, incarnation)| (server, seen(incarnation))).insert_all();
         Self { servers }
     }
 

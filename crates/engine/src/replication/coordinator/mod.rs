@@ -45,6 +45,7 @@ use super::{
     RingSettings, Timing,
 };
 use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time, ZoneId};
+use crate::sort::InsertAll as _;
 
 /// What a node of the coordinator asks the world to do.
 #[derive(Clone, Debug)]
@@ -122,7 +123,7 @@ impl Coordinator {
         servers: impl IntoIterator<Item = (ServerId, ZoneId)>,
     ) -> Self {
         let servers =
-            servers.into_iter().map(|(server, zone)| (server, ServerPlace { zone, draining: false })).collect();
+            servers.into_iter().map(|(server, zone)| (server, ServerPlace { zone, draining: false })).insert_all();
         let timing = Timing::of_heartbeats(policy.control.heartbeat_every);
         let configuration = Configuration { policy, timing, ring, servers, groups: BTreeMap::new() };
         let node = Self {
@@ -350,7 +351,7 @@ impl Coordinator {
         out.tell(None, CoordinatorNote::CoordinatorElected { term: self.consensus.term() });
         self.controller = Some(Controller::new(&self.configuration, now, &decided.memberships));
         // What an earlier leader decided for good may never have reached its servers.
-        self.unpublished = decided.memberships.keys().map(|group| (*group, decided.number)).collect();
+        self.unpublished = decided.memberships.keys().map(|group| (*group, decided.number)).insert_all();
         self.with_controller(out, |controller, configuration, out| {
             controller.resume(configuration, now, out);
         });

@@ -8,6 +8,7 @@ use super::{Ask, Erasure, Fact, Reply, Timer};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Answer, Copy, Note, Out, RequestId, Wait};
 use crate::sim::{Content, FileId, NodeId, OperationId, ServerId};
+use crate::sort::InsertAll as _;
 
 /// Who gets the file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -158,7 +159,7 @@ impl Erasure {
         let used = || self.usable(read, stripe.round).take(needed);
         let content = if shard.content.is_some() {
             let shards =
-                used().filter_map(|(index, _, shard)| Some((usize::from(index), shard.content.as_ref()?))).collect();
+                used().filter_map(|(index, _, shard)| Some((usize::from(index), shard.content.as_ref()?))).insert_all();
             let bytes = self.code().decode(&shards, stripe.size)?;
             let known = self
                 .decoded
@@ -168,14 +169,14 @@ impl Erasure {
         } else {
             None
         };
-        let sources = used().map(|(index, server, _)| (index, server)).collect();
+        let sources = used().map(|(index, server, _)| (index, server)).insert_all();
         Some(Decoded { whole: Copy { content, ..shard.clone() }, stripe: Arc::clone(stripe), sources })
     }
 
     fn finish_read(&mut self, read: &Read, decoded: Option<Decoded>, out: &mut Out<Self>) {
         let file = read.file;
         let Reader::Client(client, operation) = read.reader else { return self.finish_rebuild(file, decoded, out) };
-        let repliers = || read.replies.iter().map(|(index, (server, _))| (*index, *server)).collect();
+        let repliers = || read.replies.iter().map(|(index, (server, _))| (*index, *server)).insert_all();
         let (whole, sources) =
             decoded.map_or_else(|| (None, repliers()), |decoded| (Some(decoded.whole), decoded.sources));
         let value = whole.as_ref().filter(|whole| whole.content.is_some());

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use replicarium_engine::check::Claim;
 use replicarium_engine::sim::{EventId, OperationId, Time};
+use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, Event, EventKind};
 use replicarium_scenario::{Scenario, TimedCommand};
 
@@ -160,7 +161,7 @@ impl Search {
             session: session.clone(),
             file: explanation.file.clone(),
             symptom,
-            steps: explanation.steps.iter().map(|step| step.event).collect(),
+            steps: explanation.steps.iter().map(|step| step.event).insert_all(),
             history: session.command_history(),
             horizon,
             end,
@@ -261,13 +262,13 @@ impl Search {
         }
         let faults = || self.faults.iter().enumerate();
         let suspected =
-            faults().filter(|(_, fault)| self.steps.contains(&fault.event)).map(|(place, _)| place).collect();
+            faults().filter(|(_, fault)| self.steps.contains(&fault.event)).map(|(place, _)| place).insert_all();
         let findings = minimal::search(self.faults.len(), &suspected, &self.results);
         let next = findings.next.clone();
         self.findings = Some(findings);
         let Some(kept) = next else { return Some(SearchEnd::Complete) };
         let omitted: BTreeSet<usize> =
-            faults().filter(|(place, _)| !kept.contains(place)).map(|(_, fault)| fault.command).collect();
+            faults().filter(|(place, _)| !kept.contains(place)).map(|(_, fault)| fault.command).insert_all();
         let first = omitted.first().copied().unwrap_or(0);
         let Some(checkpoint) = self.checkpoints.iter().rfind(|checkpoint| checkpoint.next_index() <= first) else {
             return Some(SearchEnd::NotReproduced);
@@ -277,7 +278,8 @@ impl Search {
     }
 
     fn explain(&self, end: SearchEnd) -> Account {
-        let events = |faults: &Faults| faults.iter().map(|place| self.faults[*place].event).collect::<BTreeSet<_>>();
+        let events =
+            |faults: &Faults| faults.iter().map(|place| self.faults[*place].event).insert_all::<BTreeSet<EventId>>();
         let is_by_operator = |timed: &TimedCommand| {
             timed.at <= self.end && matches!(timed.command, Command::Promote { .. } | Command::SetPolicy { .. })
         };
@@ -291,7 +293,7 @@ impl Search {
         if let Some(findings) = &self.findings {
             (attribution.sufficient, attribution.replaceable) =
                 (events(&findings.sufficient), events(&findings.replaceable));
-            attribution.irrelevant = &events(&(0..self.faults.len()).collect()) - &attribution.sufficient;
+            attribution.irrelevant = &events(&(0..self.faults.len()).insert_all()) - &attribution.sufficient;
         }
         let mut account = mechanism::explain(&self.session, &self.file, &self.symptom, &attribution);
         account.explanation.causes = Some(attribution.causes(self.symptom.noun()));

@@ -2,6 +2,7 @@
 //!
 //! The search is a pure function of the reruns made so far. It either ends, or names the next rerun.
 
+use replicarium_engine::sort::InsertAll as _;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Some of a run's faults, by their places among all.
@@ -25,7 +26,8 @@ pub(super) struct Findings {
 
 /// `count` faults produce the trouble. Of two faults with the same effect, it keeps a `suspected` one, or else the earlier.
 pub(super) fn search(count: usize, suspected: &Faults, results: &Results) -> Findings {
-    let mut search = Search { results, findings: Findings { sufficient: (0..count).collect(), ..Findings::default() } };
+    let mut search =
+        Search { results, findings: Findings { sufficient: (0..count).insert_all(), ..Findings::default() } };
     search.findings.next = search.run(count, suspected).err();
     search.findings
 }
@@ -54,7 +56,7 @@ impl Search<'_> {
             }
         }
         for fault in self.findings.sufficient.clone() {
-            if self.produces((0..count).filter(|other| *other != fault).collect())? {
+            if self.produces((0..count).filter(|other| *other != fault).insert_all())? {
                 self.findings.replaceable.insert(fault);
             }
         }

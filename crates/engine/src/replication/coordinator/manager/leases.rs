@@ -8,6 +8,7 @@
 use std::collections::BTreeMap;
 
 use crate::sim::{ServerId, Time};
+use crate::sort::InsertAll as _;
 
 /// A server's heartbeat, as a request for a lease.
 #[derive(Clone, Copy, Debug)]
@@ -34,7 +35,7 @@ pub(super) struct Leases {
 impl Leases {
     /// Each of these servers may have a lease of an earlier leader until then.
     pub fn new(servers: impl Iterator<Item = ServerId>, inherited_until: Time) -> Self {
-        Self { until: servers.map(|server| (server, inherited_until)).collect(), inherited_until }
+        Self { until: servers.map(|server| (server, inherited_until)).insert_all(), inherited_until }
     }
 
     /// Lets the server answer reads until then.

@@ -26,6 +26,7 @@ use super::note::CoordinatorNote;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{ControlMessage, Epoch, MemberReport, Membership};
 use crate::sim::{GroupId, ServerId, Span, Time};
+use crate::sort::InsertAll as _;
 
 /// A group as its manager sees it.
 #[derive(Clone, Debug)]
@@ -97,7 +98,7 @@ impl Manager {
         let lease = cluster.policy().read_lease.filter(|_| !broken(Mutation::ForgetLeases));
         let group = |membership: &Arc<Membership>| ManagedGroup::new((**membership).clone());
         let mut manager = Self {
-            groups: decided.iter().map(|(id, membership)| (*id, group(membership))).collect(),
+            groups: decided.iter().map(|(id, membership)| (*id, group(membership))).insert_all(),
             leases: Leases::new(cluster.servers(), cluster.now + lease.unwrap_or(Span::ZERO)),
             plan_due: decided.keys().copied().collect(),
             drained: BTreeSet::new(),
@@ -296,7 +297,8 @@ impl Manager {
             "a primary hands over before it leaves"
         );
         let members = in_sync.iter().chain(joining);
-        membership.incarnations = members.filter_map(|server| Some((*server, cluster.heard_with(*server)?))).collect();
+        membership.incarnations =
+            members.filter_map(|server| Some((*server, cluster.heard_with(*server)?))).insert_all();
         self.changed.insert(group);
     }
 }
