@@ -1,12 +1,15 @@
 //! The simple view: one stage, one caption and a few buttons. It is the front page, and a figure in any other page.
 //!
-//! Everything but [`view`] and [`program`] is free of the browser, and tested natively.
+//! Everything but [`view`] and `program` is free of the browser, and tested natively.
+
+#![cfg_attr(not(feature = "program"), allow(dead_code, reason = "much of it is reached only from `program`"))]
 
 pub mod action;
 mod gallery;
 mod history;
 mod options;
 mod pace;
+#[cfg(feature = "program")]
 pub mod program;
 pub mod run;
 mod settings;

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::Epoch;
 use super::mutation::{Mutation, broken};
 use crate::sim::{ServerId, mixed};
+use crate::sort::InsertAll as _;
 
 /// A server's disk and start count. A new disk has no record of the old one's promises, and a restart loses what was in
 /// memory.
@@ -126,6 +127,6 @@ impl Membership {
     pub fn holders(&self) -> usize {
         let forgetful = self.forgetful.iter().filter(|_| !broken(Mutation::ForgetForgetful));
         let departed = self.departed.iter().filter(|_| !broken(Mutation::ForgetDeparted));
-        self.in_sync.iter().chain(forgetful).chain(departed).collect::<BTreeSet<_>>().len()
+        self.in_sync.iter().chain(forgetful).chain(departed).insert_all::<BTreeSet<ServerId>>().len()
     }
 }

@@ -80,7 +80,7 @@ impl Visit {
     /// The copy of the run. It has only the events since the saved world from which it started.
     #[must_use]
     pub fn session(&self) -> &Session {
-        &self.there
+        &self.copy
     }
 
     /// The view at the time reached so far.

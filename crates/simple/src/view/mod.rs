@@ -4,7 +4,7 @@
 pub mod caption;
 mod dialog;
 pub mod embedded;
-pub(crate) mod examples;
+mod examples;
 pub(crate) mod front;
 mod history;
 mod lab_link;

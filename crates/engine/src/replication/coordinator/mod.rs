@@ -44,6 +44,7 @@ use super::{
     RingSettings, Timing,
 };
 use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time, ZoneId};
+use crate::sort::InsertAll as _;
 
 /// An effect that a coordinator node asks the simulation to perform.
 #[derive(Clone, Debug)]
@@ -121,7 +122,7 @@ impl Coordinator {
         servers: impl IntoIterator<Item = (ServerId, ZoneId)>,
     ) -> Self {
         let servers =
-            servers.into_iter().map(|(server, zone)| (server, ServerConfig { zone, draining: false })).collect();
+            servers.into_iter().map(|(server, zone)| (server, ServerConfig { zone, draining: false })).insert_all();
         let timing = Timing::of_heartbeats(policy.control.heartbeat_every);
         let configuration = Configuration { policy, timing, ring, servers, groups: BTreeMap::new() };
         let node = Self {
@@ -347,7 +348,7 @@ impl Coordinator {
         out.note(None, CoordinatorNote::CoordinatorElected { term: self.consensus.term() });
         self.controller = Some(Controller::new(&self.configuration, now, &decided.memberships));
         // Decisions that an earlier leader committed may never have reached the servers.
-        self.unpublished = decided.memberships.keys().map(|group| (*group, decided.number)).collect();
+        self.unpublished = decided.memberships.keys().map(|group| (*group, decided.number)).insert_all();
         self.with_controller(out, |controller, configuration, out| {
             controller.resume(configuration, now, out);
         });

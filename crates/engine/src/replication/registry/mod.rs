@@ -4,8 +4,7 @@
 //! time. Adding a protocol means adding its name to the list.
 
 /// Passes the list of all protocols to a macro: each one's folder, which also names its field in the policy, and its
-/// type. Shared links encode a protocol by its position in the list, so a new one goes last. The front page's program
-/// is built without `all-protocols`, so the protocols it lacks come after the others to keep the positions the same.
+/// type. Shared links encode a protocol by its position in the list, so a new one goes last.
 macro_rules! with_protocols {
     ($make:ident) => {
         $make! {
@@ -13,11 +12,8 @@ macro_rules! with_protocols {
             one_copy: OneCopy,
             service: Service,
             chain: Chain,
-            #[cfg(feature = "all-protocols")]
             raft: Raft,
-            #[cfg(feature = "all-protocols")]
             quorum: Quorum,
-            #[cfg(feature = "all-protocols")]
             erasure: Erasure,
             #[cfg(test)]
             toy: Toy,
