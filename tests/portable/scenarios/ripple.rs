@@ -1,8 +1,8 @@
 //! The four steps of an update, as the picture of a moment tells them.
 
 use replicarium::session::{Scenario, Session};
-use replicarium::sim::{ServerId, Span};
-use replicarium::world::{Command, RippleStep};
+use replicarium::sim::{Content, NodeId, ServerId, Span};
+use replicarium::world::{Command, EventKind, MessageKind, Placement, RippleStep};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test(unsupported = test)]
@@ -66,4 +66,42 @@ fn a_replica_has_said_that_it_has_an_update_when_the_primary_counts_its_ack() {
     counts.sort_unstable();
     counts.dedup();
     assert_eq!(counts, [0, 1], "none, then one; with the second the client is told ok");
+}
+
+/// Writes a file after a fault, and returns who is ticked in the end. Nobody may be ticked before an ack of theirs arrives.
+fn ticked_after(settings: &str, fault: Option<Command>) -> Vec<ServerId> {
+    let source = format!("version = 2\n[[files]]\nname = \"a\"\ntext = \"1\"\n[protocol]\n{settings}");
+    let mut session =
+        Session::new(&std::sync::Arc::new(Scenario::parse("acks.toml", &source).expect("it is valid")), 61);
+    session.advance(session.now() + Span::from_millis(100));
+    let write = Command::Write { file: "a".to_owned(), content: Content::new(b"2"), placement: Placement::EveryServer };
+    for command in fault.into_iter().chain([write]) {
+        session.apply(command).expect("it is possible");
+    }
+    let (written, mut ticked) = (session.now(), Vec::new());
+    while session.now() < written + Span::from_millis(120) {
+        session.advance(session.now() + Span::from_micros(250));
+        let ripple = session.view().ripple().expect("the leader is running");
+        ticked = ripple.replicas.iter().filter(|(_, acked)| *acked).map(|(server, _)| *server).collect();
+        for server in &ticked {
+            let has_arrived = session.events().into_iter().any(|event| {
+                event.at > written
+                    && matches!(event.kind, EventKind::MessageReceived { from, cargo, .. }
+                        if cargo.kind == MessageKind::Ack && from == NodeId::Server(*server))
+            });
+            assert!(has_arrived, "{server} is ticked at {} with {settings}", session.now());
+        }
+    }
+    ticked
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn only_acks_that_arrived_are_ticked() {
+    let (s1, s3) = (NodeId::Server(ServerId(1)), NodeId::Server(ServerId(3)));
+    for settings in ["acks = \"all\"", "acks = 1", "acks = \"none\"", "name = \"raft\""] {
+        assert_eq!(ticked_after(settings, None), [ServerId(2), ServerId(3)], "{settings}");
+        for cut in [Command::CutLink { first: s1, second: s3 }, Command::CutOneWay { from: s3, to: s1 }] {
+            assert_eq!(ticked_after(settings, Some(cut)), [ServerId(2)], "{settings}");
+        }
+    }
 }

@@ -2,8 +2,8 @@
 //! next may go.
 
 use super::view::{MessageView, OperationView, OutcomeView, Role, ServerStatus, ServerView, View, WaitingView};
-use crate::event::{MessageKind, OperationKind};
-use crate::replication::Acks;
+use crate::event::{MAIN_GROUP, MessageKind, OperationKind};
+use crate::replication::{AckWhen, Acks, majority};
 use crate::sim::{FileId, NodeId, ServerId};
 
 /// A step of an update.
@@ -53,27 +53,88 @@ impl View {
         if !leads(primary) || follows.is_empty() {
             return None;
         }
-        let is_change = |one: &&OperationView| one.kind == OperationKind::Write || one.kind == OperationKind::Delete;
+        let copies = self.servers.iter().flat_map(|server| &server.copies);
+        let of_other_groups: Vec<FileId> =
+            copies.filter(|copy| copy.group != MAIN_GROUP).map(|copy| copy.file).collect();
+        let is_change = |one: &&OperationView| {
+            matches!(one.kind, OperationKind::Write | OperationKind::Delete) && !of_other_groups.contains(&one.file)
+        };
         let pending = |one: &&OperationView| one.outcome == OutcomeView::Pending;
         let changes = || self.operations.iter().filter(is_change);
         let of = changes().find(pending).or_else(|| changes().next_back());
         let step = of.map(|of| self.step_of(of, primary));
-        let said = |server: ServerId| match step {
-            None | Some(RippleStep::Asked) => false,
-            Some(RippleStep::Done) => true,
-            Some(RippleStep::Spreads | RippleStep::Acks) => {
-                !self.waiting_at(primary).is_some_and(|waiting| waiting.missing.contains(&server))
-            }
-        };
+        let acked = of.zip(step).map(|(of, step)| self.acked(of, step, primary, &follows)).unwrap_or_default();
+        let is_elected = self.policy.description().roles().is_some_and(|roles| !roles.is_appointed);
         let ends = |server: &&ServerView| server.station.is_some_and(|station| station.next.is_none());
         Some(Ripple {
             primary,
             last: self.servers.iter().filter(|server| server.role == Role::Replica).find(ends).map(|server| server.id),
-            replicas: follows.into_iter().map(|server| (server, said(server))).collect(),
+            replicas: follows.into_iter().map(|server| (server, acked.contains(&server))).collect(),
             file: of.map(|of| of.name.to_string()),
             step,
             under_way: changes().filter(pending).count(),
-            acks: self.policy.promises().acks.by,
+            acks: if is_elected {
+                Acks::Count(majority(self.coordinator.in_sync.len()) - 1)
+            } else {
+                self.policy.promises().acks.by
+            },
+        })
+    }
+
+    /// The replicas whose ack of an update has reached the primary.
+    fn acked(&self, of: &OperationView, step: RippleStep, primary: ServerId, replicas: &[ServerId]) -> Vec<ServerId> {
+        if step == RippleStep::Asked || matches!(of.outcome, OutcomeView::Refused(_)) {
+            return Vec::new();
+        }
+        let mut acked = replicas.to_vec();
+        let is_unanswered = step != RippleStep::Done || of.outcome == OutcomeView::Unknown;
+        if let Some(waiting) = self.waiting_at(primary).filter(|_| is_unanswered) {
+            acked.retain(|server| !waiting.missing.contains(server));
+            // Otherwise some are not missing only because the primary doesn't wait for them.
+            if acked.len() == waiting.acks {
+                return acked;
+            }
+        }
+        let server = |id: ServerId| self.servers.iter().find(|server| server.id == id);
+        acked.retain(|replica| {
+            server(*replica).zip(server(primary)).is_some_and(|(replica, primary)| {
+                self.has_sent_ack(replica, primary, of, is_unanswered) && self.has_ack_arrived(replica, primary, of)
+            })
+        });
+        acked
+    }
+
+    /// Whether a replica has taken an update as far as an ack requires.
+    fn has_sent_ack(
+        &self,
+        replica: &ServerView,
+        primary: &ServerView,
+        of: &OperationView,
+        is_unanswered: bool,
+    ) -> bool {
+        let has_later_update = !is_unanswered && primary.waiting.is_some();
+        let index = primary.last_index.saturating_sub(u64::from(has_later_update));
+        let is_syncing = replica.last_index == index
+            && matches!(self.policy.promises().acks.when, AckWhen::OnDisk | AckWhen::Applied)
+            && replica.copies.iter().any(|copy| copy.file == of.file && !copy.on_disk);
+        replica.epoch == primary.epoch && replica.last_index >= index && !is_syncing
+    }
+
+    /// Whether an ack that a replica has sent is with the primary. Over a broken link, only an answer that needed it shows that.
+    fn has_ack_arrived(&self, replica: &ServerView, primary: &ServerView, of: &OperationView) -> bool {
+        let ends = [NodeId::Server(replica.id), NodeId::Server(primary.id)];
+        // In a chain, an ack travels through the other servers.
+        let is_on_the_way = |from: NodeId| from == ends[0] || replica.station.is_some();
+        if self.messages.iter().any(|message| message.kind == MessageKind::Ack && is_on_the_way(message.from)) {
+            return false;
+        }
+        let was_needed = self.policy.promises().acks.by == Acks::All
+            && self.policy.description().roles().is_some_and(|roles| roles.is_appointed)
+            && matches!(of.outcome, OutcomeView::Ok { .. });
+        let link = self.links.iter().find(|link| ends.contains(&link.first) && ends.contains(&link.second));
+        link.is_some_and(|link| match link.cut_since {
+            Some(since) => was_needed && of.ended.is_some_and(|ended| ended <= since),
+            None => was_needed || link.quality.loss_per_mille == 0,
         })
     }
 
