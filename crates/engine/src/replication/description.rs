@@ -54,6 +54,41 @@ impl Roles {
     pub const fn led_by(self, leader: &'static str) -> Self {
         Self { leader, ..self }
     }
+
+    /// Rewrites a text about primaries, replicas and epochs in the words of these roles.
+    #[must_use]
+    pub fn reword(self, text: &str) -> String {
+        let usual = Self::PRIMARY;
+        let mut text = text.to_owned();
+        let pairs = [(usual.leader, self.leader), (usual.follower, self.follower), (usual.epoch, self.epoch)];
+        for (old, new) in pairs.into_iter().filter(|(old, new)| old != new) {
+            // Most texts have none of a word's forms, and a diagram has thousands of texts.
+            if !text.contains(&old[1..old.len() - 1]) {
+                continue;
+            }
+            let plural = old.strip_suffix('y').map_or_else(|| format!("{old}s"), |stem| format!("{stem}ies"));
+            let capital = |word: &str| word[..1].to_ascii_uppercase() + &word[1..];
+            for (old, new) in [(old.to_owned(), new.to_owned()), (plural, format!("{new}s"))] {
+                text = replace_word(&replace_word(&text, &old, &new), &capital(&old), &capital(&new));
+            }
+        }
+        text
+    }
+}
+
+/// Replaces a whole word, but not a part of `replicated`, `primary-replica` or `primary.txt`.
+fn replace_word(text: &str, old: &str, new: &str) -> String {
+    let joins = |letter: char| letter.is_alphanumeric() || matches!(letter, '-' | '–' | '_');
+    let (mut result, mut copied) = (String::new(), 0);
+    for (at, _) in text.match_indices(old) {
+        let after = &text[at + old.len()..];
+        if !text[..at].ends_with(joins) && !after.strip_prefix('.').unwrap_or(after).starts_with(joins) {
+            result.push_str(&text[copied..at]);
+            result.push_str(new);
+            copied = at + old.len();
+        }
+    }
+    result + &text[copied..]
 }
 
 /// How many servers an operation waits for, where any member coordinates it.
@@ -194,5 +229,18 @@ impl Wait {
     #[must_use]
     pub const fn replies(has: usize, needed: usize, missing: Vec<ServerId>) -> Self {
         Self::Replies { noun: "reply", has, needed, missing }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_whole_words_are_reworded() {
+        let text = "Epoch 2: two primaries replicate primary.txt to a replica's disk under primary-replica.";
+        let reworded = "Term 2: two leaders replicate primary.txt to a follower's disk under primary-replica.";
+        assert_eq!(Roles::ELECTED.reword(text), reworded);
+        assert_eq!(Roles::PRIMARY.reword(text), text);
     }
 }

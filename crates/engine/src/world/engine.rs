@@ -163,10 +163,7 @@ impl World {
     pub fn sentence(&self, event: &Event) -> String {
         let told =
             self.own_sentence(&event.kind).unwrap_or_else(|| sentence(&event.kind, &|file| self.file_name(file)));
-        let told = match self.description(MAIN_GROUP).roles() {
-            Some(roles) if roles != Roles::PRIMARY => self.in_words_of(roles, told),
-            _ => told,
-        };
+        let told = self.reword(told);
         // A group that runs a service has its name.
         self.catalogue.services().fold(told, |told, (name, group)| {
             told.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}"))
@@ -185,11 +182,21 @@ impl World {
             EventKind::UpdateOnDisk { server, file, version, .. } => {
                 format!("{server} has its shard of {} {version} on disk.", name(file)?)
             }
+            EventKind::UpdateAnswered { server, file, version, .. } => {
+                format!("{server} acknowledges {} {version} to the client, as enough shards are stored.", name(file)?)
+            }
             EventKind::CopyRotted { server, file, version } => {
                 format!("A bit flipped silently in the shard of {} {version} on {server}.", name(file)?)
             }
             EventKind::RotFound { server, file } => {
                 format!("{server} found that its shard of {} fails its checksum.", name(file)?)
+            }
+            EventKind::PromotionAsked { server } if self.has_quorums(MAIN_GROUP) => {
+                format!("An operator asked {server} to take over. That has no effect, because no server leads.")
+            }
+            EventKind::RotRepaired { server, file, .. } if name(file).is_none() => {
+                let name = description(file)?.quorums().map(|_| self.file_name(*file))?;
+                format!("{server} replaced its corrupt copy of {name} with a good one.")
             }
             EventKind::RotRepaired { server, file, .. } => {
                 format!("{server} replaced its corrupt shard of {}.", name(file)?)
@@ -201,13 +208,18 @@ impl World {
         })
     }
 
-    /// A sentence with the protocol's own words for a primary and an epoch. A file's name is left as it is.
-    fn in_words_of(&self, roles: Roles, sentence: String) -> String {
-        [("primary", roles.leader), ("epoch", roles.epoch)].into_iter().fold(sentence, |sentence, (word, synonym)| {
-            let is_in_name = |(file, _)| self.file_name(file).contains(word) && sentence.contains(self.file_name(file));
-            let is_replaced = sentence.contains(word) && !self.catalogue.entries().any(is_in_name);
-            if is_replaced { sentence.replace(word, synonym) } else { sentence }
-        })
+    /// A text about this world, with the protocol's own words for a primary, a replica and an epoch. File names are kept.
+    #[must_use]
+    pub fn reword(&self, text: String) -> String {
+        let Some(roles) = self.description(MAIN_GROUP).roles().filter(|roles| *roles != Roles::PRIMARY) else {
+            return text;
+        };
+        let reworded = roles.reword(&text);
+        let is_renamed = |(file, _)| {
+            let name = self.file_name(file);
+            text.contains(name) && roles.reword(name) != name
+        };
+        if reworded != text && self.catalogue.entries().any(is_renamed) { text } else { reworded }
     }
 
     /// Whether it runs services and has never had a file.

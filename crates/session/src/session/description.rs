@@ -14,6 +14,12 @@ impl Session {
         self.settings().policy.description()
     }
 
+    /// A text about this run, with the protocol's own words for a primary, a replica and an epoch.
+    #[must_use]
+    pub fn reword(&self, text: String) -> String {
+        self.world.reword(text)
+    }
+
     /// Who holds what of a file, and how its protocol keeps it; none if there is no such file.
     #[must_use]
     pub fn describe(&self, file: FileId) -> Option<FileDescription> {

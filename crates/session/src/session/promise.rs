@@ -27,7 +27,7 @@ impl Session {
             None => None,
         };
         let sentence = match exception {
-            Some(exception) => format!("The policy doesn't promise linearizability {exception}."),
+            Some(exception) => self.reword(format!("The policy doesn't promise linearizability {exception}.")),
             None => "The policy promises linearizability in this run.".to_owned(),
         };
         ConsistencyPromise { is_linearizable: exception.is_none(), sentence }

@@ -313,6 +313,8 @@ impl Builder<'_> {
         }
         let place = place(self.known, &self.causality.landmarks.leaders, event);
         let names = |file| self.causality.file_name(self.session, file);
+        let is_idle =
+            matches!(event.kind, EventKind::PromotionAsked { .. }) && self.session.description().roles().is_none();
         self.points.push(Point {
             event: event.id,
             at: event.at,
@@ -321,12 +323,17 @@ impl Builder<'_> {
             sort: Traits::of(&event.kind).sort,
             importance: event.importance(),
             is_heartbeat: is_heartbeat(&event.kind),
-            label: if is_seen(&event.kind) { String::new() } else { label(&event.kind, &names) },
+            label: if is_idle || is_seen(&event.kind) {
+                String::new()
+            } else {
+                self.session.reword(label(&event.kind, &names))
+            },
         });
     }
 
     fn depart(&mut self, sent: &Event, message: MessageId, (from, to): (NodeId, NodeId), cargo: Cargo) {
         let label = cargo_label(&cargo, &|file| self.causality.file_name(self.session, file));
+        let label = self.session.reword(label);
         let arrow = Arrow {
             message,
             sent: sent.id,

@@ -43,6 +43,7 @@ pub(super) fn finding(causality: &Causality, session: &Session, id: EventId) -> 
         _ => {}
     }
     details.extend(search.losses(&event));
+    let details = details.into_iter().map(|detail| session.reword(detail)).collect();
     Conclusion { headline: search.headline(&event, root), details }
 }
 

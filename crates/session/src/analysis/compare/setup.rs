@@ -117,7 +117,8 @@ impl Setup {
         if !only.key.contains('.') {
             return None;
         }
-        let name = only.key.rsplit('.').next().unwrap_or(&only.key);
+        let key = only.key.strip_suffix(".name").unwrap_or(&only.key);
+        let name = key.rsplit('.').next().unwrap_or(key);
         Some([&only.a, &only.b].map(|value| format!("{name} = {}", shortened(value))))
     }
 }

@@ -125,7 +125,7 @@ fn lost(session: &Session, row: &LedgerRow) -> Situation {
         Some(acks) => format!("The write was acknowledged after waiting for {acks} replicas. {detail}"),
         None => detail,
     };
-    Situation { mood: Mood::Bad, verdict, sentence, detail }
+    Situation { mood: Mood::Bad, verdict, sentence, detail: session.reword(detail) }
 }
 
 /// How many replicas had acknowledged a write when its ok was sent.

@@ -68,7 +68,8 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     if has_files {
         let label = match (a.files.as_slice(), b.files.as_slice()) {
             _ if rows.any_protocol(|protocol| protocol.shards_needed().is_some()) => {
-                "Fresh copies or shards".to_owned()
+                let has_copies = rows.any_protocol(|protocol| protocol.shards_needed().is_none());
+                if has_copies { "Fresh copies or shards" } else { "Fresh shards" }.to_owned()
             }
             ([one], [two]) if one == two => format!("Fresh copies of {one}"),
             _ => "Fresh copies".to_owned(),
@@ -115,11 +116,12 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     rows.rows
 }
 
-/// What both runs call their leader, or the usual word if they differ.
+/// What both runs call their leader, or the general word if they differ.
 fn leader(a: &RunOutcome, b: &RunOutcome) -> &'static str {
     let mut words =
         a.protocols.iter().chain(&b.protocols).filter_map(|protocol| protocol.roles()).map(|roles| roles.leader);
-    words.next().filter(|first| words.all(|other| other == *first)).unwrap_or(Roles::PRIMARY.leader)
+    let first = words.next().unwrap_or(Roles::PRIMARY.leader);
+    if words.all(|other| other == first) { first } else { Roles::ELECTED.leader }
 }
 
 fn add_operations(rows: &mut Rows<'_>) {
