@@ -7,6 +7,7 @@ use toml::de::{DeArray, DeTable, DeValue};
 use super::Scenario;
 use super::document::{self, Document, Override};
 use super::tries::VARIATION;
+use super::written::toml_string;
 
 /// The fields that change nothing of a run, and those that are compared as a whole.
 const NOT_SETTINGS: [&str; 12] =
@@ -71,6 +72,34 @@ impl Scenario {
         // A single word needs no quotation marks.
         let value = if value.contains(' ') { value } else { value.trim_matches('"') };
         Some(Override { key: format!("protocol.{}", offered.name), value: value.to_owned() })
+    }
+}
+
+/// The override that removes one `[[at]]` entry, counted from 1; none if there is no such entry.
+#[must_use]
+pub fn without_entry(scenario: &Scenario, number: usize) -> Option<Override> {
+    let (overrides, file) = (scenario.overrides_in_effect(), scenario.file_name());
+    let placed = document::place(&scenario.source, &overrides);
+    let document = Document::parse(&file, &scenario.source, &overrides, &placed).ok()?;
+    let entries = document.root().get("at")?.get_ref().as_array()?;
+    let kept = (1..).zip(entries.iter()).filter(|(other, _)| *other != number);
+    let kept: Vec<String> = kept.map(|(_, entry)| inline(entry.get_ref())).collect();
+    (kept.len() < entries.len()).then(|| Override { key: "at".to_owned(), value: format!("[{}]", kept.join(", ")) })
+}
+
+/// A value as one line of TOML.
+fn inline(value: &DeValue<'_>) -> String {
+    match value {
+        DeValue::String(text) => toml_string(text),
+        DeValue::Integer(number) => number.to_string(),
+        DeValue::Array(array) => {
+            format!("[{}]", array.iter().map(|entry| inline(entry.get_ref())).collect::<Vec<_>>().join(", "))
+        }
+        DeValue::Table(table) => {
+            let fields = table.iter().map(|(key, value)| format!("{} = {}", key.get_ref(), inline(value.get_ref())));
+            format!("{{ {} }}", fields.collect::<Vec<_>>().join(", "))
+        }
+        DeValue::Float(_) | DeValue::Boolean(_) | DeValue::Datetime(_) => shown(value),
     }
 }
 

@@ -73,6 +73,7 @@ pub mod embedding {
     pub use crate::document::Document;
     pub use crate::error::Problem;
     pub use crate::expect::ExpectForm;
+    pub use crate::fields::without_entry;
     pub use crate::latency::latency_text;
     pub use crate::line_ends::with_lf;
     pub use crate::plan::AtForm;
