@@ -135,3 +135,18 @@ fn the_protocol_is_chosen_with_its_own_settings_and_applied_by_a_rerun() {
         });
     }
 }
+
+#[test]
+#[ignore = "needs the built page: run `cargo xtask test`"]
+fn a_protocol_that_needs_more_servers_offers_to_add_them() {
+    with_page(DESKTOP, "", async |page| {
+        open(&page).await;
+        page.find_css("#set-protocol-name").await.select_by_value("erasure").await.expect("it is offered");
+        page.find_css("[data-testid=policy]:not(:has([data-testid=set-policy-failover]))").await;
+        let pending = page.text("policy-pending").await;
+        assert!(pending.contains("This needs 6 servers, and the scenario has 3."), "{pending}");
+        assert_eq!(page.text("policy-again").await, "Add 3 servers and rerun");
+        page.click("policy-again").await;
+        page.find("server-S6").await;
+    });
+}

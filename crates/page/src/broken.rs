@@ -30,7 +30,7 @@ impl Broken {
             at: violation.at,
             clock: labels::clock(violation.at, session.start()),
             within_reach: violation.at >= session.start(),
-            sentence: labels::sentence(&violation.sentence),
+            sentence: labels::sentence(&session.reword(violation.sentence.clone())),
             noticed: event.map(|event| session.sentence(&event)),
         }
     }

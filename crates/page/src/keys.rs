@@ -1,6 +1,7 @@
 //! The keys of the page, as data: what a key means where the focus is.
 
 use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::View;
 
 use crate::act::{Act, BranchAct, Dialog, Draft, PolicyAct, ServerAct};
 use crate::compare::Move;
@@ -44,7 +45,19 @@ impl Focus {
 }
 
 /// The list for the help dialog.
-pub(crate) const HELP: [(&str, &str); 25] = [
+pub(crate) fn help(view: Option<&View>) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let is_appointed =
+        view.map_or(Some(true), |view| view.policy.description().roles().map(|roles| roles.is_appointed));
+    let has_coordinator = view.is_none_or(|view| !view.coordinator.nodes.is_empty());
+    HELP.into_iter().map(move |(key, meaning)| match (key, is_appointed) {
+        ("P", None) => (key, "Partition the network"),
+        ("P", Some(false)) => (key, "Partition the network (on a server: transfer the leadership to it)"),
+        ("Enter", _) if !has_coordinator => (key, "On a server, link, zone or client: open its menu"),
+        _ => (key, meaning),
+    })
+}
+
+const HELP: [(&str, &str); 25] = [
     ("Space", "Play or pause"),
     ("→ or .", "Step to the next event of the kind selected beside the step button"),
     ("←", "Step back to the previous event"),

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use replicarium_engine::check::Statement;
 use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::event::refusal_sentence;
-use replicarium_engine::replication::counted;
+use replicarium_engine::replication::{Description, counted};
 use replicarium_engine::sim::{CoordinatorId, FileId, LinkQuality, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::{
     CopyView, MAIN_GROUP, OperationKind, OperationView, OutcomeView, Role, ServerStatus, ServerView, View,
@@ -84,6 +84,27 @@ pub(crate) fn title(server: &ServerView, shown: Role) -> &'static str {
     server.station.map_or_else(|| role(shown), |station| station.title)
 }
 
+/// What a running server is called in its protocol's words. Without a leader or whole copies, it has no role.
+pub(crate) fn role_name(server: &ServerView, shown: Role, protocol: Description) -> &'static str {
+    match (server.station, protocol.roles(), shown) {
+        (None, Some(roles), Role::Primary) => roles.leader,
+        (None, Some(roles), Role::Replica) => roles.follower,
+        (None, None, Role::Replica) if protocol.shards_needed().is_some() => status(server.status),
+        _ => title(server, shown),
+    }
+}
+
+/// A text about primaries, replicas, epochs or copies, in a protocol's own words. It must not contain a file's name.
+pub(crate) fn reword(text: &str, protocol: Description) -> String {
+    match protocol.roles() {
+        Some(roles) => roles.reword(text),
+        None if protocol.shards_needed().is_some() => {
+            text.replace("copies", "shards").replace("Copies", "Shards").replace("copy", "shard")
+        }
+        None => text.to_owned(),
+    }
+}
+
 /// Whether files are kept in groups of some servers each, so that no one server is the primary of all.
 pub(crate) fn is_sharded(view: &View) -> bool {
     let in_groups = |server: &ServerView, copy: &CopyView| {
@@ -151,7 +172,7 @@ fn percent(share: u32, one: u32) -> String {
 /// What stands beside a server's name: its role while it runs, and what befell it otherwise.
 pub(crate) fn state(server: &ServerView, view: &View) -> &'static str {
     match server.status {
-        ServerStatus::Up => title(server, shown_role(server, is_sharded(view))),
+        ServerStatus::Up => role_name(server, shown_role(server, is_sharded(view)), view.policy.description()),
         ServerStatus::Paused => "paused, not responding",
         ServerStatus::Crashed => "crashed, disk kept",
         ServerStatus::Killed => "killed, disk lost",
@@ -233,7 +254,7 @@ pub(crate) fn outcome_slug(outcome: &OutcomeView) -> &'static str {
 }
 
 /// The outcome of an operation as a short phrase, with the reason if it failed.
-pub(crate) fn outcome(operation: &OperationView, failure: Option<&Statement>) -> String {
+pub(crate) fn outcome(operation: &OperationView, failure: Option<&Statement>, protocol: Description) -> String {
     let why = failure.map(Statement::in_the_past);
     match (&operation.outcome, operation.kind) {
         (OutcomeView::Pending, _) => "waiting for a response".to_owned(),
@@ -245,7 +266,7 @@ pub(crate) fn outcome(operation: &OperationView, failure: Option<&Statement>) ->
         (OutcomeView::Ok { version: Some(version), .. }, _) => format!("ok, {version} acknowledged"),
         (OutcomeView::Ok { .. }, _) => "ok".to_owned(),
         (OutcomeView::Refused(reason), _) => {
-            format!("refused: {}", why.unwrap_or_else(|| uncapitalised(&refusal_sentence(*reason))))
+            format!("refused: {}", why.unwrap_or_else(|| uncapitalised(&reword(&refusal_sentence(*reason), protocol))))
         }
         (OutcomeView::Unknown, _) => {
             let why = why.map(|why| format!(": {why}")).unwrap_or_default();
@@ -255,7 +276,7 @@ pub(crate) fn outcome(operation: &OperationView, failure: Option<&Statement>) ->
 }
 
 /// A sentence as it stands after a colon.
-fn uncapitalised(sentence: &str) -> String {
+pub(crate) fn uncapitalised(sentence: &str) -> String {
     let mut letters = sentence.chars();
     let first: String = letters.next().map(|letter| letter.to_lowercase().collect()).unwrap_or_default();
     format!("{first}{}", letters.as_str())
@@ -312,7 +333,7 @@ pub(crate) fn describe(server: &ServerView, view: &View) -> String {
         let _ = write!(words, ", waiting for {}", counted(more as u64, "more ack"));
     }
     if server.copies.is_empty() {
-        words.push_str(", no copies");
+        words.push_str(&reword(", no copies", view.policy.description()));
     }
     for copy in &server.copies {
         let state = match copy_badge(copy) {
@@ -328,22 +349,25 @@ pub(crate) fn describe(server: &ServerView, view: &View) -> String {
 /// What a setting over a scenario's text says, as in `acks = 1` or `copies of notes.txt = every server`: entries of lists
 /// have the names that the stage gives them.
 pub(crate) fn setting(scenario: &Scenario, set: &Override) -> String {
-    let value = set.value.trim_matches('"');
-    let entry = set.key.split_once('[').and_then(|(list, rest)| {
+    format!("{} = {}", setting_name(scenario, &set.key), set.value.trim_matches('"'))
+}
+
+/// The short name of a setting, as in `acks` or `copies of notes.txt`.
+pub(crate) fn setting_name(scenario: &Scenario, key: &str) -> String {
+    let entry = key.split_once('[').and_then(|(list, rest)| {
         let (number, field) = rest.split_once("].")?;
         let index = number.parse::<usize>().ok()?.checked_sub(1)?;
         let name = match list {
             "files" => scenario.files.get(index)?.0.clone(),
             "clients" => format!("C{number}"),
             "servers" => format!("S{number}"),
+            "services" => scenario.settings.services.get(index)?.name.clone(),
             _ => return None,
         };
         Some(format!("{} of {name}", field.replace(['.', '_'], " ")))
     });
-    let is_protocol = set.key == "protocol.name";
-    let entry = entry.or_else(|| is_protocol.then(|| "protocol".to_owned()));
-    let key = entry.unwrap_or_else(|| set.key.trim_start_matches("policy.").trim_start_matches("protocol.").to_owned());
-    format!("{key} = {value}")
+    let entry = entry.or_else(|| (key == "protocol.name").then(|| "protocol".to_owned()));
+    entry.unwrap_or_else(|| key.trim_start_matches("policy.").trim_start_matches("protocol.").to_owned())
 }
 
 #[cfg(test)]
@@ -357,7 +381,7 @@ mod tests {
         session.advance(session.start() + scenario.until + Span::from_millis(1_000));
         let view = session.view();
         let read = view.operations.iter().find(|one| outcome_slug(&one.outcome) == "refused").expect("a refused read");
-        let text = outcome(read, session.failure(read.id));
+        let text = outcome(read, session.failure(read.id), session.description());
         assert!(text.starts_with("refused: S1 needed 4 intact shards and got only 3"), "{text}");
     }
 

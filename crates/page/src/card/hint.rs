@@ -1,9 +1,12 @@
 //! What is worth a thought as things stand: the situation as it is, and one thing that can be done about it.
 
+mod leadership;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::replication::Roles;
 use replicarium_engine::sim::{CoordinatorId, LinkQuality, NodeId, ServerId, Time};
 use replicarium_engine::world::{
     Command, LinkView, OperationKind, OutcomeView, ReadFrom, Role, ServerStatus, ServerView, View,
@@ -11,6 +14,7 @@ use replicarium_engine::world::{
 use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
+use self::leadership::{election, failover};
 use crate::act::{Act, ServerAct};
 use crate::labels;
 use crate::time::timeline::Line;
@@ -116,16 +120,22 @@ fn idle(scenario: &Scenario, view: &View) -> String {
     if view.ledger.rows.is_empty() && !scenario.settings.services.is_empty() {
         return "Click a server to crash it, and watch which server handles the calls.".to_owned();
     }
-    "Write a file and watch the update reach the replicas, or click a server to break it.".to_owned()
+    let protocol = view.policy.description();
+    let spread = match protocol.roles() {
+        Some(roles) => format!("the update reach the {}s", roles.follower),
+        None if protocol.shards_needed().is_some() => "its shards reach the servers".to_owned(),
+        None => "the update reach the replicas".to_owned(),
+    };
+    format!("Write a file and watch {spread}, or click a server to break it.")
 }
 
 /// What goes wrong though every server runs: a copy, a disk, a clock, a link.
 fn ailing(view: &View) -> Option<String> {
     let copies = view.servers.iter().flat_map(|server| server.copies.iter().map(move |copy| (server.id, copy)));
     if let Some((server, copy)) = copies.clone().find(|(_, copy)| copy.health == CopyHealth::Corrupt) {
-        let name = &copy.name;
+        let (name, piece) = (&copy.name, view.policy.description().piece());
         return Some(format!(
-            "The copy of {name} on {server} is corrupt. Read {name} a few times. Does the client ever get corrupt data?"
+            "The {piece} of {name} on {server} is corrupt. Read {name} a few times. Does the client ever get corrupt data?"
         ));
     }
     if let Some(server) = view.servers.iter().find(|server| server.disk.full) {
@@ -222,72 +232,25 @@ fn what_is_cut(view: &View) -> Option<Next> {
     Some(Next { sentence: labels::sentence(&sentence), button: Some(("Heal all".to_owned(), Step::HealAll)) })
 }
 
-/// The server for which a search for a primary waits: no other is sure to have everything that was acknowledged.
-fn who_is_missed(view: &View) -> Option<Next> {
-    let in_sync = &view.coordinator.in_sync;
-    let mut running = view.servers.iter().filter(|server| in_sync.contains(&server.id) && is_up(view, server.id));
-    let none_runs = running.clone().next().is_none();
-    if running.any(|server| !server.copies.is_empty() || view.ledger.rows.is_empty()) {
-        return None;
-    }
-    // With every in-sync disk lost, it waits for any server that may still have the data.
-    let stopped = || view.servers.iter().filter(|server| is_stopped(server));
-    let Some(missed) = stopped().find(|server| none_runs && in_sync.contains(&server.id)).map(|server| server.id)
-    else {
-        return paused(view).or_else(|| {
-            let id = stopped().next()?.id;
-            let sentence = format!("The coordinator is waiting to learn what {id} has on its disk. Restart {id}.");
-            Some(Next { sentence, button: Some((format!("Restart {id}"), Step::Restart(id))) })
-        });
-    };
-    let sentence =
-        format!("The coordinator can't promote a replica, because no in-sync server is up. Restart {missed}.");
-    Some(Next { sentence, button: Some((format!("Restart {missed}"), Step::Restart(missed))) })
-}
-
 /// What follows from what happened, read from the events and the view alone.
 fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
     if let Some(cut) = what_is_cut(view) {
         return Some(cut);
     }
     let fault = lines.iter().rev().find(|line| line.fell.is_some() && line.at >= start)?;
-    if view.policy.description().quorums().is_some() && !view.ledger.rows.is_empty() {
-        return without_leader(view, fault.at);
-    }
+    let roles = match view.policy.description().roles() {
+        Some(roles) => roles,
+        None if view.ledger.rows.is_empty() && !view.services.is_empty() => Roles::PRIMARY,
+        None => return without_leader(view, fault.at),
+    };
+    let leader = roles.leader;
     let keeps_files = !view.ledger.rows.is_empty();
     let down = view.servers.iter().find(|server| is_stopped(server));
-    let watch = |sentence: String| Some(Next::watch(sentence));
-    let nodes = &view.coordinator.nodes;
-    let down_node = nodes.iter().find(|node| !node.is_up);
-    if let Some(node) = down_node.filter(|_| !nodes.iter().any(|node| node.is_up && node.leads)) {
-        if nodes.iter().filter(|node| node.is_up).count() * 2 > nodes.len() {
-            return watch("Watch the remaining coordinator nodes elect a leader.".to_owned());
-        }
-        let sentence = "The coordinator is down, so failures go undetected and no replica can be promoted. Restart it.";
-        return Some(Next {
-            sentence: sentence.to_owned(),
-            button: Some(("Restart it".to_owned(), Step::RestartCoordinator(node.id))),
-        });
+    let pending = if roles.is_appointed { failover(view, leader) } else { election(view, leader) };
+    if pending.is_some() {
+        return pending;
     }
-    if view.coordinator.waits_for_operator {
-        return Some(promote_somebody(view));
-    }
-    let Some(primary) = view.coordinator.primary.filter(|_| !view.coordinator.electing) else {
-        if let Some(next) = who_is_missed(view) {
-            return Some(next);
-        }
-        return watch("Watch the coordinator look for a replica to promote.".to_owned());
-    };
-    let named = view.servers.iter().find(|server| server.id == primary);
-    match named.map(|server| (server.status, server.role)) {
-        Some((ServerStatus::Up, Role::Primary)) => {}
-        Some((ServerStatus::Up, _)) => return watch(format!("Watch {primary} take over as the primary.")),
-        Some((ServerStatus::Paused, _)) => return paused(view),
-        _ if keeps_files => {
-            return watch(format!("Watch the coordinator detect that {primary} is down and promote a replica."));
-        }
-        _ => return watch(format!("Watch the coordinator detect that {primary} is down.")),
-    }
+    let primary = view.coordinator.primary?;
     if let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged) {
         let kept = view.ledger.rows.iter().find(|row| matches!(row.verdict, Verdict::Safe | Verdict::AtRisk));
         let sentence = match kept {
@@ -312,14 +275,14 @@ fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
         let is_new = since.filter(|line| line.epoch.is_some()).count() > 0;
         let who = match (labels::is_sharded(view), is_new, down) {
             (true, ..) => String::new(),
-            (false, true, _) => format!("{primary} is now the primary. "),
+            (false, true, _) => format!("{primary} is now the {leader}. "),
             (false, false, Some(_)) => {
                 let down = view.servers.iter().filter(|server| is_stopped(server));
                 let names: Vec<String> = down.map(|server| server.id.to_string()).collect();
                 let verb = if names.len() == 1 { "is" } else { "are" };
-                format!("{} {verb} down, and {primary} is still the primary. ", list(&names))
+                format!("{} {verb} down, and {primary} is still the {leader}. ", list(&names))
             }
-            (false, false, None) => format!("{primary} is still the primary. "),
+            (false, false, None) => format!("{primary} is still the {leader}. "),
         };
         let sentence = format!("{who}Read {} to check that it survived.", row.name);
         return Some(Next { sentence, button: Some((format!("Read {}", row.name), Step::Read(row.name.clone()))) });
@@ -337,12 +300,11 @@ fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
     if let Some(next) = paused(view) {
         return Some(next);
     }
-    let again = if keeps_files {
-        "All servers are up. Write a file and kill the primary while the update is in flight."
+    Some(Next::watch(if keeps_files {
+        format!("All servers are up. Write a file and kill the {leader} while the update is in flight.")
     } else {
-        "All servers are up. Crash an active one and watch which server handles the calls."
-    };
-    watch(again.to_owned())
+        "All servers are up. Crash an active one and watch which server handles the calls.".to_owned()
+    }))
 }
 
 /// What follows a failure where no server leads.
@@ -352,33 +314,12 @@ fn without_leader(view: &View, failed_at: Time) -> Option<Next> {
     }
     let readable = view.ledger.rows.iter().find(|row| matches!(row.verdict, Verdict::Safe | Verdict::AtRisk));
     if let Some(LedgerRow { name, .. }) = readable.filter(|_| !was_read(view, failed_at)) {
-        let sentence = format!("No failover is needed. Read {name} to check that it survived.");
+        let sentence = format!("Any running server can take the request. Read {name} to check that it survived.");
         return Some(Next { sentence, button: Some((format!("Read {name}"), Step::Read(name.clone()))) });
     }
     let id = view.servers.iter().find(|server| is_stopped(server))?.id;
     let sentence = format!("Restart {id} and watch whether it gets the data that it is missing.");
     Some(Next { sentence, button: Some((format!("Restart {id}"), Step::Restart(id))) })
-}
-
-/// Failover is by hand, and the primary is gone: whoever is at the page is the operator.
-fn promote_somebody(view: &View) -> Next {
-    let is_there = |server: &&ServerView| server.status == ServerStatus::Up && !server.suspected;
-    let rank = |server: &&ServerView| {
-        let is_in_sync = view.coordinator.in_sync.contains(&server.id);
-        (is_in_sync, server.epoch, server.last_index, core::cmp::Reverse(server.id))
-    };
-    let Some(best) = view.servers.iter().filter(is_there).max_by_key(rank).map(|server| server.id) else {
-        let sentence = "Failover is manual, but there is no running server to promote. Restart one.".to_owned();
-        return Next { sentence, button: None };
-    };
-    let sentence = if view.coordinator.in_sync.contains(&best) {
-        format!("Failover is manual, and you are the operator. {best} has every acknowledged write. Promote it.")
-    } else {
-        format!(
-            "Failover is manual, and you are the operator. {best} is the most up-to-date server that is running. Promote it, or wait."
-        )
-    };
-    Next { sentence, button: Some((format!("Promote {best}"), Step::Promote(best))) }
 }
 
 /// Whether the client read any file, or is about to, after a moment.
@@ -457,6 +398,13 @@ mod tests {
     #[test]
     fn one_of_three_nodes_is_not_the_coordinator() {
         assert_eq!(said("three-coordinators", 520), "Watch the remaining coordinator nodes elect a leader.");
+    }
+
+    #[test]
+    fn an_election_is_described_without_a_coordinator() {
+        let said: Vec<String> = (0..1_500).step_by(50).map(|at| said("raft-election", at)).collect();
+        assert!(said.iter().any(|said| said == "Watch the remaining servers elect a new leader."), "{said:?}");
+        assert!(said.iter().any(|said| said.contains("is now the leader.")), "{said:?}");
     }
 
     #[test]

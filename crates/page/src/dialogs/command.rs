@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use replicarium_engine::replication::offered::Offered;
 use replicarium_engine::sim::ClientId;
-use replicarium_engine::world::{Command, View};
+use replicarium_engine::world::{Command, View, WorldSettings};
 use replicarium_scenario::{Override, Scenario, command_from_line, from_the_beginning};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -15,9 +15,9 @@ use crate::act::{Act, PolicyAct};
 use crate::dialogs::modal::Modal;
 use crate::labels::{self, Shared};
 use crate::locks::Locks;
-use crate::policy::protocol;
+use crate::policy::{fit, protocol, relevance};
 
-const NOTE: &str = "Commands and live settings such as failover = manual take effect now. Other settings, \
+const NOTE: &str = "Commands and live settings such as checksums = off take effect now. Other settings, \
                     such as latency = 80 ms, restart the scenario with the same seed. Type help to list them all.";
 const HELP_NOTE: &str = "Here is what you can type. Click an example to fill it in.";
 
@@ -32,7 +32,7 @@ const COMMANDS: [Example; 32] = [
     ("kill S1", "Kills a server. You can also use the scenario syntax shown below"),
     ("drop 20% S1 S2", "Drops one message in five on a link"),
     ("write notes.txt Hello there", "Writes a file"),
-    ("failover = manual", "Changes a policy setting in the running cluster"),
+    ("checksums = off", "Changes a policy setting in the running cluster"),
     ("rate = 20", "Sets the background workload, in operations per second"),
     ("chaos 20 s", "Injects random crashes, cuts and slow links. Type “stop chaos” to end it early"),
     ("write = { file = \"notes.txt\", text = \"Hello.\" }", "Writes a file"),
@@ -42,7 +42,7 @@ const COMMANDS: [Example; 32] = [
     ),
     (
         "read = { file = \"notes.txt\", from = \"nearest\" }",
-        "Reads from \"primary\", \"nearest\", \"any\" or a server such as \"S2\"",
+        "Reads from \"nearest\", \"any\" or a server such as \"S2\"",
     ),
     ("delete = \"notes.txt\"", "Deletes a file"),
     ("call = \"search\"", "Calls a service, if the scenario has one"),
@@ -56,7 +56,7 @@ const COMMANDS: [Example; 32] = [
     ("disk = { server = \"S1\", full = true, slow_factor = 20 }", "Makes a disk full or slow"),
     ("clock = { server = \"S1\", offset = \"100 ms\", drift_ppm = 500 }", "Skews a server's clock"),
     ("cut = [\"S1\", \"S2\"]", "Cuts a link in both directions"),
-    ("cut_one_way = { from = \"S1\", to = \"coordinator\" }", "Cuts a link in one direction"),
+    ("cut_one_way = { from = \"S1\", to = \"S2\" }", "Cuts a link in one direction"),
     ("heal = [\"S1\", \"S2\"]", "Heals a link"),
     ("heal_all = true", "Heals every link"),
     ("partition = { side = [\"S1\", \"S2\"], direction = \"out of\" }", "Partitions these nodes from all the others"),
@@ -65,7 +65,7 @@ const COMMANDS: [Example; 32] = [
     ("zone_return = \"A\"", "Restores the power to a zone"),
     ("crash_coordinator = \"coordinator\"", "Stops the coordinator"),
     ("restart_coordinator = \"coordinator\"", "Restarts the coordinator"),
-    ("promote = \"S2\"", "Promotes a server to primary manually"),
+    ("promote = \"S2\"", "Makes a server the primary"),
     ("add_server = { zone = \"A\" }", "Adds a server. Use remove_server = \"S1\" to remove one"),
 ];
 
@@ -106,6 +106,16 @@ fn own_settings(scenario: &Scenario) -> Vec<OwnExample> {
     policy.files.offered().iter().filter_map(example).collect()
 }
 
+/// Whether an example has any effect in a cluster.
+fn applies(line: &str, settings: &WorldSettings) -> bool {
+    match line.split(' ').next().unwrap_or_default() {
+        "crash_coordinator" | "restart_coordinator" => settings.coordinators > 0,
+        "write" if line.contains("copies") => settings.policy.description().shards_needed().is_none(),
+        "promote" => settings.policy.description().roles().is_some(),
+        key => relevance::applies(key, settings),
+    }
+}
+
 /// The topic of a line that asks for help, which is empty for `help` alone.
 fn help_topic(line: &str) -> Option<String> {
     let (first, topic) = line.split_once(' ').unwrap_or((line, ""));
@@ -139,7 +149,13 @@ fn beginning(line: &str) -> Option<Override> {
 fn read(line: &str, scenario: &Scenario, number: u64) -> Result<Entry, String> {
     match beginning(line) {
         Some(Override { key, value }) => {
-            let changed = protocol::set(scenario, &key, &value).map_err(|error| format!("{error}."))?;
+            let changed = protocol::set(scenario, &key, &value).map_err(|error| {
+                let fitted = (key == protocol::KEY).then(|| fit::fit(scenario, &[(key, value)], &|_| true));
+                match fitted {
+                    Some(Ok(fitted)) => format!("Use the policy editor for this switch. {}", fitted.notes.join(" ")),
+                    Some(Err(_)) | None => format!("{error}."),
+                }
+            })?;
             Ok(Entry::Setting(Arc::new(changed)))
         }
         None => command_from_line(line, number, busy(scenario)).map(Entry::Command).map_err(|error| {
@@ -276,6 +292,12 @@ impl CommandDialog {
         commands.splice(1..1, known(&ON_ALL));
         let mut settings = own_settings(scenario);
         settings.extend(known(&SETTINGS));
+        for examples in [&mut commands, &mut settings] {
+            examples.retain(|(line, _)| applies(line, &scenario.settings));
+            for (_, meaning) in examples {
+                *meaning = labels::reword(meaning, scenario.settings.policy.description()).into();
+            }
+        }
         let topic = self.help.as_deref().unwrap_or_default();
         let is_on_topic = |(line, meaning): &OwnExample| line.contains(topic) || meaning.to_lowercase().contains(topic);
         if commands.iter().chain(&settings).any(is_on_topic) {

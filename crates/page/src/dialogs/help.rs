@@ -1,19 +1,20 @@
 //! The dialog with what the page is, and its keys.
 
+use replicarium_engine::world::View;
 use yew::prelude::*;
 
 use super::modal::Modal;
 use crate::act::Act;
 use crate::keys;
 
-/// The list of keys, and what the page is.
-pub(crate) fn draw(act: &Callback<Act>) -> Html {
+/// The list of keys, and what the page is. With a view, it mentions only what that cluster has.
+pub(crate) fn draw(view: Option<&View>, act: &Callback<Act>) -> Html {
     html! {
         <Modal key="help" title="Replicarium" wide=true act={act.clone()}>
             <p>{ "A terrarium for replicas. Write files to a small cluster, break it the way real clusters break, and see which copies survive and why. Click a server or a link to act on it. Every button has a keyboard shortcut." }</p>
             <dl class="keys">
-                { for keys::HELP.iter().map(|(key, meaning)| html! {
-                    <div key={*meaning}><dt><kbd>{ *key }</kbd></dt><dd>{ *meaning }</dd></div>
+                { for keys::help(view).map(|(key, meaning)| html! {
+                    <div key={meaning}><dt><kbd>{ key }</kbd></dt><dd>{ meaning }</dd></div>
                 }) }
             </dl>
         </Modal>

@@ -1,6 +1,7 @@
 //! What the client knows: its operations and their outcomes, newest first.
 
 use replicarium_engine::check::Statement;
+use replicarium_engine::replication::Description;
 use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::{OperationView, OutcomeView, View};
 use yew::prelude::*;
@@ -45,14 +46,20 @@ impl Component for ClientPane {
                     <p key="none" class="pane-note">{ "The client hasn't sent any requests yet." }</p>
                 }
                 <ol key="list" class="operations">
-                    { for view.operations.iter().rev().take(MOST).map(|operation| item(operation, failure(operation.id), *start, act)) }
+                    { for view.operations.iter().rev().take(MOST).map(|operation| item(operation, failure(operation.id), view.policy.description(), *start, act)) }
                 </ol>
             </>
         }
     }
 }
 
-fn item(operation: &OperationView, failure: Option<&Statement>, start: Time, act: &Callback<Act>) -> Html {
+fn item(
+    operation: &OperationView,
+    failure: Option<&Statement>,
+    protocol: Description,
+    start: Time,
+    act: &Callback<Act>,
+) -> Html {
     let slug = labels::outcome_slug(&operation.outcome);
     let content = match &operation.outcome {
         OutcomeView::Ok { content: Some(content), .. } => Some(content.clone()),
@@ -71,7 +78,7 @@ fn item(operation: &OperationView, failure: Option<&Statement>, start: Time, act
             <div>
                 <b>{ format!("{} {}", labels::operation_verb(operation.kind), labels::fit(&operation.name, 24)) }</b>
                 <time>{ labels::clock(operation.started, start) }</time>
-                <p>{ labels::outcome(operation, failure) }</p>
+                <p>{ labels::outcome(operation, failure, protocol) }</p>
                 if let Some(content) = content {
                     <div class="row-actions">
                         { specimen_buttons(&Specimen { name: operation.name.to_string(), origin: "as read by the client".to_owned(), content }, act) }

@@ -1,7 +1,7 @@
 //! What a server holds, in words: its state, its links and its copies.
 
 use replicarium_engine::sim::{NodeId, ServerId};
-use replicarium_engine::world::{ServerView, View};
+use replicarium_engine::world::{ServerStatus, ServerView, View};
 use yew::prelude::*;
 
 use crate::act::Act;
@@ -57,8 +57,10 @@ impl Component for Inspector {
                 } else {
                     <p key="none" class="pane-note">{ "Choose a server to see what is on its disk, or to break its disk, clock or links." }</p>
                 }
-                <h2 key="coordinator-title">{ "Coordinator" }</h2>
-                <div key="coordinator">{ faults::of_coordinator(view, locks, act) }</div>
+                if !view.coordinator.nodes.is_empty() {
+                    <h2 key="coordinator-title">{ "Coordinator" }</h2>
+                    <div key="coordinator">{ faults::of_coordinator(view, locks, act) }</div>
+                }
             </div>
         }
     }
@@ -73,12 +75,17 @@ fn details(
 ) -> Html {
     let in_sync = view.coordinator.in_sync.contains(&server.id);
     let serves = service::serves_only(view);
-    let roles = view.policy.description().roles();
+    let protocol = view.policy.description();
+    let roles = protocol.roles();
     let latest_epoch = roles.map(|roles| format!("Latest {} seen", roles.epoch)).unwrap_or_default();
-    let mut facts = vec![("State", labels::state(server, view).to_owned()), ("Zone", server.zone.to_string())];
-    if roles.is_some() {
+    // The protocol's own lines tell a candidate from a follower, which the view does not.
+    let has_own_role =
+        server.status == ServerStatus::Up && !lines.is_empty() && roles.is_some_and(|roles| !roles.is_appointed);
+    let state = if has_own_role { labels::status(server.status) } else { labels::state(server, view) };
+    let mut facts = vec![("State", state.to_owned()), ("Zone", server.zone.to_string())];
+    facts.extend(roles.map(|_| (latest_epoch.as_str(), server.epoch.to_string())));
+    if roles.is_some_and(|roles| roles.is_appointed) {
         facts.extend([
-            (latest_epoch.as_str(), server.epoch.to_string()),
             (
                 "Can be promoted",
                 if in_sync { "yes, it is in the in-sync set" } else { "no, it is not in sync" }.to_owned(),
@@ -103,10 +110,10 @@ fn details(
                 { for facts.into_iter().map(|(label, value)| html! { <div key={label}><dt>{ explained(label, 1) }</dt><dd>{ value }</dd></div> }) }
             </dl>
             if !serves {
-                <h2 key="copies-title">{ "Copies" }</h2>
+                <h2 key="copies-title">{ labels::reword("Copies", protocol) }</h2>
                 <div key="copies">
                     if server.copies.is_empty() {
-                        <p class="pane-note">{ "No copies." }</p>
+                        <p class="pane-note">{ labels::reword("No copies.", protocol) }</p>
                     } else {
                         { copies(server, view, Some(locks), act) }
                     }

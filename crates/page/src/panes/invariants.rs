@@ -1,23 +1,46 @@
 //! What must hold after every step: one calm line while all of it does, and what was broken, when, and how.
 
 use replicarium_engine::check::Invariant;
-use replicarium_engine::replication::Contract;
+use replicarium_engine::replication::{Contract, Description};
 use yew::prelude::*;
 
 use crate::act::Act;
 use crate::broken::Broken;
-use crate::labels::Shared;
+use crate::labels::{self, Shared};
 
-/// Those that are checked after every step.
-fn checked(contracts: &[Contract]) -> impl Iterator<Item = Invariant> {
-    let applies = |invariant: &Invariant| contracts.iter().any(|contract| invariant.is_promised(contract));
-    let of_consensus = Invariant::OF_CONSENSUS.into_iter().filter(applies);
-    Invariant::ALL.into_iter().filter(|invariant| invariant.holds_at_each_step()).chain(of_consensus)
+/// The invariants that are checked after every step, without those about roles or logs that the protocol lacks.
+fn checked(contracts: &[Contract], protocol: Description) -> impl Iterator<Item = Invariant> {
+    let applies = move |invariant: &Invariant| {
+        let is_promised = contracts.iter().any(|contract| invariant.is_promised(contract));
+        match invariant {
+            Invariant::OnePrimaryPerEpoch => is_promised || protocol.roles().is_some(),
+            Invariant::NoUpdateWithoutPredecessor => {
+                protocol.roles().is_some()
+                    || contracts.iter().any(|contract| Invariant::OnePrimaryPerEpoch.is_promised(contract))
+            }
+            Invariant::LeasesHold | Invariant::PromotedForACause => {
+                is_promised || protocol.roles().is_some_and(|roles| roles.is_appointed)
+            }
+            _ => is_promised || !Invariant::OF_CONSENSUS.contains(invariant),
+        }
+    };
+    let all = Invariant::ALL.into_iter().chain(Invariant::OF_CONSENSUS);
+    all.filter(|invariant| invariant.holds_at_each_step()).filter(applies)
 }
 
 /// The name in words.
-fn name(invariant: Invariant) -> String {
-    invariant.name().replace('-', " ")
+fn name(invariant: Invariant, protocol: Description) -> String {
+    labels::reword(&invariant.name().replace('-', " "), protocol)
+}
+
+/// What an invariant says, in the protocol's words.
+fn meaning(invariant: Invariant, protocol: Description) -> String {
+    match invariant {
+        Invariant::AcknowledgedIsKept if protocol.roles().is_none() => {
+            "Within the policy's guarantee, an acknowledged write can always be recovered from the disks.".to_owned()
+        }
+        _ => labels::reword(invariant.sentence(), protocol),
+    }
 }
 
 /// Whether anything promises an invariant.
@@ -25,10 +48,11 @@ fn is_promised(invariant: Invariant, contracts: &[Contract]) -> bool {
     contracts.is_empty() || contracts.iter().any(|contract| invariant.is_promised(contract))
 }
 
-fn summary(broken: &[Broken], contracts: &[Contract], unpromised_loss: Option<&str>) -> String {
-    let all = checked(contracts).count();
-    let failed = checked(contracts).filter(|invariant| broken.iter().any(|one| one.invariant == *invariant)).count();
-    let promised = checked(contracts).filter(|invariant| is_promised(*invariant, contracts)).count();
+fn summary(broken: &[Broken], contracts: &[Contract], protocol: Description, unpromised_loss: Option<&str>) -> String {
+    let all = checked(contracts, protocol).count();
+    let failed =
+        checked(contracts, protocol).filter(|invariant| broken.iter().any(|one| one.invariant == *invariant)).count();
+    let promised = checked(contracts, protocol).filter(|invariant| is_promised(*invariant, contracts)).count();
     if let (0, Some(clause)) = (failed, unpromised_loss) {
         return format!("{promised} invariants hold, but {clause}");
     }
@@ -46,6 +70,7 @@ pub(crate) struct Props {
     pub(crate) broken: Shared<Vec<Broken>>,
     /// What the cluster's files are promised.
     pub(crate) contracts: Vec<Contract>,
+    pub(crate) protocol: Description,
     /// Why the invariants can hold although acknowledged data was lost.
     #[prop_or_default]
     pub(crate) unpromised_loss: Option<String>,
@@ -63,13 +88,14 @@ impl Component for Invariants {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { broken, contracts, unpromised_loss, act } = ctx.props();
+        let Props { broken, contracts, protocol, unpromised_loss, act } = ctx.props();
+        let protocol = *protocol;
         let (tone, sign) = match (broken.is_empty(), unpromised_loss) {
             (false, _) => (Some("lost"), "✕"),
             (true, Some(_)) => (Some("warned"), "!"),
             (true, None) => (None, "✓"),
         };
-        let names = checked(contracts).map(|invariant| {
+        let names = checked(contracts, protocol).map(|invariant| {
             let failed = broken.iter().any(|one| one.invariant == invariant);
             let (mark, state, told) = match (failed, is_promised(invariant, contracts)) {
                 (true, _) => ("✕", "broken", "broken"),
@@ -79,17 +105,17 @@ impl Component for Invariants {
             html! {
                 <li key={invariant.name()} class={state} data-testid={format!("invariant-{invariant}")} data-state={state}>
                     <span class="mark-sign" role="img" aria-label={told}>{ mark }</span>
-                    <div><b>{ name(invariant) }</b><p>{ invariant.sentence() }if state == "unpromised" { <em>{ " Not guaranteed by this policy." }</em> }</p></div>
+                    <div><b>{ name(invariant, protocol) }</b><p>{ meaning(invariant, protocol) }if state == "unpromised" { <em>{ " Not guaranteed by this policy." }</em> }</p></div>
                 </li>
             }
         });
         html! {
             <section class={classes!("invariants", tone)} aria-label="Invariants" data-testid="invariants"
                 data-broken={broken.len().to_string()}>
-                <ul key="broken" class="broken-list">{ for broken.iter().enumerate().map(|(index, one)| break_of(index, one, act)) }</ul>
+                <ul key="broken" class="broken-list">{ for broken.iter().enumerate().map(|(index, one)| break_of(index, one, protocol, act)) }</ul>
                 <details key="names">
                     <summary data-testid="invariants-summary">
-                        <span class="mark-sign" aria-hidden="true">{ sign }</span>{ summary(broken, contracts, unpromised_loss.as_deref()) }
+                        <span class="mark-sign" aria-hidden="true">{ sign }</span>{ summary(broken, contracts, protocol, unpromised_loss.as_deref()) }
                     </summary>
                     <ul>{ for names }</ul>
                     <p class="pane-note">{ "Each invariant is checked against the actual contents of every disk, as far as the policy guarantees it. A fault should never violate one. Only a protocol bug can." }</p>
@@ -100,12 +126,12 @@ impl Component for Invariants {
 }
 
 /// One that was broken: what is wrong, and a way to that moment.
-fn break_of(index: usize, one: &Broken, act: &Callback<Act>) -> Html {
+fn break_of(index: usize, one: &Broken, protocol: Description, act: &Callback<Act>) -> Html {
     let (act, at) = (act.clone(), one.at);
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Seek(at)));
     html! {
         <li key={index.to_string()} data-testid="violation" data-invariant={one.invariant.name()}>
-            <b>{ format!("Violated: {}", name(one.invariant)) }</b>
+            <b>{ format!("Violated: {}", name(one.invariant, protocol)) }</b>
             <p>{ &one.sentence }</p>
             if let Some(noticed) = &one.noticed {
                 <p class="noticed">{ format!("Detected at this event: {noticed}") }</p>
@@ -128,6 +154,8 @@ mod tests {
 
     #[test]
     fn the_line_counts_invariants_and_not_how_often_they_were_broken() {
+        let protocol = replicarium_engine::replication::Policy::default().description();
+        let summary = |broken: &[Broken], contracts: &[Contract], loss| summary(broken, contracts, protocol, loss);
         assert_eq!(summary(&[], &[], None), "All 9 invariants hold after every step");
         let nothing = Promises { keeps: Keeps::Nothing, reads: ReadsForward::WhileOnePrimary, ..Promises::NONE };
         let contract = |promises| Contract { promises, writes: WriteOrder::OneLine, members: DecidedBy::Manager };

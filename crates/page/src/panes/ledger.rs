@@ -1,7 +1,7 @@
 //! The survival ledger: which files survive, and why.
 
 use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
-use replicarium_engine::replication::Roles;
+use replicarium_engine::replication::{Description, Layout, Roles};
 use replicarium_engine::world::{Command, OperationKind, OutcomeView, ReadFrom, View};
 use yew::prelude::*;
 
@@ -33,7 +33,7 @@ fn leadership_note(view: &View) -> Option<Html> {
     let note = if is_appointed {
         format!("In each {epoch}, the coordinator picks one of the in-sync servers as the {leader}.")
     } else {
-        format!("A majority elects the {leader} of each {epoch}. The lab also calls them primary and epoch.")
+        format!("A majority elects the {leader} of each {epoch}.")
     };
     (!is_appointed || !view.ledger.rows.is_empty()).then(|| explained(&note, 4))
 }
@@ -55,7 +55,7 @@ impl Component for LedgerPane {
         }
         let (verdict, title, sentence) = view.ledger.headline();
         let rows = html! { <ul key="rows" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, view, locks, act)) }</ul> };
-        let invariants = html! { <Invariants key="invariants" broken={broken.clone()} contracts={view.contracts.clone()}
+        let invariants = html! { <Invariants key="invariants" broken={broken.clone()} contracts={view.contracts.clone()} protocol={view.policy.description()}
         unpromised_loss={view.ledger.unpromised_loss()} act={act.clone()} /> };
         // All well is told below the files; what is broken comes before them.
         let parts = if broken.is_empty() { [rows, invariants] } else { [invariants, rows] };
@@ -102,7 +102,7 @@ fn services(view: &View, broken: &Shared<Vec<Broken>>, act: &Callback<Act>) -> H
                 <b>{ if is_well { "The service is available." } else { "No instance is serving." } }</b>
                 <small>{ "A service stores no files, so any instance can replace another." }</small>
             </div>
-            <Invariants key="invariants" broken={broken.clone()} contracts={Vec::new()} act={act.clone()} />
+            <Invariants key="invariants" broken={broken.clone()} contracts={Vec::new()} protocol={Description::new(Layout::Fan).with_roles(Roles::PRIMARY)} act={act.clone()} />
             <div key="services" class="policy">{ who_serves(view) }</div>
         </>
     }
@@ -140,7 +140,7 @@ fn tally(row: &LedgerRow) -> String {
             (count > 0).then(|| format!("{count} {}", labels::health(kind)))
         })
         .collect();
-    if parts.is_empty() { "no copies".to_owned() } else { parts.join(", ") }
+    if parts.is_empty() { "not stored".to_owned() } else { parts.join(", ") }
 }
 
 /// Whether the file is intact and whether it is reachable; nothing if it is both.
@@ -176,7 +176,7 @@ fn row(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> Html
                 <b class="rowname" title={row.name.clone()}>{ labels::fit(&row.name, 16) }</b>
                 if is_many {
                     <meter key="bar" class="pips-bar" min="0" max={row.copies.len().to_string()} value={fresh.to_string()}
-                        aria-label={format!("{fresh} of {} copies are fresh", row.copies.len())}></meter>
+                        aria-label={labels::reword(&format!("{fresh} of {} copies are fresh", row.copies.len()), view.policy.description())}></meter>
                 } else {
                     <span key="pips" class="pips">{ for pips }</span>
                 }

@@ -76,6 +76,10 @@ impl Playground {
             }
             Act::Arrange(step) => self.arrange(step),
             Act::Inspect(server) => self.inspected = Some(server),
+            // Without a leader, P partitions the network even while a server has the focus.
+            Act::OnServer(_, ServerAct::Promote) if self.session().description().roles().is_none() => {
+                self.act.emit(Act::Open(Dialog::Partition));
+            }
             Act::OnServer(server, act) => {
                 let act = self.act_for(server, act);
                 self.apply(act.command(server));
@@ -302,7 +306,8 @@ impl Playground {
             })
             .map(|operation| {
                 let verb = labels::operation_verb(operation.kind);
-                let outcome = labels::outcome(operation, self.session().failure(operation.id));
+                let outcome =
+                    labels::outcome(operation, self.session().failure(operation.id), self.session().description());
                 format!("{verb} {}: {}.", operation.name, outcome.trim_end_matches('.'))
             })
             .collect();

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use gloo::timers::callback::Timeout;
-use replicarium_engine::replication::PolicyChange;
+use replicarium_engine::replication::{PolicyChange, counted};
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::{Command, Event, EventKind, WorldSettings};
 use replicarium_scenario::{TimedCommand, command_from_text};
@@ -14,7 +14,8 @@ use super::Playground;
 use crate::act::{Act, PolicyAct};
 use crate::browser::dom;
 use crate::labels::{self, Shared};
-use crate::policy::{control, protocol};
+use crate::policy::control;
+use crate::policy::fit::{Fitted, fit};
 
 /// How long the tally of chaos may be old, in milliseconds.
 const TALLY_EVERY_MS: f64 = 250.0;
@@ -96,11 +97,14 @@ impl Playground {
 
     /// Begins the same story again with other settings: the same seed, the same plan, and what the person did.
     pub(super) fn rerun(&mut self, changes: &[(String, String)], then: fn(&mut Self)) {
-        let scenario = match protocol::set_all(self.session().scenario(), changes) {
-            Ok(scenario) => scenario,
-            Err(error) => return self.tell(labels::sentence(&error.to_string()), true),
+        let allowed = self.allowed();
+        let may_set = |key: &str| allowed.as_ref().is_none_or(|allowed| allowed.allows_setting(key));
+        let Fitted { scenario, added_servers, .. } = match fit(self.session().scenario(), changes, &may_set) {
+            Ok(fitted) => fitted,
+            Err(conflict) => return self.tell(conflict, true),
         };
-        let said: Vec<String> = changes.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+        let mut said: Vec<String> = changes.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+        said.extend((added_servers > 0).then(|| counted(added_servers as u64, "more server")));
         let scenario = Arc::new(scenario);
         // Switching the protocol can move other settings, which an exercise may have locked.
         if let Some(reason) = self.locked().on(&Act::Redesign(Arc::clone(&scenario), String::new())) {

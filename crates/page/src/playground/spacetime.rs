@@ -222,7 +222,7 @@ impl Playground {
                 let told = self.told().map(
                     |told| html! { <p key="found" class="found" data-testid="spacetime-found">{ told.in_short() }</p> },
                 );
-                html! { <div key="foot" class="spacetime-foot">{ for told }{ legend::draw(left_out) }</div> }
+                html! { <div key="foot" class="spacetime-foot">{ for told }{ legend::draw(left_out, self.session().description()) }</div> }
             }
         }
     }
@@ -239,7 +239,7 @@ impl Playground {
         let last = until_now.find(|primacy| NodeId::Server(primacy.server) == node)?;
         let clock = |at: Time| Time::ZERO + at.since(start);
         match last.to.filter(|to| *to <= now) {
-            Some(to) => Some(format!("primary until {}", clock(to))),
+            Some(to) => Some(self.session().reword(format!("primary until {}", clock(to)))),
             None => (last.from > start).then(|| format!("from {}", clock(last.from))),
         }
     }
@@ -259,7 +259,7 @@ impl Playground {
             NodeId::Server(id) => {
                 let found = view.servers.iter().find(|server| server.id == *id);
                 let role = found.map_or("absent", |server| match server.status {
-                    ServerStatus::Up => labels::title(server, server.role),
+                    ServerStatus::Up => labels::role_name(server, server.role, view.policy.description()),
                     down => labels::status(down),
                 });
                 (node.to_string(), role.to_owned())

@@ -39,7 +39,7 @@ impl Playground {
                     page.say(told);
                 });
             }
-            Err(error) => self.tell(format!("This can't be tried here: {error}."), true),
+            Err(error) => self.tell(format!("This can't be tried here: {}.", error.message), true),
         }
     }
 
@@ -73,7 +73,7 @@ impl Playground {
                     page.tell(format!("Restarted the scenario with {lines}.{missing}"), false);
                 });
             }
-            Err(error) => self.tell(format!("This can't be run here: {error}."), true),
+            Err(error) => self.tell(format!("This can't be run here: {}.", error.message), true),
         }
     }
 

@@ -97,9 +97,15 @@ impl Component for ChaosPanel {
 }
 
 impl ChaosPanel {
+    /// The rates of the faults that can happen in this cluster.
+    fn rates(&self, props: &Props) -> Vec<(RandomFaultKind, u32)> {
+        let can_happen = |kind| kind != RandomFaultKind::CoordinatorCrash || props.settings.coordinators > 0;
+        self.rates.iter().copied().filter(|(kind, _)| can_happen(*kind)).collect()
+    }
+
     /// Lets the faults loose. The panel gives way to what they do; in slow motion minutes would pass before the first one.
     fn start(&self, props: &Props) -> Callback<MouseEvent> {
-        let (act, rates, seconds) = (props.act.clone(), self.rates.clone(), self.seconds);
+        let (act, rates, seconds) = (props.act.clone(), self.rates(props), self.seconds);
         let (is_open, is_slow) = (props.is_open, props.speed > REAL_TIME);
         Callback::from(move |_: MouseEvent| {
             let some = rates.iter().filter(|(_, rate)| *rate > 0);
@@ -140,14 +146,14 @@ impl ChaosPanel {
             let field: web_sys::HtmlSelectElement = event.target_unchecked_into();
             Msg::Span(field.value().parse().unwrap_or(20))
         });
-        let nothing = self.rates.iter().all(|(_, rate)| *rate == 0);
+        let nothing = self.rates(ctx.props()).iter().all(|(_, rate)| *rate == 0);
         html! {
             <section key="panel" class="chaos-panel" aria-label="Chaos and workload" data-testid="chaos-panel" {onkeydown}>
                 <header key="header"><h2>{ "Chaos" }</h2>
                     <button class="icon quiet" aria-label="Close" data-testid="chaos-close" onclick={close}>{ "✕" }</button></header>
                 <p key="says" class="pane-note">{ "Random faults, generated from the seed. Set how many times per minute each kind hits each server. A fault lasts about a second." }</p>
                 <div key="rates" class="chaos-rates">
-                    { for self.rates.iter().map(|(kind, rate)| rate_field(link, *kind, *rate)) }
+                    { for self.rates(ctx.props()).into_iter().map(|(kind, rate)| rate_field(link, kind, rate)) }
                 </div>
                 <div key="go" class="chaos-go">
                     <label>{ "Duration" }

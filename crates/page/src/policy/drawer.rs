@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use replicarium_course::Allowed;
+use replicarium_engine::replication::counted;
 use replicarium_engine::world::WorldSettings;
 use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
 use super::control::{self, Control, label_of};
+use super::fit::{Fitted, fit};
 use super::protocol;
 use super::rows::{self, Live, Look, Section, Setting};
 use crate::act::{Act, PolicyAct};
@@ -41,8 +43,8 @@ pub(crate) struct Drawer {
     pending: Vec<(String, String)>,
     /// Whether it asks what to do with what is pending before it closes.
     asks: bool,
-    /// Why the scenario can't run with the protocol that is pending.
-    conflict: Option<String>,
+    /// The scenario with the pending changes, or why it can't run with them; none unless they concern the protocol.
+    fitted: Option<Result<Fitted, String>>,
     /// The pending changes as the page knows them.
     reported: Vec<(String, String)>,
     root: NodeRef,
@@ -59,7 +61,7 @@ impl Component for Drawer {
             sections,
             pending: Vec::new(),
             asks: false,
-            conflict: None,
+            fitted: None,
             reported: Vec::new(),
             root: NodeRef::default(),
         }
@@ -147,13 +149,15 @@ impl Drawer {
     }
 
     /// Lists the settings anew. With another protocol pending, its rules replace those of the running one.
-    fn rebuild(&mut self, Props { scenario, settings, .. }: &Props) {
+    fn rebuild(&mut self, props: &Props) {
+        let Props { scenario, settings, .. } = props;
         let running = protocol::name(settings.policy.files);
         let mut shown = WorldSettings::clone(settings);
-        if let Some(Ok(switched)) = self.pending(protocol::KEY).map(|name| protocol::set(scenario, protocol::KEY, name))
-        {
-            shown.policy = switched.settings.policy;
+        let switch = self.pending(protocol::KEY).map(|name| [(protocol::KEY.to_owned(), name.clone())]);
+        if let Some(Ok(switched)) = switch.map(|switch| fit(scenario, &switch, &|_| true)) {
+            shown.policy = switched.scenario.settings.policy;
             shown.policy.control = settings.policy.control;
+            shown.coordinators = switched.scenario.settings.coordinators;
         }
         self.sections = rows::sections(&shown, scenario);
         let mut all = self.sections.iter_mut().flat_map(|section| &mut section.settings);
@@ -162,16 +166,15 @@ impl Drawer {
         }
         let sections = &self.sections;
         self.pending.retain(|(key, value)| find(sections, key).is_some_and(|setting| setting.now != *value));
-        self.check(scenario);
+        self.check(props);
     }
 
     /// Finds out whether the pending rules of the protocol go with each other and with the cluster.
-    fn check(&mut self, scenario: &Scenario) {
-        let mut rules = self.written(|_| true);
-        rules.retain(|(key, _)| key.starts_with("protocol."));
-        let error = (!rules.is_empty()).then(|| protocol::set_all(scenario, &rules).err()).flatten();
-        let what = if self.pending(protocol::KEY).is_some() { "that protocol" } else { "these settings" };
-        self.conflict = error.map(|error| format!("This scenario can't run with {what}: {error}."));
+    fn check(&mut self, Props { scenario, allowed, .. }: &Props) {
+        let changes = self.written(|_| true);
+        let may_set = |key: &str| allowed.as_ref().is_none_or(|allowed| allowed.allows_setting(key));
+        let is_about_protocol = changes.iter().any(|(key, _)| key.starts_with("protocol."));
+        self.fitted = is_about_protocol.then(|| fit(scenario, &changes, &may_set));
     }
 
     fn change(&mut self, key: String, value: String, props: &Props) {
@@ -187,7 +190,7 @@ impl Drawer {
         if !is_now {
             self.pending.push((key, value));
         }
-        self.check(&props.scenario);
+        self.check(props);
     }
 
     /// What the scenario said in the beginning becomes pending wherever it is another now.
@@ -251,8 +254,15 @@ impl Drawer {
         let count = self.pending.len();
         let may_be_given = ctx.props().allowed.as_ref().is_none_or(|allowed| allowed.allows_command("policy"));
         let switches_protocol = self.pending(protocol::KEY).is_some();
-        let note = if let Some(conflict) = &self.conflict {
+        let fitted = self.fitted.as_ref().and_then(|fitted| fitted.as_ref().ok());
+        let rerun = match fitted.map_or(0, |fitted| fitted.added_servers) {
+            0 => "Rerun with these changes".to_owned(),
+            added => format!("Add {} and rerun", counted(added as u64, "server")),
+        };
+        let note = if let Some(Err(conflict)) = &self.fitted {
             conflict.clone()
+        } else if let Some(fitted) = fitted.filter(|fitted| !fitted.notes.is_empty()) {
+            fitted.notes.join(" ")
         } else if switches_protocol {
             "A running cluster can't switch protocols, so this requires a rerun.".to_owned()
         } else if !may_be_given {
@@ -275,8 +285,8 @@ impl Drawer {
                     { note }
                 </p>
                 <button key="discard" type="button" class="quiet" data-testid="policy-discard" onclick={link.callback(|_: MouseEvent| Msg::Discard)}>{ "Discard" }</button>
-                <button key="again" type="button" class="primary" data-testid="policy-again" disabled={self.conflict.is_some()} onclick={link.callback(|_: MouseEvent| Msg::Again)}>
-                    { "Rerun with these changes" }</button>
+                <button key="again" type="button" class="primary" data-testid="policy-again" disabled={matches!(self.fitted, Some(Err(_)))} onclick={link.callback(|_: MouseEvent| Msg::Again)}>
+                    { rerun }</button>
                 if !switches_protocol {
                     <button key="now" type="button" data-testid="policy-now" disabled={!only.is_empty() || !may_be_given} onclick={link.callback(|_: MouseEvent| Msg::Now)}>
                         { "Apply now" }</button>
@@ -312,6 +322,27 @@ fn summary_of(setting: &Setting) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_pending_protocol_shows_its_own_settings_and_offers_the_servers_that_it_needs() {
+        let scenario = Arc::clone(Scenario::by_slug("quorum-overlap").unwrap());
+        let sections = rows::sections(&scenario.settings, &scenario);
+        let props =
+            Props { settings: Shared::new(scenario.settings.clone()), scenario, allowed: None, act: Callback::noop() };
+        let mut drawer = Drawer {
+            sections,
+            pending: Vec::new(),
+            asks: false,
+            fitted: None,
+            reported: Vec::new(),
+            root: NodeRef::default(),
+        };
+        drawer.change(protocol::KEY.to_owned(), "erasure".to_owned(), &props);
+        assert!(find(&drawer.sections, "protocol.write_quorum").is_none());
+        assert!(matches!(drawer.fitted, Some(Ok(Fitted { added_servers: 3, .. }))));
+        drawer.change("protocol.data_shards".to_owned(), "2".to_owned(), &props);
+        assert!(matches!(drawer.fitted, Some(Ok(Fitted { added_servers: 1, .. }))));
+    }
 
     #[test]
     fn an_exercise_unlocks_the_protocol_only_as_a_setting() {

@@ -3,9 +3,11 @@
 pub(crate) mod chaos;
 pub(crate) mod control;
 pub(crate) mod drawer;
+pub(crate) mod fit;
 #[cfg(test)]
 pub(crate) mod fit_tests;
 pub(crate) mod protocol;
 pub(crate) mod reading;
+pub(crate) mod relevance;
 pub(crate) mod rows;
 mod table;

@@ -1,7 +1,7 @@
 //! Switching a scenario to another protocol.
 
 use replicarium_engine::replication::ProtocolKind;
-use replicarium_scenario::{Override, Scenario, ScenarioError};
+use replicarium_scenario::{OVERRIDES_LIMIT, Override, Scenario, ScenarioError};
 
 /// The key that selects the protocol of the files.
 pub(crate) const KEY: &str = "protocol.name";
@@ -25,7 +25,19 @@ pub(crate) fn set_all(scenario: &Scenario, changes: &[(String, String)]) -> Resu
         }
         overrides.push(Override { key: key.clone(), value: value.clone() });
     }
+    if overrides.len() > OVERRIDES_LIMIT {
+        overrides = without_replaced(&overrides);
+    }
     Scenario::parse_with(&scenario.file_name(), &scenario.source, &overrides)
+}
+
+/// Drops each override that a later one replaces. Every switch adds some, and a scenario can have only so many.
+fn without_replaced(overrides: &[Override]) -> Vec<Override> {
+    let replaces = |later: &Override, earlier: &Override| {
+        earlier.key.strip_prefix(&later.key).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    };
+    let is_kept = |(index, one): &(usize, &Override)| !overrides[index + 1..].iter().any(|later| replaces(later, one));
+    overrides.iter().enumerate().filter(is_kept).map(|(_, one)| one.clone()).collect()
 }
 
 /// Moves the old protocol's rules to `[protocol.OLD]`, where they still apply to single files and survive a switch back,

@@ -5,10 +5,11 @@ use replicarium_engine::replication::{ProtocolKind, offered};
 use replicarium_engine::world::WorldSettings;
 use replicarium_scenario::Scenario;
 
-use super::protocol;
 use super::reading::{self, Value};
 use super::table::{CHAOS, CLIENT, FILE, GROUPS, Group, PER_MINUTE, Row, brief, row};
 pub(crate) use super::table::{Live, Look};
+use super::{protocol, relevance};
+use crate::labels;
 
 /// A value that can be chosen.
 #[derive(Clone, Debug, PartialEq)]
@@ -80,7 +81,16 @@ pub(crate) fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Sec
         is_open: false,
         settings: CHAOS.iter().map(|(kind, label)| chaos(kind, label, scenario)).collect(),
     });
+    relevance::adapt(&mut sections, settings);
     sections
+}
+
+/// The label of a setting, if the editor shows it for this scenario.
+pub(crate) fn label(scenario: &Scenario, key: &str) -> Option<String> {
+    let mut all = sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings);
+    let covers =
+        |setting: &Setting| key.strip_prefix(&setting.key).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'));
+    all.find(covers).map(|setting| labels::uncapitalised(&setting.label))
 }
 
 /// The choice of the files' protocol, and of each service's.

@@ -270,7 +270,7 @@ pub(super) const GROUPS: &[Group] = &[
                 Look::Steps,
                 Live::Beginning,
                 LATENCIES,
-                "Nearby replicas respond sooner, but they also fail together.",
+                "Nearby servers respond sooner, but they also fail together.",
             ),
             row(
                 "network.outside_zones",
@@ -278,7 +278,7 @@ pub(super) const GROUPS: &[Group] = &[
                 Look::Steps,
                 Live::Beginning,
                 LATENCIES,
-                "This applies to the coordinator and to clients without a zone. A distant coordinator detects failures later.",
+                "This applies to every node that is in no zone. Its messages take this long to reach any server.",
             ),
             row(
                 "network.bandwidth_per_second",
@@ -340,7 +340,7 @@ pub(super) const CLIENT: &[Row] = &[
         Look::Steps,
         Live::Workload,
         RATES,
-        "A heavier load fills the window and the queues, which exposes bottlenecks.",
+        "A heavier load fills the queues, which exposes bottlenecks.",
     ),
     row(
         "clients[#].workload.read_percent",
@@ -348,7 +348,7 @@ pub(super) const CLIENT: &[Row] = &[
         Look::Steps,
         Live::Workload,
         SHARES,
-        "A read goes to one server, while a write has to wait for acks.",
+        "A read changes nothing on disk, so it is usually cheaper than a write.",
     ),
     row(
         "clients[#].workload.files",

@@ -153,6 +153,7 @@ fn rect(key: String, class: &'static str, (x, y, width, height): (f64, f64, f64,
 
 /// The bands of epochs on top, and along each line that has learned of a later one than the first.
 fn epochs(picture: &Picture) -> Html {
+    let Some(word) = picture.epoch_word else { return Html::default() };
     let (diagram, frame) = (&picture.diagram, &picture.frame);
     let begins: Vec<_> = diagram.epochs();
     let band = match frame.way {
@@ -170,7 +171,7 @@ fn epochs(picture: &Picture) -> Html {
                 <g key={epoch.0}>
                     { rect("band".to_owned(), class, frame.rect((from, until), band), "4") }
                     if wide {
-                        { text("words", classes!("epoch-word"), &format!("epoch {epoch}"), from + 9.0, 33.0, Anchor::Start) }
+                        { text("words", classes!("epoch-word"), &format!("{word} {epoch}"), from + 9.0, 33.0, Anchor::Start) }
                     }
                 </g>
             }

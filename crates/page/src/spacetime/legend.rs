@@ -1,5 +1,6 @@
 //! What the shapes and the lines mean.
 
+use replicarium_engine::replication::Description;
 use replicarium_engine::world::MessageKind;
 use yew::prelude::*;
 
@@ -9,8 +10,9 @@ const SHAPES: [MessageKind; 5] =
     [MessageKind::Update, MessageKind::Ack, MessageKind::Request, MessageKind::Answer, MessageKind::Election];
 
 /// The legend under the diagram; `left_out` says what of it is not drawn.
-pub(crate) fn draw(left_out: Option<&String>) -> Html {
-    let kinds = SHAPES.into_iter().map(|kind| {
+pub(crate) fn draw(left_out: Option<&String>, protocol: Description) -> Html {
+    let occurs = |kind: &MessageKind| *kind != MessageKind::Election || protocol.roles().is_some();
+    let kinds = SHAPES.into_iter().filter(occurs).map(|kind| {
         html! {
             <li key={shapes::name(kind)}>
                 <svg class="dia" width="18" height="18" viewBox="-11 -11 22 22" aria-hidden="true"><g class={shapes::class(kind)}>{ shapes::outline(kind) }</g></svg>

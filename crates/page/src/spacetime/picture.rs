@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::sim::{EventId, NodeId, Span, Time};
 use replicarium_engine::world::{Importance, LossReason, MessageKind};
+use replicarium_session::Session;
 use replicarium_session::analysis::{Arrow, Diagram, Fate, Quiet, Sort};
 
 use super::frame::{Frame, Way};
@@ -74,10 +75,13 @@ pub(crate) struct Picture {
     pub(crate) left_out: Option<String>,
     /// When the learner enters: 0 on the clock.
     pub(crate) zero: Time,
+    /// What the protocol calls an epoch, if it has any.
+    pub(crate) epoch_word: Option<&'static str>,
 }
 
 impl Picture {
-    pub(crate) fn new(diagram: Diagram, options: Options, anchor: Time, zero: Time, room: (f64, f64)) -> Self {
+    pub(crate) fn new(diagram: Diagram, options: Options, anchor: Time, session: &Session, room: (f64, f64)) -> Self {
+        let (zero, epoch_word) = (session.start(), session.description().roles().map(|roles| roles.epoch));
         let folds = if options.fold { folds(&diagram, room) } else { Vec::new() };
         let frame = Frame::new(&diagram, room, &folds);
         let is_heartbeat = |arrow: &&Arrow| arrow.cargo.kind == MessageKind::Heartbeat;
@@ -86,7 +90,7 @@ impl Picture {
         let (marks, marks_left) = marks(&diagram, &frame, options, anchor);
         let left_out = left_out(&diagram, (arrows.len(), arrows_left), (marks.len(), marks_left));
         let labels = labels(&frame, &marks, &arrows);
-        Self { diagram, frame, marks, arrows, labels, heartbeats, left_out, zero }
+        Self { diagram, frame, marks, arrows, labels, heartbeats, left_out, zero, epoch_word }
     }
 
     /// The mark of an event.
@@ -142,7 +146,7 @@ fn left_out(diagram: &Diagram, arrows: (usize, usize), marks: (usize, usize)) ->
         format!("Showing the {drawn} messages closest to this moment, out of {all}. Zoom in to see the rest.")
     });
     let nothing = (arrows.0 + marks.0 == 0)
-        .then_some("Only heartbeats so far. Write a file, or press Play, and see what happens.");
+        .then_some("Nothing to show so far. Write a file, or press Play, and see what happens.");
     nearest.or(window.or(nothing).map(str::to_owned))
 }
 

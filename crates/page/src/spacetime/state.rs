@@ -135,7 +135,7 @@ impl Diagrammer {
             if diagram.is_cut {
                 self.window = Some((diagram.from, diagram.to.since(diagram.from).max(SHORTEST)));
             }
-            self.picture = Some(Shared::new(Picture::new(diagram, self.options, anchor, session.start(), room)));
+            self.picture = Some(Shared::new(Picture::new(diagram, self.options, anchor, session, room)));
             self.made = Some(made);
             self.light(session);
         }

@@ -140,13 +140,16 @@ impl Known<'_> {
         let roles = self.view.policy.description().roles();
         let can_promote = server.role != Role::Primary && roles.is_some();
         let promotion = roles.map(|roles| format!("make it the {}", roles.leader)).unwrap_or_default();
+        let promote = if roles.is_some_and(|roles| roles.is_appointed) { "Promote" } else { "Transfer leadership" };
+        let reword = |text: &str| labels::reword(text, self.view.policy.description());
+        let wipe = reword("erase all its copies");
         let offered: &[(ServerAct, &str, &str, &str, &'static str)] = match server.status {
             ServerStatus::Up => &[
                 (ServerAct::Kill, "kill", "Kill", "its disk is lost", "K"),
                 (ServerAct::Crash, "crash", "Crash", "its disk is kept", "C"),
                 (ServerAct::Pause, "pause", "Pause", "it stops responding", "Z"),
-                (ServerAct::Wipe, "wipe", "Wipe", "erase all its copies", "X"),
-                (ServerAct::Promote, "promote", "Promote", &promotion, "P"),
+                (ServerAct::Wipe, "wipe", "Wipe", &wipe, "X"),
+                (ServerAct::Promote, "promote", promote, &promotion, "P"),
                 (ServerAct::Remove, "remove", "Remove", "it leaves gracefully", "Del"),
             ],
             ServerStatus::Paused => &[
@@ -191,7 +194,7 @@ impl Known<'_> {
             about: format!("{} · {}{replaced}", server.zone, labels::state(server, self.view)),
             sections: vec![
                 Section { title: String::new(), items },
-                Section { title: "Copies".to_owned(), items: copies.collect() },
+                Section { title: reword("Copies"), items: copies.collect() },
             ],
         }
     }

@@ -1,6 +1,6 @@
 //! What happens to an update, in four steps above the stage: the words stay, and the step that is true now is marked.
 
-use replicarium_engine::replication::Acks;
+use replicarium_engine::replication::{Acks, Roles};
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{Ripple, RippleStep};
 use yew::prelude::*;
@@ -16,6 +16,8 @@ const MOST_NAMES: usize = 3;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) ripple: Ripple,
+    #[prop_or(Roles::PRIMARY)]
+    pub(crate) roles: Roles,
     /// Whether time passes slowly enough, or not at all, so that one can see a step.
     pub(crate) can_follow: bool,
     pub(crate) act: Callback<Act>,
@@ -32,12 +34,12 @@ pub(crate) fn followed(ripple: Ripple, can_follow: bool) -> Ripple {
 
 /// The four steps.
 #[component]
-pub(crate) fn Steps(Props { ripple, can_follow, act }: &Props) -> Html {
+pub(crate) fn Steps(Props { ripple, roles, can_follow, act }: &Props) -> Html {
     let now = ripple.step;
     let steps = [RippleStep::Asked, RippleStep::Spreads, RippleStep::Acks, RippleStep::Done].map(|step| {
         let is_now = now == Some(step);
         html! {
-            <li key={format!("{step:?}")} aria-current={is_now.then_some("step")}>{ told(ripple, step, now.is_some()) }</li>
+            <li key={format!("{step:?}")} aria-current={is_now.then_some("step")}>{ told(ripple, *roles, step, now.is_some()) }</li>
         }
     });
     let on_slow = {
@@ -55,20 +57,21 @@ pub(crate) fn Steps(Props { ripple, can_follow, act }: &Props) -> Html {
     }
 }
 
-fn told(ripple: &Ripple, step: RippleStep, is_followed: bool) -> Html {
+fn told(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool) -> Html {
+    let Roles { leader, follower, .. } = roles;
     let replicas: Vec<String> = ripple.replicas.iter().map(|(server, _)| server.to_string()).collect();
     if let Some(last) = ripple.last.filter(|_| step != RippleStep::Done) {
         return passed_on(ripple, step, last, is_followed);
     }
     match step {
-        RippleStep::Asked => html! { <>{ format!("{}, the primary, gets the update", ripple.primary) }</> },
-        RippleStep::Spreads => html! { <>{ format!("it sends the update to {}", names(&replicas)) }</> },
+        RippleStep::Asked => html! { <>{ format!("{}, the {leader}, gets the update", ripple.primary) }</> },
+        RippleStep::Spreads => html! { <>{ format!("it sends the update to {}", names(&replicas, follower)) }</> },
         RippleStep::Acks => {
             let who = match (ripple.acks, replicas.len()) {
-                (Acks::Count(needed), there) if needed < there && needed == 1 => "one replica acks".to_owned(),
-                (Acks::Count(needed), there) if needed < there => format!("{needed} replicas ack"),
-                (Acks::None | Acks::All | Acks::Count(_), 1) => "the replica acks".to_owned(),
-                (Acks::None | Acks::All | Acks::Count(_), _) => "each replica acks".to_owned(),
+                (Acks::Count(needed), there) if needed < there && needed == 1 => format!("one {follower} acks"),
+                (Acks::Count(needed), there) if needed < there => format!("{needed} {follower}s ack"),
+                (Acks::None | Acks::All | Acks::Count(_), 1) => format!("the {follower} acks"),
+                (Acks::None | Acks::All | Acks::Count(_), _) => format!("each {follower} acks"),
             };
             let each = ripple.replicas.iter().map(|(server, said)| ack(*server, *said && is_followed));
             html! {
@@ -82,6 +85,8 @@ fn told(ripple: &Ripple, step: RippleStep, is_followed: bool) -> Html {
         }
         RippleStep::Done => match ripple.acks {
             Acks::None => html! { <>{ "the next update doesn't wait" }</> },
+            // An elected leader sends the next entry without waiting for this one.
+            Acks::Count(_) if !roles.is_appointed => html! { <>{ "the update is committed" }</> },
             Acks::Count(_) | Acks::All => html! { <>{ "the next update can start" }</> },
         },
     }
@@ -119,11 +124,11 @@ fn ack(server: ServerId, said: bool) -> Html {
     }
 }
 
-fn names(replicas: &[String]) -> String {
+fn names(replicas: &[String], follower: &str) -> String {
     match replicas {
         [one] => one.clone(),
         [first @ .., last] if replicas.len() <= MOST_NAMES => format!("{} and {last}", first.join(", ")),
-        many => format!("its {} replicas", many.len()),
+        many => format!("its {} {follower}s", many.len()),
     }
 }
 
@@ -133,7 +138,7 @@ mod tests {
 
     #[test]
     fn a_few_replicas_are_named_and_many_are_counted() {
-        let named = |count: usize| names(&(2..2 + count).map(|at| format!("S{at}")).collect::<Vec<_>>());
+        let named = |count: usize| names(&(2..2 + count).map(|at| format!("S{at}")).collect::<Vec<_>>(), "replica");
         assert_eq!(named(1), "S2");
         assert_eq!(named(3), "S2, S3 and S4");
         assert_eq!(named(4), "its 4 replicas");

@@ -77,6 +77,8 @@ pub(crate) struct Mark {
 pub(crate) struct Band {
     pub(crate) from: Time,
     pub(crate) epoch: u64,
+    /// What the protocol calls an epoch.
+    pub(crate) word: &'static str,
 }
 
 /// Marks and bands, over the whole track.
@@ -243,12 +245,13 @@ impl Timeline {
                     last_good = Some(at);
                 }
             }
-            if self.next_track.bands.is_empty() && session.description().roles().is_some() {
-                self.next_track.bands.push(Band { from: Time::ZERO, epoch: 1 });
+            let word = session.description().roles().map(|roles| roles.epoch);
+            if let Some(word) = word.filter(|_| self.next_track.bands.is_empty()) {
+                self.next_track.bands.push(Band { from: Time::ZERO, epoch: 1, word });
             }
             let latest = self.next_track.bands.last().map_or(0, |band| band.epoch);
-            if let Some(epoch) = line.epoch.filter(|epoch| *epoch > latest) {
-                self.next_track.bands.push(Band { from: line.at, epoch });
+            if let Some((epoch, word)) = line.epoch.filter(|epoch| *epoch > latest).zip(word) {
+                self.next_track.bands.push(Band { from: line.at, epoch, word });
                 self.has_new_marks = true;
             }
             if line.fell.is_some() || line.epoch.is_some() {

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use replicarium_engine::check::CopiesOverTime;
+use replicarium_engine::replication::Description;
 use replicarium_engine::sim::{FileId, Time};
 use yew::prelude::*;
 
@@ -51,11 +52,12 @@ impl Curve {
     }
 
     /// The same in words.
-    fn words(&self, name: &str) -> String {
+    fn words(&self, name: &str, protocol: Description) -> String {
         let (Some((start, first)), Some((_, last))) = (self.points.first(), self.points.last()) else {
             return format!("{name}: not sampled yet");
         };
-        let copies = |count: u16| if count == 1 { "1 copy".to_owned() } else { format!("{count} copies") };
+        let copies =
+            |count: u16| labels::reword(&format!("{count} {}", if count == 1 { "copy" } else { "copies" }), protocol);
         let mut words = format!("{name}: {} at the start", copies(*first));
         if let Some((at, fewest)) = self.points.iter().min_by_key(|(_, count)| *count)
             && (fewest < first || fewest < last)
@@ -82,7 +84,7 @@ pub(super) fn charts(figures: &Figures) -> Html {
             <li key={name.clone()} style={labels::hue_style(curve.file)} data-testid={format!("copies-{name}")} data-last={last.clone()}>
                 <span class="swatch"></span>
                 <span class="rowname" title={name.clone()}>{ labels::fit(&name, 14) }</span>
-                <svg viewBox={format!("0 0 {WIDTH} {HEIGHT}")} preserveAspectRatio="none" role="img" aria-label={curve.words(&name)}>
+                <svg viewBox={format!("0 0 {WIDTH} {HEIGHT}")} preserveAspectRatio="none" role="img" aria-label={curve.words(&name, figures.protocol)}>
                     <path class="floor" d={format!("M0 {HEIGHT}H{WIDTH}")} />
                     <path class="curve" d={path} />
                 </svg>
@@ -123,11 +125,12 @@ mod tests {
 
     #[test]
     fn the_words_tell_the_first_the_fewest_and_the_last() {
+        let protocol = replicarium_engine::replication::Policy::default().description();
         assert_eq!(
-            curve(&[3, 3, 1, 2]).words("a.txt"),
+            curve(&[3, 3, 1, 2]).words("a.txt", protocol),
             "a.txt: 3 copies at the start, a minimum of 1 copy at 0.100 s, 2 copies at the end"
         );
-        assert_eq!(curve(&[3, 3]).words("a.txt"), "a.txt: 3 copies at the start, 3 copies at the end");
-        assert_eq!(curve(&[]).words("a.txt"), "a.txt: not sampled yet");
+        assert_eq!(curve(&[3, 3]).words("a.txt", protocol), "a.txt: 3 copies at the start, 3 copies at the end");
+        assert_eq!(curve(&[]).words("a.txt", protocol), "a.txt: not sampled yet");
     }
 }

@@ -27,8 +27,7 @@ pub(super) const LAG_P99: &str =
 pub(super) const LAG_MAX: &str =
     "The longest time, in ms, that an update took from the primary's log to this replica's disk.";
 
-pub(super) const UNTIL_PRIMARY: &str =
-    "The failover time, from the fault until the new primary learned of its promotion.";
+pub(super) const UNTIL_PRIMARY: &str = "The failover time, from the fault until the new primary took over.";
 pub(super) const FROM_SUSPICION: &str = "The part of the failover time after the coordinator suspected the old primary. The rest was spent detecting the failure.";
 pub(super) const UNTIL_ACKNOWLEDGED: &str =
     "The time from the fault to the next acknowledged write. This is the failover as a client sees it.";
@@ -37,8 +36,7 @@ pub(super) const COPIES_ANEW: &str = "Re-replication. The cluster recreated thes
 pub(super) const COPIES_CORRUPT: &str =
     "Corrupt copies found by a read or a scrub. They are replaced from good copies.";
 
-pub(super) const MESSAGES_SENT: &str =
-    "Messages sent over all links, including requests, updates, acks, heartbeats and votes.";
+pub(super) const MESSAGES_SENT: &str = "Messages sent over all links, by clients as well as servers.";
 pub(super) const MESSAGES_LOST: &str =
     "Messages that never arrived because of packet loss, a cut link or a server that was down.";
 pub(super) const BYTES_SENT: &str = "Bytes sent over all links, including a header of about 100 bytes per message.";
@@ -46,6 +44,7 @@ pub(super) const BYTES_WRITTEN: &str =
     "Bytes written to all disks, synced or not, including a header of about 100 bytes per record.";
 pub(super) const BYTES_STORED: &str =
     "Bytes of file data on all disks, including servers that are down. This is the storage cost of redundancy.";
-pub(super) const AMPLIFICATION: &str = "Bytes written to disk for each byte that a client wrote. Three copies cost at least 3, and log records, headers and repairs add more.";
+pub(super) const AMPLIFICATION: &str = "Bytes written to disk for each byte that a client wrote. Redundancy sets the minimum, and log records, headers and repairs add more.";
 
 pub(super) const COPIES: &str = "The number of servers, up or down, that have the file's latest acknowledged version intact on disk. At 0, the file is lost.";
+pub(super) const SHARDS: &str = "The number of servers, up or down, that have an intact shard of the file's latest acknowledged version on disk. With fewer than its data shards, the file is lost.";

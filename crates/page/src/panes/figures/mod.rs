@@ -5,6 +5,7 @@ mod meanings;
 mod sheet;
 
 use replicarium_engine::check::Metrics;
+use replicarium_engine::replication::Description;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::View;
 use replicarium_session::Session;
@@ -22,8 +23,7 @@ pub(crate) struct Figures {
     names: Vec<String>,
     /// The servers that follow the primary; nothing where there are services and no files.
     replicas: Option<Vec<ServerId>>,
-    /// Whether the files have a primary, without which there is neither lag nor failover.
-    has_primary: bool,
+    protocol: Description,
 }
 
 impl Figures {
@@ -33,7 +33,7 @@ impl Figures {
         let servers = view.servers.iter().map(|server| server.id);
         let replicas = servers.filter(|server| Some(*server) != view.coordinator.primary).collect();
         let replicas = (!serves_only(view)).then_some(replicas);
-        Self { metrics, names, replicas, has_primary: view.policy.description().roles().is_some() }
+        Self { metrics, names, replicas, protocol: view.policy.description() }
     }
 }
 
@@ -66,13 +66,13 @@ impl Component for FiguresPane {
         let Metrics { from, until, copies, .. } = &figures.metrics;
         let toggle = ctx.link().callback(|label: String| label);
         let mut sections: Vec<Html> = sheet::sections(&figures.metrics, figures.replicas.as_deref())
-            .iter()
-            .filter(|section| figures.has_primary || !["lag", "failover"].contains(&section.slug))
-            .map(|section| self.section(section, &toggle))
+            .into_iter()
+            .filter_map(|section| section.for_protocol(figures.protocol))
+            .map(|section| self.section(&section, &toggle))
             .collect();
         if figures.replicas.is_some() {
             // The charts stand where the story turns from clients to copies.
-            sections.insert(3, self.copies(copies::note(copies), figures, &toggle));
+            sections.insert(sections.len() - 2, self.copies(copies::note(copies), figures, &toggle));
         }
         html! {
             <div class="figures" data-testid="figures">
@@ -101,8 +101,8 @@ impl FiguresPane {
             rows.iter().flat_map(|row| self.row(row, columns, across, toggle)).collect()
         };
         html! {
-            <section key={*slug} class={*slug} aria-label={*title}>
-                <h2 key="title">{ *title }</h2>
+            <section key={*slug} class={*slug} aria-label={title.clone()}>
+                <h2 key="title">{ title }</h2>
                 <p key="note" class="pane-note" data-testid={format!("note-{slug}")}>{ note }</p>
                 <table key="table"><thead key="head">{ for head }</thead><tbody key="body">{ for body }</tbody></table>
             </section>
@@ -137,7 +137,7 @@ impl FiguresPane {
             Callback::from(move |_: MouseEvent| toggle.emit(slug.clone()))
         };
         html! {
-            <button class="term" title={*meaning} aria-expanded={open.to_string()} data-testid={format!("term-{slug}")} {onclick}>
+            <button class="term" title={meaning.clone()} aria-expanded={open.to_string()} data-testid={format!("term-{slug}")} {onclick}>
                 <span>{ text }</span>{ unit }
             </button>
         }
@@ -147,18 +147,19 @@ impl FiguresPane {
         (self.open.as_ref() == Some(&label.slug)).then(|| {
             html! {
                 <tr key={format!("meaning-{}", label.slug)} class="meaning">
-                    <td colspan={across.to_string()} data-testid="meaning">{ label.meaning }</td>
+                    <td colspan={across.to_string()} data-testid="meaning">{ &label.meaning }</td>
                 </tr>
             }
         })
     }
 
     fn copies(&self, note: String, figures: &Figures, toggle: &Callback<String>) -> Html {
-        let title = "Copies over time";
-        let label = Label { slug: "copies".to_owned(), text: title.to_owned(), unit: "", meaning: meanings::COPIES };
+        let title = labels::reword("Copies over time", figures.protocol);
+        let meaning = if figures.protocol.shards_needed().is_some() { meanings::SHARDS } else { meanings::COPIES };
+        let label = Label { slug: "copies".to_owned(), text: title.clone(), unit: "", meaning: meaning.to_owned() };
         let mut parts = vec![html! { <h2 key="title">{ self.label(&label, toggle) }</h2> }];
         if self.open.as_ref() == Some(&label.slug) {
-            parts.push(html! { <p key="meaning" class="meaning" data-testid="meaning">{ label.meaning }</p> });
+            parts.push(html! { <p key="meaning" class="meaning" data-testid="meaning">{ &label.meaning }</p> });
         }
         parts.push(html! { <p key="note" class="pane-note">{ note }</p> });
         parts.push(html! { <div key="charts">{ copies::charts(figures) }</div> });

@@ -1,6 +1,7 @@
 //! What was measured, as sections of tables: which figures there are, what each means, and why one may be missing.
 
 use replicarium_engine::check::{FailoverTimes, Metrics, Operations, Repairs, ReplicaLag};
+use replicarium_engine::replication::Description;
 use replicarium_engine::sim::{ServerId, Span};
 
 use super::meanings as mean;
@@ -10,12 +11,29 @@ use crate::labels;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Section {
     pub(crate) slug: &'static str,
-    pub(crate) title: &'static str,
+    pub(crate) title: String,
     /// What the figures rest on, or why there are none yet.
     pub(crate) note: String,
     /// The heads of the columns of figures; none above a single column that needs no name.
     pub(crate) columns: Vec<Label>,
     pub(crate) rows: Vec<Row>,
+}
+
+impl Section {
+    /// The section in a protocol's words, with the rows that apply to it; none if it doesn't apply at all.
+    pub(crate) fn for_protocol(mut self, protocol: Description) -> Option<Self> {
+        match protocol.roles() {
+            None if ["lag", "failover"].contains(&self.slug) => return None,
+            // No coordinator suspects an elected leader.
+            Some(roles) if !roles.is_appointed => self.rows.retain(|row| row.label.slug != "from-suspicion"),
+            None | Some(_) => {}
+        }
+        let labels = self.columns.iter_mut().chain(self.rows.iter_mut().map(|row| &mut row.label));
+        for text in labels.flat_map(|label| [&mut label.text, &mut label.meaning]).chain([&mut self.note]) {
+            *text = labels::reword(text, protocol);
+        }
+        Some(self)
+    }
 }
 
 /// One row of a table.
@@ -34,7 +52,7 @@ pub(crate) struct Label {
     /// The unit of its figures; empty for plain counts and where each figure has its own.
     pub(crate) unit: &'static str,
     /// What it means, in a sentence or two; empty for a name that needs no explanation.
-    pub(crate) meaning: &'static str,
+    pub(crate) meaning: String,
 }
 
 /// One figure.
@@ -48,7 +66,7 @@ pub(crate) enum Cell {
 }
 
 fn term(slug: &str, text: &str, unit: &'static str, meaning: &'static str) -> Label {
-    Label { slug: slug.to_owned(), text: text.to_owned(), unit, meaning }
+    Label { slug: slug.to_owned(), text: text.to_owned(), unit, meaning: meaning.to_owned() }
 }
 
 fn name(slug: &str, text: &str) -> Label {
@@ -159,7 +177,7 @@ fn clients(metrics: &Metrics, has_files: bool) -> Section {
     ];
     Section {
         slug: "clients",
-        title: "Client operations",
+        title: "Client operations".to_owned(),
         note: format!("Completed so far: {}.", notes.join(", ")),
         columns: kinds.iter().map(|(title, kind, _)| name(kind, title)).collect(),
         rows: rows.into_iter().chain(wrong_reads).collect(),
@@ -203,7 +221,7 @@ fn lag(lags: &[ReplicaLag], replicas: &[ServerId]) -> Section {
     };
     Section {
         slug: "lag",
-        title: "Replication lag",
+        title: "Replication lag".to_owned(),
         note: note.to_owned(),
         columns: vec![
             term("lag-now", "now", "", mean::LAG_NOW),
@@ -234,7 +252,7 @@ fn failover(metrics: &Metrics) -> Section {
     };
     Section {
         slug: "failover",
-        title: "Failover",
+        title: "Failover".to_owned(),
         note,
         columns: vec![name("failover-last", "Last"), name("failover-longest", "Longest")],
         rows: vec![
@@ -266,7 +284,7 @@ fn repair(metrics: &Metrics) -> Section {
         if begun == 0 { "No repairs yet." } else { "How many repairs started, and how long the longest one took." };
     Section {
         slug: "repair",
-        title: "Repair",
+        title: "Repair".to_owned(),
         note: note.to_owned(),
         columns: vec![name("repair-begun", "Started"), Label { unit: "ms", ..name("repair-longest", "Longest") }],
         rows: vec![
@@ -296,8 +314,8 @@ fn cost(metrics: &Metrics, has_files: bool) -> Section {
     }
     Section {
         slug: "cost",
-        title: "Cost",
-        note: "Totals for all servers, coordinators and links.".to_owned(),
+        title: "Cost".to_owned(),
+        note: "Totals for the whole cluster.".to_owned(),
         columns: Vec::new(),
         rows,
     }

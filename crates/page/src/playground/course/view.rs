@@ -38,7 +38,7 @@ impl Playground {
                 <div key="waiting" class="waiting">{ self.waiting() }</div>
                 <div key="toasts" class="toasts course-toasts">{ self.toast() }</div>
                 <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.spoken }</div>
-                <div key="dialogs">{ if self.dialog == Some(Dialog::Help) { dialogs::help::draw(act) } else { Html::default() } }</div>
+                <div key="dialogs">{ if self.dialog == Some(Dialog::Help) { dialogs::help::draw(None, act) } else { Html::default() } }</div>
             </div>
         })
     }

@@ -1,0 +1,173 @@
+//! Fitting a scenario to another protocol, or to other rules: more servers, and nothing that the protocol can't have.
+
+use replicarium_engine::replication::counted;
+use replicarium_engine::sim::SERVERS_LIMIT;
+use replicarium_engine::text::listed;
+use replicarium_engine::world::Command;
+use replicarium_scenario::embedding::without_entry;
+use replicarium_scenario::{Scenario, ScenarioError};
+
+use super::{protocol, relevance, rows};
+use crate::labels;
+
+type Change = (String, String);
+
+const ZONES: &str = "cluster.zones";
+const SERVERS: &str = "cluster.servers";
+const COORDINATORS: &str = "cluster.coordinators";
+/// More files than this are counted instead of named.
+const MOST_NAMES: usize = 3;
+
+/// A scenario with the requested changes, and with whatever else they needed.
+pub(crate) struct Fitted {
+    pub(crate) scenario: Scenario,
+    pub(crate) added_servers: usize,
+    /// What else was changed or left out, a sentence each.
+    pub(crate) notes: Vec<String>,
+}
+
+/// Applies changes. If they concern the protocol, it also adjusts the settings in their way, as far as `may_set` allows.
+pub(crate) fn fit(scenario: &Scenario, changes: &[Change], may_set: &dyn Fn(&str) -> bool) -> Result<Fitted, String> {
+    let is_about_protocol = changes.iter().any(|(key, _)| key.starts_with("protocol."));
+    let may_adjust = |key: &str| is_about_protocol && may_set(key) && changes.iter().all(|(chosen, _)| chosen != key);
+    let mut adjustments = Adjustments { base: scenario.clone(), settings: Vec::new(), servers: 0, skipped: 0 };
+    let mut previous = None;
+    loop {
+        // The requested changes come last, because the last override names the branch.
+        let all = [adjustments.cluster(), adjustments.settings.clone(), changes.to_vec()].concat();
+        match protocol::set_all(&adjustments.base, &all) {
+            Ok(fitted) => return Ok(adjustments.finish(scenario, fitted)),
+            Err(error) => {
+                // An error that an added server doesn't change has another cause.
+                let is_new = previous.as_ref() != Some(&(error.field.clone(), error.message.clone()));
+                if !is_new || !adjustments.resolve(&error, &may_adjust) {
+                    return Err(format!("These settings can't run: {}.", error.message));
+                }
+                previous = (!error.field.contains(".policy")).then_some((error.field, error.message));
+            }
+        }
+    }
+}
+
+struct Adjustments {
+    /// The scenario without the planned commands that were skipped.
+    base: Scenario,
+    settings: Vec<Change>,
+    servers: usize,
+    skipped: usize,
+}
+
+impl Adjustments {
+    /// Makes one adjustment against an error; false if there is none.
+    fn resolve(&mut self, error: &ScenarioError, may_adjust: &dyn Fn(&str) -> bool) -> bool {
+        let field = error.field.as_str();
+        if field.starts_with("protocol") {
+            self.servers += 1;
+            return may_adjust(ZONES) && self.base.settings.servers.len() + self.servers <= SERVERS_LIMIT;
+        }
+        if let Some((number, _)) = field.strip_prefix("at[").and_then(|rest| rest.split_once("].policy")) {
+            let plan = number.parse().ok().and_then(|number| without_entry(&self.base, number));
+            let Some(Ok(base)) = plan.filter(|_| may_adjust("at")).map(|plan| self.base.set(&plan.key, &plan.value))
+            else {
+                return false;
+            };
+            // The later entries have other numbers now.
+            self.settings.retain(|(key, _)| !key.starts_with("at["));
+            (self.base, self.skipped) = (base, self.skipped + 1);
+            return true;
+        }
+        let value = match field {
+            COORDINATORS => "1",
+            _ if field.ends_with(".copies") => "\"every server\"",
+            _ => return false,
+        };
+        self.settings.push((field.to_owned(), value.to_owned()));
+        may_adjust(field)
+    }
+
+    /// The settings that add the servers. Each gets a zone of its own if the others have one, or else the zones take turns.
+    fn cluster(&self) -> Vec<Change> {
+        if self.servers == 0 {
+            return Vec::new();
+        }
+        let mut zones: Vec<u8> = self.base.settings.servers.iter().map(|zone| zone.0).collect();
+        let mut used = zones.clone();
+        used.sort_unstable();
+        used.dedup();
+        let unused: Vec<u8> = (0..26).filter(|zone| used.len() == zones.len() && !used.contains(zone)).collect();
+        for added in 0..self.servers {
+            let emptiest = used.iter().min_by_key(|zone| zones.iter().filter(|other| other == zone).count());
+            zones.extend(unused.get(added).or(emptiest));
+        }
+        let letters: Vec<String> = zones.iter().map(|zone| format!("\"{}\"", char::from(b'A' + zone))).collect();
+        let mut changes = vec![(ZONES.to_owned(), format!("[{}]", letters.join(", ")))];
+        if self.base.named_settings().iter().any(|(key, _)| key == SERVERS) {
+            changes.push((SERVERS.to_owned(), zones.len().to_string()));
+        }
+        changes
+    }
+
+    fn finish(self, old: &Scenario, new: Scenario) -> Fitted {
+        let mut notes = Vec::new();
+        let (had, has) = (old.settings.servers.len(), new.settings.servers.len());
+        let is_switch = old.settings.policy.files != new.settings.policy.files;
+        if self.servers > 0 {
+            notes.push(format!("This needs {has} servers, and the scenario has {had}."));
+        }
+        let owners: Vec<String> = self.settings.iter().filter_map(|(key, _)| owner_of_copies(old, key)).collect();
+        if !owners.is_empty() {
+            let owners = if owners.len() > MOST_NAMES { counted(owners.len() as u64, "file") } else { listed(&owners) };
+            notes.push(format!("The number of copies of {owners} doesn't fit, so it is left out."));
+        }
+        if self.settings.iter().any(|(key, _)| key == COORDINATORS) {
+            notes.push("The cluster gets a coordinator.".to_owned());
+        }
+        if self.skipped > 0 {
+            notes.push(format!("Left out of the plan: {}.", counted(self.skipped as u64, "policy change")));
+        }
+        if is_switch {
+            notes.extend(without_effect(old, &new));
+        }
+        Fitted { scenario: new, added_servers: self.servers, notes }
+    }
+}
+
+/// Whose number of copies a key sets, if it sets one.
+fn owner_of_copies(scenario: &Scenario, key: &str) -> Option<String> {
+    let name = labels::setting_name(scenario, key);
+    key.ends_with(".copies").then(|| match name.strip_prefix("copies of ") {
+        Some(client) if key.starts_with("clients") => format!("{client}'s files"),
+        Some(file) => file.to_owned(),
+        None => "a planned write".to_owned(),
+    })
+}
+
+/// Lists the settings and planned commands that stay in the scenario, for a switch back, but do nothing now.
+fn without_effect(old: &Scenario, new: &Scenario) -> Option<String> {
+    let is_idle = |key: &String| !key.ends_with(".copies") && !relevance::applies(&setting_of(key), &new.settings);
+    let named = old.named_settings().into_iter().map(|(key, _)| key).filter(is_idle);
+    let mut idle: Vec<String> =
+        named.filter_map(|key| Some(format!("the setting “{}”", rows::label(old, &key)?))).collect();
+    idle.dedup();
+    let roles = new.settings.policy.description().roles();
+    let mut count = |noun: &str, is_idle: &dyn Fn(&Command) -> bool| {
+        let count = new.plan.iter().filter(|timed| is_idle(&timed.command)).count();
+        idle.extend((count > 0).then(|| counted(count as u64, noun)));
+    };
+    count("planned promotion", &|command| matches!(command, Command::Promote { .. }) && roles.is_none());
+    count("planned election timeout", &|command| {
+        matches!(command, Command::ForceTimeout { .. }) && roles.is_none_or(|roles| roles.is_appointed)
+    });
+    if new.settings.coordinators > 0 && !new.settings.needs_coordinator() {
+        idle.push("the coordinator and its faults".to_owned());
+    }
+    (!idle.is_empty()).then(|| format!("No effect with {}: {}.", new.settings.policy.files.title(), listed(&idle)))
+}
+
+/// The setting that a key is part of, as `policy.detector` for `policy.detector.time_out`.
+fn setting_of(key: &str) -> String {
+    key.split('.').take(2).collect::<Vec<_>>().join(".")
+}
+
+#[cfg(test)]
+mod tests;
