@@ -37,7 +37,7 @@ fn a_student_sees_what_the_acks_buy_and_where_the_two_part() {
         )
         .await;
         compare_acks(&page).await;
-        assert_eq!(page.text("compare-different").await, "protocol.acks");
+        assert_eq!(page.text("compare-different").await, "acks required");
         assert_eq!(judgement(&page, "lost").await, "better");
         assert_eq!(judgement(&page, "promotions").await, "same");
         let first = page.clock().await;

@@ -1,20 +1,65 @@
 //! The line on top: what is the same in both worlds, what differs, and the ways to other worlds.
 
-use replicarium_session::analysis::{Setup, Side};
+use replicarium_engine::text::listed;
+use replicarium_session::analysis::{Comparison, Setup, Side};
 use yew::prelude::*;
 
 use super::Move;
 use crate::act::Act;
+use crate::labels;
+use crate::policy::{protocol, rows};
+
+/// More differences than this are counted instead of named.
+const MOST_NAMES: usize = 3;
+
+/// How two runs are set up, with the differences in plain words.
+pub(crate) struct Summary {
+    setup: Setup,
+    difference: String,
+}
+
+impl Summary {
+    pub(crate) fn of(comparison: &Comparison) -> Self {
+        let scenarios = Side::BOTH.map(|side| comparison.world(side).session().scenario());
+        let mut setup = comparison.setup().clone();
+        // Two protocols have different settings as a matter of course.
+        if scenarios[0].settings.policy.files != scenarios[1].settings.policy.files {
+            setup.different.retain(|contrast| contrast.key == protocol::KEY || !contrast.key.starts_with("protocol."));
+        }
+        let mut names: Vec<String> = Vec::new();
+        for contrast in &mut setup.different {
+            let key = contrast.key.as_str();
+            let has_label = key != protocol::KEY && !key.contains('[');
+            let label = scenarios.iter().filter(|_| has_label).find_map(|scenario| rows::label(scenario, key));
+            contrast.key = label.unwrap_or_else(|| {
+                let names = scenarios.map(|scenario| labels::setting_name(scenario, key));
+                let plain = |key: &str| key.replace(['.', '_', '['], " ").replace(']', "");
+                names
+                    .into_iter()
+                    .find(|name| name.contains(" of "))
+                    .unwrap_or_else(|| plain(key.trim_end_matches(".name")))
+            });
+            if !names.contains(&contrast.key) {
+                names.push(contrast.key.clone());
+            }
+        }
+        if names.len() > MOST_NAMES {
+            let more = names.drain(MOST_NAMES..).count();
+            names.push(format!("{more} more"));
+        }
+        Self { setup, difference: if names.is_empty() { "nothing".to_owned() } else { listed(&names) } }
+    }
+}
 
 /// The line; without a setup, the runs are being opened.
-pub(crate) fn draw(setup: Option<&Setup>, act: &Callback<Act>) -> Html {
+pub(crate) fn draw(summary: Option<&Summary>, act: &Callback<Act>) -> Html {
     let send = |what: Move| {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::Compare(what.clone())))
     };
     html! {
         <div key="same" class="same-bar" data-testid="compare-setup">
-            if let Some(setup) = setup {
+            if let Some(Summary { setup, difference }) = summary {
                 <p key="same">
                     <span class="quiet">{ "Same in both: " }</span>
                     { for setup.same.iter().enumerate().map(|(index, same)| html! {
@@ -27,7 +72,7 @@ pub(crate) fn draw(setup: Option<&Setup>, act: &Callback<Act>) -> Html {
                 </p>
                 <p key="different">
                     <span class="quiet">{ "Different: " }</span>
-                    <b data-testid="compare-different" title={tell(setup)}>{ setup.difference() }</b>
+                    <b data-testid="compare-different" title={tell(setup)}>{ difference }</b>
                 </p>
             } else {
                 <p key="same" class="quiet">{ "Starting both runs…" }</p>

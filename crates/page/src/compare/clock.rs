@@ -1,5 +1,6 @@
 //! One clock for both worlds: the controls, a track for each with its marks, and one cursor.
 
+use replicarium_engine::replication::Roles;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_session::analysis::{Comparison, Landmark, Side};
 use web_sys::HtmlInputElement;
@@ -38,7 +39,7 @@ fn told(landmark: Landmark) -> (&'static str, &'static str) {
         Landmark::Refused => ("refused", "refused"),
         Landmark::Fault => ("fault", "fault"),
         Landmark::Loss => ("loss", "acknowledged write lost"),
-        Landmark::NewPrimary => ("primary", "new primary"),
+        Landmark::NewPrimary => ("primary", "new"),
         Landmark::Restart => ("back", "recovered"),
     }
 }
@@ -61,6 +62,7 @@ struct Mark {
 struct Lane {
     marks: Vec<Mark>,
     epochs: Vec<(Span, u64)>,
+    roles: Option<Roles>,
 }
 
 /// Both tracks.
@@ -72,6 +74,17 @@ pub(crate) struct Lanes {
 }
 
 impl Lanes {
+    /// What the legend calls a mark; none for a new leader if neither run has leaders.
+    fn legend(&self, landmark: Landmark) -> Option<String> {
+        let (_, what) = told(landmark);
+        if landmark != Landmark::NewPrimary {
+            return Some(what.to_owned());
+        }
+        let mut leaders: Vec<&str> = self.of.iter().filter_map(|lane| Some(lane.roles?.leader)).collect();
+        leaders.dedup();
+        (!leaders.is_empty()).then(|| format!("{what} {}", leaders.join(" or ")))
+    }
+
     pub(crate) fn of(comparison: &Comparison) -> Self {
         Self {
             of: Side::BOTH.map(|side| lane(comparison, side)),
@@ -103,7 +116,8 @@ fn lane(comparison: &Comparison, side: Side) -> Lane {
             });
         }
     }
-    Lane { marks, epochs: comparison.epochs(side).to_vec() }
+    let roles = comparison.world(side).session().description().roles();
+    Lane { marks, epochs: comparison.epochs(side).to_vec(), roles }
 }
 
 #[derive(Clone, PartialEq, Properties)]
@@ -123,9 +137,9 @@ pub(crate) fn Clock(props: &Props) -> Html {
         <>
             <div key="controls" class="transport" role="group" aria-label="Time">{ controls(props) }</div>
             <ul key="legend" class="mark-legend" aria-label="Timeline markers">
-                { for LEGEND.into_iter().map(|landmark| {
-                    let (class, what) = told(landmark);
-                    html! { <li key={class}><i class={classes!("mark", class)} aria-hidden="true"></i>{ what }</li> }
+                { for LEGEND.into_iter().filter_map(|landmark| {
+                    let ((class, _), what) = (told(landmark), props.lanes.legend(landmark)?);
+                    Some(html! { <li key={class}><i class={classes!("mark", class)} aria-hidden="true"></i>{ what }</li> })
                 }) }
             </ul>
             <div key="tracks" class="two-tracks">{ tracks(props) }</div>
@@ -201,7 +215,8 @@ fn tracks(props: &Props) -> Html {
 
 fn draw(side: Side, lane: &Lane, props: &Props) -> Html {
     let share = |at: Span| percent(at, props.lanes.length);
-    let bands = lane.epochs.iter().enumerate().map(|(index, (from, epoch))| {
+    let bands = lane.epochs.iter().enumerate().filter_map(|(index, (from, epoch))| {
+        let word = lane.roles?.epoch;
         let left = share(*from);
         let right = lane.epochs.get(index + 1).map_or(100.0, |(next, _)| share(*next));
         let class = if index % 2 == 0 { "band" } else { "band odd" };
@@ -212,11 +227,11 @@ fn draw(side: Side, lane: &Lane, props: &Props) -> Html {
         // On a phone a label takes more of the track.
         let is_crowded = right - left < CROWDED_PERCENT
             || lane.marks.iter().any(|mark| (left..left + CROWDED_PERCENT).contains(&share(mark.at)));
-        html! {
+        Some(html! {
             <div key={epoch.to_string()} {class} style={format!("left:{left:.3}%;width:{:.3}%", (right - left).max(0.0))}>
-                if right - left > LABELLED_PERCENT && !is_covered { <span class={is_crowded.then_some("crowded")}>{ format!("epoch {epoch}") }</span> }
+                if right - left > LABELLED_PERCENT && !is_covered { <span class={is_crowded.then_some("crowded")}>{ format!("{word} {epoch}") }</span> }
             </div>
-        }
+        })
     });
     html! {
         <div key={class(side)} class={classes!("track", class(side))} aria-hidden="true">

@@ -10,10 +10,11 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::Pick;
+use super::bar::Summary;
 use super::clock::Lanes;
 use crate::browser::dom;
 use crate::labels::Shared;
-use crate::policy::protocol;
+use crate::policy::{fit, protocol};
 use crate::stage::Stage;
 use crate::stage::cast::Cast;
 use crate::stage::layout::{self, Density, Layout};
@@ -97,6 +98,7 @@ impl Shown {
 pub(crate) struct Arena {
     pub(crate) comparison: Comparison,
     pub(crate) shown: [Shown; 2],
+    pub(crate) setup: Summary,
     pub(crate) lanes: Shared<Lanes>,
     pub(crate) rows_at_end: Shared<Vec<OutcomeRow>>,
     pub(crate) rows_now: Shared<Vec<OutcomeRow>>,
@@ -301,6 +303,7 @@ impl Comparing {
         let comparison = Comparison::new(a, b, length);
         self.arena = Some(Arena {
             shown: Side::BOTH.map(|side| Shown::new(&comparison, side)),
+            setup: Summary::of(&comparison),
             lanes: Shared::new(Lanes::of(&comparison)),
             rows_at_end: Shared::new(Vec::new()),
             rows_now: Shared::new(comparison.outcome_now()),
@@ -343,9 +346,12 @@ impl Comparing {
                 let branch = branch.ok_or_else(|| "This branch no longer exists.".to_owned())?;
                 Ok(Opening::of_run(&branch.run, None))
             }
-            Pick::Variation(number) => {
-                self.here.scenario().varied(Some(*number)).map(varied).map_err(|error| format!("{error}."))
-            }
+            Pick::Variation(number) => self
+                .here
+                .scenario()
+                .varied(Some(*number))
+                .map(varied)
+                .map_err(|error| crate::labels::sentence(&error.message)),
             Pick::Setting(line) => changed(self.here.scenario(), line).map(varied),
             Pick::Scenario(slug) => {
                 let scenario = Scenario::by_slug(slug).ok_or_else(|| "There is no such scenario.".to_owned())?;
@@ -489,8 +495,11 @@ pub(crate) fn another_setting(scenario: &Scenario) -> String {
 /// The scenario with the setting of a line.
 pub(crate) fn changed(scenario: &Scenario, line: &str) -> Result<Scenario, String> {
     let Some(Override { key, value }) = override_from_line(line) else {
-        return Err("Enter a key and a value, such as policy.failover = manual.".to_owned());
+        return Err("Enter a key and a value, such as policy.checksums = false.".to_owned());
     };
+    if key == protocol::KEY {
+        return fit::fit(scenario, &[(key, value)], &|_| true).map(|fitted| fitted.scenario);
+    }
     protocol::set(scenario, &key, &value).map_err(|error| {
         let meant = nearest_setting(line).filter(|_| !key.contains(['.', '[']));
         meant.map_or_else(|| format!("{error}."), |meant| format!("{key} is not a setting. Did you mean {meant}?"))

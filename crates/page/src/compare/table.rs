@@ -1,7 +1,7 @@
 //! What came of the two worlds: a table with what is better.
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_session::analysis::{Judgement, OutcomeRow, Side};
+use replicarium_session::analysis::{Judgement, Measure, OutcomeRow, Side};
 use yew::prelude::*;
 
 use super::Move;
@@ -30,6 +30,7 @@ pub(crate) fn Outcomes(props: &Props) -> Html {
         Callback::from(move |_: MouseEvent| act.emit(Act::Compare(Move::AtEnd(at_end))))
     };
     let caption = if *at_end { "Outcome of both runs at the end" } else { "Outcome of both runs so far" };
+    let (different, same) = arrange(rows);
     html! {
         <aside class="outcomes" aria-label="Outcomes" data-testid="outcomes">
             <div key="headline" class="headline">
@@ -50,10 +51,40 @@ pub(crate) fn Outcomes(props: &Props) -> Html {
                         <th scope="col">{ "B − A" }</th>
                     </tr>
                 </thead>
-                <tbody>{ for rows.iter().map(row) }</tbody>
+                <tbody>{ for different.into_iter().map(row) }</tbody>
+                if !same.is_empty() {
+                    <tbody data-testid="outcomes-same">
+                        <tr class="heading"><th scope="rowgroup" colspan="4">{ "Same in both runs" }</th></tr>
+                        <>{ for same.into_iter().map(row) }</>
+                    </tbody>
+                }
             </table>
         </aside>
     }
+}
+
+/// The rows that differ, those with a winner first, and the rows that don't. A row that applies to neither run is left out.
+fn arrange(rows: &[OutcomeRow]) -> (Vec<&OutcomeRow>, Vec<&OutcomeRow>) {
+    let applies = |measure: Measure| !matches!(measure, Measure::Missing | Measure::Of(_, 0));
+    let (mut different, same): (Vec<_>, Vec<_>) =
+        rows.iter().filter(|row| applies(row.a) || applies(row.b)).partition(|row| differs(row));
+    different.sort_by_key(|row| match row.judgement {
+        Judgement::Better | Judgement::Worse => 0,
+        Judgement::Same => 1,
+        Judgement::Neither => 2,
+    });
+    (different, same)
+}
+
+/// Counts can differ although neither is better. Times and sizes that are judged the same differ by noise only.
+fn differs(row: &OutcomeRow) -> bool {
+    row.judgement != Judgement::Same || (matches!(row.a, Measure::Count(_) | Measure::Of(..)) && row.a != row.b)
+}
+
+/// B − A, where that means something: shares of unequal totals can't be subtracted.
+fn delta(row: &OutcomeRow) -> Option<String> {
+    let has_unequal_totals = matches!((row.a, row.b), (Measure::Of(_, a), Measure::Of(_, b)) if a != b);
+    (differs(row) && !has_unequal_totals && row.a.delta(row.b).is_some()).then(|| row.delta_shown())
 }
 
 fn row(row: &OutcomeRow) -> Html {
@@ -64,8 +95,8 @@ fn row(row: &OutcomeRow) -> Html {
             <td>{ row.a.shown() }</td>
             <td>{ row.b.shown() }</td>
             <td class={classes!("delta", word)}>
-                { row.delta_shown() }
-                if row.judgement != Judgement::Neither {
+                { for delta(row) }
+                if matches!(row.judgement, Judgement::Better | Judgement::Worse) {
                     <small>{ word }</small>
                 }
             </td>
@@ -80,5 +111,26 @@ fn word(judgement: Judgement) -> &'static str {
         Judgement::Worse => "worse",
         Judgement::Same => "same",
         Judgement::Neither => "neither",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn differences_come_first_and_rows_without_figures_are_left_out() {
+        let row = |key, a, b, judgement| OutcomeRow { key, label: String::new(), a, b, judgement };
+        let rows = [
+            row("lost", Measure::Count(0), Measure::Count(0), Judgement::Same),
+            row("fresh", Measure::Of(6, 6), Measure::Of(3, 3), Judgement::Same),
+            row("recovery", Measure::Missing, Measure::Missing, Judgement::Same),
+            row("sent", Measure::Bytes(1_000), Measure::Bytes(1_001), Judgement::Same),
+            row("stored", Measure::Bytes(150), Measure::Bytes(300), Judgement::Worse),
+        ];
+        let shown = |rows: Vec<&OutcomeRow>| rows.into_iter().map(|row| (row.key, delta(row))).collect::<Vec<_>>();
+        let (different, same) = arrange(&rows);
+        assert_eq!(shown(different), [("stored", Some("+150 B".to_owned())), ("fresh", None)]);
+        assert_eq!(shown(same), [("lost", None), ("sent", None)]);
     }
 }

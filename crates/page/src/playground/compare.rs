@@ -219,7 +219,7 @@ impl Playground {
     pub(super) fn comparison(&self, comparing: &Comparing) -> Html {
         let act = &self.act;
         let scenario = comparing.here().scenario();
-        let setup = comparing.arena.as_ref().map(|arena| arena.comparison.setup());
+        let setup = comparing.arena.as_ref().map(|arena| &arena.setup);
         html! {
             <div class="page comparing" data-testid="comparing">
                 <Header key="header" scenario={scenario.clone()} seed={comparing.here().seed()} theme={theme::shown()} comparing=true act={act.clone()} />
