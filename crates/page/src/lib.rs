@@ -28,6 +28,8 @@ mod specimen;
 mod stage;
 mod text_file;
 mod time;
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod vocabulary_tests;
 
 use browser::{crash, dom, shelf, tab, theme};
 use entrance::Entrance;

@@ -42,6 +42,10 @@ impl Component for Modal {
     }
 
     fn destroy(&mut self, _: &Context<Self>) {
+        // Native tests render dialogs too, and have no browser to call.
+        if cfg!(not(target_arch = "wasm32")) {
+            return;
+        }
         self.closed = None;
         if let Some(dialog) = self.dialog.cast::<HtmlDialogElement>() {
             // Closed by its own method, the dialog gives the focus back to where it came from.
