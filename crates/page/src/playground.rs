@@ -411,7 +411,7 @@ impl Component for Playground {
                 <footer key="footer">
                     { for full::draw(self.session(), act) }
                     <Transport key="transport" now={self.session().now()} at={self.timeline.at} start={self.session().start()} end={self.session().end()}
-                        playing={self.playing} speed={self.speed} behind={self.playing && self.pacer.is_behind()} stop={self.stop} searching={self.stepping.is_some()} has_leader={self.session().settings().needs_coordinator() || self.session().description().roles().is_some()}
+                        playing={self.playing} speed={self.speed} behind={self.playing && self.pacer.is_behind()} stop={self.stop} searching={self.stepping.is_some()} hidden_stop={self.hidden_stop()}
                         track={self.timeline.track.clone()} flags={self.flags.shown.clone()} tree={self.tree.clone()} outcome={self.outcome()} shown={self.shown()} act={act.clone()} />
                     <Log key="log" lines={self.timeline.lines.clone()} start={self.session().start()} all={self.show_all} playing={self.playing} act={act.clone()} />
                 </footer>

@@ -191,7 +191,7 @@ impl World {
             EventKind::RotFound { server, file } => {
                 format!("{server} found that its shard of {} fails its checksum.", name(file)?)
             }
-            EventKind::PromotionAsked { server } if self.has_quorums(MAIN_GROUP) => {
+            EventKind::PromotionAsked { server } if self.description(MAIN_GROUP).quorums().is_some() => {
                 format!("An operator asked {server} to take over. That has no effect, because no server leads.")
             }
             EventKind::RotRepaired { server, file, .. } if name(file).is_none() => {

@@ -1,7 +1,7 @@
 //! Fitting a scenario to another protocol, or to other rules: more servers, and nothing that the protocol can't have.
 
 use replicarium_engine::replication::counted;
-use replicarium_engine::sim::SERVERS_LIMIT;
+use replicarium_engine::sim::{SERVERS_LIMIT, ZoneId};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::Command;
 use replicarium_scenario::embedding::without_entry;
@@ -90,16 +90,17 @@ impl Adjustments {
         if self.servers == 0 {
             return Vec::new();
         }
-        let mut zones: Vec<u8> = self.base.settings.servers.iter().map(|zone| zone.0).collect();
+        let mut zones = self.base.settings.servers.clone();
         let mut used = zones.clone();
         used.sort_unstable();
         used.dedup();
-        let unused: Vec<u8> = (0..26).filter(|zone| used.len() == zones.len() && !used.contains(zone)).collect();
+        let unused: Vec<ZoneId> =
+            (0..26).map(ZoneId).filter(|zone| used.len() == zones.len() && !used.contains(zone)).collect();
         for added in 0..self.servers {
             let emptiest = used.iter().min_by_key(|zone| zones.iter().filter(|other| other == zone).count());
             zones.extend(unused.get(added).or(emptiest));
         }
-        let letters: Vec<String> = zones.iter().map(|zone| format!("\"{}\"", char::from(b'A' + zone))).collect();
+        let letters: Vec<String> = zones.iter().map(|zone| format!("\"{}\"", char::from(b'A' + zone.0))).collect();
         let mut changes = vec![(ZONES.to_owned(), format!("[{}]", letters.join(", ")))];
         if self.base.named_settings().iter().any(|(key, _)| key == SERVERS) {
             changes.push((SERVERS.to_owned(), zones.len().to_string()));

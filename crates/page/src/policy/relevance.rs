@@ -1,10 +1,6 @@
-//! Which of the general settings matter to a cluster's protocols, and what they are called there.
+//! Which of the general settings matter to a cluster's protocols.
 
-use replicarium_engine::replication::{Description, Layout};
 use replicarium_engine::world::WorldSettings;
-
-use super::rows::{Section, Setting};
-use crate::labels;
 
 /// Whether a setting has any effect with the protocols in use.
 pub(crate) fn applies(key: &str, settings: &WorldSettings) -> bool {
@@ -24,49 +20,5 @@ pub(crate) fn applies(key: &str, settings: &WorldSettings) -> bool {
         // The numbers of shards decide on how many servers a file is.
         _ if key.ends_with("].copies") => protocols.any(|one| one.shards_needed().is_none()),
         _ => true,
-    }
-}
-
-/// Removes the settings that don't apply, and puts the rest into the protocol's words.
-pub(super) fn adapt(sections: &mut Vec<Section>, settings: &WorldSettings) {
-    let protocol = settings.policy.description();
-    for section in sections.iter_mut() {
-        section.title = match (section.title.as_str(), protocol.roles()) {
-            ("Failover", Some(_)) if !settings.needs_coordinator() => "Elections".to_owned(),
-            ("Reads and leases", None) => "Reads".to_owned(),
-            ("Too few replicas", None) => "Unreachable servers".to_owned(),
-            (title, _) => labels::reword(title, protocol),
-        };
-        section.settings.retain(|setting| applies(&setting.key, settings));
-        // A protocol's own settings are in its words already, and a file's label is its name.
-        let is_general =
-            |setting: &&mut Setting| !["protocol.", "files["].iter().any(|own| setting.key.starts_with(own));
-        for setting in section.settings.iter_mut().filter(is_general) {
-            setting.label = labels::reword(&setting.label, protocol);
-            setting.says = labels::reword(&setting.says, protocol);
-            if setting.key.ends_with(".read_from") {
-                adapt_read_from(setting, protocol);
-            }
-        }
-    }
-    sections.retain(|section| !section.settings.is_empty());
-}
-
-/// Scenarios write the default target of reads as `primary`, whatever the protocol.
-fn adapt_read_from(setting: &mut Setting, protocol: Description) {
-    let default = match protocol.roles() {
-        Some(_) if protocol.layout() == Layout::Line => {
-            "The tail has every acknowledged write. Another server may be closer.".clone_into(&mut setting.says);
-            "tail"
-        }
-        Some(roles) => roles.leader,
-        None => {
-            "The server that the client asks first. It collects the replies of the others."
-                .clone_into(&mut setting.says);
-            "default"
-        }
-    };
-    if let Some(choice) = setting.choices.first_mut() {
-        default.clone_into(&mut choice.label);
     }
 }

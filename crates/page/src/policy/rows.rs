@@ -1,14 +1,16 @@
 //! The rows of the editor for one scenario: the settings, with the values that hold and those to choose from.
 
+mod wording;
+
 use replicarium_engine::client::ClientSettings;
 use replicarium_engine::replication::{ProtocolKind, offered};
 use replicarium_engine::world::WorldSettings;
 use replicarium_scenario::Scenario;
 
+use super::protocol;
 use super::reading::{self, Value};
 use super::table::{CHAOS, CLIENT, FILE, GROUPS, Group, PER_MINUTE, Row, brief, row};
 pub(crate) use super::table::{Live, Look};
-use super::{protocol, relevance};
 use crate::labels;
 
 /// A value that can be chosen.
@@ -81,7 +83,7 @@ pub(crate) fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Sec
         is_open: false,
         settings: CHAOS.iter().map(|(kind, label)| chaos(kind, label, scenario)).collect(),
     });
-    relevance::adapt(&mut sections, settings);
+    wording::adapt(&mut sections, settings);
     sections
 }
 

@@ -26,8 +26,8 @@ pub(crate) struct Props {
     /// What a step goes to, and whether it is being looked for.
     pub(crate) stop: Stop,
     pub(crate) searching: bool,
-    /// Without a leader, there is no failover to step to.
-    pub(crate) has_leader: bool,
+    /// The step target that can never occur in this cluster, if there is one.
+    pub(crate) hidden_stop: Option<Stop>,
     /// Whether the clock runs slower than that, since the machine can't compute that much.
     pub(crate) behind: bool,
     pub(crate) track: Shared<Track>,
@@ -76,7 +76,7 @@ impl Component for Transport {
         html! {
             <>
                 <div key="controls" class="transport" role="group" aria-label="Time">
-                    <Controls key="buttons" playing={*playing} speed={*speed} stop={*stop} has_leader={ctx.props().has_leader} searching={*searching} behind={*behind} act={act.clone()} />
+                    <Controls key="buttons" playing={*playing} speed={*speed} stop={*stop} hidden_stop={ctx.props().hidden_stop} searching={*searching} behind={*behind} act={act.clone()} />
                     <span key="clock" class="clock" data-testid="clock" data-micros={now.as_micros().to_string()}>{ labels::clock(*now, *start) }</span>
                 </div>
                 if tree.is_empty() {
@@ -112,7 +112,7 @@ struct ControlsProps {
     playing: bool,
     speed: usize,
     stop: Stop,
-    has_leader: bool,
+    hidden_stop: Option<Stop>,
     searching: bool,
     behind: bool,
     act: Callback<Act>,
@@ -120,11 +120,11 @@ struct ControlsProps {
 
 /// What one presses, and whether the machine keeps up: nothing that moves with time.
 #[component]
-fn Controls(ControlsProps { playing, speed, stop, has_leader, searching, behind, act }: &ControlsProps) -> Html {
+fn Controls(ControlsProps { playing, speed, stop, hidden_stop, searching, behind, act }: &ControlsProps) -> Html {
     html! {
         <>
             { back_and_play(*playing, act) }
-            { step(*stop, *has_leader, *searching, act) }
+            { step(*stop, *hidden_stop, *searching, act) }
             { speeds(*speed, act) }
             <span key="behind" class="behind" data-testid="behind" data-behind={behind.to_string()} aria-hidden={(!behind).to_string()}
                 title="This computer can't keep up with the simulation, so the clock is running slower than the selected speed.">{ "behind" }</span>
@@ -160,7 +160,7 @@ fn word(stop: Stop) -> &'static str {
 }
 
 /// The button that steps, and the list of what it steps to.
-fn step(stop: Stop, has_leader: bool, searching: bool, act: &Callback<Act>) -> Html {
+fn step(stop: Stop, hidden_stop: Option<Stop>, searching: bool, act: &Callback<Act>) -> Html {
     let name = format!("Step to the next {}", word(stop));
     let onclick = {
         let act = act.clone();
@@ -181,7 +181,7 @@ fn step(stop: Stop, has_leader: bool, searching: bool, act: &Callback<Act>) -> H
             <button key="step" class={classes!("icon", searching.then_some("searching"))} aria-label={label.clone()} title={format!("{label} (→)")}
                 data-testid="step" {onclick}>{ icon(path) }</button>
             <select key="stop" class="stop" aria-label="Step target" title="Where the step button stops" data-testid="stop" {onchange}>
-                { for Stop::ALL.into_iter().filter(|each| has_leader || *each != Stop::Failover || *each == stop).map(|each| html! {
+                { for Stop::ALL.into_iter().filter(|each| Some(*each) != hidden_stop || *each == stop).map(|each| html! {
                     <option key={word(each)} value={word(each)} selected={each == stop}>{ word(each) }</option>
                 }) }
             </select>
