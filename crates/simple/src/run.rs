@@ -4,7 +4,8 @@ use std::mem::{Discriminant, discriminant};
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, Traffic, View};
-use replicarium_session::{Fulfilment, Session};
+use replicarium_scenario::Scenario;
+use replicarium_session::{ExpectationResult, Fulfilment, Session};
 use replicarium_stage::scene::{Detail, Scene};
 
 use crate::action::Action;
@@ -282,9 +283,19 @@ impl Run {
     /// What a variation shows, once it has come true without the visitor's interference.
     fn answer(&self) -> Option<Caption> {
         let tried = self.session.scenario().tried().filter(|_| self.is_over() && self.session.given() == 0)?;
+        let is_met = |result: &ExpectationResult| result.fulfilment == Fulfilment::Met;
         let is_true = !settings::is_changed(self.session.scenario())
-            && self.session.check_expectations().iter().all(|result| result.fulfilment == Fulfilment::Met);
+            && (self.is_built_in_run() || self.session.check_expectations().iter().all(is_met));
         (is_true && !tried.answer.is_empty()).then(|| Caption::plain(Topic::Summary, &tried.answer))
+    }
+
+    /// Whether this is a built-in scenario or variation under its own seed. The tests check all expectations of those,
+    /// also the ones on invariants and bytes, which this program can't measure.
+    fn is_built_in_run(&self) -> bool {
+        let scenario = self.session.scenario();
+        let built_in = Scenario::by_slug(&scenario.slug).and_then(|built_in| built_in.varied(scenario.variation).ok());
+        let seed = scenario.tried().and_then(|tried| tried.seed).unwrap_or(scenario.seed);
+        self.session.seed() == seed && built_in.as_ref() == Some(scenario)
     }
 
     fn show_beat(&mut self) {

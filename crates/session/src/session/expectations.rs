@@ -12,7 +12,7 @@ use replicarium_engine::sort;
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::{EventKind, OperationKind, OutcomeView, Role, View};
 use replicarium_scenario::embedding::{describe, percent};
-use replicarium_scenario::{Condition, Counted, Expectation, Health, Scenario, StatusLabel};
+use replicarium_scenario::{Condition, Counted, Expectation, Health, StatusLabel};
 
 use super::expectation_text::{self as text, Fact};
 use super::observer::HAS_CHECKS;
@@ -80,8 +80,7 @@ impl Session {
 
 fn judge(session: &Session, expectation: &Expectation) -> (Fulfilment, String) {
     if !HAS_CHECKS && needs_checks(&expectation.condition) {
-        let fulfilment = if is_tested(session) { Fulfilment::Met } else { Fulfilment::Open };
-        return (fulfilment, String::new());
+        return (Fulfilment::Open, String::new());
     }
     let (is_met, fact) = examine(session, &session.view(), &expectation.condition);
     let fulfilment = if is_met { Fulfilment::Met } else { Fulfilment::Failed };
@@ -93,14 +92,6 @@ fn judge(session: &Session, expectation: &Expectation) -> (Fulfilment, String) {
 fn needs_checks(condition: &Condition) -> bool {
     use Counted::{BrokenInvariants, SentBytes, StoredBytes};
     matches!(condition, Condition::Count { counted: BrokenInvariants | SentBytes | StoredBytes, .. })
-}
-
-/// Whether this is an untouched run of a built-in scenario or variation. The tests show that it meets its expectations.
-fn is_tested(session: &Session) -> bool {
-    let scenario = session.scenario();
-    let built_in = Scenario::by_slug(&scenario.slug).and_then(|built_in| built_in.varied(scenario.variation).ok());
-    let seed = scenario.tried().and_then(|tried| tried.seed).unwrap_or(scenario.seed);
-    session.given == 0 && session.seed == seed && built_in.as_ref() == Some(scenario)
 }
 
 /// Whether a condition holds now, and what was observed.

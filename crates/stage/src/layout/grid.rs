@@ -60,7 +60,8 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Are
     // Beyond the wanted size, more room counts for little.
     let score = |shape: &(usize, usize)| {
         let (width, height) = (cell_size(*shape).0 / wanted.0, cell_size(*shape).1 / wanted.1);
-        width.min(1.0).powi(2) * height.min(1.0) + width.min(height) / 100.0
+        let filled = number(zones) / number(shape.0 * zones.div_ceil(shape.0));
+        width.min(1.0).powi(2) * height.min(1.0) * filled + width.min(height) / 100.0
     };
     let shapes = (1..=zones).flat_map(|across| (1..=most).map(move |columns| (across, columns)));
     let (across, columns) = shapes.filter(fits).max_by(|one, other| score(one).total_cmp(&score(other)))?;

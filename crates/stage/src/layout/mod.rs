@@ -66,12 +66,10 @@ impl Layout {
     #[must_use]
     pub fn new(input: &Input) -> Self {
         let mut scale = (input.width / 1_300.0).min(input.height / 470.0).clamp(1.0, 1.8);
-        // Both are constant in a program without such protocols, which then leaves these layouts out.
-        let (has_quorums, has_shards) = (input.protocol.quorums().is_some(), input.protocol.shards_needed().is_some());
         let routing = match input.topology {
             Topology::Ring => Routing::Ring,
-            Topology::Column if has_quorums => Routing::Column,
-            Topology::Row if has_shards => Routing::Row,
+            Topology::Column => Routing::Column,
+            Topology::Row => Routing::Row,
             _ => Routing::AroundNodes,
         };
         scale = match routing {
@@ -97,14 +95,15 @@ impl Layout {
         let mut layout = Self { bounds, scale, routing, ..Self::default() };
         let is_grid = layout.arrange(input, strip)?;
         layout.forget_ways();
-        let clearance = if is_grid || strip > 0.0 { 4.0 } else { COORDINATOR_CLEARANCE };
+        let has_strip = is_grid || strip > 0.0;
+        let clearance = if has_strip { 4.0 } else { COORDINATOR_CLEARANCE + input.headroom() / 2.0 };
         let is_taken = |block: &Rect| {
             let is_crossed = |way: Way| !way.is_round() && way.samples().any(|(_, at)| block.grown(6.0).contains(at));
             let mut ways = layout.pairs().filter_map(|(from, to)| layout.way(from, to));
             layout.taken().any(|rect| rect.grown(clearance).overlaps(block))
-                || (!is_grid && strip < 1.0 && ways.any(is_crossed))
+                || (!has_strip && ways.any(is_crossed))
         };
-        let coordinators = coordinator::place(input, bounds, &is_taken)?;
+        let coordinators = coordinator::place(input, bounds, has_strip, &is_taken)?;
         layout.nodes.extend(coordinators);
         if input.topology != Topology::Crowd {
             input.offsets.iter().for_each(|(server, offset)| layout.shift(*server, *offset, input.headroom()));

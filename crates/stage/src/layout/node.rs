@@ -1,6 +1,5 @@
 //! What a layout takes, and the nodes that it places.
 
-use replicarium_engine::replication::Description;
 use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
 
 use crate::geometry::{Point, Rect};
@@ -93,7 +92,6 @@ pub struct Input {
     pub(super) width: f64,
     pub(super) height: f64,
     pub(super) topology: Topology,
-    pub(super) protocol: Description,
     /// In the order of their places.
     pub(super) servers: Vec<Server>,
     pub(super) hub: Option<ServerId>,
@@ -120,7 +118,6 @@ impl Input {
             width,
             height,
             topology: scene.topology,
-            protocol: scene.protocol,
             servers,
             hub: scene.hub.filter(|_| scene.topology == Topology::Fan),
             clients: scene.clients.iter().map(|client| NodeId::Client(client.id)).collect(),

@@ -55,7 +55,10 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&F
         let of_coordinator = [link.first, link.second].iter().any(|end| matches!(end, NodeId::Coordinator(_)));
         let is_drawn = if of_coordinator { !scene.coordinators.is_empty() } else { scene.detail.is_full };
         let is_faulty = link.cut || link.quality != LinkQuality::default();
-        if is_drawn && (is_faulty || view.links.len() <= MOST_SPARE_LINKS) {
+        // One line is enough to show that a node is cut off from the whole coordinator.
+        let is_repeated = matches!(link.second, NodeId::Coordinator(node) if node.0 > 1)
+            && view.links.iter().filter(|other| other.first == link.first).all(|other| other.cut);
+        if is_drawn && !is_repeated && (is_faulty || view.links.len() <= MOST_SPARE_LINKS) {
             links.add(link.first, link.second, "spare");
         }
     }

@@ -99,7 +99,7 @@ impl Stage {
                     { parts::links(scene, layout, controls) }
                     <div>{ parts::zones(scene, layout, controls) }</div>
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
-                    { scene.protocol.quorums().and(scene.sets.as_ref()).map(|sets| brackets::draw(sets, layout)) }
+                    { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout)) }
                     { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)) }
                     { waiting }
                     { controls.overlay.clone() }

@@ -34,7 +34,7 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -
     let all = placed.map(|(client, node)| {
         let name =
             html! { <><span>{ client.name.clone() }</span>if client.is_cut_off { <small>{ "cut off" }</small> }</> };
-        match scene.protocol.shards_needed().and(scene.rebuilt.as_ref()).zip(layout.file_text) {
+        match scene.rebuilt.as_ref().zip(layout.file_text) {
             Some((file, text)) => {
                 let tag = Rect { x: node.rect.x - 8.0, y: node.rect.bottom() - 20.0, width: 46.0, height: 28.0 };
                 let tag =
@@ -83,7 +83,7 @@ pub(super) fn links(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
             Some(_) => (0.7, "one way"),
             None => (0.5, ""),
         };
-        let at = way.at(share);
+        let (at, ends) = (way.at(share), format!("{}-{}", link.from, link.to));
         let has_client = [link.from, link.to].iter().any(|end| matches!(end, NodeId::Client(_)));
         let handle = controls.menu(part).filter(|_| !has_client).map(|is_open| {
             html! {
@@ -92,10 +92,10 @@ pub(super) fn links(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
                     data-target={part.slug()} data-testid={part.slug()} data-cut={(link.state == "cut").to_string()} />
             }
         });
-        // The state is a class of the path itself: WebKit doesn't restyle a path when its group's class changes.
+        // WebKit doesn't repaint a path whose dashes change, so each state gets an element of its own.
         Some(html! {
             <g key={part.slug()}>
-                <path class={classes!("link", link.state)} d={way.path()} data-ends={format!("{}-{}", link.from, link.to)} />
+                { for [html! { <path key={link.state} class={classes!("link", link.state)} d={way.path()} data-ends={ends} /> }] }
                 if link.state == "cut" {
                     <path class="cross" d={format!("M{} {}m-7 -7l14 14m0 -14l-14 14", px(at.x), px(at.y))} />
                     <text x={px(at.x)} y={px(at.y - 11.0)} aria-hidden="true">{ mark }</text>

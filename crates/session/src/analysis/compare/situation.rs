@@ -124,7 +124,7 @@ fn lost(session: &Session, row: &LedgerRow) -> Situation {
         Some(acks) => format!("The write was acknowledged after waiting for {acks} replicas. {detail}"),
         None => detail,
     };
-    Situation { mood: Mood::Bad, verdict, sentence, detail }
+    Situation { mood: Mood::Bad, verdict, sentence, detail: session.reword(detail) }
 }
 
 /// The number of replicas that had acknowledged a write when the ack to its client was sent.

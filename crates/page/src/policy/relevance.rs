@@ -1,0 +1,24 @@
+//! Which of the general settings matter to a cluster's protocols.
+
+use replicarium_engine::world::WorldSettings;
+
+/// Whether a setting has any effect with the protocols in use.
+pub(crate) fn applies(key: &str, settings: &WorldSettings) -> bool {
+    let policy = &settings.policy;
+    let mut protocols = settings.protocols.values().chain([&policy.files]).map(|protocol| protocol.description(policy));
+    match key {
+        "policy.failover"
+        | "policy.detector"
+        | "policy.unclean_election"
+        | "policy.read_lease"
+        | "cluster.coordinators"
+        | "chaos.coordinator_crash" => settings.needs_coordinator(),
+        "policy.heartbeat_every" => settings.needs_coordinator() || protocols.any(|one| one.roles().is_some()),
+        "policy.repair_after" | "policy.repairs_at_once" => {
+            settings.needs_coordinator() || protocols.any(|one| one.shards_needed().is_some())
+        }
+        // The numbers of shards decide on how many servers a file is.
+        _ if key.ends_with("].copies") => protocols.any(|one| one.shards_needed().is_none()),
+        _ => true,
+    }
+}
