@@ -1,20 +1,18 @@
 //! The words and shapes for what a view holds: one place, so that stage, ledger and inspector agree.
 
-use std::fmt::Write as _;
 use std::ops::Deref;
 use std::rc::Rc;
 
 use replicarium_engine::check::Statement;
 use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::event::refusal_sentence;
-use replicarium_engine::replication::{Description, counted};
+use replicarium_engine::replication::Description;
 use replicarium_engine::sim::{FileId, LinkQuality, ServerId, Span, Time};
 use replicarium_engine::world::{
     CopyView, MAIN_GROUP, OperationKind, OperationView, OutcomeView, Role, ServerStatus, ServerView, View,
 };
 use replicarium_scenario::{Health, Override, Scenario, StatusLabel, VerdictLabel};
 
-use crate::pieces;
 pub(crate) use replicarium_stage::hue::{HUES, hue_index};
 pub(crate) use replicarium_stage::words::node_slug;
 
@@ -127,23 +125,6 @@ pub(crate) fn shown_role(server: &ServerView, sharded: bool) -> Role {
 /// The newer primary, if this server still believes that it is the primary of all files.
 pub(crate) fn successor(server: &ServerView, view: &View) -> Option<ServerId> {
     replicarium_stage::scene::successor(server, view).filter(|_| !is_sharded(view))
-}
-
-/// What is wrong with a server that runs: that another one took its place, its disk, its clock.
-pub(crate) fn ailments(server: &ServerView, view: &View) -> Vec<String> {
-    let replaced = successor(server, view).map(|successor| format!("replaced by {successor}"));
-    let mut ailments: Vec<String> = replaced.into_iter().collect();
-    if server.disk.full {
-        ailments.push("disk full".to_owned());
-    }
-    if server.disk.slow_factor > 1 {
-        ailments.push(format!("disk {}× slower", server.disk.slow_factor));
-    }
-    if server.clock_drift_ppm != 0 {
-        let pace = if server.clock_drift_ppm > 0 { "fast" } else { "slow" };
-        ailments.push(format!("clock {} {pace}", percent(server.clock_drift_ppm.unsigned_abs(), 10_000)));
-    }
-    ailments
 }
 
 /// What is wrong with a link, the worst first.
@@ -300,38 +281,6 @@ pub(crate) fn fit(name: &str, most: usize) -> String {
     format!("{start}…{end}")
 }
 
-/// The full state of a server in words, for whoever can't see the stage.
-pub(crate) fn describe(server: &ServerView, view: &View) -> String {
-    let mut words = format!("{}, {}, {}", server.id, server.zone, state(server, view));
-    if let Some(roles) = view.policy.description().roles() {
-        let _ = write!(words, ", {} {}", roles.epoch, server.epoch);
-    }
-    if server.suspected {
-        words.push_str(", suspected by the coordinator");
-    }
-    for ailment in ailments(server, view) {
-        // Writing to a string can't fail.
-        let _ = write!(words, ", {ailment}");
-    }
-    if let Some(waiting) = &server.waiting {
-        let more = waiting.acks_needed.saturating_sub(waiting.acks);
-        // Writing to a string can't fail.
-        let _ = write!(words, ", waiting for {}", counted(more as u64, "more ack"));
-    }
-    if server.copies.is_empty() {
-        words.push_str(&reword(", no copies", view.policy.description()));
-    }
-    for copy in &server.copies {
-        let state = match copy_badge(copy) {
-            "arriving" => "arriving, not on disk yet",
-            "dirty" => "dirty, not acknowledged yet",
-            _ => health(copy.health),
-        };
-        let _ = write!(words, "; {} {} {state}", copy.name, pieces::version(copy, view));
-    }
-    words
-}
-
 /// What a setting over a scenario's text says, as in `acks = 1` or `copies of notes.txt = every server`: entries of lists
 /// have the names that the stage gives them.
 pub(crate) fn setting(scenario: &Scenario, set: &Override) -> String {
@@ -384,16 +333,6 @@ mod tests {
         let quality = LinkQuality { loss_per_mille: 105, slow_factor: 5, ..LinkQuality::default() };
         assert_eq!(link_ailments(quality), ["10.5 % lost", "5× slower"]);
         assert!(link_ailments(LinkQuality::default()).is_empty());
-    }
-
-    #[test]
-    fn a_primary_that_was_replaced_is_told_by_whom() {
-        let scenario = Scenario::by_slug("split-brain").unwrap();
-        let mut session = replicarium_session::Session::new(scenario, 61);
-        session.advance(session.start() + Span::from_millis(900));
-        let view = session.view();
-        let told: Vec<Vec<String>> = view.servers.iter().map(|server| ailments(server, &view)).collect();
-        assert_eq!(told, [vec!["replaced by S2".to_owned()], vec![], vec![]]);
     }
 
     #[test]

@@ -119,7 +119,6 @@ fn moment(session: &Session) -> Vec<String> {
             }
         </>
     });
-    texts.extend(view.servers.iter().map(|server| labels::describe(server, &view)));
     texts
 }
 

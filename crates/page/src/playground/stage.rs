@@ -1,5 +1,6 @@
 //! The lab's stage, and the line above it.
 
+use replicarium_engine::replication::Roles;
 use replicarium_engine::world::{OperationKind, OperationView};
 use replicarium_stage::layout::Adjustments;
 use yew::prelude::*;
@@ -46,6 +47,7 @@ impl Playground {
             return summary.unwrap_or_else(|| html! { <span key="no-ripple" class="grow"></span> });
         };
         let can_follow = !self.playing || self.speed >= DEFAULT_SPEED;
-        html! { <Steps key="ripple" ripple={followed(ripple, can_follow)} {can_follow} act={self.act.clone()} /> }
+        let roles = view.policy.description().roles().unwrap_or(Roles::PRIMARY);
+        html! { <Steps key="ripple" ripple={followed(ripple, can_follow)} {can_follow} {roles} act={self.act.clone()} /> }
     }
 }

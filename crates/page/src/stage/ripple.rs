@@ -16,7 +16,6 @@ const MOST_NAMES: usize = 3;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) ripple: Ripple,
-    #[prop_or(Roles::PRIMARY)]
     pub(crate) roles: Roles,
     /// Whether time passes slowly enough, or not at all, so that one can see a step.
     pub(crate) can_follow: bool,

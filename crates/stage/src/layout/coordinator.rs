@@ -8,7 +8,12 @@ const HEIGHT: f64 = 40.0;
 pub(super) const STRIP: f64 = 62.0;
 
 /// Their places; none if every place overlaps something for which `is_taken` holds.
-pub(super) fn place(input: &Input, bounds: Rect, has_strip: bool, is_taken: &dyn Fn(&Rect) -> bool) -> Option<Vec<Node>> {
+pub(super) fn place(
+    input: &Input,
+    bounds: Rect,
+    has_strip: bool,
+    is_taken: &dyn Fn(&Rect) -> bool,
+) -> Option<Vec<Node>> {
     let count = number(input.coordinators.len());
     if count < 1.0 {
         return Some(Vec::new());

@@ -100,8 +100,7 @@ impl Layout {
         let is_taken = |block: &Rect| {
             let is_crossed = |way: Way| !way.is_round() && way.samples().any(|(_, at)| block.grown(6.0).contains(at));
             let mut ways = layout.pairs().filter_map(|(from, to)| layout.way(from, to));
-            layout.taken().any(|rect| rect.grown(clearance).overlaps(block))
-                || (!has_strip && ways.any(is_crossed))
+            layout.taken().any(|rect| rect.grown(clearance).overlaps(block)) || (!has_strip && ways.any(is_crossed))
         };
         let coordinators = coordinator::place(input, bounds, has_strip, &is_taken)?;
         layout.nodes.extend(coordinators);

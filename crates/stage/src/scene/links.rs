@@ -98,7 +98,9 @@ impl Links<'_> {
 
     fn add_all(&mut self, ones: &[NodeId], others: &[NodeId]) {
         for one in ones {
-            others.iter().for_each(|other| self.add(*one, *other, "live"));
+            for other in others {
+                self.add(*one, *other, "live");
+            }
         }
     }
 

@@ -279,7 +279,8 @@ impl Search {
     }
 
     fn explain(&self, end: SearchEnd) -> Account {
-        let events = |faults: &Faults| faults.iter().map(|index| self.faults[*index].event).insert_all::<BTreeSet<EventId>>();
+        let events =
+            |faults: &Faults| faults.iter().map(|index| self.faults[*index].event).insert_all::<BTreeSet<EventId>>();
         let is_by_operator = |timed: &TimedCommand| {
             timed.at <= self.end && matches!(timed.command, Command::Promote { .. } | Command::SetPolicy { .. })
         };
