@@ -48,6 +48,6 @@ impl Playground {
         };
         let can_follow = !self.playing || self.speed >= DEFAULT_SPEED;
         let roles = view.policy.description().roles().unwrap_or(Roles::PRIMARY);
-        html! { <Steps key="ripple" ripple={followed(ripple, can_follow)} {can_follow} {roles} act={self.act.clone()} /> }
+        html! { <Steps key="ripple" ripple={followed(ripple, self.session(), can_follow)} {can_follow} {roles} act={self.act.clone()} /> }
     }
 }

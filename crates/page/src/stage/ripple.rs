@@ -1,44 +1,62 @@
-//! What happens to an update, in four steps above the stage: the words stay, and the step that is true now is marked.
+//! The four steps of an update, above the stage. The current step is marked.
 
 use replicarium_engine::replication::{Acks, Roles};
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::world::{Ripple, RippleStep};
+use replicarium_engine::world::{Event, EventKind, MessageKind, Ripple, RippleStep};
+use replicarium_session::Session;
 use yew::prelude::*;
 
 use crate::act::Act;
 use crate::time::speed::{DEFAULT_SPEED, label};
 
-/// With more changes under way than this, one step is as true as the other.
+/// With more pending updates than this, no single step is the current one.
 const MOST_UNDER_WAY: usize = 2;
-/// More replicas than this are told by their number.
+/// More replicas than this are counted instead of named.
 const MOST_NAMES: usize = 3;
+/// A replica's last ack is looked for among so many events.
+const MOST_EVENTS: usize = 1_000;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) ripple: Ripple,
     pub(crate) roles: Roles,
-    /// Whether time passes slowly enough, or not at all, so that one can see a step.
+    /// Whether the run is paused, or slow enough for a step to be seen.
     pub(crate) can_follow: bool,
     pub(crate) act: Callback<Act>,
 }
 
-/// What is told of an update: where nobody can follow one, nothing that changes from moment to moment.
-pub(crate) fn followed(ripple: Ripple, can_follow: bool) -> Ripple {
+/// What is shown of an update. If nobody can follow it, that is nothing that changes from frame to frame.
+pub(crate) fn followed(mut ripple: Ripple, session: &Session, can_follow: bool) -> Ripple {
     if can_follow && ripple.under_way <= MOST_UNDER_WAY {
+        for (replica, has_acked) in ripple.replicas.iter_mut().take(MOST_NAMES) {
+            *has_acked = *has_acked && !is_last_ack_lost(*replica, session);
+        }
         return ripple;
     }
     let replicas = ripple.replicas.into_iter().map(|(server, _)| (server, false)).collect();
     Ripple { step: None, file: None, under_way: 0, replicas, ..ripple }
 }
 
-/// The four steps.
+/// A view shows what a replica has, but not that its ack was dropped on a link that works now.
+fn is_last_ack_lost(replica: ServerId, session: &Session) -> bool {
+    let is_lost = |event: Event| match event.kind {
+        EventKind::MessageLost { from, cargo, .. } | EventKind::MessageReceived { from, cargo, .. }
+            if from == replica.into() && cargo.kind == MessageKind::Ack =>
+        {
+            Some(matches!(event.kind, EventKind::MessageLost { .. }))
+        }
+        _ => None,
+    };
+    session.events().iter().rev().take(MOST_EVENTS).find_map(is_lost).unwrap_or(false)
+}
+
 #[component]
 pub(crate) fn Steps(Props { ripple, roles, can_follow, act }: &Props) -> Html {
     let now = ripple.step;
     let steps = [RippleStep::Asked, RippleStep::Spreads, RippleStep::Acks, RippleStep::Done].map(|step| {
         let is_now = now == Some(step);
         html! {
-            <li key={format!("{step:?}")} aria-current={is_now.then_some("step")}>{ told(ripple, *roles, step, now.is_some()) }</li>
+            <li key={format!("{step:?}")} aria-current={is_now.then_some("step")}>{ step_text(ripple, *roles, step, now.is_some()) }</li>
         }
     });
     let on_slow = {
@@ -56,7 +74,7 @@ pub(crate) fn Steps(Props { ripple, roles, can_follow, act }: &Props) -> Html {
     }
 }
 
-fn told(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool) -> Html {
+fn step_text(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool) -> Html {
     let Roles { leader, follower, .. } = roles;
     let replicas: Vec<String> = ripple.replicas.iter().map(|(server, _)| server.to_string()).collect();
     if let Some(last) = ripple.last.filter(|_| step != RippleStep::Done) {
@@ -72,7 +90,7 @@ fn told(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool) -> H
                 (Acks::None | Acks::All | Acks::Count(_), 1) => format!("the {follower} acks"),
                 (Acks::None | Acks::All | Acks::Count(_), _) => format!("each {follower} acks"),
             };
-            let each = ripple.replicas.iter().map(|(server, said)| ack(*server, *said && is_followed));
+            let each = ripple.replicas.iter().map(|(server, acked)| ack(*server, *acked && is_followed));
             html! {
                 <>
                     { who }
@@ -91,34 +109,34 @@ fn told(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool) -> H
     }
 }
 
-/// The same where each server passes an update on to the next one, and the last one's word is enough.
+/// The same for a chain, where only the tail acks.
 fn passed_on(ripple: &Ripple, step: RippleStep, last: ServerId, is_followed: bool) -> Html {
     match step {
         RippleStep::Asked => html! { <>{ format!("{} gets the update", ripple.primary) }</> },
         RippleStep::Spreads => html! { <>{ "each server forwards it to the next" }</> },
         RippleStep::Acks | RippleStep::Done => {
-            let has_said = ripple.replicas.iter().any(|(server, said)| *server == last && *said);
+            let has_acked = ripple.replicas.iter().any(|(server, acked)| *server == last && *acked);
             html! {
                 <>
                     { "the tail acks" }
-                    <span key="each" class="said-by">{ ack(last, has_said && is_followed) }</span>
+                    <span key="each" class="said-by">{ ack(last, has_acked && is_followed) }</span>
                 </>
             }
         }
     }
 }
 
-/// A replica, and whether it has said that it has the update: the sign changes, its room does not.
-fn ack(server: ServerId, said: bool) -> Html {
-    let told = if said { format!("{server}: acknowledged") } else { format!("{server}: not yet") };
+/// A replica with a tick once it has acked. Both states take the same room.
+fn ack(server: ServerId, has_acked: bool) -> Html {
+    let text = if has_acked { format!("{server}: acknowledged") } else { format!("{server}: not yet") };
     html! {
-        <span key={server.to_string()} class={classes!("said", said.then_some("yes"))}>
+        <span key={server.to_string()} class={classes!("said", has_acked.then_some("yes"))}>
             <svg key="sign" viewBox="-9 -9 18 18" width="12" height="12" aria-hidden="true">
                 <circle r="7.5" />
-                if said { <path d="M-3.5 0L-1 3L4 -2.5" /> }
+                if has_acked { <path d="M-3.5 0L-1 3L4 -2.5" /> }
             </svg>
             <span key="name" aria-hidden="true">{ server.to_string() }</span>
-            <span key="told" class="visually-hidden">{ told }</span>
+            <span key="told" class="visually-hidden">{ text }</span>
         </span>
     }
 }
@@ -133,7 +151,27 @@ fn names(replicas: &[String], follower: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use replicarium_engine::sim::Span;
+    use replicarium_engine::world::{Command, Placement};
+    use replicarium_scenario::Scenario;
+
     use super::*;
+
+    #[test]
+    fn an_ack_that_was_dropped_is_not_ticked() {
+        let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
+        let mut session = Session::new(&scenario.set("protocol.acks", "1").expect("a setting").into(), 1);
+        let write = Command::Write { file: "a".to_owned(), content: vec![1].into(), placement: Placement::EveryServer };
+        session.apply(write).expect("a write");
+        let (from, to) = (ServerId(3).into(), ServerId(1).into());
+        while !session.messages().iter().any(|message| message.kind == MessageKind::Ack && message.from == from) {
+            assert!(session.step());
+        }
+        session.apply(Command::DropMessage { from, to, message: None }).expect("the ack is in flight");
+        session.advance(session.now() + Span::from_millis(25));
+        let ripple = followed(session.view().ripple().expect("an update"), &session, true);
+        assert_eq!(ripple.replicas, [(ServerId(2), true), (ServerId(3), false)]);
+    }
 
     #[test]
     fn a_few_replicas_are_named_and_many_are_counted() {
