@@ -139,7 +139,7 @@ impl Component for LabStage {
                 <>
                     <Walls view={view.clone()} layout={layout.clone()} start={*start} act={has_menus.then(|| act.clone())} />
                     { rings(marked, layout) }
-                    { self.drag.as_ref().map(Drag::draw) }
+                    { self.drag.as_ref().map(Drag::draw).unwrap_or_default() }
                 </>
             }
         });
@@ -201,7 +201,7 @@ fn wanted_height(scene: &Scene) -> usize {
     match scene.topology {
         Topology::Crowd => (140 + 56 * scene.zones.len() + 5 * servers).min(720),
         Topology::Ring | Topology::Row => 440,
-        _ => (160 + 60 * servers).clamp(340, 640),
+        _ => (160 + 60 * servers).clamp(380, 640),
     }
 }
 

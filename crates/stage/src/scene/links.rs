@@ -12,6 +12,8 @@ use super::{Scene, carries_data};
 
 /// With more links than this, those that carry nothing would hide the others.
 const MOST_SPARE_LINKS: usize = 12;
+/// Up to so many servers are linked to the coordinator's leader in any case.
+const MOST_HEARTBEAT_LINKS: usize = 4;
 /// A client's last request is looked for among so many events.
 const MOST_EVENTS: usize = 1_000;
 
@@ -58,7 +60,11 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&F
         // One line is enough to show that a node is cut off from the whole coordinator.
         let is_repeated = matches!(link.second, NodeId::Coordinator(node) if node.0 > 1)
             && view.links.iter().filter(|other| other.first == link.first).all(|other| other.cut);
-        if is_drawn && !is_repeated && (is_faulty || view.links.len() <= MOST_SPARE_LINKS) {
+        let is_leading =
+            |end| view.coordinator.nodes.iter().any(|node| node.leads && NodeId::Coordinator(node.id) == end);
+        let has_room = view.links.len() <= MOST_SPARE_LINKS
+            || (view.servers.len() <= MOST_HEARTBEAT_LINKS && (is_leading(link.first) || is_leading(link.second)));
+        if is_drawn && !is_repeated && (is_faulty || has_room) {
             links.add(link.first, link.second, "spare");
         }
     }

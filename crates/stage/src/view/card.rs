@@ -45,7 +45,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
     let (size, narrowest) = match node.style {
         Style::Roomy(_) => ("roomy", 215.0),
         Style::Tight(_) => ("tight", 150.0),
-        Style::Line => ("line", 215.0),
+        Style::Line => ("line", if props.button.is_some() { 215.0 } else { 130.0 }),
         Style::Flat => ("flat", 215.0),
         Style::Upright { is_roomy } => (if is_roomy { "upright large" } else { "upright" }, 76.0),
         Style::Box => ("box", 70.0),
@@ -124,7 +124,7 @@ fn state(card: &Card) -> String {
         None if card.lag > 0 => format!("−{}", card.lag),
         None if card.role.is_empty() => card.status_word().to_owned(),
         None if card.role == "joining" => card.role.to_owned(),
-        None => "up to date".to_owned(),
+        None => "current".to_owned(),
     }
 }
 
@@ -156,6 +156,7 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
         (1.., _) => 16.0,
         (0, true) if card.status == ServerStatus::Up => 68.0,
         (0, true) => 92.0,
+        (0, false) if props.button.is_none() => 128.0,
         (0, false) => 150.0,
     };
     let room = node.rect.width - heading_width + if rows == 0 && props.button.is_none() { 34.0 } else { 0.0 };

@@ -91,6 +91,7 @@ impl Stage {
                 Some(html! { <div class="wait" data-testid="waiting" data-box={data_box(place)}><span>{ text.clone() }</span></div> })
             });
             let class = classes!("drawing", layout.is_roomy().then_some("spacious"), layout.logs.map(|_| "circles"));
+            // Each optional part keeps its slot. Otherwise Yew would recreate the cards, and they would lose the focus.
             html! {
                 <div {class} {onclick} data-ground="" data-box={data_box(layout.bounds)}>
                     <div>{ for scene.cards.iter().filter_map(|one| card(one, scene, layout, controls)) }</div>
@@ -99,9 +100,9 @@ impl Stage {
                     { parts::links(scene, layout, controls) }
                     <div>{ parts::zones(scene, layout, controls) }</div>
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
-                    { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout)) }
-                    { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)) }
-                    { waiting }
+                    { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout)).unwrap_or_default() }
+                    { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)).unwrap_or_default() }
+                    { waiting.unwrap_or_default() }
                     { controls.overlay.clone() }
                 </div>
             }
