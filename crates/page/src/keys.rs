@@ -3,9 +3,9 @@
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::View;
 
+use crate::act::compare::Move;
+use crate::act::spacetime::SpaceTimeAct;
 use crate::act::{Act, BranchAct, Dialog, Draft, PolicyAct, ServerAct};
-use crate::compare::Move;
-use crate::spacetime::SpaceTimeAct;
 
 /// Where the focus is when a key is pressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

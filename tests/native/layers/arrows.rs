@@ -1,4 +1,5 @@
-//! The import graph. Each name is resolved through re-exports to the module that defines it.
+//! The import graph. An import depends on the module that its path names, and on the module that defines the item.
+//! The two differ if the item is re-exported.
 
 use core::fmt;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,11 +15,17 @@ pub struct Use<'a> {
     pub name: &'a str,
     /// The module that defines it.
     pub of: Vec<String>,
+    /// The module that its path names.
+    through: Vec<String>,
 }
 
 impl fmt::Display for Use<'_> {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{} imports {} of {}", self.by.join("::"), self.name, self.of.join("::"))
+        write!(formatter, "{} imports {} of {}", self.by.join("::"), self.name, self.of.join("::"))?;
+        if self.through != self.of && !self.through.is_empty() {
+            write!(formatter, " through {}", self.through.join("::"))?;
+        }
+        Ok(())
     }
 }
 
@@ -30,7 +37,8 @@ pub fn uses(sources: &Sources) -> impl Iterator<Item = Use<'_>> {
         let written = source.paths.iter().filter(|path| path.len() > 1);
         imported.chain(written).filter_map(move |path| {
             let of = definition(sources, by, path, 0)?;
-            Some(Use { by, name: path.last().map_or("", String::as_str), of })
+            let (through, _) = named_module(sources, by, path)?;
+            Some(Use { by, name: path.last().map_or("", String::as_str), of, through })
         })
     })
 }
@@ -39,18 +47,19 @@ pub fn uses(sources: &Sources) -> impl Iterator<Item = Use<'_>> {
 pub fn arrows(sources: &Sources) -> Arrows {
     let mut found: BTreeMap<Vec<String>, BTreeMap<(String, String), String>> = BTreeMap::new();
     for one in uses(sources) {
-        let (from, to) = (one.by, &one.of);
-        let shared = from.iter().zip(to).take_while(|(one, other)| one == other).count();
-        if let (Some(sibling), Some(other)) = (from.get(shared), to.get(shared)) {
-            let siblings = found.entry(from[..shared].to_vec()).or_default();
-            siblings.entry((sibling.clone(), other.clone())).or_insert_with(|| one.to_string());
+        for (from, to) in [(one.by, &one.of), (one.by, &one.through)] {
+            let shared = from.iter().zip(to).take_while(|(one, other)| one == other).count();
+            if let (Some(sibling), Some(other)) = (from.get(shared), to.get(shared)) {
+                let siblings = found.entry(from[..shared].to_vec()).or_default();
+                siblings.entry((sibling.clone(), other.clone())).or_insert_with(|| one.to_string());
+            }
         }
     }
     Arrows(found)
 }
 
-/// The module that defines the item at `path`; `None` for items of external crates.
-fn definition(sources: &Sources, from: &[String], path: &[String], depth: usize) -> Option<Vec<String>> {
+/// The innermost module that `path` names, and the rest of the path; `None` for items of external crates.
+fn named_module<'a>(sources: &Sources, from: &[String], path: &'a [String]) -> Option<(Vec<String>, &'a [String])> {
     let (first, rest) = path.split_first()?;
     let (mut module, mut rest) = match first.as_str() {
         // The command line is a separate crate.
@@ -71,6 +80,12 @@ fn definition(sources: &Sources, from: &[String], path: &[String], depth: usize)
         module = below(&module, next);
         rest = after;
     }
+    Some((module, rest))
+}
+
+/// The module that defines the item at `path`; `None` for items of external crates.
+fn definition(sources: &Sources, from: &[String], path: &[String], depth: usize) -> Option<Vec<String>> {
+    let (module, rest) = named_module(sources, from, path)?;
     let Some((name, after)) = rest.split_first() else { return Some(module) };
     // Follow re-exports. No real chain of them reaches the depth limit.
     let re_export = sources.get(&module).into_iter().flat_map(|source| &source.imports);

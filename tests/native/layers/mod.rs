@@ -124,6 +124,17 @@ fn a_cycle_through_re_exports_is_detected() {
 }
 
 #[test]
+fn importing_a_siblings_re_export_counts_as_importing_the_sibling() {
+    let shared = ("shared", "pub struct Message;\n");
+    let one = ("one", "pub use crate::shared::Message;\nuse crate::other;\n");
+    let found = graph_of(&[shared, one, ("other/part", "use crate::one::Message;\n")]).cycles();
+    assert_eq!(found.len(), 2, "{found:?}");
+    assert!(found[1].contains("other::part imports Message of shared through one"), "{found:?}");
+    let direct = ("other/part", "use crate::shared::Message;\n");
+    assert_eq!(graph_of(&[shared, one, direct]).cycles(), Vec::<String>::new());
+}
+
+#[test]
 fn a_cycle_through_a_third_module_is_detected() {
     let files = [
         ("room/a", "use super::b::B;\n"),

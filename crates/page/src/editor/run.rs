@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::Msg;
 use super::fields::{Sheet, change};
 use crate::act::Act;
-use crate::course::CourseAct;
+use crate::act::course::CourseAct;
 
 /// The most commands that are shown.
 const SHOWN: usize = 8;

@@ -5,10 +5,10 @@ use replicarium_session::BranchId;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use crate::act::compare::Move;
 use crate::act::{Act, BranchAct};
 use crate::browser::dismiss::Dismiss;
 use crate::browser::dom;
-use crate::compare::Move;
 use crate::labels::{self, Shared};
 use crate::time::flags::{self, Flag};
 use crate::time::outcome::BranchOutcome;
