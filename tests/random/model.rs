@@ -78,6 +78,8 @@ pub struct Model {
     logged: BTreeMap<OperationId, Logged>,
     versions: BTreeMap<(FileId, Version), BTreeSet<OperationId>>,
     deletions: BTreeSet<OperationId>,
+    /// Operations whose client retries without an idempotency key.
+    unkeyed: BTreeSet<OperationId>,
     contents: BTreeMap<OperationId, Content>,
     kept: BTreeMap<FileId, LastAcknowledged>,
     floors: BTreeMap<OperationId, Floor>,
@@ -114,6 +116,7 @@ impl Model {
             logged: BTreeMap::new(),
             versions: BTreeMap::new(),
             deletions: BTreeSet::new(),
+            unkeyed: BTreeSet::new(),
             contents: BTreeMap::new(),
             kept: BTreeMap::new(),
             floors: BTreeMap::new(),
@@ -374,22 +377,23 @@ impl Model {
         Some(epoch)
     }
 
-    /// Whether retries of an operation carry an idempotency key. To be safe, this must hold for every client.
-    fn has_key(&self, _operation: OperationId) -> bool {
-        self.options.settings.clients.iter().all(|client| client.with_key || client.attempts == 1)
+    /// Whether all retries of an operation, if it can have any, carry an idempotency key.
+    fn has_key(&self, operation: OperationId) -> bool {
+        !self.unkeyed.contains(&operation)
     }
 
     fn on_started(&mut self, operation: OperationId, client: NodeId, kind: OperationKind, file: FileId) {
         if kind == OperationKind::Delete {
             self.deletions.insert(operation);
         }
-        let asks_primary = match client {
-            NodeId::Client(ClientId(number)) => {
-                let settings = self.options.settings.clients.get(usize::from(number) - 1);
-                settings.is_some_and(|settings| settings.read_from == ReadTarget::Primary)
-            }
-            _ => false,
+        let settings = match client {
+            NodeId::Client(ClientId(number)) => self.options.settings.clients.get(usize::from(number) - 1),
+            _ => None,
         };
+        if settings.is_some_and(|settings| !settings.with_key && settings.attempts > 1) {
+            self.unkeyed.insert(operation);
+        }
+        let asks_primary = settings.is_some_and(|settings| settings.read_from == ReadTarget::Primary);
         if kind == OperationKind::Read && asks_primary {
             self.floors.insert(operation, Floor { file, voided: self.voided, kept: self.kept.get(&file).copied() });
         }
