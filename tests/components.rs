@@ -1,4 +1,4 @@
-//! The page's components in headless Chrome, each test on a page of its own inside the runner's document.
+//! Component tests in headless Chrome. Each test mounts a fresh page inside the runner's document.
 #![cfg(target_arch = "wasm32")]
 
 use gloo::timers::future::TimeoutFuture;
@@ -8,7 +8,7 @@ use web_sys::{Document, Element, HtmlElement, KeyboardEvent, KeyboardEventInit, 
 
 wasm_bindgen_test_configure!(run_in_browser);
 
-/// A scenario of somebody's own.
+/// A custom scenario.
 const OWN: &str = r#"version = 1
 title = "Two servers of my own"
 teaches = "A scenario may come from a file."
@@ -21,15 +21,15 @@ zones = ["A", "B"]
 "#;
 
 /// How long anything on the page may take before a test gives up.
-const PATIENCE_MS: f64 = 60_000.0;
+const TIMEOUT_MS: f64 = 60_000.0;
 
-/// Repeats a probe until it succeeds. Fails with its last complaint when patience runs out.
+/// Repeats a probe until it succeeds. Fails with its last error after the timeout.
 async fn eventually<T>(probe: impl Fn() -> Result<T, String>) -> T {
     let began_ms = js_sys::Date::now();
     loop {
         match probe() {
-            Ok(found) => return found,
-            Err(complaint) => assert!(js_sys::Date::now() - began_ms < PATIENCE_MS, "{complaint}"),
+            Ok(find) => return find,
+            Err(error) => assert!(js_sys::Date::now() - began_ms < TIMEOUT_MS, "{error}"),
         }
         TimeoutFuture::new(10).await;
     }
@@ -47,35 +47,35 @@ fn document() -> Document {
     web_sys::window().and_then(|window| window.document()).expect("a document")
 }
 
-/// Mounts the page beside what the runner has in the body.
-async fn mounted() {
+/// Mounts a fresh page next to the runner's own elements.
+async fn mount() {
     if let Some(old) = document().get_element_by_id("app") {
-        // The page of the test before lives on without its elements; paused, it takes no time from this one.
+        // The previous test's app keeps running after its elements are removed, so pause it.
         let play = old.query_selector("[data-testid='play'][data-playing='true']").expect("a valid selector");
         if let Some(play) = play {
             play.unchecked_into::<HtmlElement>().click();
-            found("[data-testid='play'][data-playing='false']").await;
+            find("[data-testid='play'][data-playing='false']").await;
         }
         old.remove();
     }
     let root = document().create_element("div").expect("an element");
     root.set_id("app");
     document().body().expect("a body").append_child(&root).expect("the element is added");
-    // A reload would go on with the run of the test before.
+    // Otherwise the page would restore the previous test's run.
     let storage = web_sys::window().and_then(|window| window.session_storage().ok().flatten());
     storage.expect("the tab has a memory").clear().expect("it can be cleared");
     replicarium::app::mount();
-    found("[data-testid='server-S1']").await;
-    // The cluster with which the page opens is at work; what these tests do is to be all that happens.
+    find("[data-testid='server-S1']").await;
+    // The default scenario has a workload. These tests need an idle cluster.
     choose("[data-testid='scenario']", "three-copies").await;
     expect("h1", |title| title == "Three copies, and one").await;
-    // This build is too slow to wait for what happens at a speed that people can follow.
+    // This build is too slow to wait for events at the default speed.
     choose("[data-testid='speed']", "5").await;
 }
 
-/// Chooses from a list.
+/// Selects an option of a list.
 async fn choose(css: &str, value: &str) {
-    let list: web_sys::HtmlSelectElement = found(css).await.unchecked_into();
+    let list: web_sys::HtmlSelectElement = find(css).await.unchecked_into();
     list.set_value(value);
     let settings = web_sys::EventInit::new();
     settings.set_bubbles(true);
@@ -87,44 +87,44 @@ fn find_now(css: &str) -> Result<Element, String> {
     document().query_selector(&format!("#app {css}")).expect("a valid selector").ok_or(format!("nothing matches {css}"))
 }
 
-/// The element, as soon as it is there.
-async fn found(css: &str) -> Element {
+/// Waits for an element.
+async fn find(css: &str) -> Element {
     eventually(|| find_now(css)).await
 }
 
 async fn click(css: &str) {
-    found(css).await.unchecked_into::<HtmlElement>().click();
+    find(css).await.unchecked_into::<HtmlElement>().click();
 }
 
 #[wasm_bindgen_test]
 async fn the_page_opens_on_a_running_cluster_with_a_file_in_it() {
-    mounted().await;
+    mount().await;
     for server in ["S1", "S2", "S3"] {
-        found(&format!("[data-testid='server-{server}'][data-status='up']")).await;
-        found(&format!("[data-testid='copy-{server}-notes.txt'][data-health='fresh']")).await;
+        find(&format!("[data-testid='server-{server}'][data-status='up']")).await;
+        find(&format!("[data-testid='copy-{server}-notes.txt'][data-health='fresh']")).await;
     }
-    let label = found("[data-testid='server-S1']").await.text_content().expect("a text");
+    let label = find("[data-testid='server-S1']").await.text_content().expect("a text");
     assert!(label.contains("primary") && label.contains("notes.txt"), "{label}");
 }
 
 #[wasm_bindgen_test]
 async fn a_key_on_a_server_kills_it() {
-    mounted().await;
-    let server = found("[data-testid='server-S2']").await;
+    mount().await;
+    let server = find("[data-testid='server-S2']").await;
     server.unchecked_ref::<SvgElement>().focus().expect("a server takes the focus");
     let settings = KeyboardEventInit::new();
     settings.set_key("k");
     settings.set_bubbles(true);
     let event = KeyboardEvent::new_with_keyboard_event_init_dict("keydown", &settings).expect("an event");
     server.dispatch_event(&event).expect("the event is dispatched");
-    found("[data-testid='server-S2'][data-status='killed']").await;
+    find("[data-testid='server-S2'][data-status='killed']").await;
 }
 
 #[wasm_bindgen_test]
 async fn pausing_stops_the_clock_and_a_step_moves_it() {
-    mounted().await;
+    mount().await;
     click("[data-testid='play']").await;
-    found("[data-testid='play'][data-playing='false']").await;
+    find("[data-testid='play'][data-playing='false']").await;
     let clock = "[data-testid='clock']";
     let paused = text(clock).await;
     for _ in 0..10 {
@@ -137,28 +137,28 @@ async fn pausing_stops_the_clock_and_a_step_moves_it() {
 
 #[wasm_bindgen_test]
 async fn the_ledger_says_what_each_file_risks() {
-    mounted().await;
-    found("[data-testid='ledger-row-notes.txt'][data-verdict='safe']").await;
-    let row = found("[data-testid='ledger-row-draft.txt'][data-verdict='at-risk']").await;
+    mount().await;
+    find("[data-testid='ledger-row-notes.txt'][data-verdict='safe']").await;
+    let row = find("[data-testid='ledger-row-draft.txt'][data-verdict='at-risk']").await;
     assert!(row.text_content().unwrap_or_default().contains("Its only copy is on S1."));
 }
 
 async fn text(css: &str) -> String {
-    found(css).await.text_content().unwrap_or_default()
+    find(css).await.text_content().unwrap_or_default()
 }
 
-/// Waits until an element's text is one that will do.
-async fn expect(css: &str, will_do: impl Fn(&str) -> bool) -> String {
+/// Waits until an element's text satisfies the predicate.
+async fn expect(css: &str, is_expected: impl Fn(&str) -> bool) -> String {
     eventually(|| {
         let text = find_now(css)?.text_content().unwrap_or_default();
-        if will_do(&text) { Ok(text) } else { Err(format!("{css} says {text}")) }
+        if is_expected(&text) { Ok(text) } else { Err(format!("{css} says {text}")) }
     })
     .await
 }
 
 #[wasm_bindgen_test]
 async fn a_figure_is_a_dash_with_a_reason_until_it_is_measured() {
-    mounted().await;
+    mount().await;
     click("[data-testid='tab-figures']").await;
     let availability = "[data-testid='figure-availability-read']";
     assert_eq!(text(availability).await, "–none has completed yet");
@@ -175,10 +175,10 @@ async fn a_figure_is_a_dash_with_a_reason_until_it_is_measured() {
 }
 
 #[wasm_bindgen_test]
-async fn a_term_tells_what_it_means() {
-    mounted().await;
+async fn a_term_shows_its_definition() {
+    mount().await;
     click("[data-testid='tab-figures']").await;
-    let term = found("[data-testid='term-latency-p99']").await;
+    let term = find("[data-testid='term-latency-p99']").await;
     assert_eq!(term.get_attribute("aria-expanded").as_deref(), Some("false"));
     assert!(term.get_attribute("title").is_some_and(|title| title.contains("99 in 100")));
     click("[data-testid='term-latency-p99']").await;
@@ -187,30 +187,30 @@ async fn a_term_tells_what_it_means() {
 }
 
 #[wasm_bindgen_test]
-async fn the_copies_of_a_file_are_drawn_and_told() {
-    mounted().await;
+async fn the_copy_count_is_charted_and_labelled() {
+    mount().await;
     click("[data-testid='tab-figures']").await;
-    found("[data-testid='copies-notes.txt'][data-last='3']").await;
-    let label = found("[data-testid='copies-notes.txt'] svg").await.get_attribute("aria-label").expect("a label");
+    find("[data-testid='copies-notes.txt'][data-last='3']").await;
+    let label = find("[data-testid='copies-notes.txt'] svg").await.get_attribute("aria-label").expect("a label");
     assert_eq!(label, "notes.txt: 3 copies at the start, 3 copies at the end");
 }
 
 #[wasm_bindgen_test]
 async fn one_line_says_that_the_invariants_hold_and_opens_to_their_names() {
-    mounted().await;
-    found("[data-testid='invariants'][data-broken='0']").await;
+    mount().await;
+    find("[data-testid='invariants'][data-broken='0']").await;
     let line = text("[data-testid='invariants-summary']").await;
     assert_eq!(line, "✓8 invariants hold, and 1 is not guaranteed by this policy");
-    let name = found("[data-testid='invariant-acknowledged-is-kept'][data-state='holds']").await;
+    let name = find("[data-testid='invariant-acknowledged-is-kept'][data-state='holds']").await;
     assert!(name.text_content().unwrap_or_default().contains("an acknowledged write stays on at least one disk"));
 }
 
-/// Puts the protocols' rules back whatever becomes of the test.
+/// Turns the mutation off again, even if the test fails.
 #[cfg(feature = "mutations")]
-struct Mended;
+struct MutationGuard;
 
 #[cfg(feature = "mutations")]
-impl Drop for Mended {
+impl Drop for MutationGuard {
     fn drop(&mut self) {
         replicarium::replication::mutation::break_on_purpose(None);
     }
@@ -218,29 +218,29 @@ impl Drop for Mended {
 
 #[cfg(feature = "mutations")]
 #[wasm_bindgen_test]
-async fn a_broken_invariant_is_told_with_a_way_to_its_moment() {
+async fn a_violation_is_reported_with_a_button_to_seek_to_it() {
     use replicarium::replication::mutation::{Mutation, break_on_purpose};
 
-    let _mended = Mended;
-    mounted().await;
+    let _guard = MutationGuard;
+    mount().await;
     break_on_purpose(Some(Mutation::AnswerWithoutAcks));
     click("[data-testid='overwrite-notes.txt']").await;
     click("[data-testid='write-submit']").await;
-    found("[data-testid='violation'][data-invariant='ack-means-what-it-says']").await;
+    find("[data-testid='violation'][data-invariant='ack-means-what-it-says']").await;
     let line = text("[data-testid='invariants-summary']").await;
     assert_eq!(line, "✕1 of 9 invariants was violated");
-    found("[data-testid='invariant-ack-means-what-it-says'][data-state='broken']").await;
+    find("[data-testid='invariant-ack-means-what-it-says'][data-state='broken']").await;
     let jump = text("[data-testid='violation-jump']").await;
-    let told = "An invariant was violated: The write of notes.txt v2 was acknowledged";
-    expect("[data-testid='toast']", |toast| toast.contains(told)).await;
+    let message = "An invariant was violated: The write of notes.txt v2 was acknowledged";
+    expect("[data-testid='toast']", |toast| toast.contains(message)).await;
     expect("[data-testid='tab-ledger']", |tab| tab == "Ledger✕").await;
     click("[data-testid='violation-jump']").await;
     expect("[data-testid='clock']", |clock| jump == format!("Go to {clock}")).await;
-    found("[data-testid='play'][data-playing='false']").await;
+    find("[data-testid='play'][data-playing='false']").await;
 }
 
-/// Hands a file to the page: through the field for scenarios, or dropped anywhere.
-fn hand_over(name: &str, text: &str, is_dropped: bool) {
+/// Gives a file to the page, through the scenario file input or by dropping it.
+fn give_file(name: &str, text: &str, is_dropped: bool) {
     let script = "const data = new DataTransfer();
         data.items.add(new File([text], name));
         if (isDropped) {
@@ -257,65 +257,65 @@ fn hand_over(name: &str, text: &str, is_dropped: bool) {
 
 #[wasm_bindgen_test]
 async fn a_scenario_file_is_opened_and_can_be_shared() {
-    mounted().await;
-    hand_over("mine.toml", OWN, false);
+    mount().await;
+    give_file("mine.toml", OWN, false);
     expect("h1", |title| title == "Two servers of my own").await;
     assert_eq!(text("[data-testid='kicker']").await, "Scenario from mine.toml");
-    let pick: web_sys::HtmlSelectElement = found("[data-testid='scenario']").await.unchecked_into();
+    let pick: web_sys::HtmlSelectElement = find("[data-testid='scenario']").await.unchecked_into();
     assert_eq!(pick.value(), "file:");
-    let seed: web_sys::HtmlInputElement = found("[data-testid='seed']").await.unchecked_into();
+    let seed: web_sys::HtmlInputElement = find("[data-testid='seed']").await.unchecked_into();
     assert_eq!(seed.value(), "7");
     click("[data-testid='share']").await;
-    let link: web_sys::HtmlInputElement = found("[data-testid='share-link']").await.unchecked_into();
+    let link: web_sys::HtmlInputElement = find("[data-testid='share-link']").await.unchecked_into();
     let fragment = link.value().split_once('#').expect("a fragment").1.to_owned();
     let opened = replicarium::session::Session::from_link(&fragment).expect("the link opens");
     assert_eq!((opened.scenario().title(), opened.seed()), ("Two servers of my own", 7));
 }
 
 #[wasm_bindgen_test]
-async fn a_mistake_in_a_scenario_file_is_told_and_changes_nothing() {
-    mounted().await;
-    hand_over("mine.toml", &OWN.replace("zones = [\"A\", \"B\"]", "zones = 3"), false);
-    let complaint = text("[data-testid='scenario-complaint']").await;
-    assert!(complaint.starts_with("mine.toml, line 9, cluster.zones: "), "{complaint}");
-    assert!(complaint.contains("expected") && complaint.ends_with('.'), "{complaint}");
+async fn an_invalid_scenario_file_is_reported_and_changes_nothing() {
+    mount().await;
+    give_file("mine.toml", &OWN.replace("zones = [\"A\", \"B\"]", "zones = 3"), false);
+    let error = text("[data-testid='scenario-complaint']").await;
+    assert!(error.starts_with("mine.toml, line 9, cluster.zones: "), "{error}");
+    assert!(error.contains("expected") && error.ends_with('.'), "{error}");
     assert_eq!(text("h1").await, "Three copies, and one");
-    found("[data-testid='server-S3']").await;
+    find("[data-testid='server-S3']").await;
 }
 
 #[wasm_bindgen_test]
-async fn a_dropped_scenario_is_offered_and_may_be_stored_all_the_same() {
-    mounted().await;
-    hand_over("mine.toml", OWN, true);
+async fn a_dropped_scenario_can_be_opened_or_stored_as_a_file() {
+    mount().await;
+    give_file("mine.toml", OWN, true);
     assert!(text("[data-testid='scenario-offer']").await.contains("Two servers of my own"));
     click("[data-testid='scenario-store']").await;
-    found("[data-testid='ledger-row-mine.toml']").await;
+    find("[data-testid='ledger-row-mine.toml']").await;
     assert_eq!(text("h1").await, "Three copies, and one");
-    hand_over("mine.toml", OWN, true);
+    give_file("mine.toml", OWN, true);
     click("[data-testid='scenario-open']").await;
     expect("h1", |title| title == "Two servers of my own").await;
 }
 
 #[wasm_bindgen_test]
 async fn any_other_toml_file_is_simply_stored() {
-    mounted().await;
-    hand_over("Cargo.toml", "[package]\nversion = \"0.1.0\"\n", true);
-    found("[data-testid='ledger-row-Cargo.toml']").await;
+    mount().await;
+    give_file("Cargo.toml", "[package]\nversion = \"0.1.0\"\n", true);
+    find("[data-testid='ledger-row-Cargo.toml']").await;
 }
 
 #[wasm_bindgen_test]
-async fn two_worlds_are_compared_and_the_table_says_what_is_better() {
-    mounted().await;
+async fn a_run_compared_with_itself_has_the_same_outcomes() {
+    mount().await;
     click("[data-testid='compare']").await;
-    found("[data-testid='world-a'] [data-testid='server-S1']").await;
-    found("[data-testid='world-b'] [data-testid='server-S1']").await;
+    find("[data-testid='world-a'] [data-testid='server-S1']").await;
+    find("[data-testid='world-b'] [data-testid='server-S1']").await;
     let head = text("[data-testid='outcomes'] thead").await;
     assert!(head.contains("B − A"), "{head}");
-    // Each world with itself: all is the same, and nothing else is.
+    // Compare a run with itself: every outcome must be the same.
     click("[data-testid='change-b']").await;
     click("[data-testid='pick-here']").await;
-    found("[data-testid='world-b']").await;
-    // The worlds are set up one after the other, in turns of their own, and run to their end in slices.
+    find("[data-testid='world-b']").await;
+    // The two runs are set up one after the other, and then run to their end in slices.
     expect("[data-testid='compare-different']", |different| different == "nothing").await;
     let rows = eventually(|| {
         let rows = document().query_selector_all("#app [data-judgement]").expect("a valid selector");
@@ -327,22 +327,22 @@ async fn two_worlds_are_compared_and_the_table_says_what_is_better() {
         assert_eq!(row.get_attribute("data-judgement").as_deref(), Some("same"), "{:?}", row.text_content());
     }
     click("[data-testid='compare-close']").await;
-    found("[data-testid='ledger-row-notes.txt']").await;
+    find("[data-testid='ledger-row-notes.txt']").await;
 }
 
-/// The card keeps its question, marks what runs, and has a way back.
+/// The card keeps its question, marks the running variation, and can return to the original.
 #[wasm_bindgen_test]
-async fn the_card_offers_what_its_question_asks_for() {
-    mounted().await;
+async fn the_card_offers_variations_and_keeps_its_question() {
+    mount().await;
     let question = text(".story [data-testid='invitation']").await;
     click(".story [data-testid='try-1']").await;
-    found(".story [data-testid='try-1'][aria-current='true']").await;
-    found(".story [data-testid='outcome-1'][data-outcome='due']").await;
+    find(".story [data-testid='try-1'][aria-current='true']").await;
+    find(".story [data-testid='outcome-1'][data-outcome='due']").await;
     assert_eq!(text(".story [data-testid='invitation']").await, question);
     assert_eq!(text("[data-testid='kicker']").await, "Scenario variation");
     click(".story [data-testid='original']").await;
-    found(".story [data-testid='try-1']:not([aria-current])").await;
+    find(".story [data-testid='try-1']:not([aria-current])").await;
     click(".story [data-testid='try-2']").await;
-    found(".story [data-testid='try-2'][aria-current='true']").await;
+    find(".story [data-testid='try-2'][aria-current='true']").await;
     assert_eq!(text("[data-testid='kicker']").await, "Scenario variation");
 }

@@ -1,6 +1,6 @@
-//! Nothing overlaps and nothing is cut off: the boxes of all texts and controls, in every scenario and at every size.
+//! Checks that no text or control overlaps another or is cut off, in every scenario and at every window size.
 //!
-//! Scenarios that arrange the stage alike share one sweep of all sizes, unless `REPLICARIUM_ALL_LAYOUTS=1` is set.
+//! Scenarios with the same stage layout share one sweep of all sizes, unless `REPLICARIUM_ALL_LAYOUTS=1` is set.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use crate::browser::{DESKTOP, Page, with_page};
 use crate::course::{answer, observe};
 use crate::scenario_file::choose;
 
-/// The sizes of windows: phones, tablets, desktops, projectors, and some of them at a zoom of 200 %.
+/// Window sizes: phones, tablets, desktops and projectors, some of them at 200% zoom.
 const SIZES: [(u32, u32); 12] = [
     (360, 640),
     (390, 844),
@@ -27,10 +27,10 @@ const SIZES: [(u32, u32); 12] = [
     (360, 500),
 ];
 
-/// The sizes at which texts have the least room, in one column and in three. Every scenario has texts of its own.
+/// The sizes that leave the least room for text, with one column and with three. Every scenario is checked at these.
 const TIGHTEST: [(u32, u32); 2] = [(360, 640), (900, 700)];
 
-/// What the arrangement of the stage depends on: how many there are of each part.
+/// Counts each kind of element on the stage. These counts determine the layout.
 const ARRANGEMENT: &str = "const stage = document.querySelector('[data-testid=stage]');
     return ['.server', '.zone-name', '.client', '.coordinator', '.instance', '.round', '.brackets', '.upright']
         .map(part => stage.querySelectorAll(part).length)
@@ -42,8 +42,8 @@ const PAUSE: &str = "const play = document.querySelector('[data-testid=play][dat
     play?.click();
     return play !== null;";
 
-/// A cluster of so many servers with names that are long, wide, or written from right to left.
-fn names(servers: usize) -> String {
+/// A scenario with this many servers, and file names that are long, wide or right-to-left.
+fn scenario_with_long_names(servers: usize) -> String {
     let zones: Vec<String> = (0..servers).map(|at| format!("\"{}\"", ["A", "B", "C"][at % 3])).collect();
     let files: String = [
         "a-very-long-name-of-a-file-that-goes-on-for-sixty-letters.md",
@@ -58,7 +58,7 @@ fn names(servers: usize) -> String {
     )
 }
 
-/// Measures the page at every size; returns what is wrong, with the size.
+/// Measures the page at every size, and returns each layout problem with the size at which it occurs.
 async fn problems(page: &Page, what: &str) -> Vec<String> {
     problems_at(page, what, &SIZES).await
 }
@@ -118,10 +118,10 @@ fn nothing_overlaps_in_any_scenario_at_any_size() {
     });
 }
 
-/// What somebody tries makes the card longer, and the branches take some of the stage's height.
+/// Trying a variation makes the card longer, and the branch list takes height from the stage.
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn what_was_tried_is_in_sight_and_covers_nothing() {
+fn a_variation_is_visible_and_overlaps_nothing() {
     with_page(DESKTOP, "", async |page| {
         let mut found = Vec::new();
         for scenario in ["paused-primary", "semi-sync", "lossy-links", "zone-outage-repair"] {
@@ -129,9 +129,10 @@ fn what_was_tried_is_in_sight_and_covers_nothing() {
             page.resize(1280, 720).await;
             page.click("try-1").await;
             page.find("tree").await;
-            let is_seen = "const outcome = document.querySelector('.story [data-testid=outcome-1]').getBoundingClientRect();\
+            let is_visible = "const outcome = document.querySelector('.story [data-testid=outcome-1]')\
+                .getBoundingClientRect();\
                            return outcome.bottom <= document.querySelector('.story > .hint').getBoundingClientRect().top + 1;";
-            assert_eq!(page.measure(is_seen, Vec::new()).await, json!(true), "the answer of {scenario}");
+            assert_eq!(page.measure(is_visible, Vec::new()).await, json!(true), "the answer of {scenario}");
             found.extend(problems(&page, &format!("what was tried in {scenario}")).await);
         }
         assert!(found.is_empty(), "{}", found.join("\n"));
@@ -181,7 +182,7 @@ fn nothing_overlaps_in_any_dialog_or_view_at_any_size() {
         page.find("glimpse").await;
         found.extend(problems(&page, "space-time").await);
         page.click("view-stage").await;
-        // An action in the past begins a branch.
+        // An action in the past creates a branch.
         page.script("document.querySelector('[data-testid=seek]').focus();", Vec::new()).await;
         page.keys("\u{e011}").await;
         page.click("add-server").await;
@@ -235,15 +236,15 @@ fn nothing_overlaps_with_long_wide_and_right_to_left_names_on_1_to_50_servers() 
     with_page(DESKTOP, "", async |page| {
         let mut found = Vec::new();
         for servers in [1, 3, 5, 12, 50] {
-            choose(&page, "names.toml", &names(servers)).await;
+            choose(&page, "names.toml", &scenario_with_long_names(servers)).await;
             page.find(&format!("server-S{servers}")).await;
-            // A scenario that is refused leaves the page as it was.
+            // A rejected scenario would leave the page unchanged, so check that the file was opened.
             page.find_css("[data-testid='scenario'] option[value='file:']:checked").await;
             found.extend(problems(&page, &format!("{servers} servers")).await);
         }
         // A service that shares its servers with files.
         let service = "\n[[services]]\nname = \"clock\"\nmode = \"active-standby\"\nservers = [\"S4\", \"S5\"]\n";
-        choose(&page, "mixed.toml", &format!("{}{service}", names(5))).await;
+        choose(&page, "mixed.toml", &format!("{}{service}", scenario_with_long_names(5))).await;
         page.find("service").await;
         found.extend(problems(&page, "a service beside files").await);
         assert!(found.is_empty(), "{}", found.join("\n"));

@@ -1,4 +1,4 @@
-//! Nothing is lost: an action in the past begins a branch, undo takes it back, and a reload goes on where one was.
+//! Branches: an action in the past creates one, undo removes it, and a reload restores the session.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use crate::browser::{DESKTOP, PHONE, with_page};
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_future_is_kept_undone_and_there_after_a_reload() {
+fn branches_can_be_undone_and_survive_a_reload() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
             page.speed("1×").await;
@@ -20,7 +20,7 @@ fn the_future_is_kept_undone_and_there_after_a_reload() {
             page.find("branch-0").await;
             page.find("branch-1").await;
             page.check_accessibility().await;
-            // The old future is where it was.
+            // The original branch is unchanged.
             page.script("document.querySelector(\"[data-testid='branch-0'] .twig-switch\").click();", Vec::new()).await;
             page.expect("server-S1", "data-status", "up").await;
             let servers = page.script("return document.querySelectorAll('[data-server]').length;", Vec::new()).await;
@@ -30,12 +30,12 @@ fn the_future_is_kept_undone_and_there_after_a_reload() {
             for step in ["server-S2", "action-move", "action-down", "action-done"] {
                 page.click(step).await;
             }
-            // What was done is kept a moment later.
+            // Changes are saved after a short delay.
             page.until("sessionStorage['replicarium-look']?.includes('\\t')", "the arrangement is not kept").await;
             page.client.refresh().await.expect("the page loads again");
             page.expect("server-S4", "data-status", "up").await;
             page.find("branch-0").await;
-            // So is how one looked at it: the speed, and what was moved by hand.
+            // The view settings are restored too: the speed and the manual layout.
             let speed = "return document.querySelector('[data-testid=speed]').selectedOptions[0].textContent;";
             assert_eq!(page.script(speed, Vec::new()).await, "1×");
             page.find("reset-arrangement").await;
@@ -57,7 +57,7 @@ fn an_action_just_before_a_reload_is_kept_on_a_slow_machine() {
             page.find(view).await;
             page.click("server-S1").await;
             page.find("action-kill").await;
-            // The timer that would save the run in a moment doesn't fire.
+            // Disable the timer that would save the run.
             let kill = "const set = setTimeout; window.setTimeout = (run, delay) => delay ? 0 : set(run);
                 document.querySelector('[data-testid=action-kill]').click();";
             page.script(kill, Vec::new()).await;
@@ -72,7 +72,7 @@ fn an_action_just_before_a_reload_is_kept_on_a_slow_machine() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_run_that_was_only_watched_goes_on_after_a_reload() {
+fn a_run_without_actions_resumes_after_a_reload() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
         page.run_for(Duration::from_millis(1_500)).await;
@@ -85,7 +85,8 @@ fn a_run_that_was_only_watched_goes_on_after_a_reload() {
     });
 }
 
-/// How far the playhead is from where the ruler has the clock's time, in pixels, and whether it is on the current row alone.
+/// Returns the playhead's distance in pixels from the current time on the ruler, and whether it is only on the current
+/// branch's row.
 const PLAYHEAD: &str = "const box = element => element.getBoundingClientRect();
     const middle = element => (box(element).left + box(element).right) / 2;
     const seconds = text => parseFloat(text) / (text.includes('ms') ? 1000 : 1);

@@ -1,4 +1,4 @@
-//! A real browser with the built page in it, and what a person does there.
+//! Opens the built page in a real browser, and provides helpers for user actions.
 
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use url::Url;
 
 use crate::pool::{Browser, environment};
-use crate::wait::{POLL, eventually, patience, throttle};
+use crate::wait::{POLL, eventually, throttle, timeout};
 
 /// How many pages the tests have opened.
 static OPENED: AtomicU32 = AtomicU32::new(0);
@@ -47,7 +47,7 @@ const FIND_VIOLATIONS: &str = "const footer = document.querySelector('.page > fo
         return found;
     })();";
 
-/// The size of a screen and how it is drawn.
+/// A screen size and colour scheme.
 #[derive(Clone, Copy, Debug)]
 pub struct Screen {
     pub width: u32,
@@ -66,14 +66,14 @@ pub struct Page {
     address: Url,
 }
 
-/// A command that WebDriver's standard doesn't have.
+/// A vendor-specific WebDriver command.
 #[derive(Debug)]
-struct Vendor {
+struct VendorCommand {
     path: &'static str,
     body: Value,
 }
 
-impl WebDriverCompatibleCommand for Vendor {
+impl WebDriverCompatibleCommand for VendorCommand {
     fn endpoint(&self, base_url: &Url, session_id: Option<&str>) -> Result<Url, url::ParseError> {
         base_url.join(&format!("session/{}/{}", session_id.unwrap_or_default(), self.path))
     }
@@ -83,31 +83,31 @@ impl WebDriverCompatibleCommand for Vendor {
     }
 }
 
-/// Runs a test in a browser, and closes its tab whatever becomes of the test. The console must stay clean. Without a
-/// fragment the page opens on three copies in which nothing happens by itself.
+/// Runs a test in a browser tab and cleans up, even if the test fails. The console must have no errors or warnings. An
+/// empty fragment opens the idle `three-copies` scenario.
 pub fn with_page<F: Future<Output = ()>>(screen: Screen, fragment: &str, test: impl FnOnce(Rc<Page>) -> F) {
-    in_browser(screen, &or_quiet(fragment), Kind::Plain, test);
+    in_browser(screen, &or_idle_scenario(fragment), Kind::Plain, test);
 }
 
-/// The same on a page that installs its offline worker.
+/// Like [`with_page`], but lets the page install its service worker.
 pub fn with_offline_page<F: Future<Output = ()>>(screen: Screen, test: impl FnOnce(Rc<Page>) -> F) {
-    in_browser(screen, &or_quiet(""), Kind::Offline, test);
+    in_browser(screen, &or_idle_scenario(""), Kind::Offline, test);
 }
 
-fn or_quiet(fragment: &str) -> String {
-    let quiet = || {
+fn or_idle_scenario(fragment: &str) -> String {
+    let idle = || {
         let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
         format!("#{}", Session::new(scenario, 61).to_link())
     };
-    if fragment.is_empty() { quiet() } else { fragment.to_owned() }
+    if fragment.is_empty() { idle() } else { fragment.to_owned() }
 }
 
-/// Runs a test on the lab as it opens for somebody who comes without a link.
-pub fn with_front_page<F: Future<Output = ()>>(screen: Screen, test: impl FnOnce(Rc<Page>) -> F) {
+/// Runs a test on the lab's default scenario, as a visitor without a link sees it.
+pub fn with_default_lab<F: Future<Output = ()>>(screen: Screen, test: impl FnOnce(Rc<Page>) -> F) {
     in_browser(screen, "", Kind::Plain, test);
 }
 
-/// The same in a browser that keeps a trace of all that it does.
+/// Like [`with_page`], in a browser that records a performance trace.
 pub fn with_traced_page<F: Future<Output = ()>>(screen: Screen, fragment: &str, test: impl FnOnce(Rc<Page>) -> F) {
     in_browser(screen, fragment, Kind::Traced, test);
 }
@@ -123,32 +123,32 @@ enum Kind {
 fn in_browser<F: Future<Output = ()>>(screen: Screen, fragment: &str, kind: Kind, test: impl FnOnce(Rc<Page>) -> F) {
     let browser = Browser::acquire(kind == Kind::Traced);
     let page = Rc::new(Page::new(browser.client.clone()));
-    let result = browser.runtime.block_on(futures_catch(async {
+    let result = browser.runtime.block_on(catch_panic(async {
         let first_tab = page.open_tab().await.expect("a tab opens");
         if kind == Kind::Plain {
             page.add_script("delete Navigator.prototype.serviceWorker;").await;
         }
-        // A measurement is of the page as visitors have it.
+        // Benchmarks measure the page without the test probe.
         if kind != Kind::Traced {
             page.add_script(include_str!("probe.js")).await;
         }
         page.show(screen, fragment).await.expect("the page is shown");
         test(Rc::clone(&page)).await;
-        let complaints = page.console_complaints().await;
-        assert!(complaints.is_empty(), "the console has complaints: {complaints:?}");
+        let errors = page.console_errors().await;
+        assert!(errors.is_empty(), "the console has complaints: {errors:?}");
         page.close_tab(first_tab).await;
     }));
     std::fs::remove_dir_all(&page.folder).ok();
     let Err(panic) = result else { return browser.release() };
-    let report = async { eprintln!("the console says: {:?}", page.console_complaints().await) };
-    browser.runtime.block_on(futures_catch(report)).ok();
+    let report = async { eprintln!("the console says: {:?}", page.console_errors().await) };
+    browser.runtime.block_on(catch_panic(report)).ok();
     // A failed test may have left the browser in any state.
     browser.close();
     std::panic::resume_unwind(panic);
 }
 
 /// Awaits a future and catches its panic, so that the browser can be closed first.
-async fn futures_catch<F: Future<Output = ()>>(future: F) -> Result<(), Box<dyn std::any::Any + Send>> {
+async fn catch_panic<F: Future<Output = ()>>(future: F) -> Result<(), Box<dyn std::any::Any + Send>> {
     let mut future = std::pin::pin!(future);
     std::future::poll_fn(|context| {
         let polled = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| future.as_mut().poll(context)));
@@ -180,17 +180,17 @@ impl Page {
         Ok(first_tab)
     }
 
-    /// Closes the tab, and frees what its origin has stored.
+    /// Closes the tab and clears its origin's storage.
     async fn close_tab(&self, first_tab: WindowHandle) {
         self.client.close_window().await.expect("the tab closes");
         self.client.switch_to_window(first_tab).await.expect("the first tab is still open");
         let everything = json!({ "origin": self.address.origin().ascii_serialization(), "storageTypes": "all" });
         self.devtools("Storage.clearDataForOrigin", everything).await.expect("the storage is cleared");
-        let complaints = self.console_complaints().await;
-        assert!(complaints.is_empty(), "the console has complaints as the page closes: {complaints:?}");
+        let errors = self.console_errors().await;
+        assert!(errors.is_empty(), "the console has complaints as the page closes: {errors:?}");
     }
 
-    /// Gives the browser the size and the colours of a screen, and goes to the page.
+    /// Emulates the screen's size and colour scheme, and opens the page.
     async fn show(&self, Screen { width, height, dark }: Screen, fragment: &str) -> Result<(), String> {
         let metrics = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 500 });
         self.devtools("Emulation.setDeviceMetricsOverride", metrics).await?;
@@ -202,19 +202,19 @@ impl Page {
         self.devtools("Emulation.setFocusEmulationEnabled", json!({ "enabled": true })).await?;
         let downloads = json!({ "behavior": "allow", "downloadPath": self.folder.join("downloads") });
         self.devtools("Browser.setDownloadBehavior", downloads).await?;
-        // A browser would draw its own variant of each exercise.
+        // Otherwise each browser would get a random variant of each exercise.
         let query = if fragment.starts_with("#/course") { "?variant=first" } else { "" };
         let address = format!("{}{query}{}", self.address, if fragment.is_empty() { "?lab" } else { fragment });
         let opened = async {
             self.client.goto(&address).await?;
-            // A page that begins with a link is there a moment after it was loaded.
-            let there = Locator::Css("#app > :not(.shell), [data-testid='opening']");
-            self.client.wait().at_most(patience()).every(POLL).for_element(there).await
+            // A page opened from a link renders shortly after it has loaded.
+            let rendered = Locator::Css("#app > :not(.shell), [data-testid='opening']");
+            self.client.wait().at_most(timeout()).every(POLL).for_element(rendered).await
         };
         opened.await.map(|_| ()).map_err(|error: CmdError| format!("the page does not open: {error}"))
     }
 
-    /// Clicks on a button of the bar, which on a phone may stand behind the one with the three dots.
+    /// Clicks a button in the top bar. On a phone, opens the overflow menu first.
     pub async fn click_in_bar(&self, test_id: &str) {
         let open = "const more = document.querySelector('[data-testid=more]');
                     if (more.offsetParent && more.getAttribute('aria-expanded') === 'false') { more.click(); }";
@@ -222,45 +222,45 @@ impl Page {
         self.click(test_id).await;
     }
 
-    /// Gives the browser a command of its own protocol, and returns the answer.
+    /// Sends a Chrome `DevTools` Protocol command and returns the response.
     pub async fn devtools(&self, command: &str, parameters: Value) -> Result<Value, String> {
         let body = json!({ "cmd": command, "params": parameters });
-        let done = self.client.issue_cmd(Vendor { path: "goog/cdp/execute", body }).await;
+        let done = self.client.issue_cmd(VendorCommand { path: "goog/cdp/execute", body }).await;
         done.map_err(|error| format!("it does not obey {command}: {error}"))
     }
 
-    /// What a traced browser has done since it was started; it tells so once.
+    /// Takes the trace events that the browser has recorded. Each event is returned only once.
     pub async fn trace(&self) -> Vec<Value> {
-        let log = self.client.issue_cmd(Vendor { path: "se/log", body: json!({ "type": "performance" }) }).await;
+        let log = self.client.issue_cmd(VendorCommand { path: "se/log", body: json!({ "type": "performance" }) }).await;
         let log = log.expect("the trace can be read");
         let messages = log.as_array().into_iter().flatten().filter_map(|entry| entry["message"].as_str());
         let parsed = messages.filter_map(|message| serde_json::from_str::<Value>(message).ok());
-        let is_of_trace = |message: &Value| message["message"]["method"] == "Tracing.dataCollected";
-        parsed.filter(is_of_trace).map(|mut message| message["message"]["params"].take()).collect()
+        let is_trace_event = |message: &Value| message["message"]["method"] == "Tracing.dataCollected";
+        parsed.filter(is_trace_event).map(|mut message| message["message"]["params"].take()).collect()
     }
 
-    /// Has a script run before each page that the tab loads from now on.
+    /// Adds a script that runs before every page that the tab loads from now on.
     pub async fn add_script(&self, script: &str) {
         let added = self.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script })).await;
         added.expect("the tab takes a script");
     }
 
-    /// Reads the page anew with a script that runs before it.
-    pub async fn begin_again_with(&self, script: &str) -> Result<(), String> {
+    /// Reloads the page, running a script before it.
+    pub async fn reload_with(&self, script: &str) -> Result<(), String> {
         self.add_script(script).await;
         self.client.refresh().await.map_err(|error| format!("the page does not open again: {error}"))
     }
 
-    /// What the console has said since the last call, save for what is merely informative.
-    pub async fn console_complaints(&self) -> Vec<String> {
-        let log = self.client.issue_cmd(Vendor { path: "se/log", body: json!({ "type": "browser" }) }).await;
+    /// The console's errors and warnings since the last call.
+    pub async fn console_errors(&self) -> Vec<String> {
+        let log = self.client.issue_cmd(VendorCommand { path: "se/log", body: json!({ "type": "browser" }) }).await;
         let log = log.expect("the console can be read");
         let entries = log.as_array().cloned().unwrap_or_default();
-        let complains = |entry: &&Value| matches!(entry["level"].as_str(), Some("SEVERE" | "WARNING"));
-        entries.iter().filter(complains).map(|entry| entry["message"].to_string()).collect()
+        let is_problem = |entry: &&Value| matches!(entry["level"].as_str(), Some("SEVERE" | "WARNING"));
+        entries.iter().filter(is_problem).map(|entry| entry["message"].to_string()).collect()
     }
 
-    /// The element with this `data-testid`, as soon as it is there.
+    /// Waits for the element with this `data-testid`.
     pub async fn find(&self, id: &str) -> Element {
         self.find_css(&format!("[data-testid='{id}']")).await
     }
@@ -271,27 +271,27 @@ impl Page {
 
     async fn find_now(&self, css: &str) -> Option<Element> {
         let found = self.script("return document.querySelector(arguments[0]);", vec![css.into()]).await;
-        // WebDriver's form of an element is an object with one field.
+        // WebDriver represents an element as an object with one field.
         let id = found.as_object()?.values().next()?.as_str()?;
         Some(Element::from_element_id(self.client.clone(), id.to_owned().into()))
     }
 
     pub async fn click(&self, id: &str) {
         let element = self.find(id).await;
-        // The driver scrolls only as far as the screen's edge, which may be below what sticks there.
+        // The driver scrolls only to the edge of the screen, where a sticky bar may cover the element.
         let center = "arguments[0].scrollIntoView({ block: 'center' });";
         self.script(center, vec![serde_json::to_value(&element).expect("an element is JSON")]).await;
         element.click().await.unwrap_or_else(|error| panic!("{id} can't be clicked: {error}"));
     }
 
-    /// Presses keys where the focus is.
+    /// Sends keys to the focused element.
     pub async fn keys(&self, keys: &str) {
         self.idle().await;
         let active = self.client.active_element().await.expect("something has the focus");
         active.send_keys(keys).await.expect("keys can be pressed");
     }
 
-    /// An attribute of an element, or nothing while the element or the attribute isn't there.
+    /// An element's attribute, or `None` if the element or the attribute is missing.
     pub async fn attribute(&self, id: &str, name: &str) -> Option<String> {
         let script = "return document.querySelector(`[data-testid='${arguments[0]}']`)?.getAttribute(arguments[1]);";
         self.script(script, vec![id.into(), name.into()]).await.as_str().map(str::to_owned)
@@ -332,13 +332,13 @@ impl Page {
         assert_eq!(found, json!([]), "axe-core found violations");
     }
 
-    /// Gives the window another size while the page runs.
+    /// Resizes the window and waits for the new layout.
     pub async fn resize(&self, width: u32, height: u32) {
         self.set_size(width, height).await;
         self.settle().await;
     }
 
-    /// The same without waiting for the new layout.
+    /// Resizes the window without waiting for the new layout.
     pub async fn set_size(&self, width: u32, height: u32) {
         let metrics = json!({ "width": width, "height": height, "deviceScaleFactor": 1, "mobile": false });
         self.devtools("Emulation.setDeviceMetricsOverride", metrics).await.expect("the window takes a size");

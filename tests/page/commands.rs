@@ -1,8 +1,8 @@
-//! Any command and any setting, given as a line of text.
+//! The command dialog, which takes any command or setting as a line of text.
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 
-async fn say(page: &Page, line: &str) {
+async fn enter_command(page: &Page, line: &str) {
     page.click("command-open").await;
     let field = page.find("command-line").await;
     field.send_keys(line).await.expect("a line can be typed");
@@ -11,16 +11,16 @@ async fn say(page: &Page, line: &str) {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_line_of_text_gives_a_command_or_begins_again_with_another_setting() {
+fn a_line_runs_a_command_or_restarts_with_a_new_setting() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
             page.speed("1×").await;
-            say(&page, "read = { file = \"notes.txt\", from = \"S2\" }").await;
+            enter_command(&page, "read = { file = \"notes.txt\", from = \"S2\" }").await;
             page.click("tab-client").await;
             page.expect("operation", "data-outcome", "ok").await;
-            say(&page, "kill = \"S1\"").await;
+            enter_command(&page, "kill = \"S1\"").await;
             page.expect("server-S1", "data-status", "killed").await;
-            say(&page, "policy.failover = \"manual\"").await;
+            enter_command(&page, "policy.failover = \"manual\"").await;
             page.expect("server-S1", "data-status", "up").await;
             let toast = page.text("toast").await;
             assert!(toast.contains("policy.failover = \"manual\""), "{toast}");
@@ -30,9 +30,9 @@ fn a_line_of_text_gives_a_command_or_begins_again_with_another_setting() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_line_that_is_wrong_says_what_was_expected_and_stays_to_be_mended() {
+fn an_invalid_line_shows_an_error_and_stays_editable() {
     with_page(PHONE, "", async |page| {
-        say(&page, "kill = \"server one\"").await;
+        enter_command(&page, "kill = \"server one\"").await;
         let note = page.text("command-note").await;
         assert!(note.starts_with("kill: ") && note.contains("expected a server such as \"S1\""), "{note}");
         page.click("commands").await;
@@ -45,7 +45,7 @@ fn a_line_that_is_wrong_says_what_was_expected_and_stays_to_be_mended() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_dialog_opens_by_key_and_an_example_can_be_taken() {
+fn the_dialog_opens_by_key_and_an_example_can_be_run() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
         page.keys(":").await;
@@ -62,7 +62,7 @@ fn the_dialog_opens_by_key_and_an_example_can_be_taken() {
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn help_lists_the_commands_and_kill_all_is_one_action() {
     with_page(DESKTOP, "", async |page| {
-        say(&page, "help").await;
+        enter_command(&page, "help").await;
         page.find_css("[data-testid=commands][open] button").await;
         assert!(page.text("commands").await.contains("kill all"));
         page.find("command-line").await.send_keys("kill all\u{e007}").await.expect("a line can be typed");

@@ -1,10 +1,10 @@
-//! Two worlds side by side.
+//! Comparing two runs side by side.
 
 use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 
-/// What the row of the table says of B.
+/// How a row of the outcome table rates run B against run A.
 async fn judgement(page: &Page, row: &str) -> String {
     let found = page.script(
         "return document.querySelector(`[data-testid='outcome-${arguments[0]}']`)?.dataset.judgement ?? 'missing'",
@@ -13,7 +13,7 @@ async fn judgement(page: &Page, row: &str) -> String {
     found.await.as_str().unwrap_or_default().to_owned()
 }
 
-/// Two writes in a row and a kill after the ok, with acks of nobody and of all.
+/// Compares acks from no replica with acks from all, when S1 is killed after two acknowledged writes.
 async fn compare_acks(page: &Page) {
     page.click("compare").await;
     page.find("world-b").await;
@@ -27,7 +27,7 @@ async fn compare_acks(page: &Page) {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_student_sees_what_the_acks_buy_and_where_the_two_part() {
+fn comparing_ack_levels_shows_the_outcomes_and_the_divergence() {
     with_page(DESKTOP, "", async |page| {
         page.script(
             "const list = document.querySelector(\"[data-testid='scenario']\");
@@ -47,7 +47,7 @@ fn a_student_sees_what_the_acks_buy_and_where_the_two_part() {
         assert!(next > first, "{next} after {first}");
         page.keys("N").await;
         assert_eq!(page.clock().await, first);
-        // Dragging the cursor moves both worlds.
+        // Dragging the cursor seeks in both runs.
         page.script(
             "const seek = document.querySelector(\"[data-testid='seek']\");
              seek.value = seek.max;
@@ -67,7 +67,7 @@ fn a_student_sees_what_the_acks_buy_and_where_the_two_part() {
         page.click("compare-swap").await;
         page.find("world-b").await;
         assert_eq!(judgement(&page, "lost").await, "worse");
-        // Nothing can be done to what is compared; Escape takes one back, to where one came from.
+        // Compared runs are read-only. Escape closes the comparison and restores the focus.
         page.keys("w").await;
         assert!(page.text("toast").await.contains("Runs can't be changed during a comparison"));
         page.keys("\u{e00c}").await;
@@ -79,7 +79,7 @@ fn a_student_sees_what_the_acks_buy_and_where_the_two_part() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn on_a_phone_the_worlds_are_stacked_and_the_table_follows() {
+fn on_a_phone_the_runs_are_stacked_above_the_table() {
     with_page(PHONE, "", async |page| {
         page.click("compare").await;
         page.find("world-b").await;
@@ -94,8 +94,8 @@ fn on_a_phone_the_worlds_are_stacked_and_the_table_follows() {
         page.click("change-b").await;
         page.find("pick-setting").await.send_keys(" or so").await.expect("a line can be typed");
         page.click("pick-setting-go").await;
-        let complaint = page.text("choose-complaint").await;
-        assert!(complaint.contains("protocol.acks"), "{complaint}");
+        let error = page.text("choose-complaint").await;
+        assert!(error.contains("protocol.acks"), "{error}");
         page.check_accessibility().await;
     });
 }

@@ -1,4 +1,4 @@
-//! The course's map and its challenges; nothing is lost by a reload.
+//! The course map and the challenges, including their state after a reload.
 
 use replicarium::exercise::{Course, Entry, Kind};
 use serde_json::json;
@@ -6,10 +6,10 @@ use serde_json::json;
 use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
 use crate::wait::eventually;
 
-/// A small laptop, as many students have.
+/// A typical student laptop.
 const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
 
-/// The course, as it is served.
+/// The built-in course.
 pub fn course() -> Course {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/exercises/course.toml");
     let text = std::fs::read_to_string(path).expect("the course can be read");
@@ -25,7 +25,7 @@ pub async fn open(page: &Page, entry: &Entry) {
     page.check_nothing_is_cut_off().await;
 }
 
-/// Chooses the first answer of each question that is asked, and locks it in.
+/// Chooses the first answer to each question of a step, and submits it.
 pub async fn answer(page: &Page, from: &str, id: &str) {
     let at_step = format!("return document.querySelector('[data-testid=exercise]').dataset.step === '{from}';");
     eventually(async || {
@@ -66,7 +66,7 @@ fn a_challenge_is_solved_and_a_reload_loses_nothing() {
         page.find("write-name").await.send_keys("a.txt").await.expect("a name can be typed");
         page.find("write-text").await.send_keys("Only S1 has this.").await.expect("a text can be typed");
         page.click("write-submit").await;
-        // Handing in has paused the run.
+        // Submitting paused the run.
         page.click("play").await;
         page.click("tab-client").await;
         page.expect("operation", "data-outcome", "ok").await;
@@ -81,10 +81,10 @@ fn a_challenge_is_solved_and_a_reload_loses_nothing() {
     });
 }
 
-/// An answer that was locked in is explained after a reload, too, and there is a way on.
+/// A submitted answer is still explained after a reload, and the student can try another variant.
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn an_answered_challenge_is_as_it_was_after_a_reload() {
+fn an_answered_challenge_survives_a_reload() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "#/course/how-long-it-waits", async |page| {
             page.click("answer-sum").await;
@@ -102,7 +102,7 @@ fn an_answered_challenge_is_as_it_was_after_a_reload() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn what_is_asked_is_seen_without_scrolling() {
+fn challenges_can_be_submitted_without_scrolling() {
     with_page(LAPTOP, "#/course", async |page| {
         page.find("course").await;
         let mut hidden = Vec::new();
@@ -129,35 +129,35 @@ fn a_run_in_which_an_attempt_fails_is_one_click_away() {
         page.expect("grade", "data-passed", "false").await;
         page.click("show-data").await;
         page.find("aside").await;
-        // The examiner kills S1, and the page says why the file is lost.
+        // The grader kills S1, and the page explains why the file is lost.
         page.click("why-draft.txt").await;
         page.keys("\u{e00c}").await;
         page.click("write-open").await;
         assert!(page.text("toast").await.contains("This run is read-only"), "{}", page.text("toast").await);
         page.click("aside-end").await;
-        // One's own run is as it was: nobody was killed in it.
+        // The student's own run is unchanged: no server was killed in it.
         assert!(!page.text("ledger-row-draft.txt").await.contains("lost"));
-        assert_eq!(page.console_complaints().await, Vec::<String>::new());
+        assert_eq!(page.console_errors().await, Vec::<String>::new());
     });
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn an_address_that_leads_nowhere_says_so_and_the_map_is_there() {
+fn an_unknown_exercise_shows_an_error_and_the_map() {
     with_page(DESKTOP, "", async |page| {
         page.script("location.hash = '#/course/no-such-lesson'", vec![]).await;
         page.find("course").await;
-        let told = page.find_css("[role=alert]").await.text().await.expect("it says something");
-        assert!(told.contains("there is no no-such-lesson.toml in this course"), "{told}");
-        // The browser itself tells that there is no such file.
-        let told = page.console_complaints().await;
-        assert!(told.iter().all(|line| line.contains("no-such-lesson.toml")), "{told:?}");
+        let message = page.find_css("[role=alert]").await.text().await.expect("it says something");
+        assert!(message.contains("there is no no-such-lesson.toml in this course"), "{message}");
+        // The browser logs the failed request.
+        let errors = page.console_errors().await;
+        assert!(errors.iter().all(|line| line.contains("no-such-lesson.toml")), "{errors:?}");
     });
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_folder_that_is_dropped_is_a_course() {
+fn a_dropped_folder_opens_as_a_course() {
     with_page(DESKTOP, "#/course", async |page| {
         page.find("course").await;
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/exercises");
@@ -168,13 +168,13 @@ fn a_folder_that_is_dropped_is_a_course() {
         }
         page.until("document.querySelector('.path')?.textContent.includes('from exercises, on')", "it opens").await;
         assert!(page.text("lesson-one-copy").await.contains("One file, one server"));
-        assert_eq!(page.console_complaints().await, Vec::<String>::new());
+        assert_eq!(page.console_errors().await, Vec::<String>::new());
     });
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_moments_that_are_asked_for_are_not_shown_before() {
+fn flags_are_hidden_until_the_questions_are_answered() {
     with_page(DESKTOP, "#/course/certain-from-when", async |page| {
         page.expect("exercise", "data-step", "work").await;
         let flags = "return document.querySelectorAll('.flag').length;";

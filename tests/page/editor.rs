@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 
-/// Types into a field of the editor in the place of what it has.
+/// Replaces the text of an editor field.
 async fn write(page: &Page, id: &str, text: &str) {
     let script = "const field = document.querySelector(`[data-testid='${arguments[0]}']`);
         field.focus(); field.value = arguments[1]; field.dispatchEvent(new InputEvent('input', { bubbles: true }));";
@@ -14,14 +14,14 @@ async fn write(page: &Page, id: &str, text: &str) {
     page.script(script, vec![json!(id), json!(text)]).await;
 }
 
-/// Waits until the engine has nothing more to find out about the draft.
-async fn at_rest(page: &Page) {
-    // Whoever types is given a moment before the draft is read.
+/// Waits until the engine has finished analysing the draft.
+async fn wait_for_analysis(page: &Page) {
+    // Input is debounced.
     page.after_timers(500).await;
     page.expect("editor", "data-working", "false").await;
 }
 
-/// Clicks on a button that saves a file, and returns the file's name and text.
+/// Clicks a button that saves a file, and returns the file's name and text.
 async fn saved(page: &Page, button: &str) -> (String, String) {
     let catch = "window.caught = null;
         const own = window.ownUrl ?? (window.ownUrl = URL.createObjectURL);
@@ -35,7 +35,7 @@ async fn saved(page: &Page, button: &str) -> (String, String) {
     serde_json::from_value(file).expect("a name and a text")
 }
 
-/// Opens files as a course, as the field on the map does.
+/// Opens files as a course, using the file input on the course map.
 async fn open_course(page: &Page, files: &[(&str, &str)]) {
     let script = "const data = new DataTransfer();
         for (const [name, text] of arguments[0]) { data.items.add(new File([text], name)); }
@@ -61,13 +61,13 @@ fn a_teacher_makes_an_exercise_from_a_run_and_a_learner_solves_it() {
         page.click("course-open").await;
         page.click("write-exercise").await;
         assert!(page.text("at-hand").await.contains("kill S1"));
-        at_rest(&page).await;
+        wait_for_analysis(&page).await;
         page.check_accessibility().await;
         page.check_nothing_is_cut_off().await;
         let lost = page.find_css(".offered .fact").await.text().await.expect("a fact has text");
         assert!(lost.contains("lost"), "{lost}");
         page.click("fact-0").await;
-        // A check says what is still to be written, each at its place.
+        // The check marks each field that is still empty.
         page.click("check").await;
         page.expect("findings", "data-standing", "open").await;
         assert_eq!(page.text("edit-title-fault").await, "Not written yet.");
@@ -76,13 +76,13 @@ fn a_teacher_makes_an_exercise_from_a_run_and_a_learner_solves_it() {
         write(&page, "edit-goal", "You will be able to find the only copy.").await;
         write(&page, "edit-text", "Lose a file with **one fault**.").await;
         write(&page, "edit-name", "take-the-draft").await;
-        at_rest(&page).await;
+        wait_for_analysis(&page).await;
         page.click("near-run").await;
         for number in 1..=2 {
             page.click("near-0").await;
             write(&page, &format!("edit-wrong-{number}--belief"), "Every server has every file.").await;
         }
-        at_rest(&page).await;
+        wait_for_analysis(&page).await;
         page.click("check").await;
         page.expect("findings", "data-standing", "well").await;
         // A reload loses nothing.
@@ -125,9 +125,9 @@ fn grade(name: &str, exercise: &str, submission: &str) {
     };
     let run = |arguments: &[&std::ffi::OsStr]| {
         let ended = Command::new(program).args(arguments).output().expect("it runs");
-        let said = String::from_utf8_lossy(&ended.stdout).into_owned();
-        assert!(ended.status.success(), "{said}{}", String::from_utf8_lossy(&ended.stderr));
-        said
+        let stdout = String::from_utf8_lossy(&ended.stdout).into_owned();
+        assert!(ended.status.success(), "{stdout}{}", String::from_utf8_lossy(&ended.stderr));
+        stdout
     };
     assert!(run(&["lint".as_ref(), own.as_os_str()]).contains("no problems"));
     assert!(run(&["grade".as_ref(), own.as_os_str(), handed_in.as_os_str()]).contains("passed"));
@@ -144,7 +144,7 @@ fn an_exercise_is_written_on_a_phone_by_keyboard() {
         page.keys(" ").await;
         page.find("edit-question-1--ask").await;
         page.click("take-run").await;
-        at_rest(&page).await;
+        wait_for_analysis(&page).await;
         page.check_accessibility().await;
         let standing = "edit-question-1--answer-1-standing";
         assert_eq!(page.text(standing).await, "not checked yet");
@@ -152,7 +152,7 @@ fn an_exercise_is_written_on_a_phone_by_keyboard() {
             const option = [...list.options].find(one => one.parentElement.label === 'Always true');
             list.value = option.value; list.dispatchEvent(new Event('change', { bubbles: true }));";
         page.script(choose, Vec::new()).await;
-        at_rest(&page).await;
+        wait_for_analysis(&page).await;
         assert_eq!(page.text(standing).await, "✓ correct in this run");
         page.check_nothing_is_cut_off().await;
     });
@@ -160,22 +160,22 @@ fn an_exercise_is_written_on_a_phone_by_keyboard() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn what_is_wrong_with_a_course_from_elsewhere_is_told_and_nothing_changes() {
+fn an_invalid_external_course_is_reported_and_changes_nothing() {
     let good = include_str!("../../exercises/lose-an-ok.toml");
     with_page(DESKTOP, "#/course", async |page| {
         page.find("lesson-one-copy").await;
         let wrong = good.replace("minutes = 6", "minutes = 600");
-        for (files, said) in [
+        for (files, message) in [
             (vec![("notes.txt", "Hello.")], "expected 1 to 200 exercises"),
             (vec![("a.toml", wrong.as_str())], "a.toml, line 6, minutes"),
             (vec![("a.toml", "hello")], "a.toml, line 1: invalid TOML"),
         ] {
             open_course(&page, &files).await;
-            page.expect_text("toast", said).await;
+            page.expect_text("toast", message).await;
             page.find("lesson-one-copy").await;
             page.find_css(".toast button").await.click().await.expect("it can be dismissed");
         }
-        // Progress is kept apart, and the way back is there.
+        // A custom course survives a reload, and there is a button to return to the built-in one.
         open_course(&page, &[("mine.toml", good)]).await;
         page.find("challenge-mine").await;
         page.client.refresh().await.expect("the page loads again");
@@ -187,7 +187,7 @@ fn what_is_wrong_with_a_course_from_elsewhere_is_told_and_nothing_changes() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_course_has_an_address_and_so_have_its_exercises() {
+fn courses_and_their_exercises_open_by_url() {
     with_page(DESKTOP, "?course=exercises/lose-an-ok.toml", async |page| {
         assert!(page.text("origin").await.contains("exercises/lose-an-ok.toml"));
         page.click("challenge-lose-an-ok").await;
@@ -196,14 +196,14 @@ fn a_course_has_an_address_and_so_have_its_exercises() {
         page.client.refresh().await.expect("the page loads again");
         page.expect("exercise", "data-step", "work").await;
     });
-    for (asked, said) in [
+    for (asked, message) in [
         ("exercises/course.toml#/course", "Redundancy"),
         ("javascript:alert(1)#/course", "a course address must start with https://"),
         ("index.html#/course", "invalid TOML"),
     ] {
         with_page(DESKTOP, &format!("?course={asked}"), async |page| {
-            let says = format!("document.querySelector('.course')?.textContent.includes({})", json!(said));
-            page.until(&says, &format!("{asked} does not say: {said}")).await;
+            let says = format!("document.querySelector('.course')?.textContent.includes({})", json!(message));
+            page.until(&says, &format!("{asked} does not say: {message}")).await;
             page.find("built-in").await;
         });
     }

@@ -37,7 +37,7 @@ fn a_released_link_opens_with_a_notice_that_can_be_dismissed() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_notice_stays_with_its_run_when_that_is_saved() {
+fn the_notice_is_saved_with_its_run() {
     with_page(DESKTOP, "", async |page| {
         expect_no_notice(&page).await;
         page.script("location.hash = arguments[0];", vec![released_fragment().into()]).await;

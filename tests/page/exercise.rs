@@ -1,5 +1,5 @@
-//! What a learner meets in an exercise: its run waits for her, its task is in sight, what is locked says so, and what she
-//! hands in can be opened again.
+//! Exercises as a student sees them: the run starts paused, the task is visible, locked controls are marked, and a
+//! submission can be reopened.
 
 use serde_json::{Value, json};
 
@@ -8,7 +8,7 @@ use crate::scenario_file::{choose, drop};
 
 const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
 
-/// What a learner handed in who killed S1 in time.
+/// The submission of a student who killed S1 in time.
 pub const SUBMISSION: &str = r#"submission = 1
 exercise = "lose-an-ok"
 revision = 1
@@ -29,7 +29,7 @@ time = "338 ms"
 kill = "S1"
 "#;
 
-/// How far an element ends below what is seen above the player, in pixels.
+/// How far an element extends below the top of the footer, in pixels.
 async fn below(page: &Page, selector: &str) -> f64 {
     let script = "return document.querySelector(arguments[0]).getBoundingClientRect().bottom
         - document.querySelector('footer').getBoundingClientRect().top;";
@@ -38,7 +38,7 @@ async fn below(page: &Page, selector: &str) -> f64 {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_challenge_waits_to_be_begun_and_a_late_command_has_a_way_back() {
+fn a_challenge_starts_paused_and_offers_to_rewind_after_a_late_command() {
     with_page(DESKTOP, "#/course/serve-rot", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.expect("play", "data-playing", "false").await;
@@ -96,12 +96,12 @@ fn a_phone_shows_the_task_and_the_primary() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn any_field_for_files_opens_a_submission() {
+fn any_file_input_opens_a_submission() {
     with_page(DESKTOP, "", async |page| {
         page.find("ledger-row-draft.txt").await;
         choose(&page, "ann.toml", SUBMISSION).await;
-        is_opened(&page).await;
-        // Nothing of it is the progress of whoever looks at it.
+        expect_submission_open(&page).await;
+        // Viewing a submission doesn't change the viewer's own progress.
         page.click("course-map").await;
         assert!(!page.text("challenge-lose-an-ok").await.contains("solved"));
         for field in ["course-files", "progress-import"] {
@@ -109,17 +109,17 @@ fn any_field_for_files_opens_a_submission() {
                 data.items.add(new File([arguments[1]], 'ann.toml')); field.files = data.files;
                 field.dispatchEvent(new Event('change', { bubbles: true }));";
             page.script(script, vec![field.into(), SUBMISSION.into()]).await;
-            is_opened(&page).await;
+            expect_submission_open(&page).await;
             page.click("course-map").await;
             page.find("course").await;
         }
         drop(&page, "ann.toml", &SUBMISSION.replace("revision = 1", "revision = 99")).await;
-        let told = page.find_css("[role=alert]").await.text().await.expect("it says something");
-        assert!(told.contains("revision 99"), "{told}");
+        let message = page.find_css("[role=alert]").await.text().await.expect("it says something");
+        assert!(message.contains("revision 99"), "{message}");
     });
 }
 
-async fn is_opened(page: &Page) {
+async fn expect_submission_open(page: &Page) {
     page.expect("grade", "data-passed", "true").await;
     assert!(page.text("submitted").await.contains("Ann Lee"));
     page.expect("server-S1", "data-status", "killed").await;
@@ -149,7 +149,7 @@ fn a_name_is_remembered_and_part_of_the_submission() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn what_is_locked_has_no_control_and_what_is_allowed_is_a_click_away() {
+fn locked_settings_have_no_control_and_allowed_ones_are_linked() {
     with_page(LAPTOP, "#/course/survive-any-server", async |page| {
         page.expect("exercise", "data-step", "work").await;
         let links =
@@ -172,12 +172,12 @@ fn what_is_locked_has_no_control_and_what_is_allowed_is_a_click_away() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_solved_challenge_leads_on_and_its_result_is_in_sight() {
+fn a_solved_challenge_shows_its_result_and_links_to_the_next() {
     with_page(LAPTOP, "#/course/stop-all-writes", async |page| {
         page.expect("exercise", "data-step", "work").await;
-        // Nothing has been written in this run, so there is no update to tell of.
-        let told = "return document.querySelectorAll('[data-testid=ripple]').length;";
-        assert_eq!(page.script(told, vec![]).await, json!(0));
+        // Nothing has been written in this run, so there is no update to show.
+        let ripples = "return document.querySelectorAll('[data-testid=ripple]').length;";
+        assert_eq!(page.script(ripples, vec![]).await, json!(0));
         page.click("command-open").await;
         let line = "disk = { server = \"S1\", slow_factor = 1000 }";
         page.find("command-line").await.send_keys(line).await.expect("a line can be typed");
@@ -187,7 +187,7 @@ fn a_solved_challenge_leads_on_and_its_result_is_in_sight() {
         page.find("teaches").await;
         let hidden = "const column = document.querySelector('[data-testid=exercise]').getBoundingClientRect();
             return document.querySelector('[data-testid=grade] li').getBoundingClientRect().bottom > column.bottom;";
-        // The card scrolls there once it is drawn.
+        // The card scrolls to the result after rendering.
         page.until(&format!("!(() => {{ {hidden} }})()"), "the first criterion is below the fold").await;
         page.click("onward").await;
         page.find_css("[data-testid=exercise][data-step=work]").await;
@@ -206,7 +206,7 @@ fn a_locked_control_looks_locked_and_says_why() {
         assert!(page.text("menu-locks").await.contains("One fault is enough"));
         assert_eq!(page.attribute("action-remove", "aria-describedby").await.as_deref(), Some("menu-locks"));
         page.keys("\u{e00c}").await;
-        // A state that is locked can be chosen, by keyboard too: then it is told why it isn't taken.
+        // A locked option can be selected, also by keyboard. The page then reverts it and explains why.
         page.click("tab-inspect").await;
         page.expect("fault-clock", "aria-disabled", "true").await;
         assert!(page.text("pane-locks").await.contains("One fault is enough"));
@@ -217,7 +217,7 @@ fn a_locked_control_looks_locked_and_says_why() {
         page.click("command-open").await;
         page.find("command-line").await.send_keys("remove_server = \"S1\"").await.expect("a line can be typed");
         page.click("command-submit").await;
-        let told = page.text("command-note").await;
-        assert!(told.contains("locked") && told.contains("One fault is enough"), "{told}");
+        let message = page.text("command-note").await;
+        assert!(message.contains("locked") && message.contains("One fault is enough"), "{message}");
     });
 }

@@ -1,10 +1,10 @@
-//! What is saved as a file: a click downloads it, and it can be read back.
+//! Exports: a click downloads the file, and the file can be parsed.
 
 use serde_json::{Value, json};
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 
-/// Clicks on one of the dialog's buttons, and returns the name and the text of the file, or the first bytes of a picture.
+/// Clicks a button of the export dialog. Returns the file's name and its text, or the first bytes of an image.
 async fn save(page: &Page, slug: &str) -> (String, String) {
     page.script(
         "window.caught = null; window.named = null;
@@ -29,7 +29,7 @@ async fn save(page: &Page, slug: &str) -> (String, String) {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_run_its_figures_and_its_scenario_are_saved() {
+fn events_metrics_and_the_scenario_are_exported() {
     with_page(DESKTOP, "", async |page| {
         page.click("play").await;
         let (name, lines) = save(&page, "json-lines").await;
@@ -49,7 +49,7 @@ fn the_run_its_figures_and_its_scenario_are_saved() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn drawings_stand_alone_and_pictures_are_pictures() {
+fn svg_exports_are_self_contained_and_png_exports_are_png() {
     with_page(DESKTOP, "", async |page| {
         for (slug, word) in [("stage-svg", "S1"), ("diagram-svg", "S1")] {
             let (name, drawing) = save(&page, slug).await;

@@ -1,4 +1,4 @@
-//! The faults of the model, given from the page.
+//! Injecting faults from the page.
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 use crate::scenario_file::{OWN, choose as choose_scenario};
@@ -10,7 +10,7 @@ async fn inspect(page: &Page, server: &str) {
     page.find("fault-disk").await;
 }
 
-/// Chooses a state as a person does who operates the list by keyboard.
+/// Selects an option by firing a change event, as keyboard input does.
 async fn choose(page: &Page, list: &str, state: &str) {
     let script = "const list = document.querySelector(`[data-testid='${arguments[0]}']`);\
                   list.value = arguments[1]; list.dispatchEvent(new Event('change', { bubbles: true }));";
@@ -20,7 +20,7 @@ async fn choose(page: &Page, list: &str, state: &str) {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_corrupt_copy_is_cracked_and_repaired_when_it_is_read() {
+fn a_corrupt_copy_is_marked_and_repaired_on_read() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
         inspect(&page, "S1").await;
@@ -34,7 +34,7 @@ fn a_corrupt_copy_is_cracked_and_repaired_when_it_is_read() {
         page.click("tab-client").await;
         page.expect("operation", "data-outcome", "ok").await;
         page.expect("copy-S1-notes.txt", "data-health", "fresh").await;
-        // Only a paused log has all its lines.
+        // The log is only guaranteed to be complete while paused.
         page.click("play").await;
         page.expect_text("log", "replaced its corrupt copy of notes.txt").await;
     });
@@ -57,12 +57,12 @@ fn a_client_that_is_cut_off_says_so_and_can_be_healed() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn disks_clocks_links_zones_and_the_coordinator_can_be_broken_and_mended() {
+fn disks_clocks_links_zones_and_the_coordinator_can_fail_and_recover() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
             page.speed("1×").await;
             inspect(&page, "S2").await;
-            for (list, broken, well) in [
+            for (list, broken, healthy) in [
                 ("fault-disk", "slow", "usual"),
                 ("fault-disk", "full", "usual"),
                 ("fault-clock", "fast", "right"),
@@ -71,7 +71,7 @@ fn disks_clocks_links_zones_and_the_coordinator_can_be_broken_and_mended() {
                 ("fault-link-S1", "cut", "whole"),
             ] {
                 choose(&page, list, broken).await;
-                choose(&page, list, well).await;
+                choose(&page, list, healthy).await;
             }
             page.click("coordinator-1").await;
             page.find("server-S1").await;
@@ -138,7 +138,7 @@ fn a_lost_file_is_explained_and_a_remedy_is_found_by_running_again() {
     });
 }
 
-/// With manual failover whoever is at the page is the operator: a primary that comes back without its disk waits for them.
+/// With manual failover the user is the operator. A primary that restarts with an empty disk waits for the user.
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_page_says_that_it_waits_for_an_operator() {
@@ -147,7 +147,7 @@ fn the_page_says_that_it_waits_for_an_operator() {
         choose_scenario(&page, "manual.toml", &manual).await;
         page.expect("server-S4", "data-role", "replica").await;
         page.speed("1×").await;
-        // Time stands still meanwhile: the coordinator would suspect a server that is away for long.
+        // Pause first, or the coordinator would suspect the server while it is down.
         page.click("play").await;
         page.expect("play", "data-playing", "false").await;
         page.click("server-S1").await;
@@ -159,7 +159,7 @@ fn the_page_says_that_it_waits_for_an_operator() {
         page.click("play").await;
         page.find("next").await;
         page.expect_text("hint", "Failover is manual, and you are the operator").await;
-        // Only a paused log has all its lines.
+        // The log is only guaranteed to be complete while paused.
         page.click("play").await;
         page.expect_text("log", "S1, the primary, has restarted with an empty disk").await;
         page.check_nothing_is_cut_off().await;

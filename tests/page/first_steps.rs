@@ -1,8 +1,8 @@
-//! The README's first steps, one by one, on the page as it opens.
+//! The README's first steps, one by one, on the lab's default scenario.
 
-use crate::browser::{DESKTOP, Page, with_front_page};
+use crate::browser::{DESKTOP, Page, with_default_lab};
 
-/// Presses a key as somebody does who has clicked nothing.
+/// Presses a key while nothing has the focus.
 async fn press(page: &Page, key: &str) {
     page.script("document.activeElement.blur();", Vec::new()).await;
     page.keys(key).await;
@@ -20,7 +20,7 @@ async fn kill_the_primary(page: &Page) {
     page.expect("server-S1", "data-status", "killed").await;
 }
 
-async fn has_menu(page: &Page, target: &str) {
+async fn expect_menu(page: &Page, target: &str) {
     let open = "document.querySelector(`[data-target='${arguments[0]}']`).dispatchEvent(new MouseEvent('click', { bubbles: true }));";
     page.script(open, vec![target.into()]).await;
     page.find("popover").await;
@@ -30,13 +30,13 @@ async fn has_menu(page: &Page, target: &str) {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn watch_an_update_kill_the_primary_read_back_and_restart() {
-    with_front_page(DESKTOP, async |page| {
-        // 1: an update ripples; then S1 dies.
+    with_default_lab(DESKTOP, async |page| {
+        // 1: an update is replicated, then S1 is killed.
         page.find_css("[data-testid=ripple][data-step]:not([data-step=''])").await;
         page.speed("1×").await;
         kill_the_primary(&page).await;
         page.expect("ledger-row-draft.txt", "data-verdict", "lost-acknowledged").await;
-        // 2: it is missed, and a replica promoted.
+        // 2: the failure is detected, and a replica is promoted.
         page.expect("server-S2", "data-role", "primary").await;
         // 3: the file is read back, and S1 catches up.
         page.expect("ledger-row-notes.txt", "data-verdict", "safe").await;
@@ -52,19 +52,19 @@ fn watch_an_update_kill_the_primary_read_back_and_restart() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn each_key_of_the_first_steps_opens_what_it_is_said_to() {
-    with_front_page(DESKTOP, async |page| {
-        // 4: a file is written, and gets to every server.
+fn each_documented_shortcut_works() {
+    with_default_lab(DESKTOP, async |page| {
+        // 4: a file is written and replicated to every server.
         page.speed("1×").await;
         press(&page, "w").await;
         page.find("write-name").await.send_keys("plan.txt").await.expect("a name");
         page.find("write-text").await.send_keys("Keep three copies.").await.expect("a text");
         page.click("write-submit").await;
         page.expect("ledger-row-plan.txt", "data-verdict", "safe").await;
-        // 5: all keys.
+        // 5: the list of keyboard shortcuts.
         press(&page, "?").await;
         close_dialog(&page).await;
-        // 6: a side is picked, and all is healed.
+        // 6: a partition is created and healed.
         press(&page, "p").await;
         page.click("side-S3").await;
         page.click("partition-cut").await;
@@ -85,7 +85,7 @@ fn each_key_of_the_first_steps_opens_what_it_is_said_to() {
         press(&page, "c").await;
         page.find("chaos-start").await;
         page.click("chaos-close").await;
-        // 10: two worlds.
+        // 10: comparing two runs.
         page.click("compare").await;
         page.find("compare-summary").await;
         page.click("compare-close").await;
@@ -95,8 +95,8 @@ fn each_key_of_the_first_steps_opens_what_it_is_said_to() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn everything_on_the_stage_has_a_menu_and_every_line_of_text_is_taken() {
-    with_front_page(DESKTOP, async |page| {
+fn every_stage_element_has_a_menu_and_every_documented_command_is_accepted() {
+    with_default_lab(DESKTOP, async |page| {
         // 6: server, zone, client, coordinator, link.
         page.find("server-S1").await;
         let slugs = "return [...document.querySelectorAll('[data-testid=stage] [data-target]')].map(each => each.dataset.target);";
@@ -105,7 +105,7 @@ fn everything_on_the_stage_has_a_menu_and_every_line_of_text_is_taken() {
             slugs.as_array().expect("a list").iter().filter_map(|slug| slug.as_str().map(str::to_owned)).collect();
         assert!(slugs.len() >= 11, "servers, zones, a client, a coordinator and links: {slugs:?}");
         for slug in &slugs {
-            has_menu(&page, slug).await;
+            expect_menu(&page, slug).await;
         }
         // 7 and 9: the tabs.
         for (tab, inside) in [("tab-inspect", "fault-disk"), ("tab-audit", "audit"), ("tab-figures", "figures")] {
@@ -114,7 +114,7 @@ fn everything_on_the_stage_has_a_menu_and_every_line_of_text_is_taken() {
         }
         page.click("tab-ledger").await;
         assert!(page.text("invariants-summary").await.contains("8 invariants hold"));
-        // 13: each line of text that the README names.
+        // 13: every command that the README mentions.
         page.speed("1×").await;
         for line in [
             "drop 20% S1 S2",

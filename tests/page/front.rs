@@ -1,18 +1,18 @@
-//! The lab as it opens: a cluster at work, in which the acks of one update allow the next.
+//! The lab's default scenario: a busy cluster in which each update waits for the acks of the previous one.
 
 use std::time::Duration;
 
 use serde_json::json;
 
-use crate::browser::{DESKTOP, PHONE, with_front_page};
+use crate::browser::{DESKTOP, PHONE, with_default_lab};
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn all_four_steps_of_an_update_are_seen_within_a_minute_without_writing_anything() {
     for screen in [DESKTOP, PHONE] {
-        with_front_page(screen, async |page| {
+        with_default_lab(screen, async |page| {
             page.find("ripple").await;
-            // A step may be over between two looks of the test. On a phone only the current step can be read.
+            // A step may end between two polls, so record every frame. A phone shows only the current step.
             let watch = "window.seen = '';
                 const look = () => {
                     const step = document.querySelector('[data-testid=ripple] [aria-current]');
@@ -34,11 +34,11 @@ fn all_four_steps_of_an_update_are_seen_within_a_minute_without_writing_anything
     }
 }
 
-/// Words that change many times a second can't be read: at real speed they stay as they are, and there is a way to slow down.
+/// Text that changes many times a second is unreadable. At real speed the steps stay still, and a button slows the run.
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn at_real_speed_nothing_flickers() {
-    with_front_page(DESKTOP, async |page| {
+    with_default_lab(DESKTOP, async |page| {
         page.speed("1×").await;
         page.find("ripple-slow").await;
         let watch = "window.changes = 0;

@@ -1,4 +1,4 @@
-//! The history of a run or of a file, in the lab and in the course.
+//! Operation histories from a run or a file, in the lab and in the course.
 
 use crate::browser::{DESKTOP, Page, with_page};
 use crate::scenario_file::drop;
@@ -33,7 +33,7 @@ fn a_stale_read_is_marked_and_its_bar_leads_to_its_moment() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_dropped_history_is_judged_and_a_damaged_one_is_refused_with_its_line() {
+fn a_dropped_history_is_checked_and_a_parse_error_names_its_line() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
         drop(&page, "history.edn", EDN).await;
@@ -91,7 +91,7 @@ fn the_hint_and_the_options_change_the_verdict_on_a_file() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_log_too_large_to_store_is_judged_and_another_model_is_named() {
+fn a_log_too_large_to_store_is_checked_and_an_unsupported_model_is_named() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
         let script = "const data = new DataTransfer();

@@ -1,4 +1,4 @@
-//! What has to be seen at once is in sight, and what is no longer true is gone.
+//! Important content is visible without scrolling, and outdated messages disappear.
 
 use replicarium::exercise::Kind;
 use serde_json::json;
@@ -9,7 +9,7 @@ use crate::course::course;
 /// A small laptop.
 const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
 
-/// A challenge begins with its task. Whoever has read it and scrolls on sees each question whole, below the stage.
+/// A challenge starts with its task. After scrolling past it, each question must fit below the stage.
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn each_question_of_a_challenge_fits_a_phone_beside_the_stage() {
@@ -47,7 +47,7 @@ fn a_phone_shows_the_primary_and_its_copies_at_once() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_complaint_is_gone_as_soon_as_something_else_was_done() {
+fn an_error_toast_disappears_after_the_next_action() {
     with_page(DESKTOP, "", async |page| {
         page.click("command-open").await;
         page.find("command-line").await.send_keys("kill S9").await.expect("a command");
@@ -61,7 +61,7 @@ fn a_complaint_is_gone_as_soon_as_something_else_was_done() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn policy_and_chaos_take_the_focus_and_give_it_back_to_what_had_it() {
+fn the_policy_and_chaos_panels_take_and_restore_the_focus() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
         page.script("document.querySelector('[data-testid=play]').focus();", Vec::new()).await;
@@ -77,15 +77,15 @@ fn policy_and_chaos_take_the_focus_and_give_it_back_to_what_had_it() {
     });
 }
 
-/// A list finds what begins with the letters that are typed in it, so they are not the page's; others are.
+/// A list with type-ahead search consumes typed letters. In other lists they remain keyboard shortcuts.
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn letters_typed_in_a_list_are_for_the_list() {
+fn type_ahead_in_a_list_triggers_no_shortcuts() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
         let focus = "document.querySelector(`[data-testid=${arguments[0]}]`).focus();";
         page.script(focus, vec!["scenario".into()]).await;
-        // "Three…" begins with a letter that means nothing to the page, and goes on with two that do.
+        // "t" is not a shortcut, but some of the letters after it are.
         page.keys("three").await;
         page.find_css("body:not(:has(dialog[open], .drawer, [data-testid=chaos-panel]))").await;
         page.script(focus, vec!["speed".into()]).await;

@@ -1,4 +1,4 @@
-//! A test finds nothing of the tests that used its browser before.
+//! No state leaks between tests that share a browser.
 
 use serde_json::json;
 
@@ -19,7 +19,7 @@ fn storage_workers_scripts_and_emulation_are_fresh_for_each_test() {
             indexedDB.open('left').onsuccess = () => caches.open('left').then(arguments[0]);";
         page.client.execute_async(leave, Vec::new()).await.expect("the page stores");
         page.until("navigator.serviceWorker.controller !== null", "no worker is installed").await;
-        page.begin_again_with("window.injected = true;").await.expect("the page loads again");
+        page.reload_with("window.injected = true;").await.expect("the page loads again");
         assert_eq!(page.client.execute_async(LEFTOVERS, Vec::new()).await.expect("a list"), json!(vec![true; 8]));
     });
     with_offline_page(DESKTOP, async |page| {

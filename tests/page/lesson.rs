@@ -19,8 +19,8 @@ fn lesson(id: &str) -> Exercise {
         .expect("it reads well")
 }
 
-/// The texts of those of these elements that can't be seen whole without scrolling.
-async fn out_of_sight(page: &Page, selector: &str) -> serde_json::Value {
+/// The text of each matching element that isn't fully visible without scrolling.
+async fn clipped_texts(page: &Page, selector: &str) -> serde_json::Value {
     let script = "const panel = document.querySelector('.lesson-panel').getBoundingClientRect();
         const way = document.querySelector('.lesson-way')?.getBoundingClientRect().top ?? Infinity;
         return [...document.querySelectorAll(arguments[0])].filter(part => {
@@ -58,7 +58,7 @@ fn a_newcomer_takes_the_first_lesson_by_mouse() {
         page.script(&format!("{STAGE}.querySelector('.server.next [data-testid=button-S1]').click();"), vec![]).await;
         page.expect("exercise", "data-step", "observe").await;
         page.until(&format!("{STAGE}.querySelector('.copy.lost')"), "the copy is not lost").await;
-        // Nothing is skipped here: the run comes to its next pause by itself.
+        // Don't skip ahead here: the run must reach its next pause by itself.
         page.find("go-on").await;
         assert_ne!(page.text("caption").await, "");
         observe(&page).await;
@@ -90,7 +90,7 @@ fn every_lesson_shows_its_verdicts_without_scrolling_and_its_task_can_be_solved(
             observe(&page).await;
             answer(&page, "happened", &entry.id).await;
             page.until("document.querySelectorAll('[data-right]').length === 2", "no verdicts").await;
-            assert_eq!(out_of_sight(&page, ".judged, .explain").await, json!([]), "{}", entry.id);
+            assert_eq!(clipped_texts(&page, ".judged, .explain").await, json!([]), "{}", entry.id);
             page.click("go-on").await;
             let task = lesson(&entry.id).lesson_plan().expect("it reads well").practice.expect("a task");
             for action in task.solve(1_000).expect("a solution") {
@@ -108,7 +108,7 @@ fn every_lesson_shows_its_verdicts_without_scrolling_and_its_task_can_be_solved(
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn every_prediction_is_in_sight_with_the_whole_cluster() {
+fn every_prediction_is_visible_with_the_whole_cluster() {
     with_page(LAPTOP, "#/course", async |page| {
         page.find("course").await;
         let mut hidden = Vec::new();
@@ -120,7 +120,7 @@ fn every_prediction_is_in_sight_with_the_whole_cluster() {
                     return cards.length && cards.map(card => card.getBoundingClientRect()).every(box => box.width > 40 && box.top >= room.top - 1 && box.bottom <= room.bottom + 1); }})()");
                 page.until(&is_whole, &format!("the cluster of {} doesn't fit {screen:?}", entry.id)).await;
                 let parts =
-                    out_of_sight(&page, ".lesson-panel .prose, .ask legend, .ask .answer, .ask [type=submit]").await;
+                    clipped_texts(&page, ".lesson-panel .prose, .ask legend, .ask .answer, .ask [type=submit]").await;
                 if parts != json!([]) {
                     hidden.push(format!("{} at {screen:?}: {parts}", entry.id));
                 }

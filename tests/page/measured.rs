@@ -1,15 +1,15 @@
-//! What is measured and judged, as it is seen live on the page.
+//! Live metrics and invariants on the page.
 
 use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
 use crate::wait::eventually;
 
-/// The text of a figure, as soon as it is one that will do.
-async fn figure(page: &Page, id: &str, will_do: impl Fn(&str) -> bool) -> String {
+/// Waits until a metric's text satisfies the predicate, and returns the text.
+async fn figure(page: &Page, id: &str, is_expected: impl Fn(&str) -> bool) -> String {
     eventually(async || {
         let text = page.text(id).await;
-        if will_do(&text) { Ok(text) } else { Err(format!("{id} says {text}")) }
+        if is_expected(&text) { Ok(text) } else { Err(format!("{id} says {text}")) }
     })
     .await
 }
@@ -20,7 +20,7 @@ fn is_number(text: &str) -> bool {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_figures_follow_a_failover() {
+fn metrics_reflect_a_failover() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
         page.click("tab-figures").await;
@@ -36,7 +36,7 @@ fn the_figures_follow_a_failover() {
         page.expect("operation", "data-outcome", "ok").await;
         page.click("tab-figures").await;
         figure(&page, "figure-availability-read", is_number).await;
-        // By keyboard alone: a term is reached, opened and closed.
+        // Open and close a term's definition by keyboard.
         page.script("document.querySelector('[data-testid=term-availability]').focus();", Vec::new()).await;
         page.keys("\u{e007}").await;
         let meaning = page.text("meaning").await;
@@ -49,7 +49,7 @@ fn the_figures_follow_a_failover() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn no_figure_moves_when_values_change() {
+fn the_metrics_layout_is_stable_when_values_change() {
     for screen in [DESKTOP, PHONE, Screen { dark: true, ..PHONE }] {
         with_page(screen, "", async |page| {
             page.click("tab-figures").await;
@@ -74,7 +74,7 @@ fn no_figure_moves_when_values_change() {
                 element.scrollWidth > element.clientWidth + 1).map(element => element.textContent);";
             assert_eq!(page.measure(cut, Vec::new()).await, json!([]), "something is cut off");
             page.check_nothing_is_cut_off().await;
-            // At the end of the page nothing is half below the footer or a notice, which axe takes for a small target.
+            // Scroll to the end and dismiss the toast, because axe reports a partly covered control as too small.
             let aside = "document.querySelector('[data-testid=toast] button')?.click();
                 scrollTo(0, document.documentElement.scrollHeight);";
             page.script(aside, Vec::new()).await;
@@ -95,7 +95,7 @@ fn the_invariants_hold_through_a_failover_and_are_named() {
             page.expect("invariants", "data-broken", "0").await;
             let line = "8 invariants hold, but this policy does not guarantee that draft.txt will survive";
             page.expect_text("invariants-summary", line).await;
-            // By keyboard alone.
+            // Open the list by keyboard.
             page.script("document.querySelector('[data-testid=invariants-summary]').focus();", Vec::new()).await;
             page.keys("\u{e007}").await;
             let name = page.text("invariant-one-primary-per-epoch").await;

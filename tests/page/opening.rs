@@ -1,4 +1,4 @@
-//! Opening a run blocks nothing: what takes long says so, goes in slices, and can be ended.
+//! Opening a long run doesn't block the page: it works in slices, shows its progress, and can be cancelled.
 
 use std::sync::Arc;
 
@@ -9,12 +9,12 @@ use replicarium::world::Command;
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 use crate::wait::eventually;
 
-/// Records what a screen reader is told.
-const LISTEN: &str = "window.told = new Set();
+/// Records screen reader announcements.
+const RECORD_ANNOUNCEMENTS: &str = "window.told = new Set();
     const spoken = document.querySelector('[data-testid=spoken]');
     new MutationObserver(() => told.add(spoken.textContent)).observe(spoken, { subtree: true, childList: true, characterData: true });";
 
-/// The link of a run in which a client writes as much as it may for some time.
+/// The link to a run in which a client writes at the maximum rate for this many seconds.
 fn heavy_link(seconds: u64) -> String {
     let mut session = Session::new(Scenario::by_slug("three-copies").expect("it is built in"), 61);
     let command = Command::SetWorkload {
@@ -27,13 +27,13 @@ fn heavy_link(seconds: u64) -> String {
     session.to_link()
 }
 
-/// Begins to open a link, and holds the work as soon as the page shows its progress.
-async fn begin_to_open(page: &Page, link: &str) {
+/// Starts opening a link, and suspends the work once the progress bar appears.
+async fn start_opening(page: &Page, link: &str) {
     page.script(&format!("probe.holdSlices(); location.hash = '{link}';"), Vec::new()).await;
     progress_above(page, -1.0).await;
 }
 
-/// Lets the held work advance a slice at a time until the progress bar shows more than this; returns what it shows.
+/// Advances the suspended work one slice at a time until the progress exceeds `before`. Returns the new progress.
 async fn progress_above(page: &Page, before: f64) -> f64 {
     eventually(async || {
         let step =
@@ -45,7 +45,7 @@ async fn progress_above(page: &Page, before: f64) -> f64 {
     .await
 }
 
-/// Lets the page do all work that it still wants to do.
+/// Resumes the suspended work and waits until it is done.
 async fn release(page: &Page) {
     page.script("probe.releaseSlices();", Vec::new()).await;
     page.idle().await;
@@ -55,24 +55,24 @@ async fn is_opening(page: &Page) -> bool {
     page.attribute("opening", "role").await.is_some()
 }
 
-async fn is_said(page: &Page, text: &str) {
-    let is_told = format!("[...window.told].some(told => told.includes('{text}'))");
-    page.until(&is_told, &format!("a screen reader never hears: {text}")).await;
+async fn expect_announcement(page: &Page, text: &str) {
+    let is_announced = format!("[...window.told].some(told => told.includes('{text}'))");
+    page.until(&is_announced, &format!("a screen reader never hears: {text}")).await;
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_heavy_link_shows_how_far_it_is_and_can_be_cancelled_with_all_as_it_was() {
+fn a_heavy_link_shows_progress_and_cancelling_changes_nothing() {
     let link = heavy_link(6);
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
-            page.script(LISTEN, Vec::new()).await;
+            page.script(RECORD_ANNOUNCEMENTS, Vec::new()).await;
             page.speed("1×").await;
             page.click("server-S1").await;
             page.click("action-kill").await;
             page.expect("server-S1", "data-status", "killed").await;
-            begin_to_open(&page, &link).await;
-            // The run at hand goes on, and can be used.
+            start_opening(&page, &link).await;
+            // The current run continues and stays usable.
             page.expect("server-S2", "data-role", "primary").await;
             page.check_accessibility().await;
             page.check_nothing_is_cut_off().await;
@@ -83,14 +83,14 @@ fn a_heavy_link_shows_how_far_it_is_and_can_be_cancelled_with_all_as_it_was() {
             page.click("opening-cancel").await;
             assert!(!is_opening(&page).await, "the card is still there");
             release(&page).await;
-            is_said(&page, "Opening the linked run").await;
-            is_said(&page, "Cancelled").await;
+            expect_announcement(&page, "Opening the linked run").await;
+            expect_announcement(&page, "Cancelled").await;
             page.expect("server-S1", "data-status", "killed").await;
-            let is_left = page.script(
+            let is_clean = page.script(
                 "return location.hash === '' && !document.querySelector('[data-testid=branch-1]');",
                 Vec::new(),
             );
-            assert_eq!(is_left.await, true, "neither the address nor the branches have it");
+            assert_eq!(is_clean.await, true, "neither the address nor the branches have it");
             page.expect("undo", "aria-label", "Undo: kill S1").await;
         });
     }
@@ -98,7 +98,7 @@ fn a_heavy_link_shows_how_far_it_is_and_can_be_cancelled_with_all_as_it_was() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_page_that_begins_with_a_heavy_link_has_a_way_out_and_one_that_waits_gets_there() {
+fn a_heavy_link_can_be_cancelled_at_startup_and_opens_if_left_alone() {
     with_page(DESKTOP, "", async |page| {
         let mut address = page.client.current_url().await.expect("the page has an address");
         address.set_fragment(Some(&heavy_link(6)));
@@ -113,28 +113,28 @@ fn a_page_that_begins_with_a_heavy_link_has_a_way_out_and_one_that_waits_gets_th
     });
     let link = heavy_link(2);
     with_page(DESKTOP, "", async |page| {
-        page.script(LISTEN, Vec::new()).await;
-        begin_to_open(&page, &link).await;
+        page.script(RECORD_ANNOUNCEMENTS, Vec::new()).await;
+        start_opening(&page, &link).await;
         release(&page).await;
         page.find_css("[data-testid='undo'][aria-label='Undo: again']").await;
-        is_said(&page, "Opened the linked run").await;
+        expect_announcement(&page, "Opened the linked run").await;
         assert!(!is_opening(&page).await, "the card is still there");
     });
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn another_opening_takes_the_place_of_the_first_and_escape_ends_one() {
+fn opening_is_cancelled_by_another_scenario_or_by_escape() {
     let link = heavy_link(6);
     with_page(DESKTOP, "", async |page| {
-        begin_to_open(&page, &link).await;
+        start_opening(&page, &link).await;
         let list = page.find("scenario").await;
         list.select_by_value("split-brain").await.expect("the scenario is in the list");
         release(&page).await;
         let title = &Scenario::by_slug("split-brain").expect("it is built in").title;
         page.expect("undo", "aria-label", &format!("Undo: {title}")).await;
         assert!(!is_opening(&page).await, "the first one was given up");
-        begin_to_open(&page, &link).await;
+        start_opening(&page, &link).await;
         page.keys("\u{e00c}").await;
         page.find("toast").await;
         assert!(!is_opening(&page).await, "Escape cancels");
@@ -143,7 +143,7 @@ fn another_opening_takes_the_place_of_the_first_and_escape_ends_one() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_highest_rate_that_a_scenario_may_have_opens_at_once_and_the_clock_begins_at_zero() {
+fn a_scenario_with_the_maximum_rate_opens_immediately_at_time_zero() {
     let scenario = Scenario::by_slug("three-copies").expect("it is built in");
     let busy =
         scenario.set("clients[1].workload", "{ rate = 10000, read_percent = 0 }").expect("it is a legal setting");

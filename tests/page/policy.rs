@@ -1,4 +1,4 @@
-//! The policy editor, chaos and the workload, and the words that explain themselves.
+//! The policy editor, the chaos and workload panel, and glossary tooltips.
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 
@@ -43,7 +43,7 @@ fn a_change_is_pending_until_one_of_two_buttons_is_pressed() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn escape_asks_before_what_is_pending_is_thrown_away_and_arrows_change_a_value() {
+fn arrows_change_a_value_and_escape_asks_before_discarding_it() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
         page.keys("e").await;
@@ -64,18 +64,18 @@ fn escape_asks_before_what_is_pending_is_thrown_away_and_arrows_change_a_value()
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn every_section_opens_without_a_complaint_of_axe() {
+fn every_section_passes_axe() {
     with_page(DESKTOP, "", async |page| {
         open(&page).await;
         page.script("document.querySelectorAll('.drawer details').forEach(one => one.open = true);", Vec::new()).await;
         page.check_accessibility().await;
-        assert_eq!(page.console_complaints().await, Vec::<String>::new());
+        assert_eq!(page.console_errors().await, Vec::<String>::new());
     });
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn chaos_is_let_loose_and_says_what_was_survived() {
+fn chaos_starts_and_shows_a_fault_count() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
             page.find("server-S1").await;
@@ -84,7 +84,7 @@ fn chaos_is_let_loose_and_says_what_was_survived() {
             page.find("chaos-panel").await;
             page.check_accessibility().await;
             page.click("chaos-start").await;
-            // The panel gives way to what it does.
+            // The panel closes, so that the faults can be seen.
             page.find_css("body:not(:has([data-testid=chaos-panel])) [data-testid=chaos-tally]").await;
             let bar = page.text("chaos-tally").await;
             assert!(bar.contains("Chaos ") && bar.contains("fault"), "{bar}");
@@ -96,7 +96,7 @@ fn chaos_is_let_loose_and_says_what_was_survived() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_word_explains_itself_on_focus_and_escape_takes_that_away() {
+fn a_term_shows_a_tooltip_on_focus_and_escape_closes_it() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
         page.script("document.querySelector('.term-word').focus();", Vec::new()).await;

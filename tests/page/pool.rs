@@ -9,7 +9,7 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
-use crate::wait::patience;
+use crate::wait::timeout;
 
 /// The browsers that no test is using. There are never more browsers than test threads.
 static IDLE: Mutex<Vec<Browser>> = Mutex::new(Vec::new());
@@ -32,7 +32,7 @@ impl Browser {
         idle.unwrap_or_else(|| Self::start(is_traced))
     }
 
-    /// Leaves the browser to the next test.
+    /// Returns the browser to the pool. A traced browser is closed instead.
     pub fn release(self) {
         if self.is_traced {
             self.close();
@@ -41,7 +41,6 @@ impl Browser {
         }
     }
 
-    /// Ends the browser.
     pub fn close(self) {
         if let Err(error) = self.runtime.block_on(self.client.close()) {
             eprintln!("the browser does not close: {error}");
@@ -73,7 +72,7 @@ fn capabilities(is_traced: bool) -> serde_json::Map<String, Value> {
     }
     capabilities.insert("goog:loggingPrefs".to_owned(), logs);
     // A browser that hangs while it opens the page would hold everything up for five minutes.
-    let patience_ms = patience().as_secs() * 1_000;
-    capabilities.insert("timeouts".to_owned(), json!({ "pageLoad": patience_ms, "script": patience_ms }));
+    let timeout_ms = timeout().as_secs() * 1_000;
+    capabilities.insert("timeouts".to_owned(), json!({ "pageLoad": timeout_ms, "script": timeout_ms }));
     capabilities
 }

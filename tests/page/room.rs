@@ -1,4 +1,4 @@
-//! Where there is little room, what a person needs is there, and nothing sticks out.
+//! On small screens, the essentials stay visible and nothing overflows.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
 const SMALL_PHONE: Screen = Screen { width: 360, height: 640, dark: false };
 const PHONE: Screen = Screen { width: 390, height: 844, dark: false };
 
-/// Which of these parts are not wholly between the top of the page's main part and the first of what stands at its foot.
+/// The matching elements that are not fully visible between the top of `main` and the top of the `foot` element.
 async fn hidden(page: &Page, parts: &str, foot: &str) -> Value {
     let script = "const top = document.querySelector('main').getBoundingClientRect().top;
         const foot = document.querySelector(arguments[1]).getBoundingClientRect().top;
@@ -51,7 +51,7 @@ fn the_smallest_phone_shows_the_primary_and_the_clock_beside_its_buttons() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_names_of_the_lines_stay_over_a_diagram_that_is_scrolled() {
+fn lane_names_stay_visible_when_the_diagram_scrolls() {
     for screen in [TABLET, PHONE] {
         with_page(screen, "", async |page| {
             page.click("view-spacetime").await;
@@ -71,7 +71,7 @@ fn the_names_of_the_lines_stay_over_a_diagram_that_is_scrolled() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn two_worlds_and_what_is_true_of_them_are_seen_at_once() {
+fn a_comparison_and_its_status_are_visible_without_scrolling() {
     for (screen, parts) in
         [(TABLET, ".world .server, .situation, [data-testid=compare-summary]"), (PHONE, ".world.a .server, .situation")]
     {
@@ -86,7 +86,7 @@ fn two_worlds_and_what_is_true_of_them_are_seen_at_once() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn what_was_survived_is_told_within_the_stage() {
+fn the_chaos_summary_fits_within_the_stage() {
     with_page(TABLET, "", async |page| {
         page.speed("5×").await;
         page.click("chaos-open").await;
@@ -104,7 +104,7 @@ fn what_was_survived_is_told_within_the_stage() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_ledger_tells_the_whole_name_of_a_file_beside_many_copies() {
+fn the_ledger_shows_the_full_file_name_beside_many_copies() {
     with_page(TABLET, "", async |page| {
         for servers in [9, 12, 50] {
             let zones = vec!["\"A\""; servers].join(", ");

@@ -1,4 +1,4 @@
-//! Scenarios of somebody's own, opened from their files.
+//! Opening custom scenarios from files.
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
 use crate::wait::eventually;
@@ -25,7 +25,7 @@ name = "notes.txt"
 text = "Hello."
 "#;
 
-/// Chooses a file in the field for scenarios.
+/// Selects a file in the scenario file input.
 pub async fn choose(page: &Page, name: &str, text: &str) {
     let file = page.folder.join(name);
     std::fs::write(&file, text).expect("a file to choose");
@@ -46,11 +46,11 @@ pub async fn drop(page: &Page, name: &str, text: &str) {
 fn a_teacher_opens_a_scenario_of_their_own_and_shares_it() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
-            // The mistake first: nothing changes, and the sentence says where it is.
+            // An invalid file changes nothing, and the error says where the mistake is.
             choose(&page, "slow.toml", &OWN.replace("acks = 1", "acks = \"some\"")).await;
-            let complaint = page.text("scenario-complaint").await;
-            assert!(complaint.starts_with("slow.toml, line 15, protocol.acks: "), "{complaint}");
-            assert!(complaint.contains("expected \"all\", \"none\" or a number"), "{complaint}");
+            let error = page.text("scenario-complaint").await;
+            assert!(error.starts_with("slow.toml, line 15, protocol.acks: "), "{error}");
+            assert!(error.contains("expected \"all\", \"none\" or a number"), "{error}");
             page.check_accessibility().await;
             page.keys("\u{e00c}").await;
             page.expect("ledger-row-draft.txt", "data-verdict", "at-risk").await;
@@ -76,7 +76,7 @@ fn a_teacher_opens_a_scenario_of_their_own_and_shares_it() {
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_dropped_scenario_is_offered_by_keyboard_too() {
     with_page(DESKTOP, "", async |page| {
-        // What the browser would ask is caught where the page asks for it.
+        // Intercept the click that would open the file picker.
         let caught = "window.asked = 0;
             document.querySelector('#scenario-file').addEventListener('click', event => { event.preventDefault(); window.asked += 1; });
             document.querySelector('[data-testid=server-S1]').focus();";
@@ -91,7 +91,7 @@ fn a_dropped_scenario_is_offered_by_keyboard_too() {
         page.script("document.querySelector('[data-testid=scenario-open]').focus();", Vec::new()).await;
         page.keys("\u{e007}").await;
         page.expect("server-S4", "data-role", "replica").await;
-        // The list knows both ways: to a built-in scenario and its own name again.
+        // The list can switch back to a built-in scenario.
         let list = page.find("scenario").await;
         list.select_by_value("one-copy").await.expect("a built-in scenario can be chosen");
         page.expect("server-S1", "data-status", "up").await;
@@ -99,7 +99,7 @@ fn a_dropped_scenario_is_offered_by_keyboard_too() {
     });
 }
 
-/// Makes the run bigger than any link: as many writes as it takes of what is just small enough to travel in one.
+/// Makes the run too large for a link, with many writes that are each just small enough to be included in one.
 pub async fn write_too_much(page: &Page) {
     let script = "const data = new DataTransfer(), text = 'x'.repeat(8192);
         for (let number = 0; number < 260; number += 1) { data.items.add(new File([text], 'big.txt')); }
@@ -109,25 +109,25 @@ pub async fn write_too_much(page: &Page) {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_run_that_no_link_can_hold_is_told_plainly() {
+fn sharing_a_run_too_large_for_a_link_shows_an_explanation() {
     with_page(DESKTOP, "", async |page| {
         choose(&page, "slow.toml", OWN).await;
         page.expect("server-S4", "data-role", "replica").await;
         write_too_much(&page).await;
         page.find("ledger-row-big.txt").await;
-        let said = eventually(async || {
+        let message = eventually(async || {
             page.click_in_bar("share").await;
-            let said = page.find_css("dialog[open]").await.text().await.expect("a dialog has text");
-            if said.contains("No link for this run") {
-                return Ok(said);
+            let message = page.find_css("dialog[open]").await.text().await.expect("a dialog has text");
+            if message.contains("No link for this run") {
+                return Ok(message);
             }
-            // Not all of it is written yet.
+            // Some writes are still pending.
             page.keys("\u{e00c}").await;
-            Err(said)
+            Err(message)
         })
         .await;
-        assert!(said.contains("This run can't be put into a link"), "{said}");
-        assert!(said.contains("send the file slow.toml and the seed"), "{said}");
+        assert!(message.contains("This run can't be put into a link"), "{message}");
+        assert!(message.contains("send the file slow.toml and the seed"), "{message}");
         page.check_accessibility().await;
     });
 }

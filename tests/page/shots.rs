@@ -1,4 +1,4 @@
-//! Pictures of each view, for people to look at: `cargo xtask shots` runs these.
+//! Screenshots of each view, for visual review: `cargo xtask shots` runs these.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -12,7 +12,7 @@ async fn save(page: &Page, name: &str, screen: Screen) {
     write(&format!("{name}-{}x{}-{theme}", screen.width, screen.height), &picture);
 }
 
-/// Saves a picture where all are saved.
+/// Saves a screenshot in `SHOTS_DIR`.
 pub fn write(name: &str, picture: &[u8]) {
     let folder = PathBuf::from(std::env::var("SHOTS_DIR").expect("SHOTS_DIR is set by `cargo xtask shots`"));
     let file = folder.join(format!("{name}.png"));
@@ -43,7 +43,7 @@ fn shots_of_the_opening() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask shots`"]
-fn shots_of_a_write_under_way() {
+fn shots_of_a_write_in_flight() {
     on_every_screen(&async |page: &Page, screen| {
         page.click("write-open").await;
         page.find("write-name").await.send_keys("plan.txt").await.expect("a name");
@@ -137,8 +137,8 @@ fn shots_of_many_servers() {
     });
 }
 
-/// Brings a part of the page to the middle of what is seen, wherever that scrolls.
-async fn bring(page: &Page, css: &str) {
+/// Scrolls an element to the centre of the view.
+async fn scroll_to(page: &Page, css: &str) {
     page.find_css(css).await;
     let script = "document.querySelector(arguments[0]).scrollIntoView({ block: 'center' });";
     page.script(script, vec![css.into()]).await;
@@ -150,7 +150,7 @@ fn shots_of_the_figures() {
     on_every_screen(&async |page: &Page, screen| {
         page.speed("1×").await;
         page.click("tab-figures").await;
-        bring(page, "[data-testid=figures] .clients table").await;
+        scroll_to(page, "[data-testid=figures] .clients table").await;
         save(page, "figures-at-first", screen).await;
         page.click("tab-ledger").await;
         page.click("overwrite-notes.txt").await;
@@ -168,11 +168,11 @@ fn shots_of_the_figures() {
         page.click("tab-figures").await;
         page.click("term-latency-p99").await;
         page.find("meaning").await;
-        bring(page, "[data-testid=figures] .clients table").await;
+        scroll_to(page, "[data-testid=figures] .clients table").await;
         save(page, "figures", screen).await;
-        bring(page, "[data-testid=figures] .failover").await;
+        scroll_to(page, "[data-testid=figures] .failover").await;
         save(page, "figures-middle", screen).await;
-        bring(page, "[data-testid=figures] .cost table").await;
+        scroll_to(page, "[data-testid=figures] .cost table").await;
         save(page, "figures-end", screen).await;
     });
 }
@@ -181,10 +181,10 @@ fn shots_of_the_figures() {
 #[ignore = "needs the built page: run `cargo xtask shots`"]
 fn shots_of_the_invariants() {
     on_every_screen(&async |page: &Page, screen| {
-        bring(page, "[data-testid=invariants]").await;
+        scroll_to(page, "[data-testid=invariants]").await;
         save(page, "invariants", screen).await;
         page.click("invariants-summary").await;
-        bring(page, "[data-testid=invariants] details ul").await;
+        scroll_to(page, "[data-testid=invariants] details ul").await;
         save(page, "invariants-named", screen).await;
     });
 }

@@ -1,4 +1,4 @@
-//! The space-time diagram: another view of the same moment, in which the past of an event is lit.
+//! The space-time diagram, which highlights the causal past of an event.
 
 use serde_json::json;
 
@@ -17,25 +17,25 @@ async fn after_a_write(page: &Page) {
     page.find("spacetime").await;
 }
 
-/// Selects the last thing that a client was told, by the keyboard.
-async fn select_the_ok(page: &Page) {
+/// Selects the last reply to a client, by keyboard.
+async fn select_last_reply(page: &Page) {
     let filter = page.find("spacetime-filter").await;
     filter.select_by_value("clients").await.expect("the filter has client operations");
     page.script("document.querySelector('[data-testid=spacetime]').focus();", Vec::new()).await;
-    // It opens at an event of its own, which is let go.
+    // The diagram opens with an event selected, so clear the selection first.
     page.keys("\u{e00c}").await;
     page.keys("\u{e014}").await;
-    let told = page.text("spacetime-event").await;
-    assert!(told.contains("The write of plan.txt v1 was acknowledged to C1"), "{told}");
+    let message = page.text("spacetime-event").await;
+    assert!(message.contains("The write of plan.txt v1 was acknowledged to C1"), "{message}");
     page.find("spacetime-filter").await.select_by_value("past").await.expect("the filter has the past");
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_past_of_an_ok_is_lit_and_said_in_a_sentence() {
+fn the_causal_past_of_an_ack_is_highlighted_and_summarized() {
     with_page(DESKTOP, "", async |page| {
         after_a_write(&page).await;
-        select_the_ok(&page).await;
+        select_last_reply(&page).await;
         let finding = page.text("spacetime-finding").await;
         assert!(
             finding.contains("could have influenced this event")
@@ -44,10 +44,10 @@ fn the_past_of_an_ok_is_lit_and_said_in_a_sentence() {
         );
         let chain = page.text("spacetime-chain").await;
         assert!(chain.contains("C1 asks to write plan.txt.") && chain.contains("S1 logged plan.txt v1"), "{chain}");
-        // Request, update, ack and answer are lit.
+        // The request, update, ack and reply are highlighted.
         page.find_css("#spacetime-svg .pinned .arrow.cause ~ .arrow.cause ~ .arrow.cause ~ .arrow.cause").await;
 
-        // To the cause, back on the same way, to the moment, and let go.
+        // Step to the cause and back, seek to the event, then clear the selection.
         page.script("document.querySelector('[data-testid=spacetime]').focus();", Vec::new()).await;
         page.keys("\u{e012}").await;
         assert!(!page.text("spacetime-event").await.contains("The write of plan.txt v1 was acknowledged to C1"));
@@ -65,7 +65,7 @@ fn the_past_of_an_ok_is_lit_and_said_in_a_sentence() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_diagram_is_saved_as_a_drawing_that_needs_no_page() {
+fn the_diagram_is_exported_as_a_standalone_svg() {
     with_page(DESKTOP, "", async |page| {
         after_a_write(&page).await;
         page.script(
@@ -91,13 +91,13 @@ fn axe_finds_nothing_in_the_diagram() {
         with_page(screen, "", async |page| {
             after_a_write(&page).await;
             page.check_accessibility().await;
-            select_the_ok(&page).await;
+            select_last_reply(&page).await;
             page.check_accessibility().await;
         });
     }
 }
 
-/// Two writes in a row without acks, and a kill after the second ok.
+/// Two asynchronously replicated writes, and a kill after the second is acknowledged.
 async fn after_a_loss(page: &Page) {
     page.find("scenario").await.select_by_value("ack-none").await.expect("the scenario is in the list");
     page.speed("1×").await;
@@ -109,7 +109,7 @@ async fn after_a_loss(page: &Page) {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn it_opens_at_the_broken_promise_and_says_what_its_past_shows() {
+fn the_diagram_opens_at_the_violation_and_explains_its_causes() {
     with_page(DESKTOP, "", async |page| {
         after_a_loss(&page).await;
         page.click("view-spacetime").await;
@@ -122,11 +122,11 @@ fn it_opens_at_the_broken_promise_and_says_what_its_past_shows() {
         let arrows = page.script(arrows, Vec::new()).await.as_u64();
         assert!(arrows.is_some_and(|arrows| (10..=48).contains(&arrows)), "{arrows:?} messages can be told apart");
 
-        // The small stage tells of which moment it is: that of the event, or now.
+        // The stage preview says which time it shows: the selected event's, or the current time.
         let card = page.text("spacetime-event").await;
         let at = card.split(" · ").nth(1).expect("the card has a time").to_owned();
-        let told = page.text("glimpse").await;
-        assert!(told.contains(&format!("The stage at {at}")), "{told} and {card}");
+        let message = page.text("glimpse").await;
+        assert!(message.contains(&format!("The stage at {at}")), "{message} and {card}");
         page.click("spacetime-release").await;
         assert!(page.text("glimpse").await.contains("The stage now"));
     });

@@ -1,4 +1,4 @@
-//! What people do with the page, from the first look to the file that comes back.
+//! End-to-end user stories, from the first visit to downloading a file after a failover.
 
 use fantoccini::Locator;
 use serde_json::json;
@@ -32,7 +32,7 @@ fn a_newcomer_kills_the_primary_and_sees_which_file_survives() {
         page.click("read-notes.txt").await;
         page.click("tab-client").await;
         page.expect("operation", "data-outcome", "ok").await;
-        // Only a paused log has all its lines.
+        // The log is only guaranteed to be complete while paused.
         page.click("play").await;
         page.expect_text("log", "S1 was killed").await;
         page.expect_text("log", "S2 is now the primary in epoch 2").await;
@@ -71,7 +71,7 @@ fn a_dropped_file_is_downloaded_byte_for_byte_after_the_primary_died() {
         page.click(&format!("read-{name}")).await;
         page.click("tab-client").await;
         page.expect("operation", "data-outcome", "ok").await;
-        // What the browser would save is caught where the page hands it over.
+        // Intercept the blob that the browser would save.
         page.script(
             "window.caught = null;
              const original = URL.createObjectURL;
@@ -138,7 +138,7 @@ fn a_server_can_be_added() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_damaged_link_is_told_and_the_opening_is_shown() {
+fn a_damaged_link_is_reported_and_the_default_scenario_opens() {
     with_page(DESKTOP, "#r2.nonsense", async |page| {
         let toast = page.text("toast").await;
         assert!(toast.contains("the link is damaged"), "{toast}");
@@ -156,8 +156,8 @@ fn a_panic_shows_a_dialog_with_a_link_to_the_last_state() {
         page.find("crash-dialog").await;
         let link = page.find("crash-link").await.attr("href").await.expect("an attribute").expect("a link");
         assert!(link.contains("#r3."), "{link}");
-        let complaints = page.console_complaints().await;
-        assert!(complaints.iter().any(|line| line.contains("panic")), "the panic is in the console: {complaints:?}");
+        let errors = page.console_errors().await;
+        assert!(errors.iter().any(|line| line.contains("panic")), "the panic is in the console: {errors:?}");
         page.client.goto(&link).await.expect("the link opens");
         page.client.refresh().await.expect("a fresh page");
         page.expect("server-S1", "data-status", "killed").await;
@@ -166,7 +166,7 @@ fn a_panic_shows_a_dialog_with_a_link_to_the_last_state() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn axe_finds_nothing_to_complain_about() {
+fn axe_finds_no_violations() {
     for screen in [DESKTOP, Screen { dark: true, ..DESKTOP }, PHONE, Screen { dark: true, ..PHONE }] {
         with_page(screen, "", async |page| {
             page.find("server-S1").await;

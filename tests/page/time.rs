@@ -1,4 +1,5 @@
-//! What the page does while time runs: the log follows, the clock says when it is behind, and a full run says what to do.
+//! The page during playback: the log auto-scrolls, the clock shows when it falls behind, and a run at its size limit
+//! offers ways to continue.
 
 use std::time::Duration;
 
@@ -9,7 +10,7 @@ use crate::scenario_file::choose;
 use crate::speed::runs::{busy_cluster, full_run, run_with};
 use crate::wait::eventually;
 
-/// A cluster in which something happens all the time, and nothing too fast to be read.
+/// A cluster with constant activity, slow enough for the log to be read.
 const LIVELY: &str = r#"version = 1
 title = "A lively cluster"
 teaches = "The log follows."
@@ -34,21 +35,21 @@ name = "notes.txt"
 text = "Hello."
 "#;
 
-/// How the log stands: whether it follows, how many pixels its last line is from its end, and how many seconds its last
-/// line is behind the clock.
-const STANDS: &str = "const log = document.querySelector('[data-testid=log]');
+/// Returns whether the log is auto-scrolling, its last line's distance from the bottom in pixels, and that line's lag
+/// behind the clock in seconds.
+const LOG_STATE: &str = "const log = document.querySelector('[data-testid=log]');
     const rows = log.querySelectorAll('li'), last = rows[rows.length - 1];
     const away = last.getBoundingClientRect().bottom - log.getBoundingClientRect().bottom;
     const clock = parseFloat(document.querySelector('[data-testid=clock]').textContent);
     return [log.dataset.follows, away, clock - parseFloat(last.querySelector('time').textContent)];";
 
 /// How far the last line may be from the end of the log, in pixels.
-const AT_THE_END: f64 = 2.0;
-/// How far it may be behind the clock at 1×, in seconds: it follows in 0.2 s, and frames may be slow here.
-const IN_TIME: f64 = 1.0;
+const MAX_OFFSET_PX: f64 = 2.0;
+/// How far the log may lag behind the clock at 1×, in seconds. It updates within 0.2 s, but frames may be slow here.
+const MAX_LAG_SECONDS: f64 = 1.0;
 
-/// How much virtual time passes in a frame, in microseconds, if each step takes a millisecond. The stopwatch of the page is
-/// replaced, so the speed of this machine does not count; `cargo xtask bench --page` measures real frames.
+/// Measures the virtual microseconds per frame if each step takes a millisecond. It replaces `performance.now`, so this
+/// machine's speed doesn't matter. `cargo xtask bench --page` measures real frames.
 const FRAMES_OF_A_SLOW_MACHINE: &str = "const done = arguments[0];
     const clock = () => +document.querySelector('[data-testid=clock]').dataset.micros;
     const frames = async count => { while (count-- > 0) { await new Promise(requestAnimationFrame); } };
@@ -67,28 +68,28 @@ const FRAMES_OF_A_SLOW_MACHINE: &str = "const done = arguments[0];
         delete performance.now;
         done((clock() - from) / count);
     })();";
-/// The steps of 500 µs that would fill a frame of 16 ms on that machine.
+/// The virtual time of the 500 µs steps that would fill a 16 ms frame on that machine.
 const FRAME_FULL_US: f64 = 16.0 * 500.0;
 
-/// Watches the log for a while: it is at its end, and in step with the clock.
+/// Checks for a while that the log stays scrolled to its end and keeps up with the clock.
 async fn check_log_follows(page: &Page, when: &str) {
-    // Lines come again after what was just done.
+    // Let new lines arrive after the last action.
     page.run_for(Duration::from_millis(1_500)).await;
     for _ in 0..8 {
         page.run_for(Duration::from_millis(250)).await;
-        let stands = page.script(STANDS, Vec::new()).await;
-        assert_eq!(stands[0], json!("true"), "{when} the log has stopped following: {stands}");
+        let state = page.script(LOG_STATE, Vec::new()).await;
+        assert_eq!(state[0], json!("true"), "{when} the log has stopped following: {state}");
         assert!(
-            stands[1].as_f64().is_some_and(|away| away.abs() <= AT_THE_END),
-            "{when} it is not at its end: {stands}"
+            state[1].as_f64().is_some_and(|away| away.abs() <= MAX_OFFSET_PX),
+            "{when} it is not at its end: {state}"
         );
-        assert!(stands[2].as_f64().is_some_and(|behind| behind <= IN_TIME), "{when} it has stopped: {stands}");
+        assert!(state[2].as_f64().is_some_and(|behind| behind <= MAX_LAG_SECONDS), "{when} it has stopped: {state}");
     }
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_log_follows_whatever_happens_until_somebody_scrolls_back() {
+fn the_log_follows_the_run_until_the_user_scrolls_up() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
             choose(&page, "lively.toml", LIVELY).await;
@@ -104,7 +105,7 @@ fn the_log_follows_whatever_happens_until_somebody_scrolls_back() {
             page.resize(screen.width - 20, screen.height).await;
             check_log_follows(&page, "after the window had other sizes").await;
 
-            // Whoever reads on further up is left in peace, and comes back with one click.
+            // Scrolling up freezes the log, and one click resumes it.
             page.script("document.querySelector('[data-testid=log]').scrollBy(0, -160);", Vec::new()).await;
             page.expect("log", "data-follows", "false").await;
             let lines = "return document.querySelector('[data-testid=log]').textContent;";
@@ -115,30 +116,30 @@ fn the_log_follows_whatever_happens_until_somebody_scrolls_back() {
             page.click("log-newest").await;
             check_log_follows(&page, "after a click on Newest").await;
 
-            // What is paused is exact: the last line is the last of what has happened.
+            // Pausing brings the log up to date.
             page.script("document.querySelector('[data-testid=log]').scrollBy(0, -160);", Vec::new()).await;
             page.expect("log", "data-follows", "false").await;
             page.click("play").await;
             page.expect("play", "data-playing", "false").await;
-            let stands = page.script(STANDS, Vec::new()).await;
-            assert!(stands[2].as_f64().is_some_and(|behind| behind <= 0.3), "paused it is behind: {stands}");
+            let state = page.script(LOG_STATE, Vec::new()).await;
+            assert!(state[2].as_f64().is_some_and(|behind| behind <= 0.3), "paused it is behind: {state}");
         });
     }
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_log_follows_two_primaries_at_the_pace_of_life() {
+fn the_log_follows_a_split_brain_in_real_time() {
     with_page(DESKTOP, "", async |page| {
         page.find("scenario").await.select_by_value("split-brain").await.expect("the scenario is in the list");
         page.speed("1×").await;
         eventually(async || {
-            let stands = page.script(STANDS, Vec::new()).await;
-            assert_eq!(stands[0], json!("true"), "the log has stopped following: {stands}");
-            assert!(stands[1].as_f64().is_some_and(|away| away <= AT_THE_END), "it is not at its end: {stands}");
+            let state = page.script(LOG_STATE, Vec::new()).await;
+            assert_eq!(state[0], json!("true"), "the log has stopped following: {state}");
+            assert!(state[1].as_f64().is_some_and(|away| away <= MAX_OFFSET_PX), "it is not at its end: {state}");
             let last = "return parseFloat(document.querySelector('[data-testid=log] li:last-child time').textContent);";
-            let told = page.script(last, Vec::new()).await.as_f64().unwrap_or_default();
-            (told >= 4.2).then_some(()).ok_or(format!("the log is stuck at {told} s"))
+            let last_seconds = page.script(last, Vec::new()).await.as_f64().unwrap_or_default();
+            (last_seconds >= 4.2).then_some(()).ok_or(format!("the log is stuck at {last_seconds} s"))
         })
         .await;
     });
@@ -146,7 +147,7 @@ fn the_log_follows_two_primaries_at_the_pace_of_life() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_clock_that_is_behind_says_so_and_frames_go_on() {
+fn a_lagging_clock_is_marked_and_frames_keep_rendering() {
     let link = format!("#{}", run_with(&busy_cluster(12, 600), 0).to_link());
     for screen in [DESKTOP, PHONE] {
         with_page(screen, &link, async |page| {
@@ -172,7 +173,7 @@ fn a_clock_that_is_behind_says_so_and_frames_go_on() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn a_full_run_stops_and_offers_two_ways_on() {
+fn a_full_run_stops_and_offers_to_rewind_or_restart() {
     let link = format!("#{}", full_run().to_link());
     with_page(DESKTOP, &link, async |page| {
         page.find("ledger-row-notes.txt").await;
@@ -187,7 +188,7 @@ fn a_full_run_stops_and_offers_two_ways_on() {
         page.check_nothing_is_cut_off().await;
         let full_at = page.clock().await;
 
-        // Back to where something else can be done, and on again to where it is full.
+        // Go back to a time at which actions are possible, then play until the limit is reached again.
         page.click("full-back").await;
         let is_gone = async || page.until("!document.querySelector('[data-testid=full]')", "the notice stays").await;
         is_gone().await;

@@ -4,17 +4,17 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::json;
 
-use crate::browser::{DESKTOP, Page, with_front_page};
+use crate::browser::{DESKTOP, Page, with_default_lab};
 use crate::shots::write;
 
-/// The pictures of the tour, each with what is done in it.
-struct Film<'a> {
+/// The tour's screenshots, each with its caption.
+struct Tour<'a> {
     page: &'a Page,
     frames: Vec<(String, String)>,
 }
 
-impl Film<'_> {
-    /// Takes a picture as soon as the page has come to rest.
+impl Tour<'_> {
+    /// Takes a screenshot once the layout has settled.
     async fn take(&mut self, caption: &str) {
         self.page.settle().await;
         let picture = self.page.client.screenshot().await.expect("the browser takes a picture");
@@ -22,8 +22,8 @@ impl Film<'_> {
         self.frames.push((caption.to_owned(), format!("data:image/png;base64,{}", STANDARD.encode(&picture))));
     }
 
-    /// Puts all pictures onto one sheet.
-    async fn develop(self) {
+    /// Combines all screenshots into one image.
+    async fn save_sheet(self) {
         let Self { page, frames } = self;
         page.client.goto("about:blank").await.expect("an empty page opens");
         let sheet = "document.body.style = 'margin:0;padding:16px;display:grid;grid-template-columns:repeat(3,1fr);gap:16px;background:#f7f5f0;font:15px/1.4 system-ui,sans-serif;color:#20242a';
@@ -60,72 +60,72 @@ async fn pause(page: &Page) {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask shots`"]
 fn shots_of_the_tour() {
-    with_front_page(DESKTOP, async |page| {
-        let mut film = Film { page: &page, frames: Vec::new() };
+    with_default_lab(DESKTOP, async |page| {
+        let mut tour = Tour { page: &page, frames: Vec::new() };
         page.find_css("[data-testid=ripple][data-step]:not([data-step=''])").await;
-        film.take("An update ripples from S1, the primary, to its replicas.").await;
+        tour.take("An update ripples from S1, the primary, to its replicas.").await;
         page.click("server-S1").await;
         page.find("action-kill").await;
-        film.take("Click S1. It has a menu, as everything on the stage has.").await;
+        tour.take("Click S1. It has a menu, as everything on the stage has.").await;
         page.click("action-kill").await;
         page.expect("ledger-row-draft.txt", "data-verdict", "lost-acknowledged").await;
-        film.take("Kill it: notes.txt has other copies, draft.txt had none.").await;
+        tour.take("Kill it: notes.txt has other copies, draft.txt had none.").await;
         page.speed("1×").await;
         page.expect("server-S2", "data-role", "primary").await;
         page.speed("1/25×").await;
-        film.take("The coordinator misses S1’s heartbeats and promotes S2.").await;
+        tour.take("The coordinator misses S1’s heartbeats and promotes S2.").await;
         write("playground", &page.client.screenshot().await.expect("the browser takes a picture"));
         page.speed("1×").await;
         page.click("read-notes.txt").await;
         page.click("tab-client").await;
         page.expect("operation", "data-outcome", "ok").await;
-        film.take("Read notes.txt back from the new primary.").await;
+        tour.take("Read notes.txt back from the new primary.").await;
         page.click("tab-ledger").await;
         page.click("why-draft.txt").await;
         page.find("why-steps").await;
-        film.take("Why? shows what led to the loss, and finds what would have saved the file.").await;
+        tour.take("Why? shows what led to the loss, and finds what would have saved the file.").await;
         page.keys("\u{e00c}").await;
         page.click("write-open").await;
         page.find("write-name").await.send_keys("plan.txt").await.expect("a name");
         page.find("write-text").await.send_keys("Keep three copies.").await.expect("a text");
-        film.take("Write a file with W, or drop one onto the page.").await;
+        tour.take("Write a file with W, or drop one onto the page.").await;
         page.click("write-submit").await;
-        // Whoever asks why has stopped the clock.
+        // Opening "Why?" paused the run.
         page.click("play").await;
         page.expect("ledger-row-plan.txt", "data-verdict", "safe").await;
         page.click("partition-open").await;
         page.click("side-S3").await;
         page.click("partition-cut").await;
         page.find("wall").await;
-        film.take("Cut S3 off with P. A wall marks the partition.").await;
+        tour.take("Cut S3 off with P. A wall marks the partition.").await;
         page.click("heal-all").await;
         pause(&page).await;
         page.click("tab-audit").await;
         page.click("audit").await;
         page.find("audit-report").await;
-        film.take("What if tries every single failure from this very moment.").await;
+        tour.take("What if tries every single failure from this very moment.").await;
         page.click("view-spacetime").await;
         page.find("spacetime").await;
         page.script("document.querySelector('[data-testid=spacetime]').focus();", Vec::new()).await;
         page.keys("\u{e014}").await;
         page.find("spacetime-event").await;
-        film.take("V shows the same moment in time and space, with the past of one event.").await;
+        tour.take("V shows the same moment in time and space, with the past of one event.").await;
         page.click("view-stage").await;
         page.click("tab-figures").await;
-        film.take("Metrics shows what the failover cost.").await;
+        tour.take("Metrics shows what the failover cost.").await;
         page.click("policy-open").await;
         page.find("policy").await;
-        film.take("E opens the policy: every setting, with its trade-off.").await;
+        tour.take("E opens the policy: every setting, with its trade-off.").await;
         page.click("policy-close").await;
         page.script("document.querySelector('[data-testid=seek]').focus();", Vec::new()).await;
         page.keys("\u{e011}").await;
         page.click("server-S3").await;
         page.click("action-crash").await;
         page.find("tree").await;
-        film.take("Go back and act: a branch begins, and the old future stays.").await;
+        tour.take("Go back and act: a branch begins, and the old future stays.").await;
         page.click("compare").await;
         page.find("compare-summary").await;
-        film.take("Compare both: one clock, the first difference, and the outcome.").await;
-        film.develop().await;
+        tour.take("Compare both: one clock, the first difference, and the outcome.").await;
+        tour.save_sheet().await;
     });
 }

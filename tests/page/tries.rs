@@ -1,4 +1,5 @@
-//! The card: its question stays, and every button of every built-in scenario keeps its promise.
+//! The scenario card: its question stays visible, and every variation of every built-in scenario has its stated
+//! outcome.
 
 use replicarium::session::Scenario;
 
@@ -11,8 +12,8 @@ async fn choose(page: &Page, slug: &str) {
     page.until(&format!("document.querySelector('.story h1').textContent === {title}"), slug).await;
 }
 
-/// Runs on until what was tried has come to its answer.
-async fn let_it_come(page: &Page, number: usize) -> String {
+/// Waits for the outcome of a variation.
+async fn wait_for_outcome(page: &Page, number: usize) -> String {
     let css = format!("[data-testid='outcome-{number}']:not([data-outcome='due'])");
     let found = page.find_css(&css).await;
     found.attr("data-outcome").await.expect("the page is there").unwrap_or_default()
@@ -43,10 +44,10 @@ fn press_every_button(scenarios: &[std::sync::Arc<Scenario>]) {
                 page.click(&format!("try-{number}")).await;
                 page.expect(&format!("try-{number}"), "aria-current", "true").await;
                 assert_question_stays(&page.text("invitation").await, &scenario.invitation);
-                let outcome = let_it_come(&page, number).await;
-                let told = page.text(&format!("outcome-{number}")).await;
-                assert_eq!(outcome, "held", "{}, {}: {told}", scenario.slug, one.title);
-                assert!(told.contains(&one.answer), "{told}");
+                let outcome = wait_for_outcome(&page, number).await;
+                let message = page.text(&format!("outcome-{number}")).await;
+                assert_eq!(outcome, "held", "{}, {}: {message}", scenario.slug, one.title);
+                assert!(message.contains(&one.answer), "{message}");
             }
         }
     });
@@ -54,7 +55,7 @@ fn press_every_button(scenarios: &[std::sync::Arc<Scenario>]) {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn the_question_stays_and_the_way_back_to_the_story_is_there() {
+fn the_question_stays_and_the_original_scenario_can_be_restored() {
     with_page(DESKTOP, "", async |page| {
         page.speed("5×").await;
         for slug in ["min-in-sync", "split-brain", "scrub", "lone-coordinator", "active-standby"] {
@@ -67,7 +68,7 @@ fn the_question_stays_and_the_way_back_to_the_story_is_there() {
         choose(&page, "split-brain").await;
         page.click("try-1").await;
         page.speed("60×").await;
-        assert_eq!(let_it_come(&page, 1).await, "held");
+        assert_eq!(wait_for_outcome(&page, 1).await, "held");
         assert_eq!(page.text("kicker").await, "Scenario variation");
         page.check_nothing_is_cut_off().await;
         page.check_accessibility().await;
@@ -85,7 +86,7 @@ fn the_card_is_on_a_phone_too() {
         page.speed("60×").await;
         let button = page.find_css(".nudge [data-testid='try-1']").await;
         button.click().await.expect("it can be tapped");
-        assert_eq!(let_it_come(&page, 1).await, "held");
+        assert_eq!(wait_for_outcome(&page, 1).await, "held");
         page.check_nothing_is_cut_off().await;
         page.check_accessibility().await;
     });
@@ -105,7 +106,7 @@ fn a_remedy_is_run_and_a_failure_of_the_audit_is_shown() {
             .await
             .expect("a click");
         page.expect("server-S1", "data-status", "killed").await;
-        // It is shown beside the run, which stays as it is.
+        // The failure is shown on a new branch, and the original run is unchanged.
         page.find("tree").await;
         page.click("tab-ledger").await;
         page.expect("ledger-row-draft.txt", "data-verdict", "lost-acknowledged").await;

@@ -118,11 +118,11 @@ fn unreadable_progress_from_another_tab_or_an_embedding_page_is_kept() {
 fn an_unreadable_run_of_the_tab_is_reported_after_a_reload_and_kept() {
     with_page(DESKTOP, "", async |page| {
         save_a_run(&page).await;
-        // The page saves as it is left, so the damage is done as the next one begins.
+        // The page saves on unload, so corrupt the data just before the next page loads.
         let damage = format!(
             "sessionStorage['replicarium-runs'] = location.hash.slice(1) + '\\n' + btoa(String.fromCharCode(...{DAMAGED_RUN:?}));"
         );
-        page.begin_again_with(&damage).await.expect("the page loads again");
+        page.reload_with(&damage).await.expect("the page loads again");
         let message = page.text("toast").await;
         assert!(
             message.contains("A saved run can't be opened") && message.contains("You can find it under"),
@@ -141,7 +141,7 @@ fn an_unreadable_run_of_the_tab_is_reported_after_a_reload_and_kept() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn unreadable_runs_are_listed_and_never_make_room_for_newer_ones() {
+fn unreadable_runs_are_listed_and_never_evicted() {
     with_page(DESKTOP, "", async |page| {
         let own = save_a_run(&page).await;
         let fill = format!(

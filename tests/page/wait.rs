@@ -18,17 +18,17 @@ pub fn throttle() -> u32 {
 }
 
 /// How long anything on the page may take before the test gives up.
-pub fn patience() -> Duration {
+pub fn timeout() -> Duration {
     Duration::from_secs(60) * throttle()
 }
 
-/// Repeats a probe until it succeeds. Fails with its last complaint when patience runs out.
+/// Repeats a probe until it succeeds. Fails with its last error after the timeout.
 pub async fn eventually<T>(mut probe: impl AsyncFnMut() -> Result<T, String>) -> T {
     let began = Instant::now();
     loop {
         match probe().await {
             Ok(found) => return found,
-            Err(complaint) => assert!(began.elapsed() < patience(), "{complaint}"),
+            Err(error) => assert!(began.elapsed() < timeout(), "{error}"),
         }
         tokio::time::sleep(POLL).await;
     }
@@ -36,10 +36,10 @@ pub async fn eventually<T>(mut probe: impl AsyncFnMut() -> Result<T, String>) ->
 
 impl Page {
     /// Waits until a JavaScript expression is truthy, and returns its value.
-    pub async fn until(&self, expression: &str, complaint: &str) -> Value {
+    pub async fn until(&self, expression: &str, error: &str) -> Value {
         let script = format!("return ({expression}) || null;");
         eventually(async || {
-            Some(self.script(&script, Vec::new()).await).filter(|value| !value.is_null()).ok_or(complaint.to_owned())
+            Some(self.script(&script, Vec::new()).await).filter(|value| !value.is_null()).ok_or(error.to_owned())
         })
         .await
     }
@@ -56,7 +56,7 @@ impl Page {
         .await;
     }
 
-    /// Waits until the page has finished the work that it has begun. Every helper that looks at the page does this first.
+    /// Waits until the page has finished its pending work. Every helper that reads the page does this first.
     pub async fn idle(&self) {
         self.script("", Vec::new()).await;
     }
@@ -88,7 +88,7 @@ impl Page {
         self.until(&has_passed, &format!("the clock does not reach {end} µs")).await;
     }
 
-    /// Waits until the browser has downloaded a file whose name begins so, and returns its bytes.
+    /// Waits until the browser has downloaded a file whose name has this prefix, and returns its bytes.
     pub async fn downloaded(&self, prefix: &str) -> Vec<u8> {
         eventually(async || {
             let mut files = std::fs::read_dir(self.folder.join("downloads")).into_iter().flatten().flatten();

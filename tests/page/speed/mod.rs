@@ -1,7 +1,7 @@
-//! How fast the page is, measured in a traced browser: `cargo xtask bench --page` runs these.
+//! Page benchmarks in a traced browser: `cargo xtask bench --page` runs these.
 //!
-//! They fail where something can't be measured, not where it is slow: the machines are shared. Each prints its figures in
-//! lines that the task puts into a table.
+//! The machines are shared, so a benchmark fails only if it can't measure, never because the page is slow. Each prints
+//! its results as lines that the task collects into a table.
 
 mod frames;
 pub mod runs;
@@ -15,17 +15,17 @@ use replicarium::sim::Span;
 use serde_json::{Value, json};
 
 use self::frames::{Frames, percentile};
-use self::runs::{busy_cluster, endless_writer, full_run, full_run_with_a_loss, run_with};
+use self::runs::{busy_cluster, full_run, full_run_with_a_loss, overloaded_link, run_with};
 use crate::browser::{DESKTOP, Page, with_traced_page};
 
-/// How long frames are watched, once the run has come up to speed.
-const WATCHED: Duration = Duration::from_secs(5);
+/// How long frames are measured after the warm-up.
+const MEASUREMENT: Duration = Duration::from_secs(5);
 const WARM_UP: Duration = Duration::from_secs(3);
 /// How long a run may take to open.
-const OPENS: Duration = Duration::from_secs(120);
+const OPEN_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Prints one figure, with what it is to be at most.
-fn tell(name: &str, value: f64, unit: &str, at_most: Option<f64>) {
+/// Prints one result, with its upper limit if it has one.
+fn report(name: &str, value: f64, unit: &str, at_most: Option<f64>) {
     let limit = at_most.map(|limit| format!(" (at most {limit})")).unwrap_or_default();
     println!("figure: {name} = {value:.1} {unit}{limit}");
 }
@@ -33,12 +33,12 @@ fn tell(name: &str, value: f64, unit: &str, at_most: Option<f64>) {
 async fn wait_for(page: &Page, css: &str) {
     let began = Instant::now();
     while page.client.find(Locator::Css(css)).await.is_err() {
-        assert!(began.elapsed() < OPENS, "nothing matches {css}");
+        assert!(began.elapsed() < OPEN_TIMEOUT, "nothing matches {css}");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
 
-/// The browser's own counters, in seconds: its clock, and what script, style and layout took.
+/// The browser's performance counters, in seconds: its clock, and the time spent on script, style and layout.
 async fn counters(page: &Page) -> [f64; 4] {
     page.devtools("Performance.enable", json!({})).await.expect("the counters can be switched on");
     let metrics = page.devtools("Performance.getMetrics", json!({})).await.expect("the counters can be read");
@@ -49,17 +49,17 @@ async fn counters(page: &Page) -> [f64; 4] {
     })
 }
 
-/// Has the page note for which refreshes of the screen it draws a frame.
-const NOTE_REFRESHES: &str = "globalThis.refreshes = [];
+/// Records the timestamp of every screen refresh for which the page draws a frame.
+const RECORD_REFRESHES: &str = "globalThis.refreshes = [];
     const note = at => { refreshes.push(at); requestAnimationFrame(note); };
     requestAnimationFrame(note);";
 
-/// The milliseconds from each refresh with a frame of its own to the next one, in ascending order. Where no refresh is missed,
-/// all are the screen's, however late in its time each frame began.
-/// They are noted in a time of their own, since that would be a second frame to the trace.
+/// The intervals between screen refreshes that got a frame, in ascending order. Unless a refresh is missed, each equals
+/// the refresh period, however late its frame started. This is measured separately, because the trace would count the
+/// extra callback as a second frame.
 async fn refresh_intervals_ms(page: &Page) -> Vec<f64> {
-    page.script(NOTE_REFRESHES, Vec::new()).await;
-    tokio::time::sleep(WATCHED).await;
+    page.script(RECORD_REFRESHES, Vec::new()).await;
+    tokio::time::sleep(MEASUREMENT).await;
     let noted = page.script("return globalThis.refreshes;", Vec::new()).await;
     let noted: Vec<f64> = noted.as_array().into_iter().flatten().filter_map(Value::as_f64).collect();
     let mut intervals_ms: Vec<f64> = noted.windows(2).map(|two| two[1] - two[0]).collect();
@@ -67,27 +67,27 @@ async fn refresh_intervals_ms(page: &Page) -> Vec<f64> {
     intervals_ms
 }
 
-/// How many messages a run has under way at a time.
-fn messages_under_way(run: &mut Session) -> f64 {
-    const LOOKS: u32 = 40;
-    let counts = (0..LOOKS).map(|_| {
+/// The mean number of messages in flight.
+fn messages_in_flight(run: &mut Session) -> f64 {
+    const SAMPLES: u32 = 40;
+    let counts = (0..SAMPLES).map(|_| {
         run.advance(run.now() + Span::from_millis(25));
         u32::try_from(run.view().messages.len()).unwrap_or(u32::MAX)
     });
-    f64::from(counts.sum::<u32>()) / f64::from(LOOKS)
+    f64::from(counts.sum::<u32>()) / f64::from(SAMPLES)
 }
 
-fn frames_of(name: &str, scenario: &Arc<Scenario>, speed: &str, at_most: [f64; 3]) {
+fn measure_frames(name: &str, scenario: &Arc<Scenario>, speed: &str, at_most: [f64; 3]) {
     let mut run = run_with(scenario, 0);
     let link = run.to_link();
-    tell(&format!("{name}: under way, mean"), messages_under_way(&mut run), "messages", None);
+    report(&format!("{name}: under way, mean"), messages_in_flight(&mut run), "messages", None);
     with_traced_page(DESKTOP, &format!("#{link}"), async |page| {
         wait_for(&page, "[data-testid=stage]").await;
         page.speed(speed).await;
         tokio::time::sleep(WARM_UP).await;
         let clock = "return +document.querySelector('[data-testid=clock]').dataset.micros;";
         let (from, before) = (page.script(clock, Vec::new()).await, counters(&page).await);
-        tokio::time::sleep(WATCHED).await;
+        tokio::time::sleep(MEASUREMENT).await;
         let (to, after) = (page.script(clock, Vec::new()).await, counters(&page).await);
         let took = after[0] - before[0];
         let intervals_ms = refresh_intervals_ms(&page).await;
@@ -95,53 +95,54 @@ fn frames_of(name: &str, scenario: &Arc<Scenario>, speed: &str, at_most: [f64; 3
         let count = frames.work_ms.len().max(1);
         #[expect(clippy::cast_precision_loss, reason = "some hundred frames")]
         let per_frame = |index: usize| 1_000.0 * (after[index] - before[index]) / count as f64;
-        tell(&format!("{name}: frame, median"), percentile(&frames.work_ms, 50), "ms", Some(at_most[0]));
-        tell(&format!("{name}: frame, 95th percentile"), percentile(&frames.work_ms, 95), "ms", Some(at_most[1]));
-        tell(&format!("{name}: processor, median"), percentile(&frames.processor_ms, 50), "ms", None);
-        tell(&format!("{name}: processor, 95th percentile"), percentile(&frames.processor_ms, 95), "ms", None);
-        tell(&format!("{name}: interval, 95th percentile"), percentile(&intervals_ms, 95), "ms", Some(at_most[2]));
+        report(&format!("{name}: frame, median"), percentile(&frames.work_ms, 50), "ms", Some(at_most[0]));
+        report(&format!("{name}: frame, 95th percentile"), percentile(&frames.work_ms, 95), "ms", Some(at_most[1]));
+        report(&format!("{name}: processor, median"), percentile(&frames.processor_ms, 50), "ms", None);
+        report(&format!("{name}: processor, 95th percentile"), percentile(&frames.processor_ms, 95), "ms", None);
+        report(&format!("{name}: interval, 95th percentile"), percentile(&intervals_ms, 95), "ms", Some(at_most[2]));
         let begins = &frames.intervals_ms;
-        tell(
+        report(
             &format!("{name}: from the start of a frame to the next, 95th percentile"),
             percentile(begins, 95),
             "ms",
             None,
         );
-        tell(&format!("{name}: longest task"), frames.longest_task_ms, "ms", None);
+        report(&format!("{name}: longest task"), frames.longest_task_ms, "ms", None);
         for (index, what) in ["script", "style", "layout"].iter().enumerate() {
-            tell(&format!("{name}: {what}, mean of a frame"), per_frame(index + 1), "ms", None);
+            report(&format!("{name}: {what}, mean of a frame"), per_frame(index + 1), "ms", None);
         }
         let passed = to.as_f64().unwrap_or_default() - from.as_f64().unwrap_or_default();
-        tell(&format!("{name}: virtual time in a second"), passed / 1_000.0 / took, "ms", None);
+        report(&format!("{name}: virtual time in a second"), passed / 1_000.0 / took, "ms", None);
     });
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask bench --page`"]
-fn speed_of_frames_slowly() {
-    frames_of("12 servers, 600 writes/s, 1/25×", &busy_cluster(12, 600), "1/25×", [5.0, 8.0, 17.0]);
+fn speed_of_frames_in_slow_motion() {
+    measure_frames("12 servers, 600 writes/s, 1/25×", &busy_cluster(12, 600), "1/25×", [5.0, 8.0, 17.0]);
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask bench --page`"]
-fn speed_of_frames_as_fast_as_life() {
-    frames_of("12 servers, 600 writes/s, 1×", &busy_cluster(12, 600), "1×", [5.0, 8.0, 17.0]);
+fn speed_of_frames_in_real_time() {
+    measure_frames("12 servers, 600 writes/s, 1×", &busy_cluster(12, 600), "1×", [5.0, 8.0, 17.0]);
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask bench --page`"]
 fn speed_of_frames_when_the_clock_is_behind() {
-    frames_of("12 servers, 600 writes/s, 60×", &busy_cluster(12, 600), "60×", [16.0, 34.0, 50.0]);
+    measure_frames("12 servers, 600 writes/s, 60×", &busy_cluster(12, 600), "60×", [16.0, 34.0, 50.0]);
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask bench --page`"]
 fn speed_of_frames_with_fifty_servers() {
-    frames_of("50 servers, 1,000 writes/s, 1/25×", &busy_cluster(50, 1_000), "1/25×", [10.0, 16.0, 34.0]);
+    measure_frames("50 servers, 1,000 writes/s, 1/25×", &busy_cluster(50, 1_000), "1/25×", [10.0, 16.0, 34.0]);
 }
 
-/// Presses a control and waits until the clock shows something else; all in the page, since the driver takes its time.
-const MOVED: &str = "const [act, done] = [arguments[0], arguments[1]];
+/// Seeks or steps back, and returns the milliseconds until the clock changes. It runs in the page to exclude the
+/// driver's latency.
+const TIME_SEEK: &str = "const [act, done] = [arguments[0], arguments[1]];
     const clock = document.querySelector('[data-testid=clock]'), slider = document.querySelector('[data-testid=seek]');
     const before = clock.dataset.micros;
     // The track has room for more than there is: what a run opens at is its end.
@@ -160,48 +161,48 @@ const MOVED: &str = "const [act, done] = [arguments[0], arguments[1]];
         slider.dispatchEvent(new Event('input', { bubbles: true }));
     }";
 
-async fn moved(page: &Page, act: Value) -> f64 {
-    let took = page.client.execute_async(MOVED, vec![act]).await.expect("the page moves in time");
+async fn time_seek(page: &Page, act: Value) -> f64 {
+    let took = page.client.execute_async(TIME_SEEK, vec![act]).await.expect("the page moves in time");
     took.as_f64().unwrap_or_else(|| panic!("the page says {took}"))
 }
 
-fn seeks_of(name: &str, link: &str, at_most: f64) {
+fn measure_seeks(name: &str, link: &str, at_most: f64) {
     with_traced_page(DESKTOP, &format!("#{link}"), async |page| {
         wait_for(&page, "[data-testid=stage]").await;
-        // Time stands still, so that nothing but the seek moves the clock.
-        moved(&page, json!(0.97)).await;
+        // The first seek pauses the run, so that only seeks move the clock.
+        time_seek(&page, json!(0.97)).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         let mut seeks = Vec::new();
         for share in [0.5, 0.123, 0.9, 0.333, 0.05, 0.71, 0.99, 0.456, 0.25, 0.801] {
-            seeks.push(moved(&page, json!(share)).await);
+            seeks.push(time_seek(&page, json!(share)).await);
         }
         seeks.sort_by(f64::total_cmp);
-        tell(&format!("{name}: seek, median"), percentile(&seeks, 50), "ms", Some(at_most));
-        tell(&format!("{name}: seek, slowest of 10"), percentile(&seeks, 100), "ms", Some(at_most));
+        report(&format!("{name}: seek, median"), percentile(&seeks, 50), "ms", Some(at_most));
+        report(&format!("{name}: seek, slowest of 10"), percentile(&seeks, 100), "ms", Some(at_most));
         let mut steps = Vec::new();
         for _ in 0..10 {
-            steps.push(moved(&page, json!("back")).await);
+            steps.push(time_seek(&page, json!("back")).await);
         }
         steps.sort_by(f64::total_cmp);
-        tell(&format!("{name}: step back, median"), percentile(&steps, 50), "ms", Some(30.0));
-        tell(&format!("{name}: step back, slowest of 10"), percentile(&steps, 100), "ms", Some(30.0));
+        report(&format!("{name}: step back, median"), percentile(&steps, 50), "ms", Some(30.0));
+        report(&format!("{name}: step back, slowest of 10"), percentile(&steps, 100), "ms", Some(30.0));
     });
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask bench --page`"]
 fn speed_of_seeks_at_a_hundred_thousand_events() {
-    seeks_of("100,000 events", &run_with(&busy_cluster(5, 100), 100_000).to_link(), 50.0);
+    measure_seeks("100,000 events", &run_with(&busy_cluster(5, 100), 100_000).to_link(), 50.0);
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask bench --page`"]
 fn speed_of_seeks_at_two_million_events() {
-    seeks_of("2,000,000 events", &full_run().to_link(), 150.0);
+    measure_seeks("2,000,000 events", &full_run().to_link(), 150.0);
 }
 
-/// Catches the page's memory, which it shows to nobody.
-const CATCH_MEMORY: &str = "for (const name of ['instantiate', 'instantiateStreaming']) {
+/// Captures the Wasm memory, which the page doesn't expose.
+const CAPTURE_MEMORY: &str = "for (const name of ['instantiate', 'instantiateStreaming']) {
     const original = WebAssembly[name];
     WebAssembly[name] = async (...what) => {
         const made = await original.apply(WebAssembly, what);
@@ -216,7 +217,7 @@ const CATCH_MEMORY: &str = "for (const name of ['instantiate', 'instantiateStrea
 fn speed_of_opening_a_full_run_and_its_memory() {
     let link = full_run().to_link();
     with_traced_page(DESKTOP, "", async |page| {
-        page.begin_again_with(CATCH_MEMORY).await.expect("the page begins again");
+        page.reload_with(CAPTURE_MEMORY).await.expect("the page begins again");
         wait_for(&page, "[data-testid=stage]").await;
         let [from, ..] = counters(&page).await;
         let began = Instant::now();
@@ -225,24 +226,24 @@ fn speed_of_opening_a_full_run_and_its_memory() {
         let end = "return +document.querySelector('[data-testid=seek]').max > 5e6 && \
                    !document.querySelector('[data-testid=progress]');";
         while page.script(end, Vec::new()).await != json!(true) {
-            assert!(began.elapsed() < OPENS, "the link does not open");
+            assert!(began.elapsed() < OPEN_TIMEOUT, "the link does not open");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
-        tell("2,000,000 events: opened by a link", began.elapsed().as_secs_f64() * 1_000.0, "ms", None);
+        report("2,000,000 events: opened by a link", began.elapsed().as_secs_f64() * 1_000.0, "ms", None);
         let [to, ..] = counters(&page).await;
         let frames = Frames::between(&page.trace().await, from, to);
-        tell("2,000,000 events: longest task while it opens", frames.longest_task_ms, "ms", Some(50.0));
+        report("2,000,000 events: longest task while it opens", frames.longest_task_ms, "ms", Some(50.0));
         page.devtools("HeapProfiler.collectGarbage", json!({})).await.expect("garbage can be collected");
         let wasm = page.script("return caughtMemory.buffer.byteLength;", Vec::new()).await;
         let script = page.script("return performance.memory.usedJSHeapSize;", Vec::new()).await;
         let megabytes = |bytes: &Value| bytes.as_f64().unwrap_or_default() / 1e6;
-        tell("2,000,000 events: Wasm memory", megabytes(&wasm), "MB", Some(300.0));
-        tell("2,000,000 events: JavaScript heap", megabytes(&script), "MB", None);
+        report("2,000,000 events: Wasm memory", megabytes(&wasm), "MB", Some(300.0));
+        report("2,000,000 events: JavaScript heap", megabytes(&script), "MB", None);
     });
 }
 
-/// What is done with a full run: the buttons that are pressed one after the other, and for how many seconds it is watched.
-const LONG_WORK: [(&str, &[&str], u64); 7] = [
+/// Slow tasks on a full run: a name, the buttons to press in order, and the seconds to measure.
+const SLOW_TASKS: [(&str, &[&str], u64); 7] = [
     ("the diagram", &["[data-testid=view-spacetime]"], 2),
     (
         "why a file was lost",
@@ -264,11 +265,11 @@ fn speed_of_long_work_on_a_full_run() {
         wait_for(&page, "[data-testid=stage]").await;
         let press = "const found = document.querySelector(arguments[0]); \
                      if (found) { setTimeout(() => found.click(), 0); } return !!found;";
-        // Time stands still, and what is read of the run follows.
+        // Pause, and measure the background work that follows opening.
         page.script(press, vec![json!("[data-testid=play]")]).await;
         let mut moments = vec![("what is read after it is open", counters(&page).await[0])];
         tokio::time::sleep(WARM_UP).await;
-        for (name, buttons, seconds) in LONG_WORK {
+        for (name, buttons, seconds) in SLOW_TASKS {
             moments.push((name, counters(&page).await[0]));
             for button in buttons {
                 let began = Instant::now();
@@ -284,16 +285,16 @@ fn speed_of_long_work_on_a_full_run() {
         let trace = page.trace().await;
         for two in moments.windows(2) {
             let frames = Frames::between(&trace, two[0].1, two[1].1);
-            tell(&format!("2,000,000 events: longest task, {}", two[0].0), frames.longest_task_ms, "ms", Some(50.0));
+            report(&format!("2,000,000 events: longest task, {}", two[0].0), frames.longest_task_ms, "ms", Some(50.0));
         }
     });
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask bench --page`"]
-fn speed_of_opening_a_cluster_that_can_t_keep_up() {
+fn speed_of_opening_an_overloaded_cluster() {
     for rate in [2_000, 10_000] {
-        let link = endless_writer(rate);
+        let link = overloaded_link(rate);
         with_traced_page(DESKTOP, "", async |page| {
             wait_for(&page, "[data-testid=stage]").await;
             let [from, ..] = counters(&page).await;
@@ -303,15 +304,15 @@ fn speed_of_opening_a_cluster_that_can_t_keep_up() {
             let opened = "return document.querySelector('h1')?.textContent.includes('too much') && \
                           !document.querySelector('[data-testid=progress]');";
             while page.script(opened, Vec::new()).await != json!(true) {
-                assert!(began.elapsed() < OPENS, "the link does not open");
+                assert!(began.elapsed() < OPEN_TIMEOUT, "the link does not open");
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
             let name = format!("{rate} writes/s that wait for each other");
-            tell(&format!("{name}: opened"), began.elapsed().as_secs_f64() * 1_000.0, "ms", Some(2_000.0));
+            report(&format!("{name}: opened"), began.elapsed().as_secs_f64() * 1_000.0, "ms", Some(2_000.0));
             tokio::time::sleep(WARM_UP).await;
             let [to, ..] = counters(&page).await;
             let frames = Frames::between(&page.trace().await, from, to);
-            tell(&format!("{name}: longest task"), frames.longest_task_ms, "ms", Some(50.0));
+            report(&format!("{name}: longest task"), frames.longest_task_ms, "ms", Some(50.0));
         });
     }
 }
@@ -326,7 +327,7 @@ fn speed_of_the_first_paint() {
             "return performance.getEntriesByType('resource').find(one => one.name.includes('.wasm')).responseEnd;";
         let first = page.script(first, Vec::new()).await.as_f64().unwrap_or_default();
         let wasm = page.script(wasm, Vec::new()).await.as_f64().unwrap_or_default();
-        tell("first paint", first, "ms", None);
-        tell("all Wasm there", wasm, "ms", None);
+        report("first paint", first, "ms", None);
+        report("all Wasm there", wasm, "ms", None);
     });
 }

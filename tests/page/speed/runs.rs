@@ -1,4 +1,4 @@
-//! The runs on which the page is measured; each comes to it as a link.
+//! The runs that the benchmarks open, each as a link.
 
 use std::sync::Arc;
 
@@ -6,13 +6,13 @@ use replicarium::session::{EVENTS_LIMIT, Scenario, Session};
 use replicarium::sim::{Content, ServerId, Span};
 use replicarium::world::{Command, Placement};
 
-/// So many servers in four zones, and clients that write to them all the time.
+/// A cluster in four zones, with a client that writes continuously.
 pub fn busy_cluster(servers: u16, writes_per_second: u32) -> Arc<Scenario> {
     scenario("busy", servers, writes_per_second, 1_000)
 }
 
-/// The link of a cluster that is asked for more than it can do: its writes wait for each other.
-pub fn endless_writer(writes_per_second: u32) -> String {
+/// The link to an overloaded cluster, in which writes queue up.
+pub fn overloaded_link(writes_per_second: u32) -> String {
     run_with(&scenario("too much", 3, writes_per_second, 1), 0).to_link()
 }
 
@@ -47,20 +47,20 @@ text = "Every server keeps this note.\n"
     Arc::new(Scenario::parse("speed.toml", &text).expect("the scenario is sound"))
 }
 
-/// A run of a scenario, from its beginning until it has so many events.
+/// Runs a scenario until it has this many events.
 pub fn run_with(scenario: &Arc<Scenario>, events: usize) -> Session {
     let mut session = Session::new(scenario, scenario.seed);
-    go_on(&mut session, events);
+    advance_to_event_count(&mut session, events);
     session
 }
 
-fn go_on(session: &mut Session, events: usize) {
+fn advance_to_event_count(session: &mut Session, events: usize) {
     while session.events().len() < events && session.check_room().is_ok() {
         session.advance(session.now() + Span::from_millis(20));
     }
 }
 
-/// A run that has nearly as many events as one may have, and in which a file was lost soon after its beginning.
+/// A run close to the event limit, in which a file was lost early on.
 pub fn full_run_with_a_loss() -> Session {
     let mut session = run_with(&busy_cluster(5, 1_000), 20_000);
     let server = ServerId(2);
@@ -73,11 +73,11 @@ pub fn full_run_with_a_loss() -> Session {
         session.apply(command).expect("it can be done");
         session.advance(session.now() + Span::from_millis(300));
     }
-    go_on(&mut session, EVENTS_LIMIT - 20_000);
+    advance_to_event_count(&mut session, EVENTS_LIMIT - 20_000);
     session
 }
 
-/// A run that has nearly as many events as one may have.
+/// A run close to the event limit.
 pub fn full_run() -> Session {
     run_with(&busy_cluster(5, 1_000), EVENTS_LIMIT - 20_000)
 }
