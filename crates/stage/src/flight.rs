@@ -5,7 +5,7 @@ use replicarium_engine::world::{MessageKind, MessageView};
 
 use crate::geometry::{Point, Way};
 
-/// How far from a server the middle of a message is when it sets out, and that of a heartbeat.
+/// The distance from a server to the centre of a departing message. Heartbeats start closer.
 const CLEARANCE: f64 = 12.0;
 const HEARTBEAT_CLEARANCE: f64 = 4.0;
 /// Each direction has its own lane, so that an ack does not run over the update that it answers.
@@ -24,7 +24,7 @@ pub struct Flight {
 }
 
 impl Flight {
-    /// The message on its way at this time. With reduced motion it rests in the middle.
+    /// The message's position on its path at this time. With reduced motion it stays at the midpoint.
     #[must_use]
     pub fn of(message: &MessageView, way: &Way, now: Time, reduced_motion: bool) -> Self {
         let share = |from: Time, moment: Time| {
@@ -38,7 +38,7 @@ impl Flight {
         Self { at, angle, dying: message.lost.map(|lost| share(lost, now)), doomed: message.doomed }
     }
 
-    /// The middle of its label's baseline: beside its lane, clear of what comes the other way.
+    /// The centre of its label's baseline: beside its lane, clear of oncoming messages.
     #[must_use]
     pub fn label_place(&self, half_width: f64, size: f64) -> Point {
         let (sin, cos) = self.angle.sin_cos();
@@ -46,7 +46,7 @@ impl Flight {
     }
 }
 
-/// The point and the heading at a share of a way, in the lane of its direction.
+/// The point and the heading at a fraction of a path, offset into the lane for its direction.
 pub(crate) fn in_lane(way: &Way, share: f64) -> (Point, f64) {
     let (place, heading) = way.place(share);
     (Point { x: place.x - heading.y * LANE, y: place.y + heading.x * LANE }, heading.y.atan2(heading.x))

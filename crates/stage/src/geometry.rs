@@ -1,4 +1,4 @@
-//! Points, rectangles and ways: the geometry of the stage.
+//! The stage's geometry: points, rectangles and paths.
 
 mod way;
 
@@ -17,7 +17,7 @@ pub struct Point {
 }
 
 impl Point {
-    /// The point at a share of the straight line to another.
+    /// Interpolates linearly towards another point.
     #[must_use]
     pub fn towards(self, to: Self, share: f64) -> Self {
         Self { x: self.x + (to.x - self.x) * share, y: self.y + (to.y - self.y) * share }
@@ -26,7 +26,7 @@ impl Point {
     /// The length of the straight line to another point.
     #[must_use]
     pub fn distance(self, to: Self) -> f64 {
-        // `hypot` takes several times as long, for lengths that no stage has.
+        // `hypot` is several times slower, and stage coordinates are too small to overflow.
         let (x, y) = (to.x - self.x, to.y - self.y);
         (x * x + y * y).sqrt()
     }
@@ -61,7 +61,7 @@ impl Rect {
         self.y + self.height
     }
 
-    /// The rectangle with a rim of so much more on each side.
+    /// The rectangle, expanded by a margin on each side.
     #[must_use]
     pub fn grown(&self, by: f64) -> Self {
         Self { x: self.x - by, y: self.y - by, width: self.width + 2.0 * by, height: self.height + 2.0 * by }
@@ -93,7 +93,7 @@ impl Rect {
         [(left, top), (right, top), (right, bottom), (left, bottom)].map(|(x, y)| Point { x, y })
     }
 
-    /// Whether a straight piece runs through the rectangle, by more than along an edge (Liang and Barsky 1984).
+    /// Whether a line segment passes through the interior. Touching an edge doesn't count (Liang and Barsky 1984).
     #[must_use]
     pub fn is_crossed_by(&self, from: Point, to: Point) -> bool {
         let (mut enters, mut leaves) = (0.0_f64, 1.0_f64);
@@ -119,7 +119,7 @@ impl Rect {
         Self { x: self.x + by.x, y: self.y + by.y, ..*self }
     }
 
-    /// The rectangle moved as little as it takes to lie within another.
+    /// The rectangle, moved the shortest distance that puts it inside another.
     #[must_use]
     pub fn kept_in(&self, room: &Self) -> Self {
         let x = self.x.min(room.right() - self.width).max(room.x);
@@ -139,7 +139,8 @@ impl Rect {
     }
 }
 
-/// Whether two straight pieces cross each other; one that begins on the other does, so that none slips through a joint.
+/// Whether two line segments cross. An endpoint on the other segment counts as being on one side of it, so that nothing
+/// slips through the joint of a polyline.
 #[must_use]
 pub fn cross((a, b): (Point, Point), (c, d): (Point, Point)) -> bool {
     let is_left = |from: Point, to: Point, point: Point| {
@@ -148,24 +149,24 @@ pub fn cross((a, b): (Point, Point), (c, d): (Point, Point)) -> bool {
     is_left(a, b, c) != is_left(a, b, d) && is_left(c, d, a) != is_left(c, d, b)
 }
 
-/// So many lengths are kept as texts: more than a stage has.
-const MOST_KEPT: usize = 4_096;
+/// The capacity of the length cache. It exceeds what one stage needs.
+const CACHE_CAPACITY: usize = 4_096;
 
 thread_local! {
     static LENGTHS: RefCell<BTreeMap<i32, AttrValue>> = const { RefCell::new(BTreeMap::new()) };
 }
 
-/// A length as an attribute of SVG has it, to a tenth. Each drawing of the stage has the same hundreds of them again, so
-/// their texts are kept.
+/// Formats a length as an SVG attribute, with one decimal. The strings are cached, because every render repeats the
+/// same few hundred.
 #[must_use]
 pub fn px(value: f64) -> AttrValue {
     #[allow(clippy::cast_possible_truncation, reason = "the stage is at most some thousands of units wide and high")]
     let tenths = (value * 10.0).round() as i32;
-    LENGTHS.with_borrow_mut(|kept| {
-        if kept.len() >= MOST_KEPT {
-            kept.clear();
+    LENGTHS.with_borrow_mut(|cache| {
+        if cache.len() >= CACHE_CAPACITY {
+            cache.clear();
         }
-        kept.entry(tenths).or_insert_with(|| format!("{:.1}", f64::from(tenths) / 10.0).into()).clone()
+        cache.entry(tenths).or_insert_with(|| format!("{:.1}", f64::from(tenths) / 10.0).into()).clone()
     })
 }
 
@@ -174,14 +175,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pieces_cross_or_pass_each_other() {
+    fn segments_cross_or_miss_each_other() {
         let point = |x: f64, y: f64| Point { x, y };
         assert!(cross((point(0.0, 0.0), point(2.0, 2.0)), (point(0.0, 2.0), point(2.0, 0.0))));
         assert!(!cross((point(0.0, 0.0), point(2.0, 2.0)), (point(3.0, 0.0), point(4.0, 9.0))));
     }
 
     #[test]
-    fn a_piece_runs_through_a_rectangle_or_along_it() {
+    fn a_segment_crosses_a_rectangle_only_through_its_interior() {
         let point = |x: f64, y: f64| Point { x, y };
         let rect = Rect { x: 10.0, y: 10.0, width: 20.0, height: 10.0 };
         assert!(rect.is_crossed_by(point(0.0, 0.0), point(40.0, 30.0)));

@@ -156,7 +156,7 @@ pub fn shape(
     }
 }
 
-/// A lost message flies apart.
+/// Draws a lost message as a burst, which grows as `dying` goes from 0 to 1.
 pub(crate) fn burst(context: &CanvasRenderingContext2d, palette: &Palette, dying: f64) {
     context.set_stroke_style_str(&palette.lost);
     context.set_line_width(2.0);

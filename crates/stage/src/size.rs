@@ -1,24 +1,24 @@
-//! An element whose size is watched: what is around it takes room and gives it back.
+//! Observes an element's size, which changes as its neighbours grow and shrink.
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, ResizeObserver};
 
-/// Tells whenever the element has another size, for as long as this lives.
+/// Calls a callback whenever the element is resized, until this is dropped.
 pub struct Watched {
     element: Element,
     observer: ResizeObserver,
-    /// What the observer calls.
-    _tell: Closure<dyn FnMut()>,
+    /// Keeps the observer's callback alive.
+    _on_resize: Closure<dyn FnMut()>,
 }
 
 impl Watched {
-    /// Starts watching; none if the browser refuses.
-    pub fn new(element: Element, tell: impl FnMut() + 'static) -> Option<Self> {
-        let tell = Closure::new(tell);
-        let observer = ResizeObserver::new(tell.as_ref().unchecked_ref()).ok()?;
+    /// Starts observing. Returns `None` if the browser can't create the observer.
+    pub fn new(element: Element, on_resize: impl FnMut() + 'static) -> Option<Self> {
+        let on_resize = Closure::new(on_resize);
+        let observer = ResizeObserver::new(on_resize.as_ref().unchecked_ref()).ok()?;
         observer.observe(&element);
-        Some(Self { element, observer, _tell: tell })
+        Some(Self { element, observer, _on_resize: on_resize })
     }
 
     /// Whether this is the watched element.

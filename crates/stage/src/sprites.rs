@@ -1,4 +1,4 @@
-//! The symbols of messages, each drawn once and then copied to where it is needed.
+//! A cache of message symbols, each drawn once and then copied onto the canvas.
 
 use std::collections::BTreeMap;
 use std::f64::consts::TAU;
@@ -13,23 +13,23 @@ use crate::flight::Flight;
 use crate::hue::hue_index;
 use crate::shapes::{Palette, shape};
 
-/// Half the side of a sprite, in units.
-const SPRITE: f64 = 14.0;
-/// In how many directions an arrow is drawn.
-const TURNS: f64 = 48.0;
+/// Half the side of a sprite, in stage units.
+const HALF_SIDE: f64 = 14.0;
+/// The number of directions in which an arrow can point.
+const DIRECTIONS: f64 = 48.0;
 
-/// What makes a message look as it does.
-type Looks = (MessageKind, Option<usize>, bool, u8);
+/// A message's kind, its file's hue, whether it will be lost, and its direction.
+type SpriteKey = (MessageKind, Option<usize>, bool, u8);
 
-/// The shapes as pictures that never change: a canvas would be copied each time that it is put somewhere.
+/// The symbols as immutable bitmaps. A canvas as the source would be copied on every draw.
 #[derive(Default)]
 pub(crate) struct Sprites {
-    drawn: BTreeMap<Looks, Option<ImageBitmap>>,
+    drawn: BTreeMap<SpriteKey, Option<ImageBitmap>>,
     scale: f64,
 }
 
 impl Sprites {
-    /// Puts the shape of a message where it is, if the browser can make a picture of it.
+    /// Draws a message at its position. Returns `None` if the browser can't create the bitmap.
     pub(crate) fn put(
         &mut self,
         context: &CanvasRenderingContext2d,
@@ -42,37 +42,37 @@ impl Sprites {
             self.drawn.clear();
             self.scale = scale;
         }
-        // Only an update has a direction; a turn is a small count.
+        // Only updates have a direction. The index is at most 48, so the cast is safe.
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-        let turn = if message.kind == MessageKind::Update {
-            ((flight.angle / TAU).rem_euclid(1.0) * TURNS).round() as u8
+        let direction = if message.kind == MessageKind::Update {
+            ((flight.angle / TAU).rem_euclid(1.0) * DIRECTIONS).round() as u8
         } else {
             0
         };
-        let looks: Looks = (message.kind, message.file.map(hue_index), flight.doomed, turn);
-        let sprite = self.drawn.entry(looks).or_insert_with(|| sprite(palette, looks, scale)).as_ref()?;
-        let half = SPRITE * size;
+        let key: SpriteKey = (message.kind, message.file.map(hue_index), flight.doomed, direction);
+        let sprite = self.drawn.entry(key).or_insert_with(|| sprite(palette, key, scale)).as_ref()?;
+        let half = HALF_SIDE * size;
         let (x, y, side) = (flight.at.x - half, flight.at.y - half, half * 2.0);
         context.draw_image_with_image_bitmap_and_dw_and_dh(sprite, x, y, side, side).ok()
     }
 }
 
-fn sprite(palette: &Palette, (kind, hue, doomed, turn): Looks, scale: f64) -> Option<ImageBitmap> {
+fn sprite(palette: &Palette, (kind, hue, doomed, direction): SpriteKey, scale: f64) -> Option<ImageBitmap> {
     let canvas = web_sys::window()?.document()?.create_element("canvas").ok()?.dyn_into::<HtmlCanvasElement>().ok()?;
     // A sprite is some tens of pixels wide.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-    let side = (SPRITE * 2.0 * scale).ceil() as u32;
+    let side = (HALF_SIDE * 2.0 * scale).ceil() as u32;
     canvas.set_width(side);
     canvas.set_height(side);
     let context = canvas.get_context("2d").ok()??.dyn_into::<CanvasRenderingContext2d>().ok()?;
-    let real = f64::from(side) / (SPRITE * 2.0);
+    let real = f64::from(side) / (HALF_SIDE * 2.0);
     context.set_transform(real, 0.0, 0.0, real, f64::from(side) / 2.0, f64::from(side) / 2.0).ok()?;
     let colour = match (doomed, hue) {
         (true, _) => palette.lost.as_str(),
         (false, Some(hue)) => palette.files[hue].as_str(),
         (false, None) => palette.accent.as_str(),
     };
-    shape(&context, palette, kind, colour, doomed, f64::from(turn) / TURNS * TAU);
+    shape(&context, palette, kind, colour, doomed, f64::from(direction) / DIRECTIONS * TAU);
     let picture = OffscreenCanvas::new(side, side).ok()?;
     let copy = picture.get_context("2d").ok()??.dyn_into::<OffscreenCanvasRenderingContext2d>().ok()?;
     copy.draw_image_with_html_canvas_element(&canvas, 0.0, 0.0).ok()?;

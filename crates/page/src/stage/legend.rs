@@ -34,7 +34,7 @@ const MESSAGES: [Entry; 9] = [
 /// The shape of a message that was lost.
 pub(super) const LOST: &str = "M0 -4V-10M0 4V10M-4 0H-10M4 0H10M-3 -3L-7 -7M3 3L7 7M-3 3L-7 7M3 -3L7 -7";
 
-/// The shape of a message, as the path of a drawing.
+/// The SVG path of a message's shape.
 pub(super) fn shape(kind: MessageKind) -> &'static str {
     let class = match kind {
         MessageKind::Update => "l-update",
@@ -96,7 +96,7 @@ const CELLS: [Entry; 5] = [
     entry("l-down", SQUARE, "paused, crashed or killed"),
 ];
 
-/// All shapes, by what they are of.
+/// Renders the legend, grouped by category.
 pub(crate) fn draw() -> Html {
     let groups: [(&str, &[Entry]); 6] = [
         ("Messages", &MESSAGES),

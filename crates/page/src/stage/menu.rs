@@ -1,4 +1,4 @@
-//! What can be done to a thing of the stage, as data: the sections of its menu.
+//! The contents of the stage's context menus, as data.
 
 use replicarium_engine::sim::{ClientId, NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{
@@ -17,42 +17,41 @@ use crate::stage::arrangement::Move;
 use crate::stage::service;
 use crate::stage::target::{Go, Target};
 
-/// One line of a menu.
+/// One menu item.
 pub(crate) struct Item {
     pub(crate) slug: String,
     pub(crate) title: String,
     pub(crate) hint: String,
     pub(crate) key: &'static str,
-    /// It destroys something for good.
+    /// Whether it destroys data permanently.
     pub(crate) danger: bool,
-    /// Whether it is the present one of several states, if it is one of several.
+    /// For a radio item, whether it is selected.
     pub(crate) present: Option<bool>,
-    /// Whether the menu stays open.
-    pub(crate) stays: bool,
-    /// Whether the exercise that is open locks it.
+    /// Whether the menu stays open after the item is chosen.
+    pub(crate) keeps_open: bool,
+    /// Whether the current exercise locks it.
     pub(crate) is_locked: bool,
     pub(crate) run: Callback<()>,
 }
 
-/// Lines that belong together, with a name if they need one.
+/// A group of items. The title may be empty.
 pub(crate) struct Section {
     pub(crate) title: String,
     pub(crate) items: Vec<Item>,
 }
 
-/// A menu: what it is about, and what it offers.
 pub(crate) struct Menu {
     pub(crate) title: String,
     pub(crate) about: String,
     pub(crate) sections: Vec<Section>,
 }
 
-/// By how much an arrow moves a server, in units.
+/// How far an arrow moves a server, in stage units.
 const STEP: f64 = 16.0;
 
-/// What a menu needs to know.
+/// The state and callbacks from which a menu is built.
 #[derive(Clone, Copy)]
-pub(crate) struct Known<'a> {
+pub(crate) struct MenuContext<'a> {
     pub(crate) view: &'a View,
     pub(crate) scene: &'a Scene,
     /// The zones in their order on the stage.
@@ -62,38 +61,38 @@ pub(crate) struct Known<'a> {
     pub(crate) locks: &'a Locks,
 }
 
-/// What the title of a menu calls a node.
-fn short(node: NodeId) -> String {
+/// A node's name without its article, for menu titles.
+fn short_name(node: NodeId) -> String {
     node.to_string().trim_start_matches("the ").to_owned()
 }
 
-/// The menu of a thing; none if it is gone.
-pub(crate) fn menu(target: &Target, known: Known) -> Option<Menu> {
-    let view = known.view;
+/// The menu of a target, or `None` if the target no longer exists.
+pub(crate) fn menu(target: &Target, context: MenuContext) -> Option<Menu> {
+    let view = context.view;
     let server = |id: &ServerId| view.servers.iter().find(|server| server.id == *id);
     match target {
-        Target::Server(id) => server(id).map(|server| known.server(server)),
-        Target::Troubles(id) => server(id).map(|server| known.troubles(server)),
-        Target::MoveServer(id) => server(id).map(|server| known.moving(server.id)),
+        Target::Server(id) => server(id).map(|server| context.server(server)),
+        Target::Faults(id) => server(id).map(|server| context.fault_menu(server)),
+        Target::MoveServer(id) => server(id).map(|server| context.move_menu(server.id)),
         Target::Copy(id, name) => {
             let server = server(id)?;
             let copy = server.copies.iter().find(|copy| copy.name == *name)?;
-            Some(known.copy(server, copy))
+            Some(context.copy(server, copy))
         }
         Target::Link(first, second) => {
-            let is_it = |link: &&LinkView| link.first == *first && link.second == *second;
-            view.links.iter().find(is_it).map(|link| known.link(link))
+            let is_target = |link: &&LinkView| link.first == *first && link.second == *second;
+            view.links.iter().find(is_target).map(|link| context.link(link))
         }
-        Target::Zone(zone) => Some(known.zone(*zone)),
-        Target::Client(client) => Some(known.client(*client)),
+        Target::Zone(zone) => Some(context.zone(*zone)),
+        Target::Client(client) => Some(context.client(*client)),
         Target::Coordinator(node) => {
             let found = view.coordinator.nodes.iter().find(|found| found.id == *node)?;
-            Some(known.coordinator(*found))
+            Some(context.coordinator(*found))
         }
     }
 }
 
-impl Known<'_> {
+impl MenuContext<'_> {
     fn item(&self, slug: impl Into<String>, title: impl Into<String>, hint: impl Into<String>, acts: Vec<Act>) -> Item {
         let is_locked = acts.iter().any(|act| self.locks.on(act).is_some());
         let (act, acts) = (self.act.clone(), std::cell::RefCell::new(acts));
@@ -104,9 +103,9 @@ impl Known<'_> {
             key: "",
             danger: false,
             present: None,
-            stays: false,
+            keeps_open: false,
             is_locked,
-            // A line is chosen once; whoever chooses it again finds a menu that was made anew.
+            // The actions can be consumed, because the menu is rebuilt before an item can be chosen again.
             run: Callback::from(move |()| acts.take().into_iter().for_each(|message| act.emit(message))),
         }
     }
@@ -119,10 +118,10 @@ impl Known<'_> {
         self.apply(offer.slug, offer.label, hint, offer.command)
     }
 
-    fn leads_to(&self, slug: impl Into<String>, title: impl Into<String>, hint: impl Into<String>, to: Target) -> Item {
+    fn submenu(&self, slug: impl Into<String>, title: impl Into<String>, hint: impl Into<String>, to: Target) -> Item {
         let go = self.go.clone();
         let run = Callback::from(move |()| go.emit(Some(to.clone())));
-        Item { stays: true, run, ..self.item(slug, title, hint, Vec::new()) }
+        Item { keeps_open: true, run, ..self.item(slug, title, hint, Vec::new()) }
     }
 
     fn choices(&self, title: &str, slug: &str, choices: Choices) -> Section {
@@ -179,16 +178,16 @@ impl Known<'_> {
             })
             .collect();
         items.extend(self.election_items(id));
-        items.push(self.leads_to("troubles", "Disk, clock, links…", "more faults", Target::Troubles(id)));
+        items.push(self.submenu("troubles", "Disk, clock, links…", "more faults", Target::Faults(id)));
         if self.scene.topology != Topology::Crowd {
-            items.push(self.leads_to("move", "Move…", "drag it or use the arrows", Target::MoveServer(id)));
+            items.push(self.submenu("move", "Move…", "drag it or use the arrows", Target::MoveServer(id)));
         }
         let copies = server.copies.iter().map(|copy| {
             let badge = labels::copy_badge(copy);
             let state = if badge.is_empty() { "fresh" } else { badge };
             let hint =
                 format!("{} · {state} · {}", pieces::version(copy, self.view), labels::size(copy.content.size_bytes()));
-            self.leads_to(format!("copy-of-{}", copy.name), &copy.name, hint, Target::Copy(id, copy.name.clone()))
+            self.submenu(format!("copy-of-{}", copy.name), &copy.name, hint, Target::Copy(id, copy.name.clone()))
         });
         let replaced = labels::successor(server, self.view).map_or_else(String::new, |by| format!(", unaware of {by}"));
         Menu {
@@ -201,7 +200,7 @@ impl Known<'_> {
         }
     }
 
-    /// What can be done to a server of a group that elects its own leader.
+    /// The items for a server whose group elects its own leader.
     fn election_items(&self, server: ServerId) -> Vec<Item> {
         let rows = self.scene.logs.as_ref().map_or(&[][..], |logs| &logs.rows);
         let time_out = rows
@@ -216,7 +215,7 @@ impl Known<'_> {
         time_out.into_iter().chain(drop).collect()
     }
 
-    fn troubles(&self, server: &ServerView) -> Menu {
+    fn fault_menu(&self, server: &ServerView) -> Menu {
         let node = NodeId::Server(server.id);
         let mut items = vec![self.offer(faults::cut_off(node, self.view), "")];
         items.extend(faults::power(server.zone, self.view).map(|power| self.offer(power, "")));
@@ -224,7 +223,7 @@ impl Known<'_> {
             let other = if link.first == node { link.second } else { link.first };
             let state = faults::link(node, link).present;
             let target = Target::Link(link.first, link.second);
-            self.leads_to(format!("link-to-{}", labels::node_slug(other)), format!("Link to {other}"), state, target)
+            self.submenu(format!("link-to-{}", labels::node_slug(other)), format!("Link to {other}"), state, target)
         });
         Menu {
             title: server.id.to_string(),
@@ -237,17 +236,17 @@ impl Known<'_> {
         }
     }
 
-    fn moving(&self, id: ServerId) -> Menu {
-        let ways = [
+    fn move_menu(&self, id: ServerId) -> Menu {
+        let directions = [
             ("up", "↑ Up", 0.0, -STEP),
             ("down", "↓ Down", 0.0, STEP),
             ("left", "← Left", -STEP, 0.0),
             ("right", "→ Right", STEP, 0.0),
         ];
-        let items = ways.into_iter().map(|(slug, title, x, y)| {
+        let items = directions.into_iter().map(|(slug, title, x, y)| {
             let act = self.act.clone();
             let run = Callback::from(move |()| act.emit(Act::Arrange(Move::Server(id, Point { x, y }))));
-            Item { stays: true, run, ..self.item(slug, title, "", Vec::new()) }
+            Item { keeps_open: true, run, ..self.item(slug, title, "", Vec::new()) }
         });
         Menu {
             title: format!("Move {id}"),
@@ -289,7 +288,7 @@ impl Known<'_> {
         if copy.on_disk {
             items.push(Item { danger: true, ..self.apply("rot-copy", "Rot", "silently flip one bit", rot) });
         }
-        items.push(self.leads_to("back", format!("Back to {}", server.id), "", Target::Server(server.id)));
+        items.push(self.submenu("back", format!("Back to {}", server.id), "", Target::Server(server.id)));
         Menu {
             title: copy.name.clone(),
             about: format!("{} on {} · {state}", pieces::version(copy, self.view), server.id),
@@ -301,7 +300,7 @@ impl Known<'_> {
         let (first, second) = (link.first, link.second);
         let mut choices = faults::link(first, link);
         for choice in &mut choices.all {
-            // A link has no outside: each direction is told by who no longer hears.
+            // "Mute" and "deaf" describe a node, not a link. The hints below say which end stops receiving.
             choice.name = match choice.slug {
                 "mute" => "cut one way",
                 "deaf" => "cut the other way",
@@ -322,7 +321,7 @@ impl Known<'_> {
             (false, true) => "whole".to_owned(),
             (false, false) => ailments,
         };
-        Menu { title: format!("{} – {}", short(first), short(second)), about, sections: vec![section] }
+        Menu { title: format!("{} – {}", short_name(first), short_name(second)), about, sections: vec![section] }
     }
 
     fn zone(&self, zone: ZoneId) -> Menu {
@@ -347,7 +346,7 @@ impl Known<'_> {
         }
         let servers = here.iter().map(|server| {
             let state = labels::state(server, self.view);
-            self.leads_to(format!("open-{}", server.id), server.id.to_string(), state, Target::Server(server.id))
+            self.submenu(format!("open-{}", server.id), server.id.to_string(), state, Target::Server(server.id))
         });
         let number = here.len();
         Menu {
@@ -370,13 +369,13 @@ impl Known<'_> {
         } else {
             items.push(self.apply("cut-client", format!("Cut {client} off"), "from all servers", cut));
         }
-        let asks = match service::only(self.view) {
+        let request = match service::only(self.view) {
             Some(service) => {
                 self.apply("client-call", format!("Call {}", labels::fit(&service, 16)), "", Command::Call { service })
             }
             None => self.item("client-write", "Write a file", "", vec![Act::Open(Dialog::Write(Draft::default()))]),
         };
-        items.push(Item { key: "W", ..asks });
+        items.push(Item { key: "W", ..request });
         items.push(self.item("client-pane", "Show responses", "in the Client tab", vec![Act::ShowTab(Tab::Client)]));
         let zone = self.view.clients.iter().find(|found| found.id == client).and_then(|found| found.zone);
         let about = zone.map_or_else(|| "in no zone".to_owned(), |zone| format!("in {zone}"));
@@ -401,7 +400,7 @@ impl Known<'_> {
             let other = if link.first == own { link.second } else { link.first };
             let state = faults::link(own, link).present;
             let target = Target::Link(link.first, link.second);
-            self.leads_to(format!("link-to-{}", labels::node_slug(other)), format!("Link to {other}"), state, target)
+            self.submenu(format!("link-to-{}", labels::node_slug(other)), format!("Link to {other}"), state, target)
         });
         let state = match (node.is_up, node.leads) {
             (false, _) => "crashed, disk kept",
@@ -409,7 +408,7 @@ impl Known<'_> {
             (true, false) => "up, follower",
         };
         Menu {
-            title: labels::sentence(&short(own)).trim_end_matches('.').to_owned(),
+            title: labels::sentence(&short_name(own)).trim_end_matches('.').to_owned(),
             about: state.to_owned(),
             sections: vec![
                 Section { title: String::new(), items },

@@ -1,36 +1,35 @@
-//! The line between two sides of the stage that no straight one parts: everywhere as far from the one side as from the other,
-//! so that it runs over no node of either.
+//! The boundary between two sides that no straight line separates. It is equidistant from both, so it crosses no node.
 
 use std::collections::BTreeMap;
 
 use crate::geometry::{Point, Rect};
 
-/// How far apart the places are at which the stage is looked at.
+/// The spacing of the sampling grid.
 const STEP: f64 = 12.0;
 /// The line ends where the nearest node is further away than this.
 const REACH: f64 = 110.0;
-/// How far a simpler line may be from the one that it stands for.
+/// How far a simplified line may deviate from the original.
 const TOLERANCE: f64 = 4.0;
 
-/// A piece of the grid between two neighbouring places: column and row of the first one, and whether it leads down.
+/// An edge between two adjacent grid points: the first point's column and row, and whether the edge is vertical.
 type Edge = (u16, u16, bool);
 
-/// The lines that part two sides, in a stage of this size.
-pub(super) fn between(behind: &[Rect], before: &[Rect], (width, height): (f64, f64)) -> Vec<Vec<Point>> {
+/// The lines that separate two sides on a stage of this size.
+pub(super) fn between(behind: &[Rect], in_front: &[Rect], (width, height): (f64, f64)) -> Vec<Vec<Point>> {
     let nearest = |rects: &[Rect], at: Point| rects.iter().map(|rect| distance(rect, at)).fold(f64::MAX, f64::min);
     let place = |(column, row): (u16, u16)| Point { x: f64::from(column) * STEP, y: f64::from(row) * STEP };
-    // Below 0 on the one side, above it on the other.
-    let lead = |at: (u16, u16)| nearest(behind, place(at)) - nearest(before, place(at));
-    let crossing = |(column, row, leads_down): Edge| {
-        let (from, to) = ((column, row), if leads_down { (column, row + 1) } else { (column + 1, row) });
-        let (one, other) = (lead(from), lead(to));
+    // Negative on one side, and positive on the other.
+    let signed_distance = |at: (u16, u16)| nearest(behind, place(at)) - nearest(in_front, place(at));
+    let crossing = |(column, row, is_vertical): Edge| {
+        let (from, to) = ((column, row), if is_vertical { (column, row + 1) } else { (column + 1, row) });
+        let (one, other) = (signed_distance(from), signed_distance(to));
         ((one < 0.0) != (other < 0.0)).then(|| place(from).towards(place(to), one / (one - other)))
     };
     let (mut points, mut next) = (BTreeMap::new(), BTreeMap::<Edge, Vec<Edge>>::new());
     let steps = |length: f64| (0..u16::MAX).take_while(move |step| f64::from(*step) * STEP < length);
     for (column, row) in steps(width).flat_map(|column| steps(height).map(move |row| (column, row))) {
         let middle = Point { x: place((column, row)).x + STEP / 2.0, y: place((column, row)).y + STEP / 2.0 };
-        if nearest(behind, middle).min(nearest(before, middle)) > REACH {
+        if nearest(behind, middle).min(nearest(in_front, middle)) > REACH {
             continue;
         }
         // Marching squares (Lorensen and Cline 1987, in two dimensions).
@@ -43,17 +42,17 @@ pub(super) fn between(behind: &[Rect], before: &[Rect], (width, height): (f64, f
             next.entry(pair[1]).or_default().push(pair[0]);
         }
     }
-    chains(next).iter().map(|chain| simpler(&chain.iter().map(|edge| points[edge]).collect::<Vec<_>>())).collect()
+    chains(next).iter().map(|chain| simplify(&chain.iter().map(|edge| points[edge]).collect::<Vec<_>>())).collect()
 }
 
-/// How far a place is from a rectangle; 0 within it.
+/// The distance from a point to a rectangle, or 0 inside it.
 fn distance(rect: &Rect, at: Point) -> f64 {
     let x = (rect.x - at.x).max(at.x - rect.right()).max(0.0);
     let y = (rect.y - at.y).max(at.y - rect.bottom()).max(0.0);
     Point::default().distance(Point { x, y })
 }
 
-/// Puts together what is joined: first the lines that have ends, then those that lead back to where they began.
+/// Joins connected edges into chains: open ones first, then closed loops.
 fn chains(mut next: BTreeMap<Edge, Vec<Edge>>) -> Vec<Vec<Edge>> {
     let mut chains = Vec::new();
     while let Some(start) =
@@ -75,10 +74,10 @@ fn chains(mut next: BTreeMap<Edge, Vec<Edge>>) -> Vec<Vec<Edge>> {
     chains
 }
 
-/// A line with fewer points that is nowhere further from this one than the tolerance (Douglas and Peucker 1973).
-fn simpler(line: &[Point]) -> Vec<Point> {
+/// Simplifies a polyline to within the tolerance (Douglas and Peucker 1973).
+fn simplify(line: &[Point]) -> Vec<Point> {
     let [first, .., last] = line else { return line.to_vec() };
-    let off = |point: &Point| {
+    let deviation = |point: &Point| {
         let length = first.distance(*last);
         let (x, y) = (last.x - first.x, last.y - first.y);
         if length < 1e-6 {
@@ -87,13 +86,13 @@ fn simpler(line: &[Point]) -> Vec<Point> {
             ((point.x - first.x) * y - (point.y - first.y) * x).abs() / length
         }
     };
-    let furthest = (1..line.len() - 1).max_by(|one, other| off(&line[*one]).total_cmp(&off(&line[*other])));
-    match furthest.filter(|index| off(&line[*index]) > TOLERANCE) {
+    let furthest = (1..line.len() - 1).max_by(|one, other| deviation(&line[*one]).total_cmp(&deviation(&line[*other])));
+    match furthest.filter(|index| deviation(&line[*index]) > TOLERANCE) {
         None => vec![*first, *last],
         Some(index) => {
-            let mut whole = simpler(&line[..=index]);
+            let mut whole = simplify(&line[..=index]);
             whole.pop();
-            whole.extend(simpler(&line[index..]));
+            whole.extend(simplify(&line[index..]));
             whole
         }
     }

@@ -1,4 +1,4 @@
-//! The messages under way as part of a drawing: on the page they are painted on a canvas over it.
+//! In-flight messages as SVG, for exports. The page itself paints them on a canvas.
 
 use std::f64::consts::PI;
 use std::fmt::Write as _;
@@ -26,11 +26,11 @@ pub(crate) fn messages(traffic: Traffic<'_>, layout: &dyn Surface) -> String {
         let colour = message.file.map_or(palette.accent.as_str(), |file| palette.files[hue_index(file)].as_str());
         let turn = if message.kind == MessageKind::Update { angle * 180.0 / PI } else { 0.0 };
         let shape = if message.lost.is_some() { legend::LOST } else { legend::shape(message.kind) };
-        let looks = looks(message.kind, message.lost.is_some(), message.doomed, colour, &palette);
-        // Writing to a string does not fail.
+        let style = style(message.kind, message.lost.is_some(), message.doomed, colour, &palette);
+        // Writing to a `String` can't fail.
         let _ = write!(
             text,
-            "<path transform=\"translate({:.1} {:.1}) rotate({turn:.1}) scale({size:.2})\" d=\"{shape}\" style=\"{looks}\"/>",
+            "<path transform=\"translate({:.1} {:.1}) rotate({turn:.1}) scale({size:.2})\" d=\"{shape}\" style=\"{style}\"/>",
             at.x, at.y
         );
         if !message.label.is_empty() && message.lost.is_none() {
@@ -49,7 +49,7 @@ pub(crate) fn messages(traffic: Traffic<'_>, layout: &dyn Surface) -> String {
     format!("<g transform=\"scale({:.4})\">{text}</g>", layout.extent().scale)
 }
 
-fn looks(kind: MessageKind, is_lost: bool, is_bad: bool, colour: &str, palette: &Palette) -> String {
+fn style(kind: MessageKind, is_lost: bool, is_bad: bool, colour: &str, palette: &Palette) -> String {
     let Palette { lost, panel, safe, gold, ink, quiet, .. } = palette;
     let or_lost = |colour: &str| if is_bad { lost.clone() } else { colour.to_owned() };
     if is_lost {

@@ -1,4 +1,4 @@
-//! The menu of a thing of the stage, beside it: one more click, or a key, does something.
+//! The popover that shows the menu of a stage element, next to that element.
 
 use replicarium_engine::sim::ZoneId;
 use wasm_bindgen::JsCast;
@@ -12,14 +12,14 @@ use crate::labels;
 use crate::locks::Locks;
 use crate::stage::arrangement::Move;
 use crate::stage::handle::Frame;
-use crate::stage::menu::{self, Item, Known, Section};
+use crate::stage::menu::{self, Item, MenuContext, Section};
 use crate::stage::target::{Go, Target};
 
 const WIDTH: f64 = 264.0;
-/// How far the menu keeps from what it belongs to, and from the window's edges.
+/// The menu's distance from its target, and from the window's edges.
 const GAP: f64 = 10.0;
-const RIM: f64 = 8.0;
-/// The id of the note that says why lines of the menu are locked.
+const WINDOW_MARGIN: f64 = 8.0;
+/// The id of the note that explains why items are locked.
 const LOCKS_NOTE: &str = "menu-locks";
 
 #[derive(Clone, PartialEq, Properties)]
@@ -36,10 +36,10 @@ pub(crate) struct Props {
 
 pub(crate) struct Popover {
     frame: NodeRef,
-    /// Whether it has to find its place, and to take the focus.
+    /// Whether it still has to be positioned and focused.
     is_new: bool,
-    /// Whether what it belongs to may stand elsewhere by now.
-    is_to_follow: bool,
+    /// Whether its target may have moved.
+    needs_reposition: bool,
 }
 
 impl Component for Popover {
@@ -47,21 +47,21 @@ impl Component for Popover {
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
-        Self { frame: NodeRef::default(), is_new: true, is_to_follow: false }
+        Self { frame: NodeRef::default(), is_new: true, needs_reposition: false }
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {
         let Props { target, bounds, .. } = ctx.props();
         self.is_new |= *target != old.target;
-        // The menu that moves a server stays where the hand is.
-        self.is_to_follow |= *bounds != old.bounds && !matches!(target, Target::MoveServer(_));
+        // The Move menu stays under the pointer.
+        self.needs_reposition |= *bounds != old.bounds && !matches!(target, Target::MoveServer(_));
         true
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
         let Some(frame) = self.frame.cast::<HtmlElement>() else { return };
-        let (is_new, is_to_follow) = (std::mem::take(&mut self.is_new), std::mem::take(&mut self.is_to_follow));
-        if is_new || is_to_follow {
+        let (is_new, needs_reposition) = (std::mem::take(&mut self.is_new), std::mem::take(&mut self.needs_reposition));
+        if is_new || needs_reposition {
             place(&frame, &ctx.props().target);
         }
         if is_new {
@@ -71,7 +71,7 @@ impl Component for Popover {
     }
 
     fn destroy(&mut self, ctx: &Context<Self>) {
-        // The focus goes back to where the menu was opened, unless it went elsewhere by itself.
+        // Return the focus to the menu's target, unless something else has taken it.
         let opener = format!("[data-target=\"{}\"]", ctx.props().target.part().slug());
         gloo::timers::callback::Timeout::new(0, move || {
             if dom::focused().is_none_or(|focused| focused.tag_name() == "BODY") {
@@ -87,7 +87,7 @@ impl Component for Popover {
             let go = go.clone();
             Callback::from(move |_: MouseEvent| go.emit(None))
         };
-        let Some(menu) = menu::menu(target, Known { view, scene, zones, act, go, locks }) else {
+        let Some(menu) = menu::menu(target, MenuContext { view, scene, zones, act, go, locks }) else {
             return html! { <div class="popover gone"></div> };
         };
         let is_locked = menu.sections.iter().flat_map(|section| &section.items).any(|item| item.is_locked);
@@ -102,7 +102,8 @@ impl Component for Popover {
                     <button class="icon quiet" aria-label="Close" onclick={close}>{ "✕" }</button>
                 </header>
                 <div key="sections" class="sections">
-                    { for menu.sections.into_iter().filter(|section| !section.items.is_empty()).map(|section| draw(section, go)) }
+                    { for menu.sections.into_iter().filter(|section| !section.items.is_empty())
+                        .map(|section| draw_section(section, go)) }
                 </div>
                 if let Some(note) = locks.note().filter(|_| is_locked) {
                     <p key="locked" id={LOCKS_NOTE} class="locked-note" data-testid="menu-locks">{ note }</p>
@@ -113,7 +114,7 @@ impl Component for Popover {
 }
 
 impl Popover {
-    /// Arrows go from line to line, Escape closes; in the menu that moves a server they move it.
+    /// Arrow keys move between items, and Escape closes the menu. In the Move menu, arrow keys move the server.
     fn keys(&self, ctx: &Context<Self>) -> Callback<KeyboardEvent> {
         let frame = self.frame.clone();
         let Props { target, go, act, .. } = ctx.props().clone();
@@ -148,7 +149,7 @@ impl Popover {
     }
 }
 
-fn draw(section: Section, go: &Go) -> Html {
+fn draw_section(section: Section, go: &Go) -> Html {
     let Section { title, items } = section;
     let role = if items.iter().any(|item| item.present.is_some()) { "radiogroup" } else { "group" };
     html! {
@@ -156,17 +157,17 @@ fn draw(section: Section, go: &Go) -> Html {
             if !title.is_empty() {
                 <h3 key="title" aria-hidden="true">{ title }</h3>
             }
-            { for items.into_iter().map(|item| line(item, go)) }
+            { for items.into_iter().map(|item| draw_item(item, go)) }
         </div>
     }
 }
 
-fn line(item: Item, go: &Go) -> Html {
-    let Item { slug, title, hint, key, danger, present, stays, is_locked, run } = item;
+fn draw_item(item: Item, go: &Go) -> Html {
+    let Item { slug, title, hint, key, danger, present, keeps_open, is_locked, run } = item;
     let go = go.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
         run.emit(());
-        if !stays {
+        if !keeps_open {
             go.emit(None);
         }
     });
@@ -186,7 +187,7 @@ fn line(item: Item, go: &Go) -> Html {
     }
 }
 
-/// Moves the focus among the lines of the menu.
+/// Moves the focus to another item.
 fn step(event: &KeyboardEvent, frame: &NodeRef, to: fn(usize, usize) -> usize) {
     let Some(frame) = frame.cast::<Element>() else { return };
     let Ok(lines) = frame.query_selector_all(".action") else { return };
@@ -201,12 +202,12 @@ fn focus(element: Option<Element>) {
     if let Some(element) = element {
         let options = web_sys::FocusOptions::new();
         options.set_prevent_scroll(true);
-        // An SVG element has `focus` too, though it is no `HtmlElement`; the call goes by name.
+        // An SVG element isn't an `HtmlElement`, but the cast is harmless: `focus` is looked up by name.
         element.unchecked_into::<HtmlElement>().focus_with_options(&options).ok();
     }
 }
 
-/// Beside what it belongs to, wherever the window has room. On a phone the style sheet makes it a sheet at the bottom.
+/// Places the menu next to its target, inside the window. On a phone, CSS turns it into a bottom sheet.
 fn place(frame: &HtmlElement, target: &Target) {
     let Some(window) = dom::window() else { return };
     let size = |value: Result<wasm_bindgen::JsValue, _>| value.ok().and_then(|value| value.as_f64()).unwrap_or(0.0);
@@ -214,18 +215,19 @@ fn place(frame: &HtmlElement, target: &Target) {
     let style = frame.style();
     let set = |name: &str, value: f64| style.set_property(name, &format!("{value:.0}px")).ok();
     set("width", WIDTH);
-    set("max-height", height - 2.0 * RIM);
+    set("max-height", height - 2.0 * WINDOW_MARGIN);
     let opener = dom::document().and_then(|document| {
         document.query_selector(&format!("[data-target=\"{}\"]", target.part().slug())).ok().flatten()
     });
-    let tall = frame.get_bounding_client_rect().height();
-    let (x, y) = opener.map_or((RIM, RIM), |opener| beside(&opener.get_bounding_client_rect(), width));
-    set("left", x.min(width - WIDTH - RIM).max(RIM));
-    set("top", y.min(height - tall - RIM).max(RIM));
+    let menu_height = frame.get_bounding_client_rect().height();
+    let (x, y) =
+        opener.map_or((WINDOW_MARGIN, WINDOW_MARGIN), |opener| beside(&opener.get_bounding_client_rect(), width));
+    set("left", x.min(width - WIDTH - WINDOW_MARGIN).max(WINDOW_MARGIN));
+    set("top", y.min(height - menu_height - WINDOW_MARGIN).max(WINDOW_MARGIN));
 }
 
 fn beside(rect: &DomRect, width: f64) -> (f64, f64) {
-    // A wide thing, such as a zone or a link, has its menu at its middle.
+    // The menu of a wide target, such as a zone or a link, opens at its centre.
     let (left, right) = if rect.width() > 260.0 {
         let middle = rect.left() + rect.width() / 2.0;
         (middle, middle)
@@ -233,5 +235,5 @@ fn beside(rect: &DomRect, width: f64) -> (f64, f64) {
         (rect.left(), rect.right())
     };
     let y = if rect.height() > 260.0 { rect.top() + rect.height() / 2.0 } else { rect.top() };
-    if right + GAP + WIDTH + RIM <= width { (right + GAP, y) } else { (left - GAP - WIDTH, y) }
+    if right + GAP + WIDTH + WINDOW_MARGIN <= width { (right + GAP, y) } else { (left - GAP - WIDTH, y) }
 }

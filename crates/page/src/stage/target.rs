@@ -1,4 +1,4 @@
-//! What a menu of the stage belongs to.
+//! The stage elements that have a menu.
 
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, ZoneId};
 use replicarium_stage::view::Part;
@@ -10,29 +10,25 @@ use super::handle::Frame;
 /// Opens the menu of a target, or closes the open one.
 pub(crate) type Go = Callback<Option<Target>>;
 
-/// A thing of the stage that has a menu.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Target {
-    /// A server: what can be done to it.
+    /// A server's main menu.
     Server(ServerId),
-    /// A server: what can go wrong with its disk, its clock and its connections.
-    Troubles(ServerId),
-    /// A server that is moved by arrows.
+    /// A server's disk, clock and link faults.
+    Faults(ServerId),
+    /// The menu that moves a server with arrows.
     MoveServer(ServerId),
     /// The copy of a file on a server.
     Copy(ServerId, String),
-    /// A link between two nodes.
     Link(NodeId, NodeId),
-    /// A zone, with its servers.
     Zone(ZoneId),
-    /// A client.
     Client(ClientId),
     /// A node of the coordinator.
     Coordinator(CoordinatorId),
 }
 
 impl Target {
-    /// The part of the stage on which an event happened.
+    /// The stage element on which a DOM event occurred.
     pub(super) fn of_event(event: &Event, Frame { scene, .. }: &Frame) -> Option<Self> {
         let slug = closest(event, "data-target")?;
         let servers = scene.cards.iter().map(|card| Self::Server(card.id));
@@ -43,7 +39,7 @@ impl Target {
         servers.chain(clients).chain(coordinators).chain(zones).chain(links).find(|one| one.part().slug() == slug)
     }
 
-    /// The copy on whose chip an event happened.
+    /// The copy on whose chip a DOM event occurred.
     pub(super) fn of_chip(event: &Event, Frame { view, .. }: &Frame) -> Option<Self> {
         let (server, file) = (closest(event, "data-server")?, closest(event, "data-file")?);
         let server = view.servers.iter().find(|one| one.id.0.to_string() == server)?;
@@ -54,7 +50,7 @@ impl Target {
     /// The part beside which the menu opens, and to which the focus returns.
     pub(super) fn part(&self) -> Part {
         match *self {
-            Self::Server(server) | Self::Troubles(server) | Self::MoveServer(server) | Self::Copy(server, _) => {
+            Self::Server(server) | Self::Faults(server) | Self::MoveServer(server) | Self::Copy(server, _) => {
                 Part::Node(server.into())
             }
             Self::Link(first, second) => Part::Link(first, second),
@@ -64,10 +60,10 @@ impl Target {
         }
     }
 
-    /// The server whose keys hold within the menu.
+    /// The server to which keyboard shortcuts apply while the menu is open.
     pub(crate) fn server(&self) -> Option<ServerId> {
         match self {
-            Self::Server(server) | Self::Troubles(server) => Some(*server),
+            Self::Server(server) | Self::Faults(server) => Some(*server),
             Self::MoveServer(_)
             | Self::Copy(..)
             | Self::Link(..)

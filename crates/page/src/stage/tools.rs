@@ -1,4 +1,4 @@
-//! The tools under the stage, and its legend.
+//! The toolbar below the stage, including the legend.
 
 use replicarium_engine::world::Command;
 use replicarium_stage::layout::{Adjustments, MOST_BOXES};
@@ -15,13 +15,13 @@ use crate::stage::legend;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    /// Whether some link is cut or bad.
+    /// Whether any link is cut or degraded.
     #[prop_or_default]
     pub(crate) can_heal: bool,
-    /// The service to call, in a cluster that keeps no files.
+    /// The service to call, if the cluster stores no files.
     #[prop_or_default]
     pub(crate) service: Option<String>,
-    /// What is shown as locked.
+    /// The current exercise's locks.
     #[prop_or_default]
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
@@ -50,7 +50,7 @@ impl Component for Tools {
             let (file, act, is_locked) = (self.file.clone(), act.clone(), write.is_some());
             Callback::from(move |_: MouseEvent| {
                 if is_locked {
-                    // It is refused, and told why.
+                    // The action is rejected, which shows the reason for the lock.
                     act.emit(Act::Open(Dialog::Write(Draft::default())));
                 } else if let Some(field) = file.cast::<HtmlInputElement>() {
                     field.click();
@@ -95,7 +95,7 @@ impl Component for Tools {
     }
 }
 
-/// The switch between boxes and a heat map; none where there is no choice.
+/// The toggle between boxes and a heat map, or `None` if the layout offers no choice.
 pub(crate) fn many(scene: &Scene, adjustments: &Adjustments, act: &Callback<Act>) -> Option<Html> {
     if scene.topology != Topology::Crowd || scene.cards.len() > MOST_BOXES {
         return None;
@@ -111,7 +111,7 @@ pub(crate) fn many(scene: &Scene, adjustments: &Adjustments, act: &Callback<Act>
     })
 }
 
-/// Puts back what was moved by hand.
+/// The button that resets the manual layout.
 pub(crate) fn reset(act: &Callback<Act>) -> Html {
     let onclick = act.reform(|_: MouseEvent| Act::Arrange(Move::Reset));
     html! {

@@ -1,4 +1,4 @@
-//! Partitions: who is cut off from whom, and where the wall between them stands.
+//! Network partitions: which nodes are cut off, and where to draw the wall between the sides.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,19 +13,19 @@ use crate::stage::parting;
 /// A wall between some nodes and all the others.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Wall {
-    /// Who is behind it.
+    /// The nodes behind the wall.
     pub(crate) side: Vec<NodeId>,
-    /// The links that it cuts, those of clients among them.
+    /// The links that it cuts, including client links.
     pub(crate) links: Vec<(NodeId, NodeId)>,
     pub(crate) since: Option<Time>,
-    /// What the wall does to who is behind it: it cuts off, or makes mute or deaf.
+    /// The effect on the nodes behind it: "cut off", "can't send" or "can't receive".
     pub(crate) effect: &'static str,
-    /// The lines along which it stands: several where one side is in pieces.
+    /// The polylines to draw. There are several if a side is not contiguous.
     pub(crate) lines: Vec<Vec<Point>>,
 }
 
 impl Wall {
-    /// Who is behind it, in a few words.
+    /// A short list of the nodes behind the wall.
     pub(crate) fn who(&self) -> String {
         let names: Vec<String> = self.side.iter().map(|node| labels::node_slug(*node)).collect();
         match names.as_slice() {
@@ -43,67 +43,71 @@ impl Wall {
     }
 }
 
-/// The walls of a view: one for each set of nodes that no whole link joins with the most of them.
+/// The walls of a view: one for each connected component except the largest.
 pub(crate) fn walls(view: &View, layout: &Layout) -> Vec<Wall> {
     if !view.links.iter().any(|link| link.cut) {
         return Vec::new();
     }
     let whole = |link: &&LinkView| !link.cut;
-    let islands = islands(view, &view.links.iter().filter(whole).map(|link| (link.first, link.second)).collect());
-    let Some(main) = islands.iter().max_by_key(|island| (island.len(), has_coordinator(island))) else {
+    let components = components(view, &view.links.iter().filter(whole).map(|link| (link.first, link.second)).collect());
+    let Some(main) = components.iter().max_by_key(|component| (component.len(), has_coordinator(component))) else {
         return Vec::new();
     };
-    islands.iter().filter(|island| *island != main).filter_map(|island| wall(island, view, layout)).collect()
+    components
+        .iter()
+        .filter(|component| *component != main)
+        .filter_map(|component| wall(component, view, layout))
+        .collect()
 }
 
-fn has_coordinator(island: &BTreeSet<NodeId>) -> bool {
-    island.iter().any(|node| matches!(node, NodeId::Coordinator(_)))
+fn has_coordinator(component: &BTreeSet<NodeId>) -> bool {
+    component.iter().any(|node| matches!(node, NodeId::Coordinator(_)))
 }
 
-/// The sets of servers and nodes of the coordinator that some links join.
-fn islands(view: &View, links: &BTreeSet<(NodeId, NodeId)>) -> Vec<BTreeSet<NodeId>> {
-    let mut island_of: BTreeMap<NodeId, usize> = BTreeMap::new();
+/// The connected components that these links form among the servers and coordinator nodes.
+fn components(view: &View, links: &BTreeSet<(NodeId, NodeId)>) -> Vec<BTreeSet<NodeId>> {
+    let mut component_of: BTreeMap<NodeId, usize> = BTreeMap::new();
     let nodes = view.servers.iter().map(|server| NodeId::Server(server.id));
     let nodes = nodes.chain(view.coordinator.nodes.iter().map(|node| NodeId::Coordinator(node.id)));
     for (index, node) in nodes.enumerate() {
-        island_of.insert(node, index);
+        component_of.insert(node, index);
     }
     for (first, second) in links {
-        let (Some(one), Some(other)) = (island_of.get(first).copied(), island_of.get(second).copied()) else {
+        let (Some(one), Some(other)) = (component_of.get(first).copied(), component_of.get(second).copied()) else {
             continue;
         };
         if one != other {
-            for island in island_of.values_mut().filter(|island| **island == other) {
-                *island = one;
+            for component in component_of.values_mut().filter(|component| **component == other) {
+                *component = one;
             }
         }
     }
-    let mut islands: BTreeMap<usize, BTreeSet<NodeId>> = BTreeMap::new();
-    for (node, island) in island_of {
-        islands.entry(island).or_default().insert(node);
+    let mut components: BTreeMap<usize, BTreeSet<NodeId>> = BTreeMap::new();
+    for (node, component) in component_of {
+        components.entry(component).or_default().insert(node);
     }
-    islands.into_values().collect()
+    components.into_values().collect()
 }
 
-fn wall(island: &BTreeSet<NodeId>, view: &View, layout: &Layout) -> Option<Wall> {
-    let parts = |link: &&LinkView| island.contains(&link.first) != island.contains(&link.second);
-    let cut: Vec<&LinkView> = view.links.iter().filter(|link| link.cut).filter(parts).collect();
-    let mut side: Vec<NodeId> = island.iter().copied().collect();
+fn wall(component: &BTreeSet<NodeId>, view: &View, layout: &Layout) -> Option<Wall> {
+    let is_crossing = |link: &&LinkView| component.contains(&link.first) != component.contains(&link.second);
+    let cut: Vec<&LinkView> = view.links.iter().filter(|link| link.cut).filter(is_crossing).collect();
+    let mut side: Vec<NodeId> = component.iter().copied().collect();
     let mut links: Vec<(NodeId, NodeId)> = cut.iter().map(|link| (link.first, link.second)).collect();
-    // A client is behind the wall if it is cut off from those before it and not from those behind it.
+    // A client is behind the wall if it is cut off from nodes outside the component, and from none inside it.
     for client in view.clients.iter().map(|client| NodeId::Client(client.id)) {
         let own: Vec<&LinkView> =
             view.client_cuts.iter().filter(|link| link.first == client || link.second == client).collect();
-        let inside = own.iter().any(|link| island.contains(&link.first) || island.contains(&link.second));
+        let inside = own.iter().any(|link| component.contains(&link.first) || component.contains(&link.second));
         if !own.is_empty() && !inside {
             side.push(client);
         }
         let behind = side.contains(&client);
         let other = |link: &LinkView| if link.first == client { link.second } else { link.first };
-        let parts = own.iter().filter(|link| island.contains(&other(link)) != behind);
-        links.extend(parts.map(|link| (link.first, link.second)));
+        let is_crossing = own.iter().filter(|link| component.contains(&other(link)) != behind);
+        links.extend(is_crossing.map(|link| (link.first, link.second)));
     }
-    let from_inside = |link: &&LinkView| link.cut_from.map(|from| island.contains(&from));
+    let from_inside = |link: &&LinkView| link.cut_from.map(|from| component.contains(&from));
     let effect = match cut.first().map(from_inside) {
         Some(Some(true)) if cut.iter().all(|link| from_inside(link) == Some(true)) => "can't send",
         Some(Some(false)) if cut.iter().all(|link| from_inside(link) == Some(false)) => "can't receive",
@@ -114,16 +118,16 @@ fn wall(island: &BTreeSet<NodeId>, view: &View, layout: &Layout) -> Option<Wall>
     Some(Wall { side, links, since, effect, lines })
 }
 
-/// Where the wall stands: a straight line in the widest gap between the two sides, else one that winds between them.
+/// The wall's shape: a straight line in the widest gap between the two sides, or else a winding one.
 fn lines(side: &[NodeId], view: &View, layout: &Layout) -> Option<Vec<Vec<Point>>> {
     let rects = |inside: bool| -> Vec<Rect> {
         let servers = view.servers.iter().map(|server| NodeId::Server(server.id));
         let nodes = servers.chain(view.coordinator.nodes.iter().map(|node| NodeId::Coordinator(node.id)));
-        // A client that no cut concerns may stand on either side.
-        let is_parted =
+        // A client without cut links may be on either side.
+        let has_cut =
             |client: &NodeId| view.client_cuts.iter().any(|link| link.first == *client || link.second == *client);
         let clients = view.clients.iter().map(|client| NodeId::Client(client.id));
-        let clients = clients.filter(is_parted);
+        let clients = clients.filter(has_cut);
         nodes
             .chain(clients)
             .filter(|node| side.contains(node) == inside)
@@ -143,7 +147,7 @@ fn lines(side: &[NodeId], view: &View, layout: &Layout) -> Option<Vec<Vec<Point>
     ))
 }
 
-/// The middle of some nodes.
+/// The mean of the rectangles' centres.
 fn centre(rects: &[Rect]) -> Point {
     let count = number(rects.len());
     let sum =
@@ -181,7 +185,7 @@ fn straight(behind: &[Rect], before: &[Rect], layout: &Layout) -> Option<Vec<Poi
     Some(across(axis, f64::midpoint(near, next), (behind, before), layout))
 }
 
-/// A line across an axis, as long as the smaller side is broad, and a little more.
+/// A line perpendicular to an axis, slightly longer than the narrower side is wide.
 fn across(axis: Point, offset: f64, (behind, before): (&[Rect], &[Rect]), layout: &Layout) -> Vec<Point> {
     let along = Point { x: -axis.y, y: axis.x };
     let extent = |rects: &[Rect]| {
@@ -203,7 +207,7 @@ fn across(axis: Point, offset: f64, (behind, before): (&[Rect], &[Rect]), layout
     vec![at(start), at(end)]
 }
 
-/// What a stroke over the stage would cut: a side of a partition, or some links that part nothing.
+/// The commands for a stroke across the stage: a partition if it splits the cluster, or else cuts of single links.
 pub(crate) fn cut_by(stroke: &[Point], view: &View, layout: &Layout) -> Vec<Command> {
     use crate::geometry::cross;
     let crosses = |first: NodeId, second: NodeId| {
@@ -216,18 +220,19 @@ pub(crate) fn cut_by(stroke: &[Point], view: &View, layout: &Layout) -> Vec<Comm
     if crossed.is_empty() {
         return Vec::new();
     }
-    let islands = islands(view, &whole.iter().map(|link| (link.first, link.second)).collect());
-    let before = walls_count(view);
-    let smallest = islands
-        .iter()
-        .filter(|island| crossed.iter().any(|link| island.contains(&link.first) != island.contains(&link.second)));
-    let smallest = smallest.min_by_key(|island| (has_coordinator(island), island.len()));
+    let components = components(view, &whole.iter().map(|link| (link.first, link.second)).collect());
+    let before = component_count(view);
+    let smallest = components.iter().filter(|component| {
+        crossed.iter().any(|link| component.contains(&link.first) != component.contains(&link.second))
+    });
+    let smallest = smallest.min_by_key(|component| (has_coordinator(component), component.len()));
     match smallest {
-        Some(island) if islands.len() > before => {
-            let mut side: Vec<NodeId> = island.iter().copied().collect();
+        Some(component) if components.len() > before => {
+            let mut side: Vec<NodeId> = component.iter().copied().collect();
             for client in view.clients.iter().map(|client| NodeId::Client(client.id)) {
                 let servers = view.servers.iter().map(|server| NodeId::Server(server.id));
-                let (inside, outside): (Vec<NodeId>, Vec<NodeId>) = servers.partition(|server| island.contains(server));
+                let (inside, outside): (Vec<NodeId>, Vec<NodeId>) =
+                    servers.partition(|server| component.contains(server));
                 let count = |servers: &[NodeId]| servers.iter().filter(|server| crosses(client, **server)).count();
                 if count(&outside) * inside.len() > count(&inside) * outside.len() {
                     side.push(client);
@@ -239,8 +244,8 @@ pub(crate) fn cut_by(stroke: &[Point], view: &View, layout: &Layout) -> Vec<Comm
     }
 }
 
-fn walls_count(view: &View) -> usize {
-    islands(view, &view.links.iter().filter(|link| !link.cut).map(|link| (link.first, link.second)).collect()).len()
+fn component_count(view: &View) -> usize {
+    components(view, &view.links.iter().filter(|link| !link.cut).map(|link| (link.first, link.second)).collect()).len()
 }
 
 #[cfg(test)]
@@ -280,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn no_wall_runs_over_a_node_whoever_is_behind_it() {
+    fn no_wall_crosses_a_node_in_any_partition() {
         let session = Session::new(Scenario::by_slug("at-work").expect("it is built in"), 61);
         let all: Vec<NodeId> = lay_out(&session, (820.0, 640.0)).nodes.iter().map(|node| node.id).collect();
         for (width, height) in [(820.0, 640.0), (640.0, 480.0), (1180.0, 700.0), (374.0, 340.0)] {
@@ -304,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stroke_round_a_server_parts_it_from_all_others() {
+    fn a_stroke_around_a_server_isolates_it() {
         let (session, layout) = stage();
         let rect = layout.node(ServerId(3).into()).expect("S3").rect.grown(14.0);
         let corners = [

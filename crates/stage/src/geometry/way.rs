@@ -1,4 +1,4 @@
-//! The ways of links and messages.
+//! The paths of links and messages.
 
 use std::fmt::Write as _;
 
@@ -9,15 +9,15 @@ use super::Point;
 struct Curve {
     from: Point,
     to: Point,
-    /// The points that bend it, the one for its beginning first.
-    bends: [Point; 2],
-    /// Worked out once: hundreds of messages ask for it in each frame.
+    /// The control points, in order.
+    controls: [Point; 2],
+    /// Cached, because hundreds of messages need it in every frame.
     length: f64,
 }
 
 impl Curve {
-    fn new(from: Point, bends: [Point; 2], to: Point) -> Self {
-        let mut curve = Self { from, to, bends, length: 0.0 };
+    fn new(from: Point, controls: [Point; 2], to: Point) -> Self {
+        let mut curve = Self { from, to, controls, length: 0.0 };
         let points = [from, curve.at(0.25), curve.at(0.5), curve.at(0.75), to];
         curve.length = points.windows(2).map(|pair| pair[0].distance(pair[1])).sum();
         curve
@@ -27,14 +27,14 @@ impl Curve {
         Self::new(from, [from.towards(to, 1.0 / 3.0), from.towards(to, 2.0 / 3.0)], to)
     }
 
-    /// A curve that one point bends, as a quadratic one has it.
+    /// The cubic form of a quadratic curve with this control point.
     fn bow(from: Point, to: Point, bend: Point) -> Self {
         Self::new(from, [from.towards(bend, 2.0 / 3.0), to.towards(bend, 2.0 / 3.0)], to)
     }
 
     fn reversed(self) -> Self {
-        let [first, second] = self.bends;
-        Self { from: self.to, to: self.from, bends: [second, first], length: self.length }
+        let [first, second] = self.controls;
+        Self { from: self.to, to: self.from, controls: [second, first], length: self.length }
     }
 
     fn at(&self, share: f64) -> Point {
@@ -42,39 +42,38 @@ impl Curve {
         start.towards(end, share)
     }
 
-    /// Two points of the line that touches the curve at a share of it (de Casteljau).
+    /// Two points on the tangent at parameter `share` (de Casteljau's algorithm).
     fn tangent(&self, share: f64) -> (Point, Point) {
-        let [first, second] = self.bends;
+        let [first, second] = self.controls;
         let middle = first.towards(second, share);
         (self.from.towards(first, share).towards(middle, share), middle.towards(second.towards(self.to, share), share))
     }
 
     fn until(&self, share: f64) -> Self {
-        let first = self.from.towards(self.bends[0], share);
+        let first = self.from.towards(self.controls[0], share);
         Self::new(self.from, [first, self.tangent(share).0], self.at(share))
     }
 
     fn part(&self, start: f64, end: f64) -> Self {
-        // What is left of the curve is cut off at `end` first, then at where `start` is on that.
-        let begun = self.until(end);
+        // Cut the curve at `end` first, then cut the result at the rescaled `start`.
+        let prefix = self.until(end);
         let share = if end > 0.0 { start / end } else { 0.0 };
-        begun.reversed().until(1.0 - share).reversed()
+        prefix.reversed().until(1.0 - share).reversed()
     }
 }
 
-/// Round how many corners a way can go.
+/// The maximum number of corners in a path.
 pub const MOST_CORNERS: usize = 3;
-/// Each corner has a piece that leads to it and one that rounds it.
-const MOST_CURVES: usize = 2 * MOST_CORNERS + 1;
+/// Each corner takes a straight segment and an arc, and one more segment leads to the end.
+const MAX_CURVES: usize = 2 * MOST_CORNERS + 1;
 /// How far from a corner its rounding begins.
 const ROUNDING: f64 = 14.0;
 
-/// The way of a link or a message: a straight line, a bow round what stands between its ends, or one that goes round
-/// corners.
+/// The path of a link or a message: a straight line, an arc around an obstacle, or a polyline with rounded corners.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Way {
-    /// One curve begins where the one before it ends.
-    curves: [Curve; MOST_CURVES],
+    /// Each curve starts where the previous one ends.
+    curves: [Curve; MAX_CURVES],
     count: usize,
 }
 
@@ -96,13 +95,13 @@ impl Way {
         Self::of(Curve::straight(from, to))
     }
 
-    /// A bow that one point bends.
+    /// A quadratic curve with one control point.
     #[must_use]
     pub fn bow(from: Point, to: Point, bend: Point) -> Self {
         Self::of(Curve::bow(from, to, bend))
     }
 
-    /// A way round corners, at most [`MOST_CORNERS`] of them, each of which it rounds.
+    /// A polyline with up to [`MOST_CORNERS`] rounded corners.
     #[must_use]
     pub fn round(from: Point, corners: &[Point], to: Point) -> Self {
         let mut way = Self::default();
@@ -125,7 +124,7 @@ impl Way {
         &self.curves[..self.count]
     }
 
-    /// Whether it goes round corners.
+    /// Whether it has corners.
     #[must_use]
     pub fn is_round(&self) -> bool {
         self.count > 1
@@ -137,7 +136,7 @@ impl Way {
         self.curves[0].from
     }
 
-    /// The same way, gone backwards.
+    /// The same path in the opposite direction.
     #[must_use]
     pub fn reversed(self) -> Self {
         let mut way = Self::default();
@@ -145,7 +144,7 @@ impl Way {
         way
     }
 
-    /// The curve on which a share of the way lies, and the share of that curve.
+    /// Maps a fraction of the path to a curve's index and a fraction of that curve.
     fn find(&self, share: f64) -> (usize, f64) {
         if self.count <= 1 {
             return (0, share);
@@ -160,14 +159,14 @@ impl Way {
         (0, share)
     }
 
-    /// The point at a share of the way, from 0 to 1.
+    /// The point at a fraction of the path, from 0 to 1.
     #[must_use]
     pub fn at(&self, share: f64) -> Point {
         let (index, share) = self.find(share);
         self.curves[index].at(share)
     }
 
-    /// The place at a share of the way, and the direction of the way there, of length 1.
+    /// The point and the unit tangent at a fraction of the path.
     #[must_use]
     pub fn place(&self, share: f64) -> (Point, Point) {
         let (index, share) = self.find(share);
@@ -182,7 +181,7 @@ impl Way {
         self.curves().iter().map(|curve| curve.length).sum()
     }
 
-    /// A part of the way, from one share of it to another.
+    /// The section between two fractions of the path.
     #[must_use]
     pub fn part(&self, start: f64, end: f64) -> Self {
         let ((first, start), (last, end)) = (self.find(start), self.find(end));
@@ -195,7 +194,7 @@ impl Way {
         way
     }
 
-    /// The points along the way, close enough to see what it touches.
+    /// Points along the path with their fractions, dense enough for collision checks.
     pub fn samples(&self) -> impl Iterator<Item = (f64, Point)> {
         const STEPS: u8 = 24;
         (0..=STEPS).map(|step| {
@@ -204,13 +203,13 @@ impl Way {
         })
     }
 
-    /// The way as the data of an SVG path.
+    /// The `d` attribute of an SVG path.
     #[must_use]
     pub fn path(&self) -> String {
         let from = self.from();
         let mut path = format!("M{:.1} {:.1}", from.x, from.y);
-        for Curve { to, bends: [first, second], .. } in self.curves() {
-            // Writing into a text doesn't fail.
+        for Curve { to, controls: [first, second], .. } in self.curves() {
+            // Writing to a `String` can't fail.
             let _ =
                 write!(path, " C{:.1} {:.1} {:.1} {:.1} {:.1} {:.1}", first.x, first.y, second.x, second.y, to.x, to.y);
         }
@@ -227,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_of_a_way_lies_on_it() {
+    fn a_section_lies_on_its_path() {
         let bow = Way::bow(point(0.0, 0.0), point(100.0, 0.0), point(50.0, 80.0));
         let round = Way::round(point(0.0, 0.0), &[point(100.0, 0.0), point(100.0, 80.0)], point(30.0, 80.0));
         for way in [bow, round, round.reversed()] {
@@ -239,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn a_way_round_corners_is_smooth_and_close_to_them() {
+    fn a_rounded_path_is_smooth_and_passes_near_its_corners() {
         let corners = [point(100.0, 0.0), point(100.0, 80.0)];
         let way = Way::round(point(0.0, 0.0), &corners, point(30.0, 80.0));
         assert!(way.from() == point(0.0, 0.0) && way.at(1.0).distance(point(30.0, 80.0)) < 1e-9);
