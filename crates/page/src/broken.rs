@@ -1,4 +1,4 @@
-//! An invariant that did not hold, as the page tells of it.
+//! Invariant violations, prepared for display.
 
 use replicarium_engine::check::{Invariant, Violation};
 use replicarium_engine::sim::Time;
@@ -6,19 +6,19 @@ use replicarium_session::Session;
 
 use crate::labels;
 
-/// An invariant that did not hold.
+/// An invariant violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Broken {
     pub(crate) invariant: Invariant,
     pub(crate) at: Time,
-    /// That moment as the visible clock shows it.
+    /// The time of the violation on the visible clock.
     pub(crate) clock: String,
-    /// Whether the track reaches back to it: what was before the learner entered can't be seen again.
-    pub(crate) within_reach: bool,
-    /// What is wrong, in one sentence.
+    /// Whether the learner can seek to it. A violation during setup can't be replayed.
+    pub(crate) is_seekable: bool,
+    /// The violation in one sentence.
     pub(crate) sentence: String,
-    /// The event at which it was noticed, in its own sentence.
-    pub(crate) noticed: Option<String>,
+    /// The description of the event at which it was detected.
+    pub(crate) detected_at_event: Option<String>,
 }
 
 impl Broken {
@@ -29,13 +29,13 @@ impl Broken {
             invariant: violation.invariant,
             at: violation.at,
             clock: labels::clock(violation.at, session.start()),
-            within_reach: violation.at >= session.start(),
+            is_seekable: violation.at >= session.start(),
             sentence: labels::sentence(&session.reword(violation.sentence.clone())),
-            noticed: event.map(|event| session.sentence(&event)),
+            detected_at_event: event.map(|event| session.sentence(&event)),
         }
     }
 
-    /// All of a session up to now, or nothing if they are those that are known.
+    /// The session's violations so far, or `None` if they match `known`.
     pub(crate) fn news(session: &Session, known: &[Self]) -> Option<Vec<Self>> {
         let violations = session.violations();
         let same = violations.len() == known.len()

@@ -1,5 +1,5 @@
-//! The entrance: opens the run with which the page begins, and hands it to the playground. That is the run of this tab
-//! from before a reload, the run of the link in the address, or the opening scenario.
+//! Opens the page's initial run and passes it to the playground. The run is the one this tab saved before a reload, the
+//! one linked in the URL, or the opening scenario.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -14,24 +14,24 @@ use crate::course::addressed;
 use crate::opening::{Pending, Slice, complaint, reason};
 use crate::playground::{AS_IT_WAS, Entered, Playground, opening_run};
 
-/// What this tab kept before a reload: under which name, and its bytes.
+/// The id and bytes of the run that this tab saved before a reload.
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     #[prop_or_default]
     pub(crate) kept: Option<(String, Vec<u8>)>,
-    /// Whether that comes from the simple view instead.
+    /// Whether that run was handed over by the simple view instead.
     #[prop_or_default]
     pub(crate) is_handed_over: bool,
 }
 
 /// Where the run comes from.
 enum Source {
-    /// What this tab kept under this name.
+    /// The run that this tab saved under this id.
     Kept(String, StoredBranches),
     Link,
-    /// That of the link or the opening scenario, as far as it was watched before a reload.
+    /// The linked run or the opening scenario, advanced to the time it had reached before a reload.
     Watched,
-    /// The opening scenario; with what is to be told, and whether that is an error.
+    /// The opening scenario, with an optional notice and whether the notice is an error.
     Scenario(Option<(String, bool)>),
 }
 
@@ -40,11 +40,10 @@ pub(crate) enum Message {
     Cancel,
 }
 
-/// The entrance.
 pub(crate) struct Entrance {
     pending: Option<Pending>,
     source: Source,
-    /// How far the run is to go on by itself: as far as somebody watched it before a reload.
+    /// The time to advance the run to, which is how far it had played before a reload.
     watched: Option<Span>,
     /// The run of this tab, if it can't be opened.
     unreadable: Option<UnreadableRun>,
@@ -69,7 +68,7 @@ impl Component for Entrance {
                 entrance.pending = Some(Pending::new("your run".to_owned(), stored.opening()));
                 entrance.source = Source::Kept(id, stored);
             }
-            None => entrance.begin_anew(),
+            None => entrance.open_default(),
         }
         entrance.slice(ctx);
         entrance
@@ -79,7 +78,7 @@ impl Component for Entrance {
         match message {
             Message::Slice => self.slice(ctx),
             Message::Cancel => {
-                let (told, is_error) = match &self.source {
+                let (notice, is_error) = match &self.source {
                     Source::Kept(..) => (
                         "This is the opening scenario. Your previous run is still listed under Your runs.".to_owned(),
                         false,
@@ -88,12 +87,12 @@ impl Component for Entrance {
                         ("The link was not opened. Here is the opening scenario instead.".to_owned(), false)
                     }
                     Source::Watched => {
-                        self.begin_anew();
+                        self.open_default();
                         return self.slice(ctx);
                     }
                     Source::Scenario(_) => return false,
                 };
-                self.begin_scenario(Some((told, is_error)));
+                self.open_scenario(Some((notice, is_error)));
                 self.slice(ctx)
             }
         }
@@ -104,7 +103,7 @@ impl Component for Entrance {
             return html! { <Playground key="playground" entered={entered.clone()} /> };
         }
         let cancel = ctx.link().callback(|_: MouseEvent| Message::Cancel);
-        let said = self.pending.as_ref().filter(|pending| pending.is_said());
+        let announced = self.pending.as_ref().filter(|pending| pending.is_said());
         html! {
             <div key="shell" class="page shell">
                 <div key="brand" class="brand-shell">{ "Replicarium" }</div>
@@ -114,7 +113,7 @@ impl Component for Entrance {
                         <p>{ "Build a storage cluster, break it the way real clusters break, and see which copies survive." }</p>
                     </section>
                     <section key="center" class="center">
-                        if let Some(pending) = said {
+                        if let Some(pending) = announced {
                             { pending.draw(cancel) }
                         } else {
                             <p key="loading" class="loading" role="status">{ "Setting up the cluster…" }</p>
@@ -124,7 +123,8 @@ impl Component for Entrance {
                 </main>
                 <footer key="footer"><div class="log"></div></footer>
                 <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">
-                    { said.map(|pending| format!("Opening {}. Press Cancel to stop.", pending.what())).unwrap_or_default() }
+                    { announced.map(|pending| format!("Opening {}. Press Cancel to stop.", pending.what()))
+                        .unwrap_or_default() }
                 </div>
             </div>
         }
@@ -132,33 +132,33 @@ impl Component for Entrance {
 }
 
 impl Entrance {
-    /// Begins with the link in the address, or else with the opening scenario.
-    fn begin_anew(&mut self) {
+    /// Starts opening the link in the URL, or the opening scenario if there is none.
+    fn open_default(&mut self) {
         let fragment = dom::fragment();
         if fragment.is_empty() || addressed(&fragment).is_some() {
-            return self.begin_scenario(None);
+            return self.open_scenario(None);
         }
         match Opening::of_link(&fragment) {
             Ok(opening) => {
                 self.pending = Some(Pending::new("the linked run".to_owned(), opening));
                 self.source = Source::Link;
             }
-            Err(error) => self.begin_scenario(Some((instead(&complaint(&error.into())), true))),
+            Err(error) => self.open_scenario(Some((with_fallback_note(&complaint(&error.into())), true))),
         }
     }
 
-    /// Begins without the run of this tab, which the playground then keeps and offers for download.
+    /// Starts without this tab's unreadable run. The playground keeps that run and offers it for download.
     fn skip_unreadable(&mut self, ctx: &Context<Self>, reason: String) {
         self.unreadable = ctx.props().kept.clone().map(|(id, bytes)| UnreadableRun { id, bytes, reason });
-        self.begin_anew();
+        self.open_default();
     }
 
-    fn begin_scenario(&mut self, told: Option<(String, bool)>) {
+    fn open_scenario(&mut self, notice: Option<(String, bool)>) {
         self.pending = Some(Pending::new("the lab".to_owned(), opening_run()));
-        self.source = Source::Scenario(told);
+        self.source = Source::Scenario(notice);
     }
 
-    /// Goes on for the time of a slice; whether there is something to draw.
+    /// Works for one time slice. Returns whether to render again.
     fn slice(&mut self, ctx: &Context<Self>) -> bool {
         let Some(pending) = &mut self.pending else { return false };
         let link = ctx.link().clone();
@@ -173,23 +173,26 @@ impl Entrance {
                     self.source = Source::Watched;
                     return self.slice(ctx);
                 }
-                let (id, runs, told, is_restored) = match std::mem::replace(&mut self.source, Source::Scenario(None)) {
+                let (id, runs, notice, is_restored) = match std::mem::replace(&mut self.source, Source::Scenario(None))
+                {
                     Source::Kept(id, stored) => (id, stored.with(opened.session), None, !ctx.props().is_handed_over),
                     Source::Link | Source::Watched => {
                         (tab::new_id(), Branches::new(opened.session, AS_IT_WAS), None, false)
                     }
-                    Source::Scenario(told) => (tab::new_id(), Branches::new(opened.session, AS_IT_WAS), told, false),
+                    Source::Scenario(notice) => {
+                        (tab::new_id(), Branches::new(opened.session, AS_IT_WAS), notice, false)
+                    }
                 };
                 let (runs, unreadable) = (Rc::new(RefCell::new(Some(runs))), self.unreadable.take());
-                self.entered = Some(Entered { id, runs, told, is_restored, unreadable });
+                self.entered = Some(Entered { id, runs, notice, is_restored, unreadable });
                 true
             }
             Slice::Failed(error) => {
                 match self.source {
                     Source::Kept(..) => self.skip_unreadable(ctx, reason(&error)),
-                    Source::Watched => self.begin_anew(),
+                    Source::Watched => self.open_default(),
                     Source::Link | Source::Scenario(_) => {
-                        self.begin_scenario(Some((instead(&complaint(&error)), true)));
+                        self.open_scenario(Some((with_fallback_note(&complaint(&error)), true)));
                     }
                 }
                 self.slice(ctx)
@@ -198,6 +201,6 @@ impl Entrance {
     }
 }
 
-fn instead(complaint: &str) -> String {
+fn with_fallback_note(complaint: &str) -> String {
     format!("{complaint} Here is the opening scenario instead.")
 }

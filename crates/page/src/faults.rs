@@ -1,14 +1,14 @@
-//! What can go wrong, as choices: the states that a disk, a clock or a link can be in, and the commands that lead there.
+//! Faults as choices: the states of a disk, a clock or a link, and the commands that set them.
 
 use replicarium_engine::sim::{DiskCondition, LinkQuality, NodeId, ZoneId};
 use replicarium_engine::world::{Command, Direction, LinkView, ServerStatus, ServerView, View};
 
-/// How many times as long as usual a slow disk or link takes.
+/// The slowdown of a slow disk or link.
 const SLOW_FACTOR: u16 = 10;
-/// How much a clock that is off drifts, in parts per million: a tenth.
+/// The drift of a fast or slow clock: 10 %, in parts per million.
 const DRIFT_PPM: i32 = 100_000;
 
-/// One of the states that something can be in: its slug, its name, and the commands that lead to it.
+/// A state that the user can choose, with the commands that set it.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Choice {
     pub(crate) slug: &'static str,
@@ -16,7 +16,7 @@ pub(crate) struct Choice {
     pub(crate) commands: Vec<Command>,
 }
 
-/// The states of one thing, and the slug of the present one.
+/// The possible states of a disk, clock or link, and the slug of the current one.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Choices {
     pub(crate) present: &'static str,
@@ -63,7 +63,7 @@ pub(crate) fn clock(server: &ServerView) -> Choices {
     Choices { present, all }
 }
 
-/// One link, seen from one of its ends: whole, cut, cut in one direction, losing messages, or slow.
+/// The states of a link as seen from `own`: healthy, cut, cut in one direction, lossy or slow.
 pub(crate) fn link(own: NodeId, link: &LinkView) -> Choices {
     let other = if link.first == own { link.second } else { link.first };
     let present = match (link.cut, link.cut_from, link.quality) {
@@ -74,10 +74,10 @@ pub(crate) fn link(own: NodeId, link: &LinkView) -> Choices {
         (false, _, quality) if quality.slow_factor > 1 => "slow",
         (false, ..) => "whole",
     };
-    let is_well = present == "whole";
-    // What is broken heals first, so that each choice is what it says and nothing else.
+    let is_healthy = present == "whole";
+    // Heal a faulty link first, so that the chosen state replaces the old one instead of adding to it.
     let commands = |command: Option<Command>| {
-        let heal = (!is_well).then_some(Command::HealLink { first: own, second: other });
+        let heal = (!is_healthy).then_some(Command::HealLink { first: own, second: other });
         heal.into_iter().chain(command).collect::<Vec<_>>()
     };
     let bad = |loss_per_mille: u16, slow_factor: u16| {
@@ -96,7 +96,7 @@ pub(crate) fn link(own: NodeId, link: &LinkView) -> Choices {
     Choices { present, all }
 }
 
-/// Cuts a node off from everything, or heals what is cut.
+/// Offers to isolate a node, or to heal all links if it is already isolated.
 pub(crate) fn cut_off(node: NodeId, view: &View) -> Offer {
     let mut own = view.links.iter().filter(|link| link.first == node || link.second == node);
     if own.all(|link| link.cut) {
@@ -106,7 +106,7 @@ pub(crate) fn cut_off(node: NodeId, view: &View) -> Offer {
     Offer { slug: "partition", label: format!("Isolate {node}"), command }
 }
 
-/// Takes the power from a zone, or gives it back.
+/// Offers to cut a zone's power, or to restore it.
 pub(crate) fn power(zone: ZoneId, view: &View) -> Option<Offer> {
     let here = |status: ServerStatus| view.servers.iter().any(|other| other.zone == zone && other.status == status);
     if here(ServerStatus::Up) || here(ServerStatus::Paused) {
@@ -120,8 +120,8 @@ pub(crate) fn power(zone: ZoneId, view: &View) -> Option<Offer> {
     }
 }
 
-/// Whether anything is cut, or works badly, that could be healed.
+/// Whether any link is cut or degraded.
 pub(crate) fn is_anything_to_heal(view: &View) -> bool {
-    let is_ill = |link: &LinkView| link.cut || link.quality != LinkQuality::default();
-    view.links.iter().chain(&view.client_cuts).any(is_ill)
+    let is_faulty = |link: &LinkView| link.cut || link.quality != LinkQuality::default();
+    view.links.iter().chain(&view.client_cuts).any(is_faulty)
 }

@@ -1,4 +1,4 @@
-//! The words of the glossary on the page: a word that explains itself.
+//! Glossary terms that show their definition in a tooltip.
 
 pub(crate) use replicarium_course::glossary::{entries, meaning};
 use web_sys::{Element, HtmlElement};
@@ -6,12 +6,12 @@ use yew::prelude::*;
 
 use crate::browser::dom;
 
-/// The longest explanation, in characters.
+/// The maximum length of a definition, in characters.
 #[cfg(test)]
 const LIMIT: usize = 200;
-/// How far an explanation stands from its word, in pixels.
+/// The gap between a term and its tooltip, in pixels.
 const GAP: f64 = 6.0;
-/// The room that an explanation needs above its word, in pixels.
+/// The space that a tooltip needs above its term, in pixels.
 const ROOM: f64 = 130.0;
 
 /// A part of a text: plain, or a form of a term.
@@ -21,7 +21,7 @@ enum Part<'a> {
     Term(&'static str, &'a str),
 }
 
-/// A text in which the words of the glossary explain themselves where they first appear, the first `most` of them.
+/// Renders a text with a tooltip on the first occurrence of each glossary term, for at most `most` terms.
 pub(crate) fn explained(text: &str, most: usize) -> Html {
     html! { <Explained text={text.to_owned()} {most} /> }
 }
@@ -32,7 +32,7 @@ struct ExplainedProps {
     most: usize,
 }
 
-/// It looks for the words only when the text is another one.
+/// A component, so that the text is searched again only when it changes.
 #[component]
 fn Explained(ExplainedProps { text, most }: &ExplainedProps) -> Html {
     let parts = parts(text, *most).into_iter().enumerate().map(|(index, part)| match part {
@@ -72,7 +72,7 @@ fn parts(text: &str, most: usize) -> Vec<Part<'_>> {
     parts
 }
 
-/// How long the form of a term is with which a text begins: itself or its plural, with any first letter.
+/// The length of `term` or its plural if `text` starts with it as a whole word, ignoring case.
 fn form_of(term: &str, text: &str) -> Option<usize> {
     let start = text.get(..term.len()).filter(|start| start.eq_ignore_ascii_case(term))?;
     let rest = &text[start.len()..];
@@ -85,9 +85,9 @@ fn form_of(term: &str, text: &str) -> Option<usize> {
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The term, as the glossary has it.
+    /// The term as the glossary spells it.
     pub(crate) word: AttrValue,
-    /// What is written, if it is another form of the word.
+    /// The text to display, if it is another form of the term.
     #[prop_or_default]
     pub(crate) shown: Option<AttrValue>,
 }
@@ -97,11 +97,11 @@ pub(crate) enum Msg {
     Hide,
 }
 
-/// A word with a dotted line. Its meaning appears on hover, focus and tap, and goes with Escape; it stands above or below
-/// the word, never on it.
+/// A term with a dotted underline. Its definition appears on hover, focus or tap, and Escape hides it. The tooltip
+/// never covers the term.
 pub(crate) struct Term {
     word: NodeRef,
-    /// Where the explanation stands, while it is shown.
+    /// The tooltip's position while it is shown.
     style: Option<String>,
 }
 
@@ -154,7 +154,7 @@ impl Component for Term {
     }
 }
 
-/// Above the word, or below it where there is no room above: what is read next stays free.
+/// Places the tooltip above the term, so that it doesn't hide the text that follows, or below if there is no room.
 fn place(word: &Element) -> String {
     let bounds = word.get_bounding_client_rect();
     let (width, height) = dom::viewport();
@@ -173,7 +173,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_term_is_there_once_and_short() {
+    fn terms_are_unique_and_definitions_are_short() {
         let terms: Vec<&str> = entries().map(|(term, _)| term).collect();
         let known: BTreeSet<&str> = terms.iter().copied().collect();
         assert!(terms.len() >= 25 && known.len() == terms.len());
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn in_a_text_each_term_is_explained_where_it_first_appears() {
+    fn each_term_is_explained_at_its_first_occurrence() {
         let text = "Replicas send acks. Two acks are enough, said the primary-elect.";
         let expected = vec![
             Part::Term("replica", "Replicas"),
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_stage_and_the_policy_speak_of_is_explained() {
+    fn the_terms_of_the_stage_and_the_policy_are_defined() {
         for word in [
             "coordinator",
             "epoch",

@@ -15,7 +15,7 @@ use crate::browser::theme::Theme;
 use crate::compare::Move;
 use crate::time::transport::icon;
 
-/// Stands in the list for a scenario that is not built in; no slug has a colon.
+/// The list value of a scenario that is not built in. No slug contains a colon.
 const FROM_FILE: &str = "file:";
 
 #[derive(Clone, PartialEq, Properties)]
@@ -23,12 +23,12 @@ pub(crate) struct Props {
     pub(crate) scenario: Arc<Scenario>,
     pub(crate) seed: u64,
     pub(crate) theme: Theme,
-    /// What undo and redo would take back and do again.
+    /// The labels of the actions that undo and redo apply to.
     #[prop_or_default]
     pub(crate) undo: Option<String>,
     #[prop_or_default]
     pub(crate) redo: Option<String>,
-    /// Whether two worlds are compared.
+    /// Whether a comparison is open.
     #[prop_or_default]
     pub(crate) comparing: bool,
     /// Whether the course is open.
@@ -38,13 +38,13 @@ pub(crate) struct Props {
 }
 
 pub(crate) enum Msg {
-    /// Opens or closes, on a phone, what else there is.
+    /// Opens or closes the overflow menu on a phone.
     More(bool),
 }
 
 pub(crate) struct Header {
     pick: NodeRef,
-    /// What closes the menu of what a phone has no room for in its one row, while it is open.
+    /// The listeners that dismiss the overflow menu, while it is open.
     more: Option<Dismiss>,
 }
 
@@ -69,7 +69,7 @@ impl Component for Header {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        // Once somebody has chosen from the list, the browser no longer minds which option is marked.
+        // Once the user has picked an option, the browser ignores the `selected` attribute.
         if let Some(pick) = self.pick.cast::<HtmlSelectElement>() {
             pick.set_value(listed_as(&ctx.props().scenario));
         }
@@ -133,8 +133,10 @@ impl Component for Header {
                 </button>
                 <input key="file" id="scenario-file" class="hidden" type="file" accept=".toml" tabindex="-1" aria-label="Choose a scenario file"
                     data-testid="scenario-file" onchange={files::on_chosen(act, Act::ScenarioChosen)} />
-                { again("undo", "Undo", "Ctrl+Z", undo.as_deref(), "M6.5 3 3 6.5 6.5 10M3 6.5h6a4 4 0 0 1 0 8H6", true, act) }
-                { again("redo", "Redo", "Ctrl+Shift+Z", redo.as_deref(), "M9.5 3 13 6.5 9.5 10M13 6.5H7a4 4 0 0 0 0 8h3", false, act) }
+                { undo_redo_button("undo", "Undo", "Ctrl+Z", undo.as_deref(),
+                    "M6.5 3 3 6.5 6.5 10M3 6.5h6a4 4 0 0 1 0 8H6", true, act) }
+                { undo_redo_button("redo", "Redo", "Ctrl+Shift+Z", redo.as_deref(),
+                    "M9.5 3 13 6.5 9.5 10M13 6.5H7a4 4 0 0 0 0 8h3", false, act) }
                 <span key="undoable" class="undoable" aria-hidden="true">{ undo.as_ref().map(|label| html! { <>{ "Undo: " }<b dir="auto">{ label }</b></> }) }</span>
                 <span key="grow" class="grow"></span>
                 <label key="seed" class="seed" title="The same seed gives the same run. Change it to get different random timings and faults.">
@@ -167,8 +169,8 @@ impl Component for Header {
     }
 }
 
-/// The button that takes back what was done, or does it again.
-fn again(
+/// The undo or redo button.
+fn undo_redo_button(
     slug: &'static str,
     verb: &str,
     keys: &str,
@@ -188,7 +190,7 @@ fn again(
     }
 }
 
-/// What a scenario is called that is not in the list: a variation of one that is, or one from a file.
+/// The label of a scenario that is not in the list: a modified built-in one, or one from a file.
 fn unlisted(running: &Scenario) -> String {
     match Scenario::by_slug(running.slug()) {
         Some(known) if known.source == running.source => format!("{} (modified)", running.title()),
@@ -196,7 +198,7 @@ fn unlisted(running: &Scenario) -> String {
     }
 }
 
-/// The value that stands for a scenario in the list: its slug if it is built in.
+/// A scenario's value in the list, which is its slug if it is built in.
 fn listed_as(scenario: &Scenario) -> &str {
     if scenario.is_built_in() { scenario.slug() } else { FROM_FILE }
 }
@@ -223,7 +225,7 @@ fn theme_icon(theme: Theme) -> Html {
     }
 }
 
-/// Puts the list of scenarios and the seed back to what runs, where somebody chose something else and nothing came of it.
+/// Resets the scenario list and the seed field to the current run, after a choice that did not take effect.
 pub(crate) fn put_back(running: &Scenario, seed: u64) {
     if let Some(list) =
         dom::find("[data-testid='scenario']").and_then(|found| found.dyn_into::<HtmlSelectElement>().ok())

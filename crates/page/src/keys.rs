@@ -1,4 +1,4 @@
-//! The keys of the page, as data: what a key means where the focus is.
+//! Keyboard shortcuts: maps a key and the current focus to an action.
 
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::View;
@@ -10,15 +10,15 @@ use crate::act::{Act, BranchAct, Dialog, Draft, PolicyAct, ServerAct};
 /// Where the focus is when a key is pressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Focus {
-    /// In a field that takes text.
+    /// In a text field.
     Text,
-    /// On a list of choices.
+    /// On a drop-down list.
     List,
     /// On the slider of the track.
     Slider,
-    /// On the name of a tab.
+    /// On a tab.
     Tab,
-    /// On a button, a link or a box to tick.
+    /// On a button, a link or a checkbox.
     Button,
     /// On a server of the stage.
     Server(ServerId),
@@ -27,8 +27,8 @@ pub(crate) enum Focus {
 }
 
 impl Focus {
-    /// Whether what has the focus does something of its own with a key, so that it is not the page's.
-    fn keeps(self, key: &str) -> bool {
+    /// Whether the focused element handles a key itself, so that it is not a shortcut.
+    fn handles(self, key: &str) -> bool {
         let moves = matches!(
             key,
             "ArrowLeft" | "ArrowRight" | "ArrowUp" | "ArrowDown" | "Home" | "End" | "PageUp" | "PageDown"
@@ -85,7 +85,7 @@ const HELP: [(&str, &str); 25] = [
     ("Del", "On a server: remove it gracefully"),
 ];
 
-/// What a key does together with Ctrl, or Cmd on a Mac, if anything: all others are the browser's.
+/// The action for a key pressed with Ctrl, or Cmd on a Mac. All other combinations are left to the browser.
 pub(crate) fn interpret_with_control(key: &str, shift: bool, focus: Focus) -> Option<Act> {
     if focus == Focus::Text {
         return None;
@@ -97,9 +97,9 @@ pub(crate) fn interpret_with_control(key: &str, shift: bool, focus: Focus) -> Op
     }
 }
 
-/// What a key does, if anything. Keys with Ctrl, Alt or Meta never get here.
+/// The action for a key, if any. Keys with Ctrl, Alt or Meta never get here.
 pub(crate) fn interpret(key: &str, focus: Focus) -> Option<Act> {
-    if focus.keeps(key) {
+    if focus.handles(key) {
         return None;
     }
     if let Focus::Server(server) = focus {
@@ -148,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_field_keeps_its_keys() {
+    fn a_focused_control_handles_its_own_keys() {
         assert!(interpret("w", Focus::Text).is_none());
         assert!(interpret_with_control("z", false, Focus::Text).is_none());
         assert!(interpret(" ", Focus::Button).is_none());
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn outside_of_a_text_the_page_has_its_keys() {
+    fn shortcuts_work_outside_text_fields() {
         for focus in [Focus::List, Focus::Slider, Focus::Tab, Focus::Button, Focus::Server(ServerId(1)), Focus::Page] {
             assert!(matches!(interpret("w", focus), Some(Act::Open(_))), "{focus:?}");
             assert!(matches!(interpret(".", focus), Some(Act::Step)), "{focus:?}");

@@ -1,4 +1,4 @@
-//! The words and shapes for what a view holds: one place, so that stage, ledger and inspector agree.
+//! Labels and styles for the contents of a view, in one place so that the stage, ledger and inspector agree.
 
 use std::ops::Deref;
 use std::rc::Rc;
@@ -16,7 +16,7 @@ use replicarium_scenario::{Health, Override, Scenario, StatusLabel, VerdictLabel
 pub(crate) use replicarium_stage::hue::{HUES, hue_index};
 pub(crate) use replicarium_stage::words::node_slug;
 
-/// A value that children compare by identity, so that a frame costs nothing where nothing changed.
+/// A property that is compared by pointer, so that an unchanged value costs nothing per frame.
 pub(crate) struct Shared<T>(Rc<T>);
 
 impl<T> Shared<T> {
@@ -45,12 +45,12 @@ impl<T> Deref for Shared<T> {
     }
 }
 
-/// A moment as the visible clock shows it: 0 is when the learner enters, and what was before has a minus.
+/// Formats a time for the visible clock, which starts at 0 after setup. Earlier times are negative.
 pub(crate) fn clock(at: Time, start: Time) -> String {
     if at < start { format!("−{}", Time::ZERO + start.since(at)) } else { (Time::ZERO + at.since(start)).to_string() }
 }
 
-/// A round time, with no more digits than it needs: `0.5 s`, `20 s`.
+/// Formats a tick label without trailing zeros: `0.5 s`, `20 s`.
 pub(crate) fn tick(passed: Span) -> String {
     let milliseconds = passed.as_micros() / 1_000;
     let fraction = format!("{:03}", milliseconds % 1_000);
@@ -78,7 +78,7 @@ pub(crate) fn role(role: Role) -> &'static str {
     }
 }
 
-/// What a server that runs is called: by its place where updates go from one to the next, else by its role.
+/// A running server's title: its position if it is in a chain, and its role otherwise.
 pub(crate) fn title(server: &ServerView, shown: Role) -> &'static str {
     server.station.map_or_else(|| role(shown), |station| station.title)
 }
@@ -93,7 +93,7 @@ pub(crate) fn role_name(server: &ServerView, shown: Role, protocol: Description)
     }
 }
 
-/// A text about primaries, replicas, epochs or copies, in a protocol's own words. It must not contain a file's name.
+/// Rewrites a text about primaries, replicas, epochs or copies in a protocol's terms. It must not contain a file name.
 pub(crate) fn reword(text: &str, protocol: Description) -> String {
     match protocol.roles() {
         Some(roles) => roles.reword(text),
@@ -104,7 +104,7 @@ pub(crate) fn reword(text: &str, protocol: Description) -> String {
     }
 }
 
-/// Whether files are kept in groups of some servers each, so that no one server is the primary of all.
+/// Whether files are stored in separate replication groups, so that no server is the primary for all of them.
 pub(crate) fn is_sharded(view: &View) -> bool {
     let in_groups = |server: &ServerView, copy: &CopyView| {
         copy.group != MAIN_GROUP && server.groups.iter().any(|role| role.group == copy.group)
@@ -112,7 +112,7 @@ pub(crate) fn is_sharded(view: &View) -> bool {
     view.servers.iter().any(|server| server.copies.iter().any(|copy| in_groups(server, copy)))
 }
 
-/// What a server is to those who look at it: in a sharded cluster a primary is one that leads the group of a file.
+/// The role to display. In a sharded cluster, a server is a primary if it leads any file's group.
 pub(crate) fn shown_role(server: &ServerView, sharded: bool) -> Role {
     match server.role {
         Role::Down => Role::Down,
@@ -127,25 +127,25 @@ pub(crate) fn successor(server: &ServerView, view: &View) -> Option<ServerId> {
     replicarium_stage::scene::successor(server, view).filter(|_| !is_sharded(view))
 }
 
-/// What is wrong with a link, the worst first.
+/// The faults of a degraded link, worst first.
 pub(crate) fn link_ailments(quality: LinkQuality) -> Vec<String> {
     let shares = [
         (quality.loss_per_mille, "lost"),
         (quality.duplicate_per_mille, "duplicated"),
         (quality.reorder_per_mille, "reordered"),
     ];
-    let told = |(share, what): (u16, &str)| format!("{} {what}", percent(u32::from(share), 10));
+    let describe = |(share, what): (u16, &str)| format!("{} {what}", percent(u32::from(share), 10));
     let slow = (quality.slow_factor > 1).then(|| format!("{}× slower", quality.slow_factor));
-    shares.into_iter().filter(|(share, _)| *share > 0).map(told).chain(slow).collect()
+    shares.into_iter().filter(|(share, _)| *share > 0).map(describe).chain(slow).collect()
 }
 
-/// A share in per cent, of which `one` is a hundredth: `2 %`, `0.5 %`.
+/// Formats `share` as a percentage, where `one` is the value of 1 %: `2 %`, `0.5 %`.
 fn percent(share: u32, one: u32) -> String {
     let (whole, tenth) = (share / one, share % one * 10 / one);
     if tenth == 0 { format!("{whole} %") } else { format!("{whole}.{tenth} %") }
 }
 
-/// What stands beside a server's name: its role while it runs, and what befell it otherwise.
+/// The text beside a server's name: its role if it is up, and its failure otherwise.
 pub(crate) fn state(server: &ServerView, view: &View) -> &'static str {
     match server.status {
         ServerStatus::Up => role_name(server, shown_role(server, is_sharded(view)), view.policy.description()),
@@ -155,12 +155,12 @@ pub(crate) fn state(server: &ServerView, view: &View) -> &'static str {
     }
 }
 
-/// How a copy compares with what was acknowledged; style sheets and tests have the same word.
+/// How a copy compares with the acknowledged version. Style sheets and tests use the same word.
 pub(crate) fn health(copy: CopyHealth) -> &'static str {
     Health::from(&copy).as_str()
 }
 
-/// The word that stands beside a copy, if its state needs one.
+/// The badge beside a copy. Empty if its state needs none.
 pub(crate) fn copy_badge(copy: &CopyView) -> &'static str {
     match (copy.on_disk, copy.health) {
         (false, _) => "arriving",
@@ -192,7 +192,7 @@ pub(crate) fn verdict_slug(verdict: Verdict) -> &'static str {
     }
 }
 
-/// The tone of a verdict: a class of the style sheet.
+/// The CSS class of a verdict.
 pub(crate) fn verdict_tone(verdict: Verdict) -> &'static str {
     match verdict {
         Verdict::Safe => "safe",
@@ -242,23 +242,23 @@ pub(crate) fn outcome(operation: &OperationView, failure: Option<&Statement>, pr
     }
 }
 
-/// A sentence as it stands after a colon.
+/// Lowercases the first letter, for use after a colon.
 pub(crate) fn uncapitalised(sentence: &str) -> String {
     let mut letters = sentence.chars();
     let first: String = letters.next().map(|letter| letter.to_lowercase().collect()).unwrap_or_default();
     format!("{first}{}", letters.as_str())
 }
 
-/// The engine's lower-case sentence, as it stands on the page.
-pub(crate) fn sentence(said: &str) -> String {
-    let mut letters = said.chars();
+/// Capitalises one of the engine's messages and adds a full stop if it needs one.
+pub(crate) fn sentence(message: &str) -> String {
+    let mut letters = message.chars();
     let first: String = letters.next().map(|letter| letter.to_uppercase().collect()).unwrap_or_default();
     let rest: String = letters.collect();
     let end = if rest.ends_with(['.', '!', '?']) { "" } else { "." };
     format!("{first}{rest}{end}")
 }
 
-/// A size in words: `512 bytes`, `3.4 kB`, `1.2 MB`.
+/// Formats a size: `512 bytes`, `3.4 kB`, `1.2 MB`.
 pub(crate) fn size(bytes: u64) -> String {
     match bytes {
         1 => "1 byte".to_owned(),
@@ -268,7 +268,7 @@ pub(crate) fn size(bytes: u64) -> String {
     }
 }
 
-/// A name that fits: at most `most` characters, the middle left out so that the extension stays.
+/// Shortens a name to `most` characters. It drops the middle, so that the extension stays visible.
 pub(crate) fn fit(name: &str, most: usize) -> String {
     let letters: Vec<char> = name.chars().collect();
     if letters.len() <= most {
@@ -281,8 +281,8 @@ pub(crate) fn fit(name: &str, most: usize) -> String {
     format!("{start}…{end}")
 }
 
-/// What a setting over a scenario's text says, as in `acks = 1` or `copies of notes.txt = every server`: entries of lists
-/// have the names that the stage gives them.
+/// Formats an override, as in `acks = 1` or `copies of notes.txt = every server`. List entries are named as on the
+/// stage.
 pub(crate) fn setting(scenario: &Scenario, set: &Override) -> String {
     format!("{} = {}", setting_name(scenario, &set.key), set.value.trim_matches('"'))
 }
@@ -321,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn sizes_are_told_in_words() {
+    fn sizes_are_formatted_with_units() {
         assert_eq!(size(0), "0 bytes");
         assert_eq!(size(1), "1 byte");
         assert_eq!(size(3_456), "3.4 kB");
@@ -329,19 +329,19 @@ mod tests {
     }
 
     #[test]
-    fn what_ails_a_link_is_told_in_words() {
+    fn link_faults_are_described() {
         let quality = LinkQuality { loss_per_mille: 105, slow_factor: 5, ..LinkQuality::default() };
         assert_eq!(link_ailments(quality), ["10.5 % lost", "5× slower"]);
         assert!(link_ailments(LinkQuality::default()).is_empty());
     }
 
     #[test]
-    fn settings_name_what_they_are_about() {
+    fn settings_name_their_file_or_client() {
         let scenario = Scenario::by_slug("at-work").expect("it is built in");
-        let told = |line: &str| setting(scenario, &Override::from_line(line).expect("a setting"));
-        assert_eq!(told("protocol.acks=1"), "acks = 1");
-        assert_eq!(told("files[1].copies=\"every server\""), "copies of notes.txt = every server");
-        assert_eq!(told("clients[1].workload.rate = 20"), "workload rate of C1 = 20");
+        let describe = |line: &str| setting(scenario, &Override::from_line(line).expect("a setting"));
+        assert_eq!(describe("protocol.acks=1"), "acks = 1");
+        assert_eq!(describe("files[1].copies=\"every server\""), "copies of notes.txt = every server");
+        assert_eq!(describe("clients[1].workload.rate = 20"), "workload rate of C1 = 20");
     }
 
     #[test]

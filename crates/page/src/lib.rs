@@ -1,4 +1,4 @@
-//! The Yew page: it draws a session's views and turns what a person does into commands.
+//! The Yew page. It renders a session's views and turns user input into commands.
 
 mod act;
 mod broken;
@@ -35,7 +35,7 @@ use browser::{crash, dom, shelf, tab, theme};
 use entrance::Entrance;
 use replicarium_stage::{geometry, handover};
 
-/// Mounts the page into the element `app`, and sees to it that a panic is told in plain words.
+/// Mounts the page into the element `app`, and installs a hook that reports a panic in plain words.
 pub fn mount() {
     crash::install();
     theme::apply(theme::stored());

@@ -1,4 +1,4 @@
-//! What an exercise locks, and why: the same answer refuses an act and marks the controls that ask for it.
+//! What an exercise locks, and why. The same check rejects an action and marks its controls as locked.
 
 use replicarium_course::Kind;
 use replicarium_engine::sim::Content;
@@ -7,43 +7,43 @@ use replicarium_engine::world::{Command, Direction, Placement};
 use crate::act::{Act, BranchAct, Dialog, PolicyAct, Tab};
 use crate::course::state::Opened;
 
-/// What is locked now; nothing where no exercise is open.
+/// The current locks. Nothing is locked unless an exercise is open.
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct Locks {
     opened: Option<Opened>,
-    /// Whether a run is shown that is only to be watched.
-    is_aside: bool,
+    /// Whether the run on display is read-only.
+    is_read_only: bool,
 }
 
 impl Locks {
-    pub(crate) fn new(opened: Option<&Opened>, is_aside: bool) -> Self {
-        Self { opened: opened.cloned(), is_aside }
+    pub(crate) fn new(opened: Option<&Opened>, is_read_only: bool) -> Self {
+        Self { opened: opened.cloned(), is_read_only }
     }
 
-    /// Why an act is locked; none if it may be done.
+    /// The reason why an action is locked, or `None` if it is allowed.
     pub(crate) fn on(&self, act: &Act) -> Option<String> {
         let opened = self.opened.as_ref()?;
-        let aside = if self.is_aside { lock_of_aside(act) } else { None };
-        aside.or_else(|| lock_of_exercise(opened, act))
+        let read_only = if self.is_read_only { read_only_lock(act) } else { None };
+        read_only.or_else(|| exercise_lock(opened, act))
     }
 
-    /// Whether a command is locked, as a control tells it to a screen reader and to the style sheet.
+    /// The `aria-disabled` value for a command's control, which screen readers and the style sheet use.
     pub(crate) fn mark(&self, command: &Command) -> Option<&'static str> {
         self.marks(&Act::Apply(command.clone()))
     }
 
-    /// The same of any act.
+    /// Like [`Self::mark`], for any action.
     pub(crate) fn marks(&self, act: &Act) -> Option<&'static str> {
         self.on(act).map(|_| "true")
     }
 
-    /// What stands beside controls of which some are locked.
+    /// The note shown beside controls of which some are locked.
     pub(crate) fn note(&self) -> Option<String> {
         self.opened.as_ref().map(|opened| opened.locked_because("Each dashed control"))
     }
 }
 
-/// Whether an act gives a command to the cluster that runs, or begins to.
+/// Whether an action sends a command to the running cluster, or opens a dialog that does.
 pub(crate) fn is_command(act: &Act) -> bool {
     matches!(
         act,
@@ -58,8 +58,8 @@ pub(crate) fn is_command(act: &Act) -> bool {
     )
 }
 
-/// Why an act is locked in an exercise; none if it may be done.
-fn lock_of_exercise(opened: &Opened, act: &Act) -> Option<String> {
+/// The reason why the exercise locks an action, or `None` if it is allowed.
+fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
     let setting = |keys: &[(String, String)]| keys.iter().find_map(|(key, _)| opened.lock_on_setting(key));
     let allowed = &opened.exercise.allowed;
     let write = || {
@@ -104,8 +104,8 @@ fn lock_of_exercise(opened: &Opened, act: &Act) -> Option<String> {
     }
 }
 
-/// Why an act is locked while a counterexample is shown; none if it changes nothing in the run.
-fn lock_of_aside(act: &Act) -> Option<String> {
+/// The reason why an action is locked while a counterexample is shown, or `None` if it doesn't change the run.
+fn read_only_lock(act: &Act) -> Option<String> {
     let changes = matches!(
         act,
         Act::Policy(PolicyAct::Open | PolicyAct::Show(_) | PolicyAct::ToggleChaos | PolicyAct::Again(_))

@@ -1,11 +1,11 @@
-//! Markdown as elements. Nothing is ever parsed as HTML: what a text has of it is left out, and so are pictures.
+//! Renders Markdown as elements. Raw HTML is never parsed. It is dropped, and so are images.
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use yew::prelude::*;
 
 use crate::glossary::{Term, entries};
 
-/// What an element is, as far as a text of the course needs any.
+/// The kinds of element that course texts need.
 enum Kind {
     Paragraph,
     Heading,
@@ -17,35 +17,34 @@ enum Kind {
     Emphasis,
     Strong,
     Term(&'static str),
-    Inside(String),
-    Outside(String),
+    InternalLink(String),
+    ExternalLink(String),
     Plain,
-    /// Not to be shown.
+    /// Not rendered.
     Hidden,
 }
 
-/// An element that is still open: what it has, and what it says.
-struct Open {
+/// An element whose end tag has not been reached, with its children and its plain text so far.
+struct OpenElement {
     kind: Kind,
     children: Vec<Html>,
-    says: String,
-    /// Whether the last child is a word of the glossary: the mark after it must not stand alone on the next line.
+    plain_text: String,
+    /// Whether the last child is a glossary term. Punctuation after it must not wrap to the next line on its own.
     ends_in_term: bool,
 }
 
-/// The elements of a text in Markdown.
 pub(crate) fn markdown(text: &str) -> Html {
-    let mut open = vec![Open::new(Kind::Plain)];
+    let mut open = vec![OpenElement::new(Kind::Plain)];
     for event in Parser::new_ext(text, Options::empty()) {
         match event {
-            Event::Start(tag) => open.push(Open::new(Kind::of(&tag))),
+            Event::Start(tag) => open.push(OpenElement::new(Kind::of(&tag))),
             Event::End(_) => close(&mut open),
-            Event::Text(text) => say(&mut open, &text),
+            Event::Text(text) => add_text(&mut open, &text),
             Event::Code(text) => {
                 let shown = text.to_string();
                 add(&mut open, html! { <code>{ shown }</code> }, &text);
             }
-            Event::SoftBreak => say(&mut open, " "),
+            Event::SoftBreak => add_text(&mut open, " "),
             Event::HardBreak => add(&mut open, html! { <br /> }, " "),
             Event::Rule => add(&mut open, html! { <hr /> }, ""),
             Event::Html(_)
@@ -63,9 +62,9 @@ pub(crate) fn markdown(text: &str) -> Html {
     html! { <div class="prose">{ for children }</div> }
 }
 
-impl Open {
+impl OpenElement {
     fn new(kind: Kind) -> Self {
-        Self { kind, children: Vec::new(), says: String::new(), ends_in_term: false }
+        Self { kind, children: Vec::new(), plain_text: String::new(), ends_in_term: false }
     }
 
     fn element(self) -> Html {
@@ -80,9 +79,9 @@ impl Open {
             Kind::Item => html! { <li>{ for children }</li> },
             Kind::Emphasis => html! { <em>{ for children }</em> },
             Kind::Strong => html! { <strong>{ for children }</strong> },
-            Kind::Term(word) => html! { <Term {word} shown={Some(AttrValue::from(self.says))} /> },
-            Kind::Inside(href) => html! { <a {href}>{ for children }</a> },
-            Kind::Outside(href) => {
+            Kind::Term(word) => html! { <Term {word} shown={Some(AttrValue::from(self.plain_text))} /> },
+            Kind::InternalLink(href) => html! { <a {href}>{ for children }</a> },
+            Kind::ExternalLink(href) => {
                 html! { <a {href} rel="noopener noreferrer" target="_blank">{ for children }</a> }
             }
             Kind::Plain => html! { <span>{ for children }</span> },
@@ -119,23 +118,23 @@ impl Kind {
         }
     }
 
-    /// A link within the course, to a word of the glossary, or to an address that is safe to follow; any other is text.
+    /// A link to the course, to a glossary term or to an HTTPS address. Any other link becomes plain text.
     fn of_link(target: &str) -> Self {
         if let Some(word) = target.strip_prefix("term:") {
             let word = word.replace('-', " ");
             return entries().map(|(term, _)| term).find(|term| *term == word).map_or(Self::Plain, Self::Term);
         }
         if target.starts_with("#/course") {
-            Self::Inside(target.to_owned())
+            Self::InternalLink(target.to_owned())
         } else if target.starts_with("https://") {
-            Self::Outside(target.to_owned())
+            Self::ExternalLink(target.to_owned())
         } else {
             Self::Plain
         }
     }
 }
 
-fn say(open: &mut [Open], text: &str) {
+fn add_text(open: &mut [OpenElement], text: &str) {
     let shown = unbroken(text);
     let rest = shown.trim_start_matches(['.', ',', ':', ';', ')', '?', '!']);
     let mark = shown[..shown.len() - rest.len()].to_owned();
@@ -151,25 +150,25 @@ fn say(open: &mut [Open], text: &str) {
     }
 }
 
-fn add(open: &mut [Open], node: Html, says: &str) {
+fn add(open: &mut [OpenElement], node: Html, plain_text: &str) {
     if let Some(last) = open.last_mut() {
         last.children.push(node);
-        last.says.push_str(says);
+        last.plain_text.push_str(plain_text);
         last.ends_in_term = false;
     }
 }
 
-fn close(open: &mut Vec<Open>) {
+fn close(open: &mut Vec<OpenElement>) {
     let Some(closed) = open.pop() else { return };
-    let says = if matches!(closed.kind, Kind::Hidden) { String::new() } else { closed.says.clone() };
+    let plain_text = if matches!(closed.kind, Kind::Hidden) { String::new() } else { closed.plain_text.clone() };
     let is_term = matches!(closed.kind, Kind::Term(_));
-    add(open, closed.element(), &says);
+    add(open, closed.element(), &plain_text);
     if let Some(last) = open.last_mut() {
         last.ends_in_term = is_term;
     }
 }
 
-/// A text in which no line ends between a number and its unit.
+/// Joins each number to its unit with a non-breaking space.
 pub(super) fn unbroken(text: &str) -> String {
     let mut shown = String::with_capacity(text.len());
     for word in text.split_inclusive(' ') {

@@ -1,4 +1,4 @@
-//! What reaches the page from outside its elements: keys, files, the window's size, the link in the address.
+//! Window-level events: keys, dropped files, resizing and URL changes.
 
 use std::cell::RefCell;
 
@@ -16,13 +16,13 @@ use crate::browser::history;
 use crate::course::CourseAct;
 use crate::keys::{self, Focus};
 
-/// How long a list waits for the next letter of what somebody types to find in it, in milliseconds.
+/// How long type-ahead in a drop-down list waits for the next letter, in milliseconds.
 const TYPING_MS: f64 = 1_000.0;
 
-/// The list in which somebody typed a letter last, and when that was, in milliseconds since the page was opened.
+/// The list that last received a letter, and when, in milliseconds since the page was opened.
 type Typing = RefCell<Option<(Element, f64)>>;
 
-/// Listens to the window for as long as the list that it returns lives.
+/// Listens to the window until the returned listeners are dropped.
 pub(crate) fn listen(act: &Callback<Act>) -> Vec<EventListener> {
     let Some(window) = dom::window() else { return Vec::new() };
     let preventing = EventListenerOptions::enable_prevent_default();
@@ -64,7 +64,7 @@ fn measure() -> Act {
     Act::Measure
 }
 
-/// After a panic nothing is dispatched any more.
+/// Dispatches an action, unless the page has panicked.
 fn emit(act: &Callback<Act>, message: Act) {
     if !crash::stopped() {
         act.emit(message);
@@ -72,14 +72,14 @@ fn emit(act: &Callback<Act>, message: Act) {
 }
 
 fn on_key(act: &Callback<Act>, event: &KeyboardEvent, typing: &Typing) {
-    // What stands behind a dialog hears nothing, and a lesson has no shortcuts.
+    // Shortcuts are off behind a dialog and in a lesson.
     if event.alt_key() || event.default_prevented() || dom::is_there("dialog[open], main.lesson") {
         return;
     }
     let element = dom::focused();
     let focus = element.as_ref().map_or(Focus::Page, focus_of);
     let has_control = event.ctrl_key() || event.meta_key();
-    if focus == Focus::List && !has_control && element.is_some_and(|list| is_sought(list, &event.key(), typing)) {
+    if focus == Focus::List && !has_control && element.is_some_and(|list| is_type_ahead(list, &event.key(), typing)) {
         return;
     }
     let message = if has_control {
@@ -93,23 +93,22 @@ fn on_key(act: &Callback<Act>, event: &KeyboardEvent, typing: &Typing) {
     }
 }
 
-/// Whether a letter is for a list, which goes to the choice that begins with what is typed: the first letter finds one, and
-/// the others follow soon.
-fn is_sought(list: Element, key: &str, typing: &Typing) -> bool {
+/// Whether a key belongs to a list's type-ahead: it starts one of the options, or closely follows a key that did.
+fn is_type_ahead(list: Element, key: &str, typing: &Typing) -> bool {
     if key.chars().count() != 1 {
         return false;
     }
     let now_ms = dom::now_ms();
     let begins = |choice: &str| choice.trim().to_lowercase().starts_with(&key.to_lowercase());
-    let goes_on = typing.borrow().as_ref().is_some_and(|(last, at_ms)| *last == list && now_ms - at_ms < TYPING_MS);
-    let is_sought = goes_on
+    let continues = typing.borrow().as_ref().is_some_and(|(last, at_ms)| *last == list && now_ms - at_ms < TYPING_MS);
+    let is_type_ahead = continues
         || list.query_selector_all("option").is_ok_and(|choices| {
             (0..choices.length()).filter_map(|at| choices.get(at)?.text_content()).any(|choice| begins(&choice))
         });
-    if is_sought {
+    if is_type_ahead {
         typing.replace(Some((list, now_ms)));
     }
-    is_sought
+    is_type_ahead
 }
 
 fn focus_of(element: &Element) -> Focus {
@@ -133,7 +132,7 @@ fn focus_of(element: &Element) -> Focus {
     if let Some(number) = element.get_attribute("data-server").and_then(|number| number.parse().ok()) {
         return Focus::Server(ServerId(number));
     }
-    // In the popover the keys are those of its server, as written beside the actions.
+    // In a server's popover, the server's shortcuts apply, as listed beside the actions.
     let popover = within("[data-actions-of]").and_then(|popover| popover.get_attribute("data-actions-of"));
     if let Some(number) = popover.and_then(|number| number.parse().ok()) {
         return Focus::Server(ServerId(number));
@@ -145,7 +144,7 @@ fn on_drag(act: &Callback<Act>, name: &str, event: &DragEvent) {
     event.prevent_default();
     match name {
         "dragover" => emit(act, Act::DragOver(true)),
-        // Leaving one element for another is no leaving; leaving the window has no other element.
+        // `dragleave` also fires between elements. It has no related target only when the drag leaves the window.
         "dragleave" if event.related_target().is_none() => emit(act, Act::DragOver(false)),
         "drop" => {
             emit(act, Act::DragOver(false));

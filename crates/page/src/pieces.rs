@@ -1,4 +1,4 @@
-//! What a server has of a file besides a plain copy: shards, siblings, tombstones and hints.
+//! What a server stores for a file other than a plain copy: shards, siblings, tombstones and hints.
 
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{CopyView, View};

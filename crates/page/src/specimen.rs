@@ -1,4 +1,4 @@
-//! A copy or a shard as it is opened or downloaded.
+//! Prepares a copy or a shard for preview or download.
 
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{CopyView, View};
@@ -7,7 +7,7 @@ use crate::act::Specimen;
 use crate::labels;
 use crate::pieces::{is_shard, version};
 
-/// A copy to open or download. A shard gets a name that no program takes for the file's.
+/// A copy to preview or download. A shard gets its own extension, so that no program mistakes it for the file.
 pub(crate) fn specimen(server: ServerId, copy: &CopyView, view: &View) -> Specimen {
     let badge = labels::copy_badge(copy);
     let origin = format!("{} on {server}, {}", version(copy, view), if badge.is_empty() { "fresh" } else { badge });

@@ -1,8 +1,8 @@
-//! The text of an exercise's or a course's file.
+//! Decodes the files of exercises and courses.
 
 use replicarium_scenario::Decoded;
 
-/// The text of a file that is published or edited as it is, so it has to be plain UTF-8. The error names what it is
+/// Decodes a file that is published or edited verbatim, and so has to be plain UTF-8. The error says what was found
 /// instead.
 pub(crate) fn plain_text(file: &str, bytes: &[u8]) -> Result<String, String> {
     match Decoded::from_bytes(bytes) {

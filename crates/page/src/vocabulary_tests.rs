@@ -105,7 +105,7 @@ fn moment(session: &Session) -> Vec<String> {
                 lines={lines.unwrap_or_default()} failures={failures.clone()} audit={None} event={None} moment={None} act={act.clone()} />
         }
     });
-    // The story is its author's, who may well compare protocols.
+    // The story is the author's text, which may compare protocols.
     let scenario =
         Arc::new(Scenario { invitation: String::new(), tries: Vec::new(), ..Scenario::clone(session.scenario()) });
     let mut texts = texts(html! {

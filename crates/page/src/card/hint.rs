@@ -1,4 +1,4 @@
-//! What is worth a thought as things stand: the situation as it is, and one thing that can be done about it.
+//! The hint: a description of the cluster's current state, and one thing to try.
 
 mod leadership;
 
@@ -56,13 +56,13 @@ pub(super) fn take(step: Step, act: &Callback<Act>) -> Callback<MouseEvent> {
     })
 }
 
-/// What follows from what happened or, as long as nothing has, something that can be done.
+/// A hint about the latest fault or, if there has been none, a general suggestion.
 pub(super) fn hint(scenario: &Scenario, view: &View, lines: &[Rc<Line>], start: Time) -> Next {
-    let next = nothing_runs(view).or_else(|| next(view, lines, start));
+    let next = all_down(view).or_else(|| next(view, lines, start));
     next.or_else(|| paused(view)).unwrap_or_else(|| Next::watch(idle(scenario, view)))
 }
 
-/// Whether a server has crashed or was killed. One that is paused can't be restarted.
+/// Whether a server has crashed or was killed. A paused server can't be restarted.
 fn is_stopped(server: &ServerView) -> bool {
     matches!(server.status, ServerStatus::Crashed | ServerStatus::Killed)
 }
@@ -71,8 +71,8 @@ fn is_up(view: &View, id: ServerId) -> bool {
     view.servers.iter().any(|server| server.id == id && server.status == ServerStatus::Up)
 }
 
-/// What to do when no server is up, however that came about.
-fn nothing_runs(view: &View) -> Option<Next> {
+/// The hint when no server is up, whatever the cause.
+fn all_down(view: &View) -> Option<Next> {
     if view.servers.iter().any(|server| server.status == ServerStatus::Up) {
         return None;
     }
@@ -93,7 +93,7 @@ fn nothing_runs(view: &View) -> Option<Next> {
     Some(Next { sentence, button: Some((format!("Restart {id}"), Step::Restart(id))) })
 }
 
-/// A server that does nothing, until somebody lets it go on.
+/// The hint when a server is paused.
 fn paused(view: &View) -> Option<Next> {
     let server = view.servers.iter().find(|server| server.status == ServerStatus::Paused)?.id;
     let sentence = match view.coordinator.primary.zip(view.policy.description().roles()) {
@@ -105,9 +105,9 @@ fn paused(view: &View) -> Option<Next> {
     Some(Next { sentence, button: Some((format!("Resume {server}"), Step::Resume(server))) })
 }
 
-/// Something that can be done as things stand.
+/// A general suggestion for the current state.
 fn idle(scenario: &Scenario, view: &View) -> String {
-    if let Some(sentence) = ailing(view) {
+    if let Some(sentence) = degraded(view) {
         return sentence;
     }
     if let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::AtRisk && row.copies.len() == 1) {
@@ -129,8 +129,8 @@ fn idle(scenario: &Scenario, view: &View) -> String {
     format!("Write a file and watch {spread}, or click a server to break it.")
 }
 
-/// What goes wrong though every server runs: a copy, a disk, a clock, a link.
-fn ailing(view: &View) -> Option<String> {
+/// The hint for a fault that stops no server: a bad copy, disk, clock or link, or a lost write.
+fn degraded(view: &View) -> Option<String> {
     let copies = view.servers.iter().flat_map(|server| server.copies.iter().map(move |copy| (server.id, copy)));
     if let Some((server, copy)) = copies.clone().find(|(_, copy)| copy.health == CopyHealth::Corrupt) {
         let (name, piece) = (&copy.name, view.policy.description().piece());
@@ -170,7 +170,7 @@ fn ailing(view: &View) -> Option<String> {
     Some(format!("{server} has an old version of {}. Watch whether it gets the new one.", copy.name))
 }
 
-/// What was lost of a file, as a sentence without its full stop.
+/// Describes a file's loss, without a full stop.
 fn loss(row: &LedgerRow) -> String {
     if row.is_deletion {
         format!("The deletion of {} was acknowledged and then lost", row.name)
@@ -187,9 +187,9 @@ fn list(names: &[String]) -> String {
     }
 }
 
-/// What is cut: one link, one node from several others, or many links.
-fn what_is_cut(view: &View) -> Option<Next> {
-    // A server that is down is missed for that, not for its links.
+/// The hint when links are cut.
+fn cut_links(view: &View) -> Option<Next> {
+    // Ignore the links of a server that is down.
     let is_down = |node: NodeId| {
         let is_it = |server: &ServerView| NodeId::Server(server.id) == node;
         view.servers.iter().any(|server| is_it(server) && server.role == Role::Down)
@@ -198,7 +198,7 @@ fn what_is_cut(view: &View) -> Option<Next> {
         let matters = |link: &&LinkView| link.cut && !is_down(link.first) && !is_down(link.second);
         links.iter().filter(matters).map(|link| (link.first, link.second)).collect()
     };
-    // What is cut among the servers matters to all clients.
+    // Cuts between servers come first, because they affect every client.
     let cut = Some(cuts(&view.links)).filter(|cut| !cut.is_empty()).unwrap_or_else(|| cuts(&view.client_cuts));
     let is_client = |node: &NodeId| matches!(node, NodeId::Client(_));
     if let [(first, second)] = cut[..] {
@@ -219,7 +219,7 @@ fn what_is_cut(view: &View) -> Option<Next> {
         neighbours.entry(*first).or_default().insert(*second);
         neighbours.entry(*second).or_default().insert(*first);
     }
-    // Of equals the first: a server comes before a client.
+    // Break ties by the lowest id, so that a server comes before a client.
     let (most, others) = neighbours.iter().max_by_key(|(node, others)| (others.len(), core::cmp::Reverse(**node)))?;
     let names: Vec<String> = others.iter().map(ToString::to_string).collect();
     let more = cut.len() - others.len();
@@ -232,12 +232,12 @@ fn what_is_cut(view: &View) -> Option<Next> {
     Some(Next { sentence: labels::sentence(&sentence), button: Some(("Heal all".to_owned(), Step::HealAll)) })
 }
 
-/// What follows from what happened, read from the events and the view alone.
+/// The hint after a fault, based only on the events and the view.
 fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
-    if let Some(cut) = what_is_cut(view) {
+    if let Some(cut) = cut_links(view) {
         return Some(cut);
     }
-    let fault = lines.iter().rev().find(|line| line.fell.is_some() && line.at >= start)?;
+    let fault = lines.iter().rev().find(|line| line.failed_server.is_some() && line.at >= start)?;
     let roles = match view.policy.description().roles() {
         Some(roles) => roles,
         None if view.ledger.rows.is_empty() && !view.services.is_empty() => Roles::PRIMARY,
@@ -270,7 +270,7 @@ fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
     }
     let readable = view.ledger.rows.iter().find(|row| matches!(row.verdict, Verdict::Safe | Verdict::AtRisk));
     if let Some(row) = readable.filter(|_| !was_read(view, fault.at)) {
-        // Where each file has a primary of its own, there is no one name to tell.
+        // In a sharded cluster, there is no single primary to name.
         let since = lines.iter().rev().take_while(|line| line.at >= fault.at);
         let is_new = since.filter(|line| line.epoch.is_some()).count() > 0;
         let who = match (labels::is_sharded(view), is_new, down) {
@@ -307,7 +307,7 @@ fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
     }))
 }
 
-/// What follows a failure where no server leads.
+/// The hint after a failure in a leaderless protocol.
 fn without_leader(view: &View, failed_at: Time) -> Option<Next> {
     if let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged) {
         return Some(Next::watch(format!("{}. Click “Why?” in the ledger.", loss(row))));
@@ -322,7 +322,7 @@ fn without_leader(view: &View, failed_at: Time) -> Option<Next> {
     Some(Next { sentence, button: Some((format!("Restart {id}"), Step::Restart(id))) })
 }
 
-/// Whether the client read any file, or is about to, after a moment.
+/// Whether a read that started at or after a given time has succeeded or is pending.
 fn was_read(view: &View, after: Time) -> bool {
     view.operations.iter().any(|operation| {
         operation.kind == OperationKind::Read
@@ -342,8 +342,8 @@ mod tests {
     use super::*;
     use crate::time::timeline::Timeline;
 
-    /// What is said of a built-in scenario so many milliseconds after the learner entered.
-    fn said(slug: &str, milliseconds: u64) -> String {
+    /// The hint for a built-in scenario at a time on the visible clock.
+    fn hint_at(slug: &str, milliseconds: u64) -> String {
         let scenario = Scenario::by_slug(slug).expect("a built-in scenario");
         let mut session = Session::new(scenario, 61);
         session.advance(session.start() + Span::from_millis(milliseconds));
@@ -352,13 +352,13 @@ mod tests {
     }
 
     #[test]
-    fn who_is_cut_off_from_whom_is_said_as_it_is() {
-        assert!(said("semi-sync", 700).starts_with("S1 is cut off from S2 and S3."));
-        assert!(said("split-brain", 700).starts_with("S1 is cut off from S2 and the coordinator."));
+    fn the_hint_names_both_sides_of_a_partition() {
+        assert!(hint_at("semi-sync", 700).starts_with("S1 is cut off from S2 and S3."));
+        assert!(hint_at("split-brain", 700).starts_with("S1 is cut off from S2 and the coordinator."));
     }
 
-    /// What is said after these commands, each of which is given a second to work.
-    fn said_after(commands: &[Command]) -> String {
+    /// The hint after these commands, with one second of simulated time after each.
+    fn hint_after(commands: &[Command]) -> String {
         let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
         let mut session = Session::new(scenario, 61);
         for command in commands {
@@ -370,48 +370,51 @@ mod tests {
     }
 
     #[test]
-    fn nobody_waits_for_what_is_lost() {
-        assert_eq!(said("split-brain", 3_100), "notes.txt was acknowledged and then lost. Click “Why?” in the ledger.");
+    fn the_hint_reports_a_lost_write() {
+        assert_eq!(
+            hint_at("split-brain", 3_100),
+            "notes.txt was acknowledged and then lost. Click “Why?” in the ledger."
+        );
     }
 
     #[test]
-    fn who_is_paused_is_told_as_paused() {
-        let said = said_after(&[Command::Pause { server: ServerId(1) }]);
-        assert!(said.starts_with("S1 is paused, and S2 is the primary."), "{said}");
+    fn a_paused_server_is_reported_as_paused() {
+        let text = hint_after(&[Command::Pause { server: ServerId(1) }]);
+        assert!(text.starts_with("S1 is paused, and S2 is the primary."), "{text}");
     }
 
     #[test]
-    fn who_alone_could_be_promoted_is_named() {
+    fn the_only_promotable_server_is_named() {
         let crash = |server| Command::Crash { server: ServerId(server) };
-        let said = said_after(&[crash(1), crash(2), crash(3), Command::Restart { server: ServerId(1) }]);
+        let text = hint_after(&[crash(1), crash(2), crash(3), Command::Restart { server: ServerId(1) }]);
         assert!(
-            said.starts_with("The coordinator can't promote a replica, because no in-sync server is up. Restart S3."),
-            "{said}"
+            text.starts_with("The coordinator can't promote a replica, because no in-sync server is up. Restart S3."),
+            "{text}"
         );
     }
 
     #[test]
     fn all_servers_that_are_down_are_named() {
-        assert!(said("min-in-sync", 900).starts_with("S2 and S3 are down, and S1 is still the primary."));
+        assert!(hint_at("min-in-sync", 900).starts_with("S2 and S3 are down, and S1 is still the primary."));
     }
 
     #[test]
-    fn one_of_three_nodes_is_not_the_coordinator() {
-        assert_eq!(said("three-coordinators", 520), "Watch the remaining coordinator nodes elect a leader.");
+    fn losing_one_coordinator_node_leads_to_an_election() {
+        assert_eq!(hint_at("three-coordinators", 520), "Watch the remaining coordinator nodes elect a leader.");
     }
 
     #[test]
     fn an_election_is_described_without_a_coordinator() {
-        let said: Vec<String> = (0..1_500).step_by(50).map(|at| said("raft-election", at)).collect();
-        assert!(said.iter().any(|said| said == "Watch the remaining servers elect a new leader."), "{said:?}");
-        assert!(said.iter().any(|said| said.contains("is now the leader.")), "{said:?}");
+        let text: Vec<String> = (0..1_500).step_by(50).map(|at| hint_at("raft-election", at)).collect();
+        assert!(text.iter().any(|text| text == "Watch the remaining servers elect a new leader."), "{text:?}");
+        assert!(text.iter().any(|text| text.contains("is now the leader.")), "{text:?}");
     }
 
     #[test]
-    fn a_service_has_no_copies_to_talk_of() {
+    fn hints_for_a_service_do_not_mention_storage() {
         for at in [550, 3_000] {
-            let said = said("active-active", at);
-            assert!(!["disk", "replica", "file"].iter().any(|word| said.contains(word)), "{said}");
+            let text = hint_at("active-active", at);
+            assert!(!["disk", "replica", "file"].iter().any(|word| text.contains(word)), "{text}");
         }
     }
 }

@@ -6,7 +6,7 @@ use replicarium_engine::world::{ServerStatus, View};
 /// The verbs with which an invitation asks for an action on servers.
 const VERBS: [&str; 5] = ["click", "kill", "crash", "pause", "cut"];
 
-/// The invitation as written, or the state of the cluster in the place of an outdated instruction. The question stays.
+/// The invitation, with an outdated instruction replaced by the cluster's state. The question is kept.
 pub(super) fn current(invitation: &str, view: &View) -> String {
     let mut rest = invitation;
     while !rest.is_empty() {
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn an_outdated_instruction_gives_way_to_the_state() {
+    fn an_outdated_instruction_is_replaced_by_the_state() {
         let kill = "Watch an update. Then click S1 and kill it: which files survive?";
         assert_eq!(after(&[], kill), kill);
         assert_eq!(after(&["kill S2"], kill), kill);

@@ -1,4 +1,4 @@
-//! The story beside the stage: what this is, the question that it asks, what there is to try, and a hint.
+//! The story beside the stage: the scenario's description, its question, its variations and a hint.
 
 pub(crate) mod attempts;
 mod hint;
@@ -49,10 +49,10 @@ impl Component for Story {
                 <p key="kicker" class="kicker" data-testid="kicker">{ kicker(scenario) }</p>
                 <h1 key="title">{ scenario.title() }</h1>
                 <p key="story" hidden={scenario.story().is_empty()}>{ explained(scenario.story(), 4) }</p>
-                if asks(scenario) {
-                    <div key="card" class="card">{ asked(props) }</div>
+                if has_question(scenario) {
+                    <div key="card" class="card">{ question_card(props) }</div>
                 }
-                <div key="hint" class="hint">{ hinted(props) }</div>
+                <div key="hint" class="hint">{ hint_card(props) }</div>
             </section>
         }
     }
@@ -69,13 +69,13 @@ fn kicker(scenario: &Scenario) -> String {
     }
 }
 
-/// Whether there is a question, or something to try.
-fn asks(scenario: &Scenario) -> bool {
+/// Whether the scenario has a question or variations.
+fn has_question(scenario: &Scenario) -> bool {
     !scenario.invitation().is_empty() || !scenario.tries.is_empty()
 }
 
-/// The question, with what there is to try for its answer.
-fn asked(props: &Props) -> Html {
+/// The question and the variations that answer it.
+fn question_card(props: &Props) -> Html {
     let choose = {
         let act = props.act.clone();
         Callback::from(move |index: Option<usize>| act.emit(Act::Try(index.map(|index| index + 1))))
@@ -89,8 +89,8 @@ fn asked(props: &Props) -> Html {
     }
 }
 
-/// What is worth a thought now, below the question and never in its place.
-fn hinted(props: &Props) -> Html {
+/// The current hint. It appears below the question and never replaces it.
+fn hint_card(props: &Props) -> Html {
     let next = hint::hint(&props.scenario, &props.view, &props.lines, props.start);
     html! {
         <>
@@ -102,7 +102,7 @@ fn hinted(props: &Props) -> Html {
     }
 }
 
-/// The same above the stage, where there is no room for the story beside it.
+/// The question and the hint above the stage, for screens with no room for the story.
 pub(crate) struct Nudge;
 
 impl Component for Nudge {
@@ -116,10 +116,10 @@ impl Component for Nudge {
     fn view(&self, ctx: &Context<Self>) -> Html {
         html! {
             <div class="nudge">
-                if asks(&ctx.props().scenario) {
-                    <div key="card">{ asked(ctx.props()) }</div>
+                if has_question(&ctx.props().scenario) {
+                    <div key="card">{ question_card(ctx.props()) }</div>
                 }
-                <div key="hint" class="hint">{ hinted(ctx.props()) }</div>
+                <div key="hint" class="hint">{ hint_card(ctx.props()) }</div>
             </div>
         }
     }

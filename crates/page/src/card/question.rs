@@ -1,47 +1,47 @@
-//! A question and what there is to try for its answer: what a lesson asks, whoever asks it.
+//! A question and the variations that the learner can run to answer it.
 
 use yew::prelude::*;
 
 use crate::browser::dom;
 
-/// What became of something that was tried.
+/// The outcome of running a variation.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum TrialOutcome {
-    /// It will be known at this time of the visible clock.
+pub(crate) enum VariationOutcome {
+    /// The result is due at this time on the visible clock.
     Due(String),
-    /// The difference that was promised is there; the sentence says what it shows.
+    /// The expectations were met. The sentence explains the result.
     Held(String),
-    /// It is not, as the sentence says.
+    /// An expectation failed, as the sentence describes.
     Missed(String),
 }
 
-/// Something to try.
+/// A variation that the learner can run.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Choice {
-    /// What it does, as an order.
+    /// What it does, in the imperative.
     pub(crate) title: String,
     /// What stays the same, or what to watch.
     pub(crate) note: String,
-    /// Whether it is what runs now.
+    /// Whether it is the running variation.
     pub(crate) on: bool,
-    pub(crate) outcome: Option<TrialOutcome>,
+    pub(crate) outcome: Option<VariationOutcome>,
 }
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) question: String,
     pub(crate) choices: Vec<Choice>,
-    /// Whether somebody has found the answer.
+    /// Whether any variation has run to its result.
     pub(crate) answered: bool,
-    /// Is told which of the choices is to be run, counted from 0, or none for the story as it is.
+    /// Receives the index of the choice to run, or `None` for the original scenario.
     pub(crate) choose: Callback<Option<usize>>,
-    /// Is told that somebody doesn't want to wait for what is still to come.
+    /// Called when the user wants to speed up to a pending result.
     pub(crate) hurry: Callback<MouseEvent>,
 }
 
-/// The question stays as long as its story does; what became of a choice stands below its button.
+/// Shows the question, with each choice's outcome below its button.
 pub(crate) struct Question {
-    /// What runs now, with what became of it.
+    /// The list item of the running choice.
     running: NodeRef,
 }
 
@@ -54,10 +54,10 @@ impl Component for Question {
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {
-        let told = |props: &Props| props.choices.iter().find(|choice| choice.on).cloned();
-        let now = told(ctx.props());
-        if now.is_some() && now != told(old) {
-            // The answer comes below the fold of a low window, while the learner looks at the stage.
+        let running_choice = |props: &Props| props.choices.iter().find(|choice| choice.on).cloned();
+        let now = running_choice(ctx.props());
+        if now.is_some() && now != running_choice(old) {
+            // In a short window the result appears below the fold while the learner is watching the stage.
             dom::show_later(self.running.clone());
         }
         true
@@ -112,18 +112,18 @@ fn item(
     }
 }
 
-fn result(index: usize, outcome: &TrialOutcome, hurry: &Callback<MouseEvent>) -> Html {
+fn result(index: usize, outcome: &VariationOutcome, hurry: &Callback<MouseEvent>) -> Html {
     let (class, mark, sentence) = match outcome {
-        TrialOutcome::Due(time) => ("due", "…", format!("The result will be in by {time}.")),
-        TrialOutcome::Held(sentence) => ("held", "✓", sentence.clone()),
-        TrialOutcome::Missed(sentence) => ("missed", "✕", format!("Not this time. {sentence}")),
+        VariationOutcome::Due(time) => ("due", "…", format!("The result will be in by {time}.")),
+        VariationOutcome::Held(sentence) => ("held", "✓", sentence.clone()),
+        VariationOutcome::Missed(sentence) => ("missed", "✕", format!("Not this time. {sentence}")),
     };
     html! {
         <p class={classes!("outcome", class)} data-testid={format!("outcome-{}", index + 1)} data-outcome={class}>
             <span key="mark" aria-hidden="true">{ mark }</span>
             <span key="sentence">
                 { sentence }
-                if matches!(outcome, TrialOutcome::Due(_)) {
+                if matches!(outcome, VariationOutcome::Due(_)) {
                     { " " }<button key="hurry" class="quiet hurry" data-testid="hurry" onclick={hurry.clone()}>{ "Run at 1×" }</button>
                 }
             </span>

@@ -1,4 +1,4 @@
-//! The line on top: what is the same in both worlds, what differs, and the ways to other worlds.
+//! The comparison's top bar: what the two runs share, how they differ, and the buttons that change them.
 
 use replicarium_engine::text::listed;
 use replicarium_session::analysis::{Comparison, Setup, Side};
@@ -22,7 +22,7 @@ impl Summary {
     pub(crate) fn of(comparison: &Comparison) -> Self {
         let scenarios = Side::BOTH.map(|side| comparison.world(side).session().scenario());
         let mut setup = comparison.setup().clone();
-        // Two protocols have different settings as a matter of course.
+        // Different protocols always have different settings, so don't list those.
         if scenarios[0].settings.policy.files != scenarios[1].settings.policy.files {
             setup.different.retain(|contrast| contrast.key == protocol::KEY || !contrast.key.starts_with("protocol."));
         }
@@ -51,7 +51,7 @@ impl Summary {
     }
 }
 
-/// The line; without a setup, the runs are being opened.
+/// Draws the bar. `summary` is `None` while the runs are being opened.
 pub(crate) fn draw(summary: Option<&Summary>, act: &Callback<Act>) -> Html {
     let send = |what: Move| {
         let act = act.clone();
@@ -72,7 +72,7 @@ pub(crate) fn draw(summary: Option<&Summary>, act: &Callback<Act>) -> Html {
                 </p>
                 <p key="different">
                     <span class="quiet">{ "Different: " }</span>
-                    <b data-testid="compare-different" title={tell(setup)}>{ difference }</b>
+                    <b data-testid="compare-different" title={list_differences(setup)}>{ difference }</b>
                 </p>
             } else {
                 <p key="same" class="quiet">{ "Starting both runs…" }</p>
@@ -88,8 +88,8 @@ pub(crate) fn draw(summary: Option<&Summary>, act: &Callback<Act>) -> Html {
     }
 }
 
-/// Everything that differs, a line each.
-fn tell(setup: &Setup) -> String {
+/// All differences, one per line.
+fn list_differences(setup: &Setup) -> String {
     let lines: Vec<String> = setup
         .different
         .iter()

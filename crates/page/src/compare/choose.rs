@@ -1,4 +1,4 @@
-//! The dialog in which one of the two worlds is chosen.
+//! The dialog for choosing one of the two runs.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use crate::dialogs::modal::Modal;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) side: Side,
-    /// What is chosen now.
+    /// The current choice.
     pub(crate) pick: Pick,
     /// The scenario of the run from which the comparison was opened.
     pub(crate) scenario: Arc<Scenario>,
@@ -36,7 +36,7 @@ pub(crate) enum Msg {
 pub(crate) struct Choose {
     line: String,
     scenario: String,
-    complaint: Option<String>,
+    error: Option<String>,
     field: NodeRef,
 }
 
@@ -60,14 +60,14 @@ impl Component for Choose {
             Pick::Scenario(slug) => slug.clone(),
             Pick::Here | Pick::Branch(_) | Pick::Variation(_) | Pick::Setting(_) => scenario.slug().to_owned(),
         };
-        Self { line, scenario, complaint: None, field: NodeRef::default() }
+        Self { line, scenario, error: None, field: NodeRef::default() }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Line(line) => {
                 self.line = line;
-                self.complaint = None;
+                self.error = None;
             }
             Msg::Scenario(slug) => {
                 self.scenario.clone_from(&slug);
@@ -75,8 +75,8 @@ impl Component for Choose {
             }
             Msg::Submit => match changed(&ctx.props().scenario, &self.line) {
                 Ok(_) => Self::send(ctx.props(), Pick::Setting(self.line.trim().to_owned())),
-                Err(complaint) => {
-                    self.complaint = Some(complaint);
+                Err(error) => {
+                    self.error = Some(error);
                     if let Some(field) = self.field.cast::<HtmlInputElement>() {
                         field.focus().ok();
                     }
@@ -133,11 +133,11 @@ impl Component for Choose {
                     <form key="form" {onsubmit}>
                         <label><span class="visually-hidden">{ "Setting" }</span>
                             <input ref={self.field.clone()} type="text" value={self.line.clone()} {oninput} spellcheck="false" autocapitalize="off"
-                                data-testid="pick-setting" aria-invalid={self.complaint.is_some().then_some("true")} aria-describedby={self.complaint.is_some().then_some("choose-complaint")} />
+                                data-testid="pick-setting" aria-invalid={self.error.is_some().then_some("true")} aria-describedby={self.error.is_some().then_some("choose-complaint")} />
                         </label>
                         <button class="primary" data-testid="pick-setting-go">{ "Use it" }</button>
-                        if let Some(complaint) = &self.complaint {
-                            <p key="complaint" id="choose-complaint" class="complaint" role="alert" data-testid="choose-complaint">{ complaint }</p>
+                        if let Some(error) = &self.error {
+                            <p key="complaint" id="choose-complaint" class="complaint" role="alert" data-testid="choose-complaint">{ error }</p>
                         }
                     </form>
                     <h3 key="other">{ "Another scenario with the same seed" }</h3>

@@ -1,4 +1,4 @@
-//! One clock for both worlds: the controls, a track for each with its marks, and one cursor.
+//! The clock shared by both runs: the controls, a track for each run, and one cursor.
 
 use replicarium_engine::replication::Roles;
 use replicarium_engine::sim::{Span, Time};
@@ -13,14 +13,14 @@ use crate::labels::{self, Shared};
 use crate::time::track::Scale;
 use crate::time::transport::{back_and_play, icon, speeds};
 
-/// How many marks are drawn on a track; beyond that those of ordinary oks are left out, evenly.
+/// The limit on marks for successful operations per track. Beyond it, they are thinned out evenly.
 const MOST_MARKS: usize = 240;
-/// The narrowest band that has its epoch written in it, in percent of the track.
+/// The minimum width of a band with an epoch label, in percent of the track.
 const LABELLED_PERCENT: f64 = 8.0;
-/// The same on a phone, where a label also gives way to what is marked there.
+/// The same on a phone, where a label is also hidden if it would overlap a mark.
 const CROWDED_PERCENT: f64 = 17.0;
 
-/// What is marked, in the order of the legend.
+/// The kinds of mark, in the order of the legend.
 const LEGEND: [Landmark; 7] = [
     Landmark::ToldOk,
     Landmark::Unknown,
@@ -31,8 +31,8 @@ const LEGEND: [Landmark; 7] = [
     Landmark::Restart,
 ];
 
-/// The class of a mark and what it stands for.
-fn told(landmark: Landmark) -> (&'static str, &'static str) {
+/// A mark's CSS class and legend text.
+fn mark_style(landmark: Landmark) -> (&'static str, &'static str) {
     match landmark {
         Landmark::ToldOk => ("ok", "succeeded"),
         Landmark::Unknown => ("unknown", "outcome unknown"),
@@ -44,20 +44,19 @@ fn told(landmark: Landmark) -> (&'static str, &'static str) {
     }
 }
 
-/// One mark on a track.
 #[derive(Clone, Debug, PartialEq)]
 struct Mark {
-    /// Its place among what is told of the world.
+    /// Its index among the run's notable events.
     place: usize,
     at: Span,
     landmark: Landmark,
     title: String,
-    /// The place of its like in the other world.
-    like: Option<usize>,
+    /// The index of the matching event in the other run.
+    counterpart: Option<usize>,
     is_difference: bool,
 }
 
-/// One track.
+/// One run's track.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Lane {
     marks: Vec<Mark>,
@@ -76,7 +75,7 @@ pub(crate) struct Lanes {
 impl Lanes {
     /// What the legend calls a mark; none for a new leader if neither run has leaders.
     fn legend(&self, landmark: Landmark) -> Option<String> {
-        let (_, what) = told(landmark);
+        let (_, what) = mark_style(landmark);
         if landmark != Landmark::NewPrimary {
             return Some(what.to_owned());
         }
@@ -95,14 +94,14 @@ impl Lanes {
 }
 
 fn lane(comparison: &Comparison, side: Side) -> Lane {
-    let told = comparison.told(side);
+    let events = comparison.told(side);
     let is_marked = |landmark: Landmark| landmark != Landmark::ToldOk;
-    let ordinary = told.iter().filter(|happening| happening.landmark == Some(Landmark::ToldOk)).count();
-    // Every so many of the ordinary ones.
+    let ordinary = events.iter().filter(|happening| happening.landmark == Some(Landmark::ToldOk)).count();
+    // Keep one in `every` of the successful operations.
     let every = ordinary / MOST_MARKS + 1;
     let mut seen = 0;
     let mut marks = Vec::new();
-    for (place, happening) in told.iter().enumerate() {
+    for (place, happening) in events.iter().enumerate() {
         let Some(landmark) = happening.landmark else { continue };
         seen += usize::from(landmark == Landmark::ToldOk);
         if is_marked(landmark) || seen.is_multiple_of(every) {
@@ -111,7 +110,7 @@ fn lane(comparison: &Comparison, side: Side) -> Lane {
                 at: happening.at,
                 landmark,
                 title: format!("{} {}", Time::ZERO + happening.at, happening.sentence),
-                like: comparison.place_of_like(side, happening),
+                counterpart: comparison.place_of_like(side, happening),
                 is_difference: comparison.is_difference(side, happening),
             });
         }
@@ -130,7 +129,6 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-/// Draws the clock.
 #[component]
 pub(crate) fn Clock(props: &Props) -> Html {
     html! {
@@ -138,7 +136,7 @@ pub(crate) fn Clock(props: &Props) -> Html {
             <div key="controls" class="transport" role="group" aria-label="Time">{ controls(props) }</div>
             <ul key="legend" class="mark-legend" aria-label="Timeline markers">
                 { for LEGEND.into_iter().filter_map(|landmark| {
-                    let ((class, _), what) = (told(landmark), props.lanes.legend(landmark)?);
+                    let ((class, _), what) = (mark_style(landmark), props.lanes.legend(landmark)?);
                     Some(html! { <li key={class}><i class={classes!("mark", class)} aria-hidden="true"></i>{ what }</li> })
                 }) }
             </ul>
@@ -172,7 +170,7 @@ fn tracks(props: &Props) -> Html {
     let Props { lanes, now, hovered, act, .. } = props;
     let share = |at: Span| percent(at, lanes.length);
     let ticks = Scale::of(Time::ZERO, Time::ZERO + lanes.length).ticks();
-    // A tick under the label of the first difference, or at the end, would not be read.
+    // Skip ticks that would overlap the label of the first difference or of the end.
     let is_free = |at: f64| at < 94.0 && lanes.first.is_none_or(|first| (share(first) - at).abs() > 11.0);
     let oninput = {
         let act = act.clone();
@@ -220,7 +218,7 @@ fn draw(side: Side, lane: &Lane, props: &Props) -> Html {
         let left = share(*from);
         let right = lane.epochs.get(index + 1).map_or(100.0, |(next, _)| share(*next));
         let class = if index % 2 == 0 { "band" } else { "band odd" };
-        // What is marked at its beginning would stand in the label.
+        // A loss near the start of the band would cover the label.
         let is_covered = lane.marks.iter().any(|mark| {
             mark.landmark == Landmark::Loss && (left - 1.0..left + LABELLED_PERCENT).contains(&share(mark.at))
         });
@@ -243,9 +241,10 @@ fn draw(side: Side, lane: &Lane, props: &Props) -> Html {
 
 fn marks(side: Side, lane: &Lane, length: Span, hovered: Option<(Side, usize)>, act: &Callback<Act>) -> Html {
     let drawn = lane.marks.iter().map(|mark| {
-        let (class, _) = told(mark.landmark);
+        let (class, _) = mark_style(mark.landmark);
         let is_hovered = hovered == Some((side, mark.place));
-        let is_like = hovered.is_some_and(|(other, place)| other == side.other() && mark.like == Some(place));
+        let is_counterpart =
+            hovered.is_some_and(|(other, place)| other == side.other() && mark.counterpart == Some(place));
         let send = |what: Move| {
             let act = act.clone();
             Callback::from(move |_: MouseEvent| act.emit(Act::Compare(what.clone())))
@@ -254,7 +253,7 @@ fn marks(side: Side, lane: &Lane, length: Span, hovered: Option<(Side, usize)>, 
             "mark",
             class,
             mark.is_difference.then_some("different"),
-            (is_hovered || is_like).then_some("like")
+            (is_hovered || is_counterpart).then_some("like")
         );
         html! {
             <i key={mark.place.to_string()} class={classes} title={mark.title.clone()} style={format!("left:{:.3}%", percent(mark.at, length))}
@@ -264,7 +263,7 @@ fn marks(side: Side, lane: &Lane, length: Span, hovered: Option<(Side, usize)>, 
     html! { <div key={class(side)} class={class(side)}>{ for drawn }</div> }
 }
 
-/// The share of the tracks at a time, in percent.
+/// The position of a time on the tracks, in percent.
 #[allow(clippy::cast_precision_loss)]
 fn percent(at: Span, length: Span) -> f64 {
     // Microseconds of a run fit a float exactly.

@@ -1,4 +1,4 @@
-//! What happens around the moment, in two columns: what is in one world only, and what is in both.
+//! The events around the current time, split into those of one run only and those of both.
 
 use std::collections::BTreeMap;
 
@@ -9,59 +9,59 @@ use yew::prelude::*;
 use super::{Move, class};
 use crate::act::Act;
 
-/// How many lines stand before the moment, it included, and after it.
+/// The number of lines up to and including the current time, and the number after it.
 const BEFORE: usize = 4;
 const AFTER: usize = 2;
 
-/// What happens at one time, as the clock shows it.
+/// The events of one millisecond.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Line {
     at: Span,
-    /// What happens in A only, and in B only.
+    /// The events that occur only in A, and only in B.
     only: [Vec<String>; 2],
-    /// What happens in both.
+    /// The events that occur in both runs.
     both: Vec<String>,
-    /// Whether the two part here.
+    /// Whether the runs first diverge here.
     is_first: bool,
 }
 
-/// The lines around a moment: of each world those before and after it, and where the two part.
+/// The lines around the current time, including the first divergence if it is among them.
 pub(crate) fn lines(comparison: &Comparison) -> Vec<Line> {
     let now = comparison.now();
     let mut lines: BTreeMap<u64, Line> = BTreeMap::new();
     for side in Side::BOTH {
-        let told = comparison.told(side);
-        let place = told.partition_point(|happening| happening.at <= now);
-        // More than is shown, since several can be at one time.
-        let around = place.saturating_sub(4 * BEFORE)..(place + 4 * AFTER).min(told.len());
-        for happening in told.get(around).unwrap_or_default() {
+        let events = comparison.told(side);
+        let place = events.partition_point(|happening| happening.at <= now);
+        // Take more events than lines, because several events can share a line.
+        let around = place.saturating_sub(4 * BEFORE)..(place + 4 * AFTER).min(events.len());
+        for happening in events.get(around).unwrap_or_default() {
             let line = line_at(&mut lines, happening.at);
             if comparison.is_difference(side, happening) {
                 only(line, side).push(happening.sentence.clone());
             } else if side == Side::A {
-                // It is told once, at the time that it has in A.
+                // List a shared event once, at its time in A.
                 line.both.push(happening.sentence.clone());
             }
         }
     }
     if let Some(first) = comparison.first_difference() {
         for side in Side::BOTH {
-            let Some(parting) = first.of(side) else { continue };
-            let line = line_at(&mut lines, parting.at);
-            line.is_first |= parting.at == first.at;
+            let Some(divergence) = first.of(side) else { continue };
+            let line = line_at(&mut lines, divergence.at);
+            line.is_first |= divergence.at == first.at;
             let sentences = only(line, side);
-            if !sentences.contains(&parting.sentence) {
-                sentences.insert(0, parting.sentence.clone());
+            if !sentences.contains(&divergence.sentence) {
+                sentences.insert(0, divergence.sentence.clone());
             }
         }
     }
     lines.retain(|_, line| !line.both.is_empty() || line.only.iter().any(|only| !only.is_empty()));
     let is_past = |line: &Line| line.at <= now;
-    let mut told: Vec<Line> = lines.into_values().collect();
-    let place = told.partition_point(is_past);
-    told.truncate(place + AFTER);
-    told.drain(..place.saturating_sub(BEFORE));
-    told
+    let mut shown: Vec<Line> = lines.into_values().collect();
+    let place = shown.partition_point(is_past);
+    shown.truncate(place + AFTER);
+    shown.drain(..place.saturating_sub(BEFORE));
+    shown
 }
 
 fn line_at(lines: &mut BTreeMap<u64, Line>, at: Span) -> &mut Line {
@@ -82,7 +82,6 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-/// Draws the lines.
 #[component]
 pub(crate) fn Around(props: &Props) -> Html {
     let Props { lines, now, act } = props;

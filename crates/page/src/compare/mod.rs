@@ -1,4 +1,4 @@
-//! Compare: two worlds side by side, a mode of the page.
+//! The comparison mode, which shows two runs side by side.
 
 pub(crate) mod bar;
 pub(crate) mod choose;
@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 pub(crate) use crate::act::compare::{Move, Pick};
 
-/// The class of a side in style sheets.
+/// The CSS class of a side.
 pub(crate) fn class(side: Side) -> &'static str {
     match side {
         Side::A => "a",

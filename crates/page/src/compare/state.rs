@@ -1,4 +1,4 @@
-//! What the page knows of a comparison: the two runs, what is shown of them, and the moment.
+//! The state of a comparison: the two runs, their views and the current time.
 
 use std::sync::Arc;
 
@@ -18,11 +18,12 @@ use crate::stage::handle::Handle;
 use crate::stage::snapshot::Snapshot;
 use crate::time::speed::{DEFAULT_SPEED, Pacer};
 
-/// How far apart two looks at situations and numbers are while time runs, in milliseconds: nobody reads faster.
-const LOOK_EVERY_MS: f64 = 200.0;
+/// The interval between updates of the status texts and numbers during playback, in milliseconds. Faster updates would
+/// be unreadable.
+const REFRESH_INTERVAL_MS: f64 = 200.0;
 
-/// What is shown of one world.
-pub(crate) struct Shown {
+/// The displayed state of one run.
+pub(crate) struct RunView {
     pub(crate) scene: Snapshot,
     pub(crate) stage: Handle,
     /// The visible clock's 0.
@@ -30,7 +31,7 @@ pub(crate) struct Shown {
     pub(crate) situation: Situation,
 }
 
-impl Shown {
+impl RunView {
     fn new(comparison: &Comparison, side: Side) -> Self {
         let session = comparison.world(side).session();
         // Both stages show the same parts.
@@ -41,46 +42,46 @@ impl Shown {
     }
 }
 
-/// Two runs that are being brought to their common end, or are there.
-pub(crate) struct Arena {
+/// Two opened runs, which have reached their common end or are advancing to it.
+pub(crate) struct OpenedRuns {
     pub(crate) comparison: Comparison,
-    pub(crate) shown: [Shown; 2],
+    pub(crate) shown: [RunView; 2],
     pub(crate) setup: Summary,
     pub(crate) lanes: Shared<Lanes>,
     pub(crate) rows_at_end: Shared<Vec<OutcomeRow>>,
     pub(crate) rows_now: Shared<Vec<OutcomeRow>>,
     pub(crate) summary: String,
-    looked_at_ms: f64,
-    /// What is still to be done once both have come to their end.
-    rest: Rest,
+    refreshed_at_ms: f64,
+    /// The next step to take once both runs have reached the end.
+    finish_step: FinishStep,
 }
 
-/// What is done, a slice each, once both have come to their end.
+/// The steps that follow once both runs have reached the end. Each takes one time slice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Rest {
-    /// The tracks are drawn.
+enum FinishStep {
+    /// Build the tracks.
     Tracks,
-    /// The table is filled in.
+    /// Fill in the table.
     Table,
-    /// One world after the other goes to the moment that is shown first.
+    /// Seek one run to the time that is shown first.
     Seek(Side),
     Show,
     Nothing,
 }
 
-/// A comparison as the page has it.
+/// The page's state while it compares two runs.
 pub(crate) struct Comparing {
-    /// The run from which it was opened, at its beginning, with all its commands.
+    /// The run from which the comparison was opened, at its start, with all its commands.
     here: Session,
-    /// The branches that can be chosen, by their names.
+    /// The branches that can be chosen.
     pub(crate) branches: Vec<Branch>,
     current: BranchId,
     pub(crate) picks: [Pick; 2],
-    /// Those that are open, and the one that is being opened.
+    /// The runs opened so far. `opening` is the one in progress.
     opened: [Option<Contender>; 2],
     opening: Option<Opening>,
-    /// None while they are opened.
-    pub(crate) arena: Option<Arena>,
+    /// `None` until both runs are open.
+    pub(crate) arena: Option<OpenedRuns>,
     pub(crate) complaint: Option<String>,
     pub(crate) choosing: Option<Side>,
     pub(crate) playing: bool,
@@ -88,12 +89,12 @@ pub(crate) struct Comparing {
     pub(crate) pacer: Pacer,
     pub(crate) at_end: bool,
     pub(crate) hovered: Option<(Side, usize)>,
-    /// Where one was before the worlds changed places.
+    /// The time to return to after swapping the runs.
     moment: Option<Span>,
 }
 
 impl Comparing {
-    /// Compares a run as it is with another branch, or with what its scenario has to try, or with another rule.
+    /// Compares a run with another branch, or else with its scenario's first variation, or else with a changed setting.
     pub(crate) fn new(here: &Session, current: BranchId, other: Option<BranchId>, branches: Vec<Branch>) -> Self {
         let other = other.map(Pick::Branch);
         let scenario = here.scenario();
@@ -118,7 +119,7 @@ impl Comparing {
         }
     }
 
-    /// The run from which it was opened.
+    /// The run from which the comparison was opened.
     pub(crate) fn here(&self) -> &Session {
         &self.here
     }
@@ -130,35 +131,35 @@ impl Comparing {
         }
     }
 
-    /// Both have come to their end, and it is known what came of them.
+    /// Whether both runs have finished and their outcomes are known.
     pub(crate) fn is_ready(&self) -> bool {
-        self.arena.as_ref().is_some_and(|arena| arena.rest == Rest::Nothing)
+        self.arena.as_ref().is_some_and(|arena| arena.finish_step == FinishStep::Nothing)
     }
 
-    /// How far they are, while they run.
+    /// The progress of the runs, until the comparison is ready.
     pub(crate) fn progress(&self) -> Option<Progress> {
         let arena = self.arena.as_ref()?;
-        (arena.rest != Rest::Nothing).then(|| arena.comparison.progress())
+        (arena.finish_step != FinishStep::Nothing).then(|| arena.comparison.progress())
     }
 
-    /// Puts another run into the place of one of them.
+    /// Replaces one of the two runs.
     pub(crate) fn choose(&mut self, side: Side, pick: Pick) {
         let place = match side {
             Side::A => 0,
             Side::B => 1,
         };
         self.picks[place] = pick;
-        self.begin_anew();
+        self.reset();
     }
 
     pub(crate) fn swap(&mut self) {
         let moment = self.arena.as_ref().map(|arena| arena.comparison.now());
         self.picks.swap(0, 1);
-        self.begin_anew();
+        self.reset();
         self.moment = moment;
     }
 
-    fn begin_anew(&mut self) {
+    fn reset(&mut self) {
         self.opened = [None, None];
         self.opening = None;
         self.arena = None;
@@ -168,7 +169,7 @@ impl Comparing {
         self.moment = None;
     }
 
-    /// Opens one of the runs, or lets both go on, for a slice of time; says whether there is more to do.
+    /// Opens one run or advances both for one time slice. Returns whether there is more to do.
     pub(crate) fn slice(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
         if self.complaint.is_some() {
             return false;
@@ -184,44 +185,44 @@ impl Comparing {
                 return true;
             }
         }
-        self.go_on_with_rest();
+        self.take_finish_step();
         !self.is_ready()
     }
 
-    /// Has what was reached compared, in the slices that follow.
+    /// Ends both runs where they are. The following slices compare them.
     pub(crate) fn stop(&mut self) {
         if let Some(arena) = &mut self.arena {
             arena.comparison.finish();
         }
     }
 
-    /// Does one thing of what is left to do at the end.
-    fn go_on_with_rest(&mut self) {
+    /// Takes the next of the steps that follow the end of both runs.
+    fn take_finish_step(&mut self) {
         let Some(arena) = &mut self.arena else { return };
         let comparison = &mut arena.comparison;
         let first = comparison.first_difference().map(|first| first.at);
         let to = self.moment.or(first).unwrap_or_else(|| comparison.length());
-        arena.rest = match arena.rest {
-            Rest::Tracks => {
+        arena.finish_step = match arena.finish_step {
+            FinishStep::Tracks => {
                 arena.lanes = Shared::new(Lanes::of(comparison));
-                Rest::Table
+                FinishStep::Table
             }
-            Rest::Table => {
+            FinishStep::Table => {
                 arena.rows_at_end = Shared::new(comparison.outcome_at_end());
                 arena.summary = comparison.summary();
-                Rest::Seek(Side::A)
+                FinishStep::Seek(Side::A)
             }
-            Rest::Seek(side) => {
+            FinishStep::Seek(side) => {
                 comparison.seek_one(side, to);
-                if side == Side::A { Rest::Seek(Side::B) } else { Rest::Show }
+                if side == Side::A { FinishStep::Seek(Side::B) } else { FinishStep::Show }
             }
-            Rest::Show => {
+            FinishStep::Show => {
                 self.moment = None;
-                Rest::Nothing
+                FinishStep::Nothing
             }
-            Rest::Nothing => return,
+            FinishStep::Nothing => return,
         };
-        if arena.rest == Rest::Nothing {
+        if arena.finish_step == FinishStep::Nothing {
             self.refresh(true);
         }
     }
@@ -237,20 +238,20 @@ impl Comparing {
         let [Some(a), Some(b)] = std::mem::take(&mut self.opened) else { return };
         let length = Comparison::usual_length(a.session(), b.session());
         let comparison = Comparison::new(a, b, length);
-        self.arena = Some(Arena {
-            shown: Side::BOTH.map(|side| Shown::new(&comparison, side)),
+        self.arena = Some(OpenedRuns {
+            shown: Side::BOTH.map(|side| RunView::new(&comparison, side)),
             setup: Summary::of(&comparison),
             lanes: Shared::new(Lanes::of(&comparison)),
             rows_at_end: Shared::new(Vec::new()),
             rows_now: Shared::new(comparison.outcome_now()),
             summary: String::new(),
-            looked_at_ms: 0.0,
-            rest: Rest::Tracks,
+            refreshed_at_ms: 0.0,
+            finish_step: FinishStep::Tracks,
             comparison,
         });
     }
 
-    /// Opens a run for the time of a slice; none if there is more to do.
+    /// Works on opening a run for one time slice. Returns `None` if there is more to do.
     fn open(&mut self, pick: &Pick, has_time: impl FnMut() -> bool) -> Result<Option<Contender>, String> {
         let name = self.name(pick);
         if *pick == Pick::Here {
@@ -271,7 +272,7 @@ impl Comparing {
         }))
     }
 
-    /// What opens a run other than the one from which the comparison was opened.
+    /// Starts opening the chosen run.
     fn opening_of(&self, pick: &Pick) -> Result<Opening, String> {
         let seed = self.here.seed();
         let varied = |scenario: Scenario| Opening::new(&Arc::new(scenario), seed);
@@ -296,7 +297,7 @@ impl Comparing {
         }
     }
 
-    /// What a choice is called.
+    /// The display name of a choice.
     pub(crate) fn name(&self, pick: &Pick) -> String {
         match pick {
             Pick::Here => {
@@ -318,25 +319,24 @@ impl Comparing {
         }
     }
 
-    /// What each of the worlds is called: by the one setting in which they differ, or by what was chosen.
+    /// The labels of the two runs: the one setting in which they differ, or else the names of the choices.
     pub(crate) fn labels(&self) -> [String; 2] {
         let by_setting = self.arena.as_ref().and_then(|arena| arena.comparison.setup().labels());
         by_setting.unwrap_or_else(|| [self.name(&self.picks[0]), self.name(&self.picks[1])])
     }
 
-    /// The branches other than the one from which it was opened.
+    /// The branches other than the current one.
     pub(crate) fn others(&self) -> impl Iterator<Item = &Branch> {
         self.branches.iter().filter(|branch| branch.id != self.current)
     }
 
-    /// Goes to a moment.
     pub(crate) fn seek(&mut self, to: Span) {
         let Some(arena) = &mut self.arena else { return };
         arena.comparison.seek(to);
         self.refresh(true);
     }
 
-    /// Lets time pass while it plays; says whether anything is to be drawn.
+    /// Advances playback by one frame. Returns whether to render again.
     pub(crate) fn frame(&mut self, at_ms: f64) -> bool {
         let span = self.pacer.frame(at_ms, self.speed);
         let Some(arena) = &mut self.arena else { return false };
@@ -352,7 +352,7 @@ impl Comparing {
         true
     }
 
-    /// Lets time run or stand; at the end it begins again.
+    /// Plays or pauses. Playing at the end restarts from the beginning.
     pub(crate) fn play(&mut self, playing: bool) {
         self.playing = playing && self.is_ready();
         self.pacer.pause();
@@ -362,7 +362,7 @@ impl Comparing {
         }
     }
 
-    /// The moment of what is told next in either world, or of what was told before.
+    /// The time of the next or previous notable event in either run.
     pub(crate) fn neighbour(&self, forward: bool) -> Option<Span> {
         let comparison = &self.arena.as_ref()?.comparison;
         let now = comparison.now();
@@ -370,27 +370,27 @@ impl Comparing {
         if forward { moments.filter(|at| *at > now).min() } else { moments.filter(|at| *at < now).max() }
     }
 
-    /// Takes the views anew; situations and numbers too, if something changed and they were not taken a moment ago.
+    /// Refreshes both scenes. The status texts and numbers are throttled unless `at_once` is set.
     fn refresh(&mut self, at_once: bool) {
         let at_end = self.at_end;
         let Some(arena) = &mut self.arena else { return };
         let now_ms = dom::now_ms();
-        let looks = at_once || now_ms - arena.looked_at_ms >= LOOK_EVERY_MS;
+        let is_due = at_once || now_ms - arena.refreshed_at_ms >= REFRESH_INTERVAL_MS;
         for (shown, side) in arena.shown.iter_mut().zip(Side::BOTH) {
             shown.scene.refresh(arena.comparison.world(side).session());
-            if looks {
+            if is_due {
                 shown.situation = arena.comparison.situation(side);
             }
         }
-        if looks {
-            arena.looked_at_ms = now_ms;
+        if is_due {
+            arena.refreshed_at_ms = now_ms;
             if !at_end {
                 arena.rows_now = Shared::new(arena.comparison.outcome_now());
             }
         }
     }
 
-    /// Shows the outcome at the end, or now.
+    /// Switches the table between the final outcome and the current one.
     pub(crate) fn show_at_end(&mut self, at_end: bool) {
         self.at_end = at_end;
         self.refresh(true);
@@ -405,19 +405,19 @@ impl Comparing {
 
     /// Draws the messages in flight.
     pub(crate) fn paint(&self) {
-        for Shown { scene, stage, .. } in self.arena.iter().flat_map(|arena| &arena.shown) {
+        for RunView { scene, stage, .. } in self.arena.iter().flat_map(|arena| &arena.shown) {
             stage.paint(&scene.scene, &scene.live, scene.traffic());
         }
     }
 }
 
-/// A setting that the scenario does not have: what is compared where nobody says what.
+/// A setting that differs from the scenario's, to compare against by default.
 pub(crate) fn another_setting(scenario: &Scenario) -> String {
     let rule = scenario.another_rule().map(|Override { key, value }| format!("{key} = {value}"));
     rule.unwrap_or_else(|| "policy.failover = manual".to_owned())
 }
 
-/// The scenario with the setting of a line.
+/// The scenario with a `key = value` line applied.
 pub(crate) fn changed(scenario: &Scenario, line: &str) -> Result<Scenario, String> {
     let Some(Override { key, value }) = override_from_line(line) else {
         return Err("Enter a key and a value, such as policy.checksums = false.".to_owned());

@@ -1,4 +1,4 @@
-//! What came of the two worlds: a table with what is better.
+//! The table that compares the outcomes of the two runs.
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_session::analysis::{Judgement, Measure, OutcomeRow, Side};
@@ -14,14 +14,14 @@ pub(crate) struct Props {
     pub(crate) rows: Shared<Vec<OutcomeRow>>,
     pub(crate) labels: [String; 2],
     pub(crate) summary: String,
-    /// Whether it is of the end, and not of now.
+    /// Whether the rows show the final outcome rather than the current one.
     pub(crate) at_end: bool,
     pub(crate) end: Span,
     pub(crate) now: Span,
     pub(crate) act: Callback<Act>,
 }
 
-/// Draws the table, and again only when something of it changed.
+/// A component, so that the table is rendered again only when it changes.
 #[component]
 pub(crate) fn Outcomes(props: &Props) -> Html {
     let Props { rows, labels, summary, at_end, end, now, act } = props;

@@ -1,14 +1,14 @@
-//! One of the two worlds: its letter, its stage, and its situation.
+//! One of the two runs: its letter, its stage and its status.
 
 use replicarium_session::analysis::{Mood, Side};
 use yew::prelude::*;
 
-use super::state::Shown;
+use super::state::RunView;
 use super::{class, letter};
 use crate::act::Act;
 use crate::stage::LabStage;
 
-pub(crate) fn draw(side: Side, label: &str, shown: &Shown, act: &Callback<Act>) -> Html {
+pub(crate) fn draw(side: Side, label: &str, shown: &RunView, act: &Callback<Act>) -> Html {
     let situation = &shown.situation;
     let (mood, chip) = match situation.mood {
         Mood::Bad => ("bad", "lost"),

@@ -1,4 +1,4 @@
-//! The dialog that takes any command and any setting as a line of text, as in a scenario's file.
+//! The dialog that accepts any command or setting as a line of text, in the syntax of scenario files.
 
 mod all;
 
@@ -21,10 +21,10 @@ const NOTE: &str = "Commands and live settings such as checksums = off take effe
                     such as latency = 80 ms, restart the scenario with the same seed. Type help to list them all.";
 const HELP_NOTE: &str = "Here is what you can type. Click an example to fill it in.";
 
-/// A line that can be tried, and what it does.
+/// An example line and its description.
 type Example = (&'static str, &'static str);
 
-/// The same where it follows from the scenario.
+/// An example that is derived from the scenario.
 type OwnExample = (AttrValue, AttrValue);
 
 /// Every kind of command.
@@ -76,7 +76,7 @@ const ON_ALL: [Example; 3] = [
     ("cut all", "Cuts every link between servers"),
 ];
 
-/// What can be set of every cluster, with a value that is not the usual one.
+/// The settings that every cluster has, each with a non-default value.
 const SETTINGS: [Example; 15] = [
     ("policy.failover = \"manual\"", "Whether failover is automatic or manual"),
     ("policy.checksums = false", "Whether servers detect corrupt copies"),
@@ -95,7 +95,7 @@ const SETTINGS: [Example; 15] = [
     ("chaos.bad_link = { per_minute = 30, lasts = \"500 ms\" }", "Random link faults"),
 ];
 
-/// What can be set of the files' protocol, each rule with a value that it does not have.
+/// An example for each setting of the files' protocol, with a value other than the current one.
 fn own_settings(scenario: &Scenario) -> Vec<OwnExample> {
     let policy = &scenario.settings.policy;
     let example = |offered: &Offered| {
@@ -122,7 +122,7 @@ fn help_topic(line: &str) -> Option<String> {
     ["help", "?", "commands"].contains(&first.to_lowercase().as_str()).then(|| topic.trim().to_lowercase())
 }
 
-/// What a line asks for.
+/// A parsed line.
 #[derive(Debug)]
 enum Entry {
     Command(Command),
@@ -130,14 +130,14 @@ enum Entry {
     Setting(Arc<Scenario>),
 }
 
-/// The client whose background workload is meant when nobody says which: the first that has one.
-fn busy(scenario: &Scenario) -> ClientId {
+/// The client that workload commands apply to by default: the first one with a workload.
+fn default_client(scenario: &Scenario) -> ClientId {
     let clients = (1..).zip(&scenario.settings.clients);
     ClientId(clients.filter(|(_, client)| client.workload.is_some()).map(|(number, _)| number).next().unwrap_or(1))
 }
 
-/// The setting that a line begins the scenario again with: what has a dot in its key, and what holds from the beginning.
-fn beginning(line: &str) -> Option<Override> {
+/// The override in a line that restarts the scenario: a dotted key, or a setting that only applies from the start.
+fn restart_override(line: &str) -> Option<Override> {
     let is_whole = |(key, _): &(&str, &str)| key.contains('.') && !key.trim().contains(' ');
     match line.split_once('=').filter(is_whole) {
         Some((key, value)) => Some(Override { key: key.trim().to_owned(), value: value.trim().to_owned() }),
@@ -145,9 +145,9 @@ fn beginning(line: &str) -> Option<Override> {
     }
 }
 
-/// Reads a line: a setting that holds from the beginning, or else a command.
+/// Parses a line as a setting that restarts the scenario, or else as a command.
 fn read(line: &str, scenario: &Scenario, number: u64) -> Result<Entry, String> {
-    match beginning(line) {
+    match restart_override(line) {
         Some(Override { key, value }) => {
             let changed = protocol::set(scenario, &key, &value).map_err(|error| {
                 let fitted = (key == protocol::KEY).then(|| fit::fit(scenario, &[(key, value)], &|_| true));
@@ -158,9 +158,9 @@ fn read(line: &str, scenario: &Scenario, number: u64) -> Result<Entry, String> {
             })?;
             Ok(Entry::Setting(Arc::new(changed)))
         }
-        None => command_from_line(line, number, busy(scenario)).map(Entry::Command).map_err(|error| {
+        None => command_from_line(line, number, default_client(scenario)).map(Entry::Command).map_err(|error| {
             let is_field = error.split_once(": ").is_some_and(|(field, _)| !field.contains(' '));
-            // A field is written as it has to be.
+            // Don't capitalise a field name.
             if is_field { format!("{error}.") } else { labels::sentence(&error) }
         }),
     }
@@ -169,11 +169,10 @@ fn read(line: &str, scenario: &Scenario, number: u64) -> Result<Entry, String> {
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) scenario: Arc<Scenario>,
-    /// The cluster, for what `all` means.
+    /// The cluster, for expanding `all`.
     pub(crate) view: Shared<View>,
-    /// How many commands were given, which tells made-up contents apart.
+    /// The number of commands so far, which makes generated file contents unique.
     pub(crate) given: u64,
-    /// What is shown as locked.
     #[prop_or_default]
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
@@ -188,8 +187,8 @@ pub(crate) enum Msg {
 pub(crate) struct CommandDialog {
     line: String,
     field: NodeRef,
-    complaint: Option<String>,
-    /// The topic on which help was asked for.
+    error_message: Option<String>,
+    /// The topic of the last `help` command.
     help: Option<String>,
 }
 
@@ -198,18 +197,18 @@ impl Component for CommandDialog {
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
-        Self { line: String::new(), field: NodeRef::default(), complaint: None, help: None }
+        Self { line: String::new(), field: NodeRef::default(), error_message: None, help: None }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Line(line) => {
                 self.line = line;
-                self.complaint = None;
+                self.error_message = None;
             }
             Msg::Try(line) => {
                 self.line = line.to_string();
-                self.complaint = None;
+                self.error_message = None;
                 if let Some(field) = self.field.cast::<HtmlInputElement>() {
                     field.focus().ok();
                 }
@@ -244,8 +243,8 @@ impl Component for CommandDialog {
                         <input type="text" data-testid="command-line" autocomplete="off" autocapitalize="off" spellcheck="false"
                             placeholder="kill S1" value={self.line.clone()} oninput={on_line} ref={self.field.clone()} />
                     </label>
-                    <p key="note" class={if self.complaint.is_some() { "complaint" } else { "note" }} role="status" data-testid="command-note">
-                        { self.complaint.as_deref().unwrap_or(note) }
+                    <p key="note" class={if self.error_message.is_some() { "complaint" } else { "note" }} role="status" data-testid="command-note">
+                        { self.error_message.as_deref().unwrap_or(note) }
                     </p>
                     if let Some(note) = ctx.props().locks.note() {
                         <p key="locks" class="note">{ note }</p>
@@ -269,7 +268,7 @@ impl CommandDialog {
             self.line.clear();
             return;
         }
-        let parse = |line: &str| command_from_line(line, props.given, busy(&props.scenario)).ok();
+        let parse = |line: &str| command_from_line(line, props.given, default_client(&props.scenario)).ok();
         let act = match all::expand(&line, &props.view, parse) {
             Some(commands) => commands.map(|commands| Act::ApplyAll(commands, line)),
             None => read(&line, &props.scenario, props.given).map(|entry| match entry {
@@ -282,7 +281,7 @@ impl CommandDialog {
                 props.act.emit(Act::CloseDialog);
                 props.act.emit(act);
             }
-            Err(complaint) => self.complaint = Some(complaint),
+            Err(error_message) => self.error_message = Some(error_message),
         }
     }
 
@@ -334,7 +333,7 @@ impl CommandDialog {
 /// Whether an example is locked: a command by its name, a setting by its key.
 fn is_locked(line: &str, Props { locks, view, .. }: &Props) -> Option<&'static str> {
     let parse = |line: &str| command_from_line(line, 0, ClientId(1)).ok();
-    match beginning(line) {
+    match restart_override(line) {
         Some(Override { key, value }) => locks.marks(&Act::Policy(PolicyAct::Again(vec![(key, value)]))),
         None => locks.mark(&parse(line).or_else(|| all::expand(line, view, parse)?.ok()?.into_iter().next())?),
     }
@@ -351,7 +350,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_example_can_be_read() {
+    fn every_example_parses() {
         let scenario = &Scenario::all()[0];
         for (line, _) in COMMANDS {
             assert!(matches!(read(line, scenario, 1), Ok(Entry::Command(_))), "{line}: {:?}", read(line, scenario, 1));
@@ -385,9 +384,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_one_sentence() {
+    fn an_error_is_one_sentence() {
         let scenario = &Scenario::all()[0];
-        for (line, said) in [
+        for (line, expected) in [
             ("", "expected a command"),
             ("kil S1", "Did you mean kill S1?"),
             ("explode = \"S1\"", "is not a command"),
@@ -397,7 +396,10 @@ mod tests {
             ("policy.ack = 1", "unknown field `ack`"),
         ] {
             let sentence = read(line, scenario, 1).expect_err("it is wrong").to_lowercase();
-            assert!(sentence.contains(&said.to_lowercase()) && sentence.ends_with(['.', '?']), "{line}: {sentence}");
+            assert!(
+                sentence.contains(&expected.to_lowercase()) && sentence.ends_with(['.', '?']),
+                "{line}: {sentence}"
+            );
         }
     }
 
@@ -407,7 +409,7 @@ mod tests {
             let dialog = CommandDialog {
                 line: String::new(),
                 field: NodeRef::default(),
-                complaint: None,
+                error_message: None,
                 help: help_topic(line),
             };
             assert!(dialog.help.is_some(), "{line}");

@@ -1,4 +1,4 @@
-//! The dialog with what can be saved as a file.
+//! The export dialog.
 
 use yew::prelude::*;
 
@@ -6,7 +6,7 @@ use super::modal::Modal;
 use crate::act::spacetime::View;
 use crate::act::{Act, Export};
 
-/// What is saved, what is in it, and as what it can be saved.
+/// An export's title, description and file formats.
 type Row = (&'static str, &'static str, &'static [(Export, &'static str, &'static str)]);
 
 const ROWS: [Row; 5] = [
@@ -34,7 +34,7 @@ const ROWS: [Row; 5] = [
 ];
 
 pub(crate) fn draw(act: &Callback<Act>) -> Html {
-    let rows = ROWS.iter().map(|(title, says, kinds)| {
+    let rows = ROWS.iter().map(|(title, description, kinds)| {
         let buttons = kinds.iter().map(|(what, label, slug)| {
             let (act, what) = (act.clone(), *what);
             let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Export(what)));
@@ -44,7 +44,7 @@ pub(crate) fn draw(act: &Callback<Act>) -> Html {
         });
         html! {
             <li key={*title}>
-                <span key="what"><b>{ *title }</b><small>{ *says }</small></span>
+                <span key="what"><b>{ *title }</b><small>{ *description }</small></span>
                 <span key="kinds" class="kinds">{ for buttons }</span>
             </li>
         }

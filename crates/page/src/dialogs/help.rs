@@ -1,4 +1,4 @@
-//! The dialog with what the page is, and its keys.
+//! The help dialog.
 
 use replicarium_engine::world::View;
 use yew::prelude::*;
@@ -7,7 +7,7 @@ use super::modal::Modal;
 use crate::act::Act;
 use crate::keys;
 
-/// The list of keys, and what the page is. With a view, it mentions only what that cluster has.
+/// An introduction and the list of shortcuts. Given a view, it mentions only what that cluster has.
 pub(crate) fn draw(view: Option<&View>, act: &Callback<Act>) -> Html {
     html! {
         <Modal key="help" title="Replicarium" wide=true act={act.clone()}>

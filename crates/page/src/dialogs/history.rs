@@ -1,4 +1,4 @@
-//! The dialog that judges a history, the run's or a file's, and draws it.
+//! The dialog that checks and draws the history of a run or a file.
 
 use std::rc::Rc;
 
@@ -18,7 +18,7 @@ use crate::browser::slice::{self, Next};
 
 const BARS: usize = 12;
 const ANOMALIES_SHOWN: usize = 5;
-/// How much is done between two looks at the clock.
+/// The amount of work between checks of the time slice.
 const EVENTS_AT_ONCE: usize = 2_000;
 const STEPS_AT_ONCE: u64 = 20_000;
 
@@ -31,7 +31,7 @@ pub(crate) struct Props {
 pub(crate) enum Msg {
     Slice,
     Key(usize),
-    /// Shows the operations from this one of the key on.
+    /// Shows the key's operations starting at this index.
     From(usize),
     Anomaly(usize),
     SaveHistory,
@@ -49,7 +49,7 @@ enum Work {
     Failed(String),
 }
 
-/// What the user says about a file.
+/// The user's options for checking a history file.
 #[derive(Default)]
 struct Options {
     initial: String,

@@ -1,4 +1,4 @@
-//! The frame that all dialogs have.
+//! The frame shared by all dialogs.
 
 use gloo::events::EventListener;
 use web_sys::HtmlDialogElement;
@@ -16,7 +16,7 @@ pub(crate) struct ModalProps {
     pub(crate) wide: bool,
 }
 
-/// A modal dialog of the browser's own: it keeps the focus, and Escape closes it.
+/// A native modal dialog. It traps the focus, and Escape closes it.
 pub(crate) struct Modal {
     dialog: NodeRef,
     closed: Option<EventListener>,
@@ -48,7 +48,7 @@ impl Component for Modal {
         }
         self.closed = None;
         if let Some(dialog) = self.dialog.cast::<HtmlDialogElement>() {
-            // Closed by its own method, the dialog gives the focus back to where it came from.
+            // Calling `close` returns the focus to the element that had it before.
             dialog.close();
         }
         if dom::focused().is_none_or(|element| element.tag_name() == "BODY") {

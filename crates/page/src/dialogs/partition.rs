@@ -1,4 +1,4 @@
-//! The dialog in which a person picks a side, and cuts it off from all others.
+//! The dialog for choosing nodes and partitioning them from the rest.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +27,7 @@ pub(crate) struct PartitionDialog {
     direction: Direction,
 }
 
-/// The directions in which a partition loses messages: a slug, and a sentence.
+/// The directions in which a partition can drop messages, each with a slug and a description.
 const DIRECTIONS: [(Direction, &str, &str); 3] = [
     (Direction::Both, "both", "Block messages in both directions."),
     (Direction::OutOf, "out", "Block outgoing messages only."),
@@ -104,7 +104,7 @@ impl Component for PartitionDialog {
     }
 }
 
-/// All nodes, each with a word about it where its name doesn't say it.
+/// All nodes, each with a short description unless its name is enough.
 fn all(view: &View) -> Vec<(NodeId, String)> {
     let servers = view
         .servers

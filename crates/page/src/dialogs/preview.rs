@@ -14,7 +14,7 @@ pub(crate) struct PreviewProps {
     pub(crate) act: Callback<Act>,
 }
 
-/// Shows a file's bytes; the address that it makes for an image lives as long as it does.
+/// Shows a file's bytes. The object URL is revoked when the component is dropped.
 pub(crate) struct Preview {
     url: ObjectUrl,
 }

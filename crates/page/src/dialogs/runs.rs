@@ -1,4 +1,4 @@
-//! The dialog with the runs that this browser keeps.
+//! The dialog that lists the runs saved in this browser.
 
 use yew::prelude::*;
 

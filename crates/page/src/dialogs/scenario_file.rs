@@ -1,4 +1,4 @@
-//! A file that is meant as a scenario: what was read of it, and the dialog that offers it or says what is wrong.
+//! The dialog that offers to open a scenario file, or explains why it is invalid.
 
 use std::sync::Arc;
 
@@ -9,11 +9,10 @@ use crate::act::Act;
 use crate::act::candidate::Candidate;
 use crate::dialogs::modal::Modal;
 
-/// Draws the dialog.
 pub(crate) fn draw(candidate: &Candidate, act: &Callback<Act>) -> Html {
     match &candidate.read {
         Ok(scenario) => offer(candidate, scenario, act),
-        Err(sentence) => complaint(candidate, sentence, act),
+        Err(sentence) => error_dialog(candidate, sentence, act),
     }
 }
 
@@ -37,7 +36,7 @@ fn offer(candidate: &Candidate, scenario: &Arc<Scenario>, act: &Callback<Act>) -
     }
 }
 
-fn complaint(candidate: &Candidate, sentence: &str, act: &Callback<Act>) -> Html {
+fn error_dialog(candidate: &Candidate, sentence: &str, act: &Callback<Act>) -> Html {
     let again = {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| {

@@ -11,7 +11,7 @@ use crate::act::Act;
 /// The link that replays this run.
 pub(crate) fn draw(link: &str, copied: Option<bool>, stand_ins: &[String], act: &Callback<Act>) -> Html {
     let onfocus = Callback::from(|event: FocusEvent| {
-        // A text area has `select` too; the call goes by name.
+        // A text area also has `select`, and JavaScript looks the method up by name.
         let field: HtmlInputElement = event.target_unchecked_into();
         field.select();
     });
@@ -43,7 +43,7 @@ pub(crate) fn draw(link: &str, copied: Option<bool>, stand_ins: &[String], act: 
     }
 }
 
-/// What stands in the place of a link that would be wrong.
+/// The dialog for a run that can't be shared as a link.
 pub(crate) fn no_link(reason: &str, scenario: &Scenario, act: &Callback<Act>) -> Html {
     let instead = if scenario.is_built_in() {
         "Go back to an earlier moment and share that one.".to_owned()

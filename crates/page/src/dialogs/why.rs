@@ -1,4 +1,4 @@
-//! Why a file is lost, stale or out of reach: the chain of events, and the change that would have saved it.
+//! Explains why a file is lost, stale or unavailable, with the chain of events and a change that would have saved it.
 
 use std::rc::Rc;
 
@@ -11,12 +11,12 @@ use crate::act::Act;
 use crate::dialogs::modal::Modal;
 use crate::labels;
 
-/// The question why, and the search for what would have helped.
+/// The search for the causes of a file's state and for a fix.
 pub(crate) struct Question {
     causes: Option<CauseSearch>,
     remedies: Option<Remedies>,
     pub(crate) shown: Shown,
-    /// Whether time ran before it was asked: it goes on afterwards.
+    /// Whether opening the dialog paused playback, which then resumes when it closes.
     pub(crate) halted_time: bool,
 }
 
@@ -24,13 +24,13 @@ pub(crate) struct Question {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Shown {
     file: String,
-    /// When the learner enters, from which the visible clock counts.
+    /// The visible clock's 0.
     start: Time,
     /// The explanation, or the sentence that says why there is none.
     explanation: Result<Rc<Explanation>, String>,
-    /// How far the search for the causes of a loss is, while it runs.
+    /// The progress of the search for the causes of a loss, while it runs.
     testing: Option<Progress>,
-    /// How far the search for a remedy is, if it has begun.
+    /// The progress of the search for a remedy, once it has started.
     progress: Option<Progress>,
     report: Option<Rc<RemediesFound>>,
 }
@@ -51,7 +51,7 @@ impl Question {
         Self { causes: causes.ok(), remedies: None, shown, halted_time }
     }
 
-    /// Begins to look for the cheapest change that would have saved the file.
+    /// Starts the search for the cheapest change that would have saved the file.
     pub(crate) fn seek_remedy(&mut self, session: &Session) {
         if let Ok(remedies) = Remedies::new(session, &self.shown.file) {
             self.shown.progress = Some(remedies.progress());
@@ -59,7 +59,7 @@ impl Question {
         }
     }
 
-    /// Searches for the causes, and then for a remedy, for a slice of time; says whether there is more to do.
+    /// Searches for the causes, and then for a remedy, for one time slice. Returns whether there is more to do.
     pub(crate) fn slice(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
         if let Some(causes) = &mut self.causes {
             self.shown.testing = causes.go_on(&mut has_time);
@@ -83,7 +83,6 @@ impl Question {
     }
 }
 
-/// Draws the dialog.
 pub(crate) fn draw(shown: &Shown, act: &Callback<Act>) -> Html {
     html! {
         <Modal key="why" title={format!("Why? {}", shown.file)} act={act.clone()} wide=true>
@@ -157,7 +156,7 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
     }
 }
 
-/// What comes of a remedy, and the settings to begin again with.
+/// The evidence for a remedy, and the settings to rerun with.
 fn proof(remedy: &Remedy, act: &Callback<Act>) -> Html {
     let settings: Vec<String> = remedy.settings.iter().map(ToString::to_string).collect();
     let onclick = {

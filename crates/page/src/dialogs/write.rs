@@ -1,4 +1,4 @@
-//! The dialog in which a person writes a text file.
+//! The dialog for writing a text file.
 
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::{Command, Placement, ServerStatus, View};
@@ -26,7 +26,7 @@ pub(crate) struct WriteDialog {
     name_field: NodeRef,
     text_field: NodeRef,
     copies_field: NodeRef,
-    complaint: Option<&'static str>,
+    error: Option<&'static str>,
 }
 
 impl Component for WriteDialog {
@@ -40,7 +40,7 @@ impl Component for WriteDialog {
             name_field: NodeRef::default(),
             text_field: NodeRef::default(),
             copies_field: NodeRef::default(),
-            complaint: None,
+            error: None,
         }
     }
 
@@ -48,12 +48,12 @@ impl Component for WriteDialog {
         match msg {
             Msg::Name(name) => {
                 self.name = name;
-                self.complaint = None;
+                self.error = None;
             }
             Msg::Submit => {
                 let name = self.name.trim().to_owned();
                 if name.is_empty() {
-                    self.complaint = Some("Give the file a name.");
+                    self.error = Some("Give the file a name.");
                     return true;
                 }
                 let text = self.text_field.cast::<HtmlTextAreaElement>().map(|field| field.value()).unwrap_or_default();
@@ -75,7 +75,7 @@ impl Component for WriteDialog {
 
     fn rendered(&mut self, ctx: &Context<Self>, first_render: bool) {
         if first_render {
-            // A known file's name is settled, so its text comes first.
+            // An existing file already has a name, so focus its text.
             if ctx.props().draft.known {
                 if let Some(field) = self.text_field.cast::<HtmlTextAreaElement>() {
                     field.focus().ok();
@@ -131,7 +131,7 @@ impl Component for WriteDialog {
                         </select>
                     </label>
                     <p key="note" class="note" role="status">
-                        { if let Some(complaint) = self.complaint { complaint.to_owned() }
+                        { if let Some(error) = self.error { error.to_owned() }
                           else if known { "This file already exists. Your write creates a new version on the servers that store it.".to_owned() }
                           else if let Some(roles) = view.policy.description().roles() { format!("The update goes to the {} first, which forwards it to the {}s.", roles.leader, roles.follower) }
                           else { "The write goes to one of the file's servers, which passes it on to the others.".to_owned() } }

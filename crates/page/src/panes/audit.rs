@@ -1,4 +1,4 @@
-//! The audit for single points of failure: it runs between the frames, a few cases at a time.
+//! The audit for single points of failure. It runs between frames, a few cases at a time.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::labels;
 
-/// An audit under way, or what it has found.
+/// A running or finished audit.
 pub(crate) struct Inquiry {
     audit: Audit,
     pub(crate) shown: Shown,
@@ -19,12 +19,12 @@ pub(crate) struct Inquiry {
 /// What the pane shows of an audit.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Shown {
-    /// The moment from which every failure is tried.
+    /// The time at which each failure is injected.
     from: Time,
-    /// When the learner enters, from which the visible clock counts.
+    /// The visible clock's 0.
     start: Time,
     progress: Progress,
-    /// What was found; none while it runs.
+    /// The findings, or `None` while the audit runs.
     report: Option<Rc<AuditFindings>>,
 }
 
@@ -35,7 +35,7 @@ impl Inquiry {
         Self { audit, shown }
     }
 
-    /// Tries cases for a slice of time; says whether there is more to try.
+    /// Tries cases for one time slice. Returns whether there are more to try.
     pub(crate) fn slice(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
         while self.shown.report.is_none() {
             match self.audit.go_on(&mut has_time) {
@@ -127,7 +127,7 @@ fn result(shown: &Shown, act: &Callback<Act>) -> Html {
             if !report.already.is_empty() {
                 <h2>{ "Already damaged" }</h2>
                 <ul class="findings">
-                    { for report.already_sentences().into_iter().map(|told| html! { <li>{ told }</li> }) }
+                    { for report.already_sentences().into_iter().map(|text| html! { <li>{ text }</li> }) }
                 </ul>
             }
             { list("Single points of failure", no_single, &singles, shown, act) }
@@ -150,20 +150,20 @@ fn result(shown: &Shown, act: &Callback<Act>) -> Html {
     }
 }
 
-/// How many findings about the same are told before the others are folded.
+/// The number of findings shown per group. The rest are collapsed.
 const UNFOLDED: usize = 3;
 
 fn list(title: &'static str, none: &'static str, findings: &[&Finding], shown: &Shown, act: &Callback<Act>) -> Html {
-    let groups = by_victim(findings);
+    let groups = group_by_harm(findings);
     html! {
         <>
             <h2>{ title }</h2>
             if findings.is_empty() {
                 <p class="pane-note">{ none }</p>
             }
-            { for groups.iter().map(|(victim, findings)| html! {
-                <section key={victim.clone()} class="victim">
-                    <h3>{ victim }</h3>
+            { for groups.iter().map(|(heading, findings)| html! {
+                <section key={heading.clone()} class="victim">
+                    <h3>{ heading }</h3>
                     { rows(&findings[..findings.len().min(UNFOLDED)], shown, act) }
                     if findings.len() > UNFOLDED {
                         <details>
@@ -177,8 +177,8 @@ fn list(title: &'static str, none: &'static str, findings: &[&Finding], shown: &
     }
 }
 
-/// The findings by what they do and to what, in the order in which it first comes.
-fn by_victim<'a>(findings: &[&'a Finding]) -> Vec<(String, Vec<&'a Finding>)> {
+/// Groups the findings by their worst harm and the files it affects, in order of first occurrence.
+fn group_by_harm<'a>(findings: &[&'a Finding]) -> Vec<(String, Vec<&'a Finding>)> {
     let mut groups: Vec<(String, Vec<&Finding>)> = Vec::new();
     for finding in findings {
         let Some(worst) = finding.harms.first() else { continue };
@@ -192,16 +192,16 @@ fn by_victim<'a>(findings: &[&'a Finding]) -> Vec<(String, Vec<&'a Finding>)> {
             0 => String::new(),
             more => format!(" and {more} more"),
         };
-        let victim = format!("{what} {}{more}", names.join(", "));
-        match groups.iter_mut().find(|(known, _)| *known == victim) {
+        let heading = format!("{what} {}{more}", names.join(", "));
+        match groups.iter_mut().find(|(known, _)| *known == heading) {
             Some((_, known)) => known.push(finding),
-            None => groups.push((victim, vec![finding])),
+            None => groups.push((heading, vec![finding])),
         }
     }
     groups
 }
 
-/// How many names a heading has.
+/// The maximum number of names in a heading.
 const NAMES: usize = 3;
 
 fn rows(findings: &[&Finding], shown: &Shown, act: &Callback<Act>) -> Html {
@@ -228,14 +228,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn findings_are_grouped_by_what_they_do_and_what_is_so_already_is_told_once() {
+    fn findings_are_grouped_by_harm_and_existing_damage_is_listed_once() {
         let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
         let mut session = Session::new(scenario, 61);
         let mut inquiry = Inquiry::new(&session);
         while inquiry.slice(|| true) {}
         let report = inquiry.shown.report.clone().expect("it has ended");
         let findings: Vec<&Finding> = report.findings.iter().collect();
-        let groups = by_victim(&findings);
+        let groups = group_by_harm(&findings);
         assert_eq!(groups.iter().map(|(_, found)| found.len()).sum::<usize>(), findings.len());
         assert_eq!(groups[0].0, "Loses draft.txt");
         for server in [1, 2, 3] {
@@ -246,9 +246,9 @@ mod tests {
         session.advance(session.now() + replicarium_engine::sim::Span::from_millis(500));
         let mut inquiry = Inquiry::new(&session);
         while inquiry.slice(|| true) {}
-        let told = inquiry.shown.report.expect("it has ended").already_sentences();
-        let mut once = told.clone();
+        let text = inquiry.shown.report.expect("it has ended").already_sentences();
+        let mut once = text.clone();
         once.dedup();
-        assert!(!told.is_empty() && told == once, "{told:?}");
+        assert!(!text.is_empty() && text == once, "{text:?}");
     }
 }

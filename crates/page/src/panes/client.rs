@@ -8,9 +8,9 @@ use yew::prelude::*;
 
 use crate::act::{Act, Specimen};
 use crate::labels::{self, Shared};
-use crate::panes::ledger::specimen_buttons;
+use crate::panes::ledger::open_and_download_buttons;
 
-/// How many operations are listed.
+/// The maximum number of operations listed.
 const MOST: usize = 60;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -18,7 +18,7 @@ pub(crate) struct Props {
     pub(crate) view: Shared<View>,
     /// Why each failed operation failed.
     pub(crate) failures: Vec<(OperationId, Statement)>,
-    /// When the learner entered: the visible clock's 0.
+    /// The visible clock's 0.
     pub(crate) start: Time,
     pub(crate) act: Callback<Act>,
 }
@@ -81,7 +81,7 @@ fn item(
                 <p>{ labels::outcome(operation, failure, protocol) }</p>
                 if let Some(content) = content {
                     <div class="row-actions">
-                        { specimen_buttons(&Specimen { name: operation.name.to_string(), origin: "as read by the client".to_owned(), content }, act) }
+                        { open_and_download_buttons(&Specimen { name: operation.name.to_string(), origin: "as read by the client".to_owned(), content }, act) }
                     </div>
                 }
             </div>

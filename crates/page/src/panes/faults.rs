@@ -1,4 +1,4 @@
-//! The faults that are no click on the stage: disks, clocks, links, zones, partitions, the coordinator's nodes.
+//! The inspector's fault controls for disks, clocks, links, zones, partitions and coordinator nodes.
 
 use replicarium_engine::sim::{NodeId, ServerId};
 use replicarium_engine::world::{Command, LinkView, ServerView, View};
@@ -13,8 +13,8 @@ use crate::locks::Locks;
 /// The id of the note that says why controls of the pane are locked.
 pub(crate) const LOCKS_NOTE: &str = "pane-locks";
 
-/// A labelled list of states, of which one is the present one. What is locked can be chosen like the rest: then it is told why it
-/// isn't done, and the list shows the present state again.
+/// A labelled drop-down list of states. A locked state can still be selected. The page then explains the lock, and the
+/// list returns to the current state.
 fn chooser(id: &str, label: &str, choices: Choices, locks: &Locks, act: &Callback<Act>) -> Html {
     let Choices { present, all: choices } = choices;
     let is_locked = |choice: &faults::Choice| {
@@ -64,7 +64,7 @@ fn offer(offer: Offer, locks: &Locks, act: &Callback<Act>) -> Html {
     button(format!("fault-{}", offer.slug), offer.label, offer.command, locks, act)
 }
 
-/// What can go wrong with a server besides a crash: its disk, its clock, its connection, its zone.
+/// The controls for a server's disk, clock, connectivity and zone.
 pub(crate) fn of_server(server: &ServerView, view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
     html! {
         <div class="faults">
@@ -78,7 +78,7 @@ pub(crate) fn of_server(server: &ServerView, view: &View, locks: &Locks, act: &C
     }
 }
 
-/// One link of a server: whole, cut, cut in one direction, losing messages, or slow.
+/// The control for one of a server's links.
 pub(crate) fn of_link(server: ServerId, link: &LinkView, locks: &Locks, act: &Callback<Act>) -> Html {
     let own = NodeId::Server(server);
     let other = if link.first == own { link.second } else { link.first };
@@ -86,7 +86,7 @@ pub(crate) fn of_link(server: ServerId, link: &LinkView, locks: &Locks, act: &Ca
     chooser(&id, &format!("to {other}"), faults::link(own, link), locks, act)
 }
 
-/// A bit of one copy flips.
+/// The button that flips one bit of a copy.
 pub(crate) fn rot(server: ServerId, file: &str, locks: &Locks, act: &Callback<Act>) -> Html {
     let command = Command::Rot { server, file: file.to_owned(), bit: 77 };
     let (act, is_locked) = (act.clone(), locks.mark(&command));
@@ -98,7 +98,7 @@ pub(crate) fn rot(server: ServerId, file: &str, locks: &Locks, act: &Callback<Ac
     }
 }
 
-/// The nodes of the coordinator, each of which can crash.
+/// The coordinator's nodes, each with a button to crash or restart it.
 pub(crate) fn of_coordinator(view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
     let rows = view.coordinator.nodes.iter().map(|node| {
         let id = node.id;

@@ -1,4 +1,4 @@
-//! What a server holds, in words: its state, its links and its copies.
+//! The inspector: a server's state, links and copies.
 
 use replicarium_engine::sim::{NodeId, ServerId};
 use replicarium_engine::world::{ServerStatus, ServerView, View};
@@ -9,7 +9,7 @@ use crate::glossary::explained;
 use crate::labels::{self, Shared};
 use crate::locks::Locks;
 use crate::panes::faults;
-use crate::panes::ledger::specimen_buttons;
+use crate::panes::ledger::open_and_download_buttons;
 use crate::pieces;
 use crate::stage::service;
 
@@ -17,9 +17,8 @@ use crate::stage::service;
 pub(crate) struct Props {
     pub(crate) view: Shared<View>,
     pub(crate) selected: Option<ServerId>,
-    /// What the protocol of that server tells of it.
+    /// The protocol's description of the selected server.
     pub(crate) lines: Vec<(&'static str, String)>,
-    /// What is shown as locked.
     #[prop_or_default]
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
@@ -127,7 +126,7 @@ fn details(
     }
 }
 
-/// The copies of a server, each to be opened or downloaded as it lies there.
+/// A server's copies, each of which can be opened or downloaded exactly as stored.
 pub(crate) fn copies(server: &ServerView, view: &View, rotting: Option<&Locks>, act: &Callback<Act>) -> Html {
     let items = server.copies.iter().map(|copy| {
         let badge = labels::copy_badge(copy);
@@ -140,7 +139,7 @@ pub(crate) fn copies(server: &ServerView, view: &View, rotting: Option<&Locks>, 
                     <b>{ labels::fit(&copy.name, 20) }</b>
                     <small>{ format!("{} · {state} · {}", pieces::version(copy, view), labels::size(copy.content.size_bytes())) }</small>
                 </div>
-                { specimen_buttons(&specimen, act) }
+                { open_and_download_buttons(&specimen, act) }
                 if let Some(locks) = rotting {
                     { faults::rot(server.id, &copy.name, locks, act) }
                 }

@@ -1,4 +1,4 @@
-//! What must hold after every step: one calm line while all of it does, and what was broken, when, and how.
+//! The invariants: a single line while all hold, and the time and details of each violation.
 
 use replicarium_engine::check::Invariant;
 use replicarium_engine::replication::{Contract, Description};
@@ -28,7 +28,7 @@ fn checked(contracts: &[Contract], protocol: Description) -> impl Iterator<Item 
     all.filter(|invariant| invariant.holds_at_each_step()).filter(applies)
 }
 
-/// The name in words.
+/// An invariant's display name.
 fn name(invariant: Invariant, protocol: Description) -> String {
     labels::reword(&invariant.name().replace('-', " "), protocol)
 }
@@ -43,7 +43,7 @@ fn meaning(invariant: Invariant, protocol: Description) -> String {
     }
 }
 
-/// Whether anything promises an invariant.
+/// Whether any contract promises an invariant. With no contracts, all count as promised.
 fn is_promised(invariant: Invariant, contracts: &[Contract]) -> bool {
     contracts.is_empty() || contracts.iter().any(|contract| invariant.is_promised(contract))
 }
@@ -68,7 +68,7 @@ fn summary(broken: &[Broken], contracts: &[Contract], protocol: Description, unp
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) broken: Shared<Vec<Broken>>,
-    /// What the cluster's files are promised.
+    /// The guarantees for the cluster's files.
     pub(crate) contracts: Vec<Contract>,
     pub(crate) protocol: Description,
     /// Why the invariants can hold although acknowledged data was lost.
@@ -97,14 +97,14 @@ impl Component for Invariants {
         };
         let names = checked(contracts, protocol).map(|invariant| {
             let failed = broken.iter().any(|one| one.invariant == invariant);
-            let (mark, state, told) = match (failed, is_promised(invariant, contracts)) {
+            let (mark, state, label) = match (failed, is_promised(invariant, contracts)) {
                 (true, _) => ("✕", "broken", "broken"),
                 (false, true) => ("✓", "holds", "holds"),
                 (false, false) => ("–", "unpromised", "not guaranteed by this policy"),
             };
             html! {
                 <li key={invariant.name()} class={state} data-testid={format!("invariant-{invariant}")} data-state={state}>
-                    <span class="mark-sign" role="img" aria-label={told}>{ mark }</span>
+                    <span class="mark-sign" role="img" aria-label={label}>{ mark }</span>
                     <div><b>{ name(invariant, protocol) }</b><p>{ meaning(invariant, protocol) }if state == "unpromised" { <em>{ " Not guaranteed by this policy." }</em> }</p></div>
                 </li>
             }
@@ -112,7 +112,7 @@ impl Component for Invariants {
         html! {
             <section class={classes!("invariants", tone)} aria-label="Invariants" data-testid="invariants"
                 data-broken={broken.len().to_string()}>
-                <ul key="broken" class="broken-list">{ for broken.iter().enumerate().map(|(index, one)| break_of(index, one, protocol, act)) }</ul>
+                <ul key="broken" class="broken-list">{ for broken.iter().enumerate().map(|(index, one)| violation_item(index, one, protocol, act)) }</ul>
                 <details key="names">
                     <summary data-testid="invariants-summary">
                         <span class="mark-sign" aria-hidden="true">{ sign }</span>{ summary(broken, contracts, protocol, unpromised_loss.as_deref()) }
@@ -125,18 +125,18 @@ impl Component for Invariants {
     }
 }
 
-/// One that was broken: what is wrong, and a way to that moment.
-fn break_of(index: usize, one: &Broken, protocol: Description, act: &Callback<Act>) -> Html {
+/// A violation, with a button that seeks to it.
+fn violation_item(index: usize, one: &Broken, protocol: Description, act: &Callback<Act>) -> Html {
     let (act, at) = (act.clone(), one.at);
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Seek(at)));
     html! {
         <li key={index.to_string()} data-testid="violation" data-invariant={one.invariant.name()}>
             <b>{ format!("Violated: {}", name(one.invariant, protocol)) }</b>
             <p>{ &one.sentence }</p>
-            if let Some(noticed) = &one.noticed {
-                <p class="noticed">{ format!("Detected at this event: {noticed}") }</p>
+            if let Some(detected_at_event) = &one.detected_at_event {
+                <p class="noticed">{ format!("Detected at this event: {detected_at_event}") }</p>
             }
-            if one.within_reach {
+            if one.is_seekable {
                 <button class="quiet" data-testid="violation-jump" {onclick}>{ format!("Go to {}", one.clock) }</button>
             } else {
                 <p class="noticed">{ format!("This happened at {}, during setup.", one.clock) }</p>
@@ -153,7 +153,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_line_counts_invariants_and_not_how_often_they_were_broken() {
+    fn the_summary_counts_invariants_rather_than_violations() {
         let protocol = replicarium_engine::replication::Policy::default().description();
         let summary = |broken: &[Broken], contracts: &[Contract], loss| summary(broken, contracts, protocol, loss);
         assert_eq!(summary(&[], &[], None), "All 9 invariants hold after every step");
@@ -176,9 +176,9 @@ mod tests {
             invariant: Invariant::OnePrimaryPerEpoch,
             at: Time::ZERO,
             clock: "0.000 s".to_owned(),
-            within_reach: false,
+            is_seekable: false,
             sentence: "Two are.".to_owned(),
-            noticed: None,
+            detected_at_event: None,
         };
         assert_eq!(summary(&[once.clone(), once], &[], Some(clause)), "1 of 9 invariants was violated");
     }

@@ -17,13 +17,12 @@ use crate::stage::service;
 pub(crate) struct Props {
     pub(crate) view: Shared<View>,
     pub(crate) broken: Shared<Vec<Broken>>,
-    /// What is shown as locked.
     #[prop_or_default]
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
 }
 
-/// Who leads, and who decides that.
+/// A note on how the protocol chooses its leader.
 fn leadership_note(view: &View) -> Option<Html> {
     let protocol = view.policy.description();
     let Some(Roles { leader, epoch, is_appointed, .. }) = protocol.roles() else {
@@ -57,7 +56,7 @@ impl Component for LedgerPane {
         let rows = html! { <ul key="rows" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, view, locks, act)) }</ul> };
         let invariants = html! { <Invariants key="invariants" broken={broken.clone()} contracts={view.contracts.clone()} protocol={view.policy.description()}
         unpromised_loss={view.ledger.unpromised_loss()} act={act.clone()} /> };
-        // All well is told below the files; what is broken comes before them.
+        // The invariants go below the files, unless one is violated.
         let parts = if broken.is_empty() { [rows, invariants] } else { [invariants, rows] };
         html! {
             <>
@@ -65,13 +64,13 @@ impl Component for LedgerPane {
                     <b>{ title }</b>
                     <small>
                         { sentence }
-                        // What is told here doesn't contradict the invariants, which hold as far as they are promised.
+                        // Explain why data can be lost while every promised invariant holds.
                         if verdict == Verdict::LostAcknowledged && broken.is_empty() { { " This policy doesn't protect against these faults." } }
                     </small>
                 </div>
                 <div key="parts">{ for parts }</div>
                 if !view.services.is_empty() {
-                    <div key="services" class="policy">{ who_serves(view) }</div>
+                    <div key="services" class="policy">{ service_duties(view) }</div>
                 }
                 <div key="policy" class="policy">
                     <h2>{ "Policy" }</h2>
@@ -92,24 +91,25 @@ impl Component for LedgerPane {
     }
 }
 
-/// A cluster that keeps no files has no ledger of copies: it says who serves.
+/// The pane for a cluster without files, which shows the serving instances instead of copies.
 fn services(view: &View, broken: &Shared<Vec<Broken>>, act: &Callback<Act>) -> Html {
     let serving = service::serving(view);
-    let is_well = !serving.is_empty();
+    let is_available = !serving.is_empty();
     html! {
         <>
-            <div key="headline" class={classes!("headline", if is_well { "safe" } else { "lost" })} data-testid="headline">
-                <b>{ if is_well { "The service is available." } else { "No instance is serving." } }</b>
+            <div key="headline" class={classes!("headline", if is_available { "safe" } else { "lost" })}
+                data-testid="headline">
+                <b>{ if is_available { "The service is available." } else { "No instance is serving." } }</b>
                 <small>{ "A service stores no files, so any instance can replace another." }</small>
             </div>
             <Invariants key="invariants" broken={broken.clone()} contracts={Vec::new()} protocol={Description::new(Layout::Fan).with_roles(Roles::PRIMARY)} act={act.clone()} />
-            <div key="services" class="policy">{ who_serves(view) }</div>
+            <div key="services" class="policy">{ service_duties(view) }</div>
         </>
     }
 }
 
-/// What each instance of each service does.
-fn who_serves(view: &View) -> Html {
+/// The duty of each instance of each service.
+fn service_duties(view: &View) -> Html {
     let rows = view.services.iter().map(|service| {
         let who = service.instances.iter().map(|instance| format!("{} {}", instance.server, replicarium_stage::scene::duty_word(instance.duty)));
         html! { <div key={service.name.clone()}><dt>{ &service.name }</dt><dd>{ who.collect::<Vec<_>>().join(", ") }</dd></div> }
@@ -122,15 +122,15 @@ fn who_serves(view: &View) -> Html {
     }
 }
 
-/// What is at risk is still kept: the headline says so in the tone of safety, and the line below warns.
+/// A file at risk is not lost, so the headline has the safe colour and only the line below it warns.
 fn headline_tone(verdict: Verdict) -> &'static str {
     if verdict == Verdict::AtRisk { "safe warned" } else { labels::verdict_tone(verdict) }
 }
 
-/// How many copies of a file are drawn one by one.
+/// The maximum number of copies that are drawn individually.
 const MOST_PIPS: usize = 9;
 
-/// How the copies fare, as in `2 fresh, 1 older, 1 missing`.
+/// Counts the copies by health, as in `2 fresh, 1 stale, 1 missing`.
 fn tally(row: &LedgerRow) -> String {
     let kinds = [CopyHealth::Fresh, CopyHealth::Stale, CopyHealth::Corrupt, CopyHealth::Missing];
     let parts: Vec<String> = kinds
@@ -161,7 +161,7 @@ fn row(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> Html
         Some(version) if row.is_deletion => format!("deletion acknowledged as {version}"),
         Some(version) => format!("{version} acknowledged"),
     };
-    // Where there are many copies, what the tally counts is drawn as a bar.
+    // With many copies, draw a bar instead of one pip each.
     let is_many = row.copies.len() > MOST_PIPS;
     let fresh = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();
     let pips = row.copies.iter().take(if is_many { 0 } else { MOST_PIPS }).map(|(server, health)| {
@@ -191,7 +191,7 @@ fn row(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> Html
     }
 }
 
-/// Whether there is something to explain: a loss, or a copy that is not as it should be.
+/// Whether there is something to explain: a lost or unavailable file, or a stale or corrupt copy.
 fn is_in_trouble(row: &LedgerRow) -> bool {
     let lost = matches!(row.verdict, Verdict::LostAcknowledged | Verdict::LostUnacknowledged | Verdict::Unavailable);
     lost || row.copies.iter().any(|(_, health)| matches!(health, CopyHealth::Stale | CopyHealth::Corrupt))
@@ -237,15 +237,15 @@ fn actions(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> 
             if let Some((version, content, _)) = last_read {
                 <span key="got" class="got">
                     { format!("C1 read {}:", version.map_or_else(String::new, |version| version.to_string())) }
-                    { specimen_buttons(&Specimen { name: row.name.clone(), origin: "as read by the client".to_owned(), content }, act) }
+                    { open_and_download_buttons(&Specimen { name: row.name.clone(), origin: "as read by the client".to_owned(), content }, act) }
                 </span>
             }
         </>
     }
 }
 
-/// Open and Download for some bytes.
-pub(crate) fn specimen_buttons(specimen: &Specimen, act: &Callback<Act>) -> Html {
+/// The Open and Download buttons for a file's contents.
+pub(crate) fn open_and_download_buttons(specimen: &Specimen, act: &Callback<Act>) -> Html {
     let open = {
         let (act, specimen) = (act.clone(), specimen.clone());
         Callback::from(move |_: MouseEvent| act.emit(Act::Open(crate::act::Dialog::Preview(specimen.clone()))))

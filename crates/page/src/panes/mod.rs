@@ -1,4 +1,4 @@
-//! The right side: its tabs, and the pane of the one that is chosen.
+//! The right sidebar: its tabs and the selected pane.
 
 pub(crate) mod audit;
 pub(crate) mod client;
@@ -30,23 +30,22 @@ use crate::spacetime::moment::{Moment, MomentStage};
 pub(crate) struct Props {
     pub(crate) tab: Tab,
     pub(crate) view: Shared<View>,
-    /// When the learner entered: the visible clock's 0.
+    /// The visible clock's 0.
     pub(crate) start: Time,
-    /// What was measured, as long as its tab shows it.
+    /// The metrics, kept current only while their tab is shown.
     pub(crate) figures: Shared<Figures>,
     pub(crate) broken: Shared<Vec<Broken>>,
     pub(crate) selected: Option<ServerId>,
-    /// What the protocol of that server tells of it, as long as its tab shows it.
+    /// The protocol's description of the selected server, while the inspector is shown.
     pub(crate) lines: Vec<(&'static str, String)>,
     /// Why each failed operation failed, as long as the client's tab is shown.
     #[prop_or_default]
     pub(crate) failures: Vec<(OperationId, Statement)>,
     pub(crate) audit: Option<Shown>,
-    /// What is told of the event that is selected in the space-time diagram.
+    /// The details of the event selected in the space-time diagram.
     pub(crate) event: Option<Shared<Told>>,
-    /// The stage of the moment that the space-time diagram tells of, while it is what is looked at.
+    /// The stage at the time of that event, while the diagram is shown.
     pub(crate) moment: Option<Shared<Moment>>,
-    /// What is shown as locked.
     #[prop_or_default]
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
@@ -106,7 +105,7 @@ impl Component for Panes {
         let labels = Tab::ALL.into_iter().map(|each| {
             let act = act.clone();
             let on = each == *tab;
-            // What is broken is told in the ledger; whoever looks at another tab must not miss it.
+            // Violations are listed in the ledger, so flag its tab for users who are looking at another.
             let alarm = each == Tab::Ledger && !broken.is_empty();
             html! {
                 <button key={each.title()} id={format!("tab-{}", each.slug())} role="tab" aria-selected={on.to_string()} aria-controls="pane"

@@ -10,22 +10,22 @@ use crate::act::{Act, PolicyAct};
 use crate::labels::Shared;
 use crate::time::speed::REAL_TIME;
 
-/// How many of a kind may begin in a minute at each server, as the panel offers it.
+/// The fault rates on offer, per kind, server and minute.
 const RATES: [u32; 6] = [0, 2, 5, 10, 20, 40];
-/// For how many seconds faults begin.
+/// The durations on offer, in seconds.
 const SPANS: [u64; 4] = [10, 20, 60, 300];
-/// How many operations a second the slider goes up to.
+/// The slider's maximum, in operations per second.
 const RATE_MOST: u32 = 100;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) tally: Shared<ChaosTally>,
     pub(crate) settings: Shared<WorldSettings>,
-    /// Whether faults still begin.
+    /// Whether chaos is still injecting faults.
     pub(crate) runs: bool,
     pub(crate) start: Time,
     pub(crate) is_open: bool,
-    /// How fast time goes, as one of the speeds.
+    /// The index of the playback speed.
     pub(crate) speed: usize,
     pub(crate) act: Callback<Act>,
 }
@@ -36,7 +36,7 @@ pub(crate) enum Msg {
 }
 
 pub(crate) struct ChaosPanel {
-    /// How often each kind is to begin.
+    /// The selected rate of each kind of fault.
     rates: Vec<(RandomFaultKind, u32)>,
     seconds: u64,
 }
@@ -103,7 +103,8 @@ impl ChaosPanel {
         self.rates.iter().copied().filter(|(kind, _)| can_happen(*kind)).collect()
     }
 
-    /// Lets the faults loose. The panel gives way to what they do; in slow motion minutes would pass before the first one.
+    /// Starts chaos and closes the panel, so that the faults are visible. It also leaves slow motion, in which the
+    /// first fault would take minutes.
     fn start(&self, props: &Props) -> Callback<MouseEvent> {
         let (act, rates, seconds) = (props.act.clone(), self.rates(props), self.seconds);
         let (is_open, is_slow) = (props.is_open, props.speed > REAL_TIME);
@@ -133,7 +134,7 @@ impl ChaosPanel {
                     event.prevent_default();
                     act.emit(Act::Policy(PolicyAct::ToggleChaos));
                 }
-                // The fields take these by themselves.
+                // The fields handle these keys themselves.
                 "ArrowLeft" | "ArrowRight" | "Home" | "End" => event.stop_propagation(),
                 _ => {}
             })
@@ -194,7 +195,7 @@ fn rate_field(link: &yew::html::Scope<ChaosPanel>, kind: RandomFaultKind, rate: 
     }
 }
 
-/// Two sliders for each client that does something in the background; without any, for the first.
+/// Two sliders for each client with a background workload, or for the first client if none has one.
 fn workloads(settings: &WorldSettings, act: &Callback<Act>) -> Html {
     let busy = |workload: &Option<replicarium_engine::client::Workload>| workload.is_some();
     let nobody = !settings.clients.iter().any(|client| busy(&client.workload));

@@ -1,4 +1,4 @@
-//! One control: a label, its value in the way that suits it, and the sentence on what it trades.
+//! The control for one setting: a label, a suitable input, and a sentence about the trade-off.
 
 use web_sys::{HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
@@ -11,15 +11,15 @@ use crate::glossary::explained;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) setting: Setting,
-    /// The value that is to be, where it is another one.
+    /// The pending value, if it differs from the current one.
     pub(crate) pending: Option<String>,
-    /// Whether an exercise lets nobody change it.
+    /// Whether an exercise locks the setting.
     pub(crate) is_locked: bool,
     /// Takes the key and the new value.
     pub(crate) change: Callback<(String, String)>,
 }
 
-/// The name of a value for people.
+/// The display name of a value.
 pub(crate) fn label_of(setting: &Setting, value: &str) -> String {
     let found = setting.choices.iter().find(|choice| choice.value == value);
     found.map_or_else(|| value.to_owned(), |choice| choice.label.clone())
@@ -60,7 +60,7 @@ pub(crate) fn Control(props: &Props) -> Html {
     }
 }
 
-/// The label. That of a field is the browser's own, which a press on it leads to; all others explain their words.
+/// The label. A native field gets a `<label>`, which focuses it on click. Other labels explain their glossary terms.
 fn named(setting: &Setting, was: Option<&str>, id: &str, is_locked: bool) -> Html {
     let label = format!("{id}-label");
     let was = was.map(|was| html! { <small class="was">{ format!(" was {was}") }</small> });
@@ -92,7 +92,7 @@ fn emit(change: &Callback<(String, String)>, key: &str, value: &str) -> Callback
     Callback::from(move |_: MouseEvent| change.emit((key.clone(), value.clone())))
 }
 
-/// Values beside each other: one stop for Tab, and arrows between them.
+/// A segmented control. It is a single tab stop, and the arrow keys move between values.
 fn segments(
     setting: &Setting,
     value: &str,
@@ -145,7 +145,7 @@ fn switch(
     }
 }
 
-/// A value between a button for less and one for more; arrows do the same.
+/// A stepper with minus and plus buttons, which also responds to the arrow keys.
 fn steps(setting: &Setting, value: &str, id: &str, (label, says): Labels, change: &Callback<(String, String)>) -> Html {
     let at = setting.choices.iter().position(|choice| choice.value == value).unwrap_or(0);
     let shown = setting.choices.get(at).map_or("", |choice| choice.label.as_str()).to_owned();
@@ -213,7 +213,7 @@ fn text(setting: &Setting, value: &str, id: &str, (label, says): Labels, change:
     }
 }
 
-/// Puts the focus on the control of a setting once it is drawn, in the section that is opened for it.
+/// After the next render, expands a setting's section and focuses its control.
 pub(crate) fn show_later(key: &str) {
     let control = format!("[data-testid='{}']", id_of(key));
     gloo::timers::callback::Timeout::new(0, move || {
@@ -230,7 +230,7 @@ pub(crate) fn written(setting: &Setting, value: &str) -> String {
     if setting.look == Look::Text { reading::zones(value) } else { value.to_owned() }
 }
 
-/// Puts the focus on the first control of the editor, unless it has been led to one already.
+/// Focuses the editor's first control, unless the focus is already inside the editor.
 pub(crate) fn focus_first(root: &NodeRef) {
     let root = root.cast::<HtmlElement>().filter(|root| !root.contains(dom::focused().as_deref()));
     let first = root.and_then(|root| root.query_selector("header .close").ok().flatten());

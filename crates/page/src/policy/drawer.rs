@@ -1,4 +1,4 @@
-//! The editor as a drawer: settings in groups, what is pending, and the two buttons that let it happen.
+//! The policy editor's drawer: the grouped settings, the pending changes, and the two buttons that apply them.
 
 use std::sync::Arc;
 
@@ -18,9 +18,9 @@ use crate::labels::Shared;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) scenario: Arc<Scenario>,
-    /// How the cluster is set up now.
+    /// The cluster's current settings.
     pub(crate) settings: Shared<WorldSettings>,
-    /// What an exercise lets one change, if one is open.
+    /// What the open exercise allows, if there is one.
     pub(crate) allowed: Option<Allowed>,
     pub(crate) act: Callback<Act>,
 }
@@ -28,24 +28,24 @@ pub(crate) struct Props {
 pub(crate) enum Msg {
     Change(String, String),
     Discard,
-    AsItBegan,
+    Reset,
     Again,
     Now,
-    /// Escape, or the cross.
+    /// Escape or the close button was pressed.
     Close,
-    /// It is to be closed though something is pending, or not.
+    /// The user's answer on whether to close and discard the pending changes.
     CloseAnyway(bool),
 }
 
 pub(crate) struct Drawer {
     sections: Vec<Section>,
-    /// What is to be, by key, in the order in which it was chosen.
+    /// The pending changes as keys and values, in the order in which they were made.
     pending: Vec<(String, String)>,
-    /// Whether it asks what to do with what is pending before it closes.
-    asks: bool,
+    /// Whether the drawer is asking for confirmation to discard the pending changes.
+    is_confirming: bool,
     /// The scenario with the pending changes, or why it can't run with them; none unless they concern the protocol.
     fitted: Option<Result<Fitted, String>>,
-    /// The pending changes as the page knows them.
+    /// The pending changes as last reported to the page.
     reported: Vec<(String, String)>,
     root: NodeRef,
 }
@@ -60,7 +60,7 @@ impl Component for Drawer {
         Self {
             sections,
             pending: Vec::new(),
-            asks: false,
+            is_confirming: false,
             fitted: None,
             reported: Vec::new(),
             root: NodeRef::default(),
@@ -85,20 +85,20 @@ impl Component for Drawer {
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let act = &ctx.props().act;
-        let tell = |what: PolicyAct| act.emit(Act::Policy(what));
+        let emit = |what: PolicyAct| act.emit(Act::Policy(what));
         match msg {
             Msg::Change(key, value) => self.change(key, value, ctx.props()),
             Msg::Discard => {
                 self.pending.clear();
                 self.rebuild(ctx.props());
             }
-            Msg::AsItBegan => self.as_it_began(ctx.props()),
-            Msg::Again => tell(PolicyAct::Again(self.written(|_| true))),
-            Msg::Now => tell(PolicyAct::Now(self.written(|live| live != Live::Beginning))),
-            Msg::Close if self.pending.is_empty() => tell(PolicyAct::Close),
-            Msg::Close => self.asks = true,
-            Msg::CloseAnyway(true) => tell(PolicyAct::Close),
-            Msg::CloseAnyway(false) => self.asks = false,
+            Msg::Reset => self.reset(ctx.props()),
+            Msg::Again => emit(PolicyAct::Again(self.written(|_| true))),
+            Msg::Now => emit(PolicyAct::Now(self.written(|live| live != Live::Beginning))),
+            Msg::Close if self.pending.is_empty() => emit(PolicyAct::Close),
+            Msg::Close => self.is_confirming = true,
+            Msg::CloseAnyway(true) => emit(PolicyAct::Close),
+            Msg::CloseAnyway(false) => self.is_confirming = false,
         }
         true
     }
@@ -117,7 +117,7 @@ impl Component for Drawer {
                 <header key="header">
                     <h2>{ "Policy" }</h2>
                     <span class="protocol">{ rows::title(&ctx.props().settings, &ctx.props().scenario) }</span>
-                    <button type="button" class="quiet" data-testid="policy-reset" onclick={link.callback(|_: MouseEvent| Msg::AsItBegan)}>
+                    <button type="button" class="quiet" data-testid="policy-reset" onclick={link.callback(|_: MouseEvent| Msg::Reset)}>
                         { "Reset" }</button>
                     <button type="button" class="icon quiet close" aria-label="Close" data-testid="policy-close"
                         onclick={link.callback(|_: MouseEvent| Msg::Close)}>{ "✕" }</button>
@@ -148,7 +148,7 @@ impl Drawer {
         self.pending.iter().find(|(pending, _)| pending == key).map(|(_, value)| value)
     }
 
-    /// Lists the settings anew. With another protocol pending, its rules replace those of the running one.
+    /// Rebuilds the sections. If another protocol is pending, its settings replace those of the running one.
     fn rebuild(&mut self, props: &Props) {
         let Props { scenario, settings, .. } = props;
         let running = protocol::name(settings.policy.files);
@@ -169,7 +169,7 @@ impl Drawer {
         self.check(props);
     }
 
-    /// Finds out whether the pending rules of the protocol go with each other and with the cluster.
+    /// Checks that the pending protocol settings are compatible with each other and with the cluster.
     fn check(&mut self, Props { scenario, allowed, .. }: &Props) {
         let changes = self.written(|_| true);
         let may_set = |key: &str| allowed.as_ref().is_none_or(|allowed| allowed.allows_setting(key));
@@ -178,7 +178,7 @@ impl Drawer {
     }
 
     fn change(&mut self, key: String, value: String, props: &Props) {
-        self.asks = false;
+        self.is_confirming = false;
         if key == protocol::KEY {
             // Pending rules belong to the protocol that was selected before.
             self.pending.retain(|(pending, _)| !pending.starts_with("protocol."));
@@ -193,17 +193,17 @@ impl Drawer {
         self.check(props);
     }
 
-    /// What the scenario said in the beginning becomes pending wherever it is another now.
-    fn as_it_began(&mut self, props: &Props) {
+    /// Adds a pending change for every setting that differs from the original scenario.
+    fn reset(&mut self, props: &Props) {
         let Ok(written) = props.scenario.as_written() else { return };
-        for began in rows::sections(&written.settings, &written).into_iter().flat_map(|section| section.settings) {
-            if find(&self.sections, &began.key).is_some() {
-                self.change(began.key, began.now, props);
+        for original in rows::sections(&written.settings, &written).into_iter().flat_map(|section| section.settings) {
+            if find(&self.sections, &original.key).is_some() {
+                self.change(original.key, original.now, props);
             }
         }
     }
 
-    /// What is pending, as a scenario writes it.
+    /// The pending changes in scenario syntax.
     fn written(&self, keep: impl Fn(Live) -> bool) -> Vec<(String, String)> {
         let one = |(key, value): &(String, String)| {
             let setting = find(&self.sections, key).filter(|setting| keep(setting.live))?;
@@ -235,7 +235,7 @@ impl Drawer {
         if self.pending.is_empty() {
             return html! { <footer key="footer" class="idle"><p>{ "Changes take effect only when you apply them." }</p></footer> };
         }
-        if self.asks {
+        if self.is_confirming {
             return html! {
                 <footer key="footer" role="alert">
                     <p>{ "You have changes that are not applied yet." }</p>
@@ -296,7 +296,7 @@ impl Drawer {
     }
 }
 
-/// The values that tell most of a folded section.
+/// The summary of a collapsed section.
 fn summary(section: &Section) -> String {
     if section.title.starts_with("Chaos") {
         let has_some = |setting: &&Setting| !setting.now.contains("per_minute = 0,");
@@ -332,7 +332,7 @@ mod tests {
         let mut drawer = Drawer {
             sections,
             pending: Vec::new(),
-            asks: false,
+            is_confirming: false,
             fitted: None,
             reported: Vec::new(),
             root: NodeRef::default(),

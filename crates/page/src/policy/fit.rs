@@ -1,4 +1,5 @@
-//! Fitting a scenario to another protocol, or to other rules: more servers, and nothing that the protocol can't have.
+//! Adapts a scenario to another protocol or other settings, by adding servers and dropping what the protocol doesn't
+//! support.
 
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{SERVERS_LIMIT, ZoneId};
@@ -26,7 +27,7 @@ pub(crate) struct Fitted {
     pub(crate) notes: Vec<String>,
 }
 
-/// Applies changes. If they concern the protocol, it also adjusts the settings in their way, as far as `may_set` allows.
+/// Applies changes. If they concern the protocol, it also adjusts conflicting settings, as far as `may_set` allows.
 pub(crate) fn fit(scenario: &Scenario, changes: &[Change], may_set: &dyn Fn(&str) -> bool) -> Result<Fitted, String> {
     let is_about_protocol = changes.iter().any(|(key, _)| key.starts_with("protocol."));
     let may_adjust = |key: &str| is_about_protocol && may_set(key) && changes.iter().all(|(chosen, _)| chosen != key);
@@ -58,7 +59,7 @@ struct Adjustments {
 }
 
 impl Adjustments {
-    /// Makes one adjustment against an error; false if there is none.
+    /// Makes one adjustment to fix an error. Returns false if none is possible.
     fn resolve(&mut self, error: &ScenarioError, may_adjust: &dyn Fn(&str) -> bool) -> bool {
         let field = error.field.as_str();
         if field.starts_with("protocol") {
@@ -71,7 +72,7 @@ impl Adjustments {
             else {
                 return false;
             };
-            // The later entries have other numbers now.
+            // Removing an entry renumbers the later ones.
             self.settings.retain(|(key, _)| !key.starts_with("at["));
             (self.base, self.skipped) = (base, self.skipped + 1);
             return true;
@@ -85,7 +86,8 @@ impl Adjustments {
         may_adjust(field)
     }
 
-    /// The settings that add the servers. Each gets a zone of its own if the others have one, or else the zones take turns.
+    /// The settings that add the servers. Each gets its own zone if all the others have one, and otherwise joins the
+    /// emptiest zone.
     fn cluster(&self) -> Vec<Change> {
         if self.servers == 0 {
             return Vec::new();
@@ -133,7 +135,7 @@ impl Adjustments {
     }
 }
 
-/// Whose number of copies a key sets, if it sets one.
+/// The file or client whose number of copies a key sets, if any.
 fn owner_of_copies(scenario: &Scenario, key: &str) -> Option<String> {
     let name = labels::setting_name(scenario, key);
     key.ends_with(".copies").then(|| match name.strip_prefix("copies of ") {

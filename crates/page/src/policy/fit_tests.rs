@@ -1,4 +1,4 @@
-//! Which settings fit a built-in scenario's cluster, worked out apart from the scenario's own checks.
+//! Predicts which settings fit a built-in scenario's cluster, independently of the scenario's own validation.
 
 use replicarium_engine::replication::ProtocolKind;
 use replicarium_engine::world::{Command, Placement};
@@ -146,7 +146,7 @@ fn every_scenario_with_two_servers_switches_to_shards_that_are_chosen_to_fit_and
             ["protocol.data_shards", "protocol.parity_shards"].map(|key| reading::value(key, &switched.settings).value);
         assert_eq!(shown, [(shards - 1).to_string(), "1".to_owned()], "{}", scenario.slug());
 
-        // The shards stay stored for the next switch, and all else is as before.
+        // The shard settings are kept for the next switch. Everything else is unchanged.
         let mut expected = scenario.settings.clone();
         expected.policy.erasure = switched.settings.policy.erasure;
         assert_eq!(assert_switches_back(scenario, &switched, "erasure").settings, expected, "{}", scenario.slug());

@@ -1,4 +1,4 @@
-//! The policy editor: every setting of the scenario has a control, and nothing happens until it is said.
+//! The policy editor. Scenario settings have controls, and changes take effect only when the user applies them.
 
 pub(crate) mod chaos;
 pub(crate) mod control;

@@ -1,4 +1,4 @@
-//! What holds now, in the words of a scenario.
+//! Reads the current value of each setting, in scenario syntax.
 
 use replicarium_engine::client::{Arrivals, ClientSettings, ReadTarget, Size, Workload};
 use replicarium_engine::notation::Value as Setting;
@@ -8,16 +8,16 @@ use replicarium_engine::world::{Placement, WorldSettings};
 use replicarium_scenario::embedding::latency_text;
 use replicarium_scenario::{FaultRate, Scenario, parse_span};
 
-/// A disk that holds more than a run can write.
+/// A disk capacity larger than any run can fill.
 pub(crate) const NO_LIMIT: &str = "\"1000 GB\"";
 
-/// A value that holds.
-// As a scenario writes it is what a value is; no other word says it.
+/// A setting's current value.
+// There is no better name for the field `value`.
 #[allow(clippy::struct_field_names)]
 pub(crate) struct Value {
-    /// What a choice takes over from it: the part of a latency above the least.
+    /// The part of a latency above its minimum, which is carried over to each choice.
     pub(crate) rank: Option<String>,
-    /// As a scenario writes it.
+    /// The value in scenario syntax.
     pub(crate) value: String,
     pub(crate) label: String,
 }
@@ -27,7 +27,7 @@ fn plain(value: String) -> Value {
     Value { rank: None, value, label }
 }
 
-/// A choice of a row as a scenario writes it; a latency keeps what comes on top of the least.
+/// Expands a row's choice to scenario syntax. A latency keeps its current part above the minimum.
 pub(crate) fn whole(key: &str, choice: &str, now: &Value) -> String {
     match (&now.rank, key) {
         (Some(above), _) => format!("{{ least = {choice}, {above} }}"),
@@ -36,7 +36,7 @@ pub(crate) fn whole(key: &str, choice: &str, now: &Value) -> String {
     }
 }
 
-/// By what values are put into an order: the first time or number in them.
+/// The sort key of a value, which is the first duration or number in it.
 pub(crate) fn rank(value: &str) -> u64 {
     let start = value.find(|letter: char| letter.is_ascii_digit()).unwrap_or(0);
     let text: String =
@@ -55,7 +55,7 @@ pub(crate) fn rank(value: &str) -> u64 {
     digits.parse::<u64>().unwrap_or(0).saturating_mul(factor)
 }
 
-/// A time as a scenario writes it.
+/// Formats a duration in scenario syntax.
 pub(crate) fn time(span: Span) -> String {
     let micros = span.as_micros();
     if micros >= 1_000_000 && micros.is_multiple_of(1_000_000) {
@@ -130,7 +130,7 @@ pub(crate) fn value(key: &str, settings: &WorldSettings) -> Value {
     }
 }
 
-/// How many copies there are of a file.
+/// A file's number of copies.
 pub(crate) fn placement(placement: Placement) -> Value {
     plain(match placement {
         Placement::EveryServer => "\"every server\"".to_owned(),
@@ -139,7 +139,7 @@ pub(crate) fn placement(placement: Placement) -> Value {
     })
 }
 
-/// How big writes are.
+/// The range of write sizes.
 fn size(size: Size) -> Value {
     let (least, most, also) = match size {
         Size::Uniform { least, most } => (least, most, ""),
@@ -194,7 +194,7 @@ pub(crate) fn client_value(key: &str, client: &ClientSettings) -> Value {
     }
 }
 
-/// How many faults of a kind a minute a scenario has from the beginning, and how long each lasts.
+/// A scenario's rate per minute for one kind of random fault, and the duration of each fault.
 pub(crate) fn chaos_value(kind: &str, scenario: &Scenario) -> (String, String) {
     let none = FaultRate::default();
     let rate = scenario.chaos.as_ref().map_or(none, |chaos| match kind {
@@ -221,7 +221,7 @@ pub(crate) fn chaos_value(kind: &str, scenario: &Scenario) -> (String, String) {
     ((f64::from(rate.per_minute_hundredths) / 100.0).to_string(), time(lasts))
 }
 
-/// A list of letters as a scenario writes zones.
+/// Converts a list of letters to a scenario's list of zones.
 pub(crate) fn zones(text: &str) -> String {
     let letters = text.split(|letter: char| !letter.is_alphabetic()).filter(|word| !word.is_empty());
     let quoted: Vec<String> = letters.map(|letter| format!("\"{}\"", letter.to_uppercase())).collect();

@@ -17,7 +17,7 @@ pub(crate) fn applies(key: &str, settings: &WorldSettings) -> bool {
         "policy.repair_after" | "policy.repairs_at_once" => {
             settings.needs_coordinator() || protocols.any(|one| one.shards_needed().is_some())
         }
-        // The numbers of shards decide on how many servers a file is.
+        // With erasure coding, the shard counts determine how many servers store a file.
         _ if key.ends_with("].copies") => protocols.any(|one| one.shards_needed().is_none()),
         _ => true,
     }

@@ -1,4 +1,4 @@
-//! The rows of the editor for one scenario: the settings, with the values that hold and those to choose from.
+//! The editor's rows for one scenario: each setting with its current value and its choices.
 
 mod wording;
 
@@ -16,7 +16,7 @@ use crate::labels;
 /// A value that can be chosen.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Choice {
-    /// As a scenario writes it.
+    /// The value in scenario syntax.
     pub(crate) value: String,
     pub(crate) label: String,
 }
@@ -29,14 +29,14 @@ pub(crate) struct Setting {
     pub(crate) says: String,
     pub(crate) look: Look,
     pub(crate) live: Live,
-    /// What stands before the value where nothing else tells what it is.
+    /// The prefix of the value in a section's summary, if it needs one.
     pub(crate) brief: &'static str,
     pub(crate) choices: Vec<Choice>,
-    /// The value that holds now: one of the choices, unless it is a text.
+    /// The current value. It is one of the choices, unless the control is a text field.
     pub(crate) now: String,
 }
 
-/// Settings that belong together, of one scenario.
+/// A group of related settings.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Section {
     pub(crate) title: String,
@@ -44,7 +44,7 @@ pub(crate) struct Section {
     pub(crate) settings: Vec<Setting>,
 }
 
-/// All settings, with the values that hold in `settings`.
+/// All settings, with their current values from `settings`.
 pub(crate) fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Section> {
     let mut sections: Vec<Section> = GROUPS
         .iter()
@@ -141,13 +141,13 @@ pub(crate) fn title(settings: &WorldSettings, scenario: &Scenario) -> String {
     }
 }
 
-/// Whether there are services, and nobody writes a file by himself.
+/// Whether the cluster has services, but no initial files and no workload.
 fn serves_only(settings: &WorldSettings, scenario: &Scenario) -> bool {
     let writes = settings.clients.iter().any(|client| client.workload.is_some());
     !settings.services.is_empty() && scenario.files.is_empty() && !writes
 }
 
-/// What matters for files only comes last, and is folded.
+/// Moves the settings that only affect files into a collapsed section at the end.
 fn fold_away_files(sections: &mut Vec<Section>) {
     let is_of_files = |setting: &Setting| {
         setting.key.starts_with("protocol.")
@@ -185,7 +185,7 @@ fn own_rules(group: &Group, settings: &WorldSettings) -> impl Iterator<Item = Se
     })
 }
 
-/// Whether a client has such a setting: without a workload there is only how often something begins.
+/// Whether a row applies to a client. Without a workload, the only workload setting is the rate.
 fn has(row: &Row, client: &ClientSettings) -> bool {
     client.workload.is_some() || !row.key.contains(".workload.") || row.key.rsplit('.').next() == Some("rate")
 }
@@ -217,7 +217,7 @@ fn chaos(kind: &str, label: &str, scenario: &Scenario) -> Setting {
     built
 }
 
-/// The choices of a row, the value that holds among them, in their place.
+/// Builds a setting from a row. If the current value is not among the choices, it is inserted in order.
 fn setting(row: &Row, key: &str, now: Value) -> Setting {
     let mut choices: Vec<Choice> = row
         .choices

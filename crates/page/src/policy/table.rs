@@ -1,4 +1,4 @@
-//! The settings as data: a key of the scenario, a kind of control, a label, and one sentence on what it trades.
+//! The settings as data: each has a scenario key, a kind of control, a label and a sentence about its trade-off.
 
 use replicarium_engine::replication::offered::{About, COUNTS, SHORT_TIMES, SWITCH, TIMES};
 
@@ -19,26 +19,26 @@ const HEARTBEAT_INTERVALS: &[(&str, &str)] = &[
 /// How a setting is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Look {
-    /// A few values beside each other, one of which holds.
+    /// A segmented control with a few values.
     Segments,
     /// On or off.
     Switch,
-    /// Values in an order, with a button for less and one for more.
+    /// A stepper through ordered values.
     Steps,
-    /// Values in a list.
+    /// A drop-down list.
     List,
-    /// A text.
+    /// A text field.
     Text,
 }
 
-/// Whether a cluster that runs can be set so.
+/// Whether and how a setting can be changed in a running cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Live {
-    /// As a rule of the policy.
+    /// Through a policy change.
     Rule,
-    /// As a client's background workload.
+    /// Through a change to a client's background workload.
     Workload,
-    /// Only from the beginning.
+    /// Only by restarting the run.
     Beginning,
 }
 
@@ -47,15 +47,15 @@ pub(crate) struct Row {
     /// The key, as [`Scenario::set`] takes it.
     pub(crate) key: &'static str,
     pub(crate) label: &'static str,
-    /// What it trades.
+    /// A sentence about the trade-off.
     pub(crate) says: &'static str,
     pub(crate) look: Look,
     pub(crate) live: Live,
-    /// The values to choose from, as a scenario writes them, and what they are called.
+    /// The choices, each in scenario syntax and with a label.
     pub(crate) choices: &'static [(&'static str, &'static str)],
 }
 
-/// What a value is called in the summary of a folded section, where it needs a name.
+/// The prefixes of values in the summary of a collapsed section.
 const BRIEFS: &[(&str, &str)] = &[
     ("cluster.zones", "zones "),
     ("cluster.coordinators", "coordinators: "),
@@ -65,17 +65,17 @@ const BRIEFS: &[(&str, &str)] = &[
     ("network.within_zone", "within a zone "),
 ];
 
-/// The name of a value in a summary; none where the value says enough, or is none of the first.
+/// A value's prefix in a summary. Empty if the value is clear on its own or never appears in one.
 pub(super) fn brief(key: &str) -> &'static str {
     BRIEFS.iter().find(|(known, _)| *known == key).map_or("", |(_, brief)| brief)
 }
 
-/// Settings that belong together.
+/// A group of related settings.
 pub(crate) struct Group {
     pub(crate) title: &'static str,
-    /// Whether it is open from the beginning.
+    /// Whether it starts expanded.
     pub(crate) is_open: bool,
-    /// What of the protocol's own rules stands here too.
+    /// The category of protocol-specific settings that this group also shows.
     pub(crate) about: Option<About>,
     pub(crate) rows: &'static [Row],
 }
@@ -109,7 +109,7 @@ const BANDWIDTHS: &[(&str, &str)] = &[
     ("\"2 GB\"", "2 GB/s"),
 ];
 
-/// The settings of all scenarios, in groups; those that matter most come first and are open.
+/// The settings of all scenarios, in groups. The most important groups come first and start expanded.
 pub(super) const GROUPS: &[Group] = &[
     Group { title: "Acknowledgements", is_open: true, about: Some(About::Acknowledging), rows: &[] },
     Group {
@@ -311,7 +311,7 @@ const RATES: &[(&str, &str)] = &[
     ("100", "100 per second"),
     ("200", "200 per second"),
 ];
-/// How much a disk holds; the last is more than a run can write.
+/// Disk capacities. The last is more than a run can write.
 pub(super) const CAPACITIES: &[(&str, &str)] = &[
     ("\"2 kB\"", "2 kB"),
     ("\"10 kB\"", "10 kB"),
@@ -332,7 +332,7 @@ const COPIES: &[(&str, &str)] =
     &[("\"every server\"", "one on every server"), ("1", "1"), ("2", "2"), ("3", "3"), ("4", "4"), ("5", "5")];
 const SHARES: &[(&str, &str)] =
     &[("0", "0 %"), ("10", "10 %"), ("25", "25 %"), ("50", "50 %"), ("75", "75 %"), ("90", "90 %"), ("100", "100 %")];
-/// What every client has; `#` stands for its number.
+/// The settings of each client. `#` stands for its number.
 pub(super) const CLIENT: &[Row] = &[
     row(
         "clients[#].workload.rate",
@@ -423,7 +423,7 @@ pub(super) const CLIENT: &[Row] = &[
         "With a longer timeout, the client learns the outcome more often but waits longer for it.",
     ),
 ];
-/// What every file has that is there at first; `#` stands for its number.
+/// The setting of each initial file. `#` stands for its number.
 pub(super) const FILE: Row = row(
     "files[#].copies",
     "",
@@ -432,7 +432,7 @@ pub(super) const FILE: Row = row(
     COPIES,
     "More copies survive more failures, but every write has to reach all of them.",
 );
-/// Random faults that a scenario may have from the beginning; `#` stands for the kind.
+/// The kinds of random fault that a scenario can configure, with their labels.
 pub(super) const CHAOS: &[(&str, &str)] = &[
     ("crash", "Crashes"),
     ("kill", "Lost disks"),

@@ -1,4 +1,4 @@
-//! The bar above the stage: which view of the moment, and what of the diagram is in front.
+//! The bar above the stage, with the view switch and the diagram's options.
 
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
@@ -11,10 +11,10 @@ use crate::act::Act;
 pub(crate) struct Props {
     pub(crate) view: View,
     pub(crate) options: Options,
-    /// How many heartbeats are in the window, as long as the diagram is shown.
+    /// The number of heartbeats in the window, while the diagram is shown.
     pub(crate) heartbeats: usize,
     pub(crate) act: Callback<Act>,
-    /// What stands beside the switch while the stage is shown.
+    /// The content beside the switch while the stage is shown.
     #[prop_or_default]
     pub(crate) children: Html,
 }

@@ -1,4 +1,4 @@
-//! The selected event: its sentence, the chain that led to it, and what its past shows.
+//! The card for the selected event: its description, its causal chain, and what its causal past shows.
 
 use replicarium_engine::sim::{EventId, NodeId, Time};
 use replicarium_session::Session;
@@ -9,24 +9,24 @@ use super::SpaceTimeAct;
 use crate::act::Act;
 use crate::labels::Shared;
 
-/// What is told of an event.
+/// The details of an event.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Told {
     pub(crate) event: EventId,
     pub(crate) at: Time,
     clock: String,
     pub(crate) sentence: String,
-    /// Where it happened, and then where what led to it did, each place once.
+    /// The event's node, followed by the nodes of its causes, without duplicates.
     pub(crate) places: Vec<NodeId>,
-    /// The clock and the sentence of each link of the chain, the event itself last.
+    /// The id, time and description of each event in the causal chain, ending with the event itself.
     chain: Vec<(EventId, String, String)>,
     left_out: usize,
     conclusion: Conclusion,
     has_cause: bool,
     pub(crate) has_effect: bool,
-    /// How many losses were known: with another one there may be more to say.
+    /// The number of losses known when this was built. A new loss may change the details.
     losses: usize,
-    /// A file and a version whose loss the event has to do with, and when the loss was carried out.
+    /// The file and version of a loss related to the event, and the time of that loss.
     lost: Option<(String, String, Time)>,
 }
 
@@ -64,18 +64,18 @@ impl Told {
 }
 
 impl Told {
-    /// Whether it is what is to be told of an event, but for what the event may cause yet: then nobody has to look into its
-    /// past again.
+    /// Whether these are the current details of `event`, apart from later effects. If so, its past needn't be analysed
+    /// again.
     pub(crate) fn is_of(&self, event: EventId, causality: &Causality) -> bool {
         self.event == event && self.losses == causality.losses().len()
     }
 
-    /// All that is said of it and of what led to it.
+    /// The descriptions of the event and its causes.
     pub(crate) fn sentences(&self) -> impl Iterator<Item = &str> {
         self.chain.iter().map(|(_, _, sentence)| sentence.as_str()).chain([self.sentence.as_str()])
     }
 
-    /// What happened and what its past shows, in one text.
+    /// The event's description and the conclusion about its past, as one text.
     pub(crate) fn in_short(&self) -> String {
         let Conclusion { headline, details } = &self.conclusion;
         let parts = [&self.sentence, headline].into_iter().chain(details).filter(|part| !part.is_empty());

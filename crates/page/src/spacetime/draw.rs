@@ -1,4 +1,4 @@
-//! The drawing: what is the same whatever is selected, and what is lit over it.
+//! Draws the diagram: a base layer that doesn't depend on the selection, and the highlights above it.
 
 use std::fmt::Write as _;
 
@@ -8,9 +8,9 @@ use replicarium_session::analysis::{Absence, Fate, Loss};
 use yew::prelude::*;
 
 use super::LaneRole;
-use super::frame::{Frame, Way};
+use super::frame::{Frame, TimeDirection};
 use super::labels::Anchor;
-use super::picture::{Drawn, Label, Picture};
+use super::picture::{DrawnArrow, Label, Picture};
 use super::shapes;
 use super::trace::{Rank, Trace};
 use crate::labels::Shared;
@@ -18,14 +18,14 @@ use crate::labels::Shared;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) picture: Shared<Picture>,
-    /// What stands under each line's name.
+    /// The name and role of each lane.
     pub(crate) roles: Vec<LaneRole>,
     pub(crate) losses: Vec<Loss>,
 }
 
-/// Everything but what is lit.
+/// Everything except the highlights.
 #[component]
-pub(crate) fn Ground(props: &Props) -> Html {
+pub(crate) fn BaseLayer(props: &Props) -> Html {
     let picture = &*props.picture;
     html! {
         <>
@@ -47,14 +47,14 @@ pub(crate) fn Ground(props: &Props) -> Html {
     }
 }
 
-/// What is lit for an event.
-pub(crate) fn lit(picture: &Picture, trace: &Trace, preview: bool) -> Html {
+/// The highlights for one event.
+pub(crate) fn highlights(picture: &Picture, trace: &Trace, preview: bool) -> Html {
     let stretches = trace.stretches(picture).into_iter().enumerate().filter_map(|(index, stretch)| {
         let lane = picture.frame.lane(stretch.node)?;
         let class = classes!("lit-lane", stretch.rank.class());
         Some(html! { <path key={format!("stretch-{index}")} {class} d={line(picture, lane, stretch.along)} /> })
     });
-    let mut arrows: Vec<(Rank, &Drawn)> =
+    let mut arrows: Vec<(Rank, &DrawnArrow)> =
         picture.arrows.iter().filter_map(|drawn| Some((trace.rank_of(drawn)?, drawn))).collect();
     arrows.sort_by_key(|(rank, _)| *rank);
     let marks = picture.marks.iter().filter_map(|mark| {
@@ -67,7 +67,7 @@ pub(crate) fn lit(picture: &Picture, trace: &Trace, preview: bool) -> Html {
     });
     let labels = picture.labels.iter().filter_map(|found| {
         let rank = trace.rank(found.event).filter(|_| !preview)?;
-        // A message's label is lit with the message: that it was sent is not enough.
+        // Highlight a message's label only if the message is highlighted, not just the event that sent it.
         let drawn = picture.arrows.iter().find(|drawn| found.is_message && drawn.arrow.sent == found.event);
         let rank = if found.is_message { trace.rank_of(drawn?)? } else { rank };
         Some(label(found, Some(rank)))
@@ -86,7 +86,7 @@ pub(crate) fn lit(picture: &Picture, trace: &Trace, preview: bool) -> Html {
     }
 }
 
-/// The line of the moment now.
+/// The line that marks the current time.
 pub(crate) fn now(picture: &Picture, now: Time) -> Html {
     let along = picture.frame.scale.place(now);
     if now < picture.diagram.from || now > picture.diagram.to {
@@ -106,7 +106,7 @@ fn across(picture: &Picture, along: f64) -> String {
     format!("M{x:.1} {y:.1}L{right:.1} {bottom:.1}")
 }
 
-fn arrow(drawn: &Drawn, rank: Option<Rank>) -> Html {
+fn arrow(drawn: &DrawnArrow, rank: Option<Rank>) -> Html {
     let ((x, y), (right, bottom)) = (drawn.begins, drawn.ends);
     let cargo = &drawn.arrow.cargo;
     let fate = match drawn.arrow.fate {
@@ -151,21 +151,21 @@ fn rect(key: String, class: &'static str, (x, y, width, height): (f64, f64, f64,
     }
 }
 
-/// The bands of epochs on top, and along each line that has learned of a later one than the first.
+/// The epoch bands at the top, and along each lane whose node has learned of an epoch after the first.
 fn epochs(picture: &Picture) -> Html {
     let Some(word) = picture.epoch_word else { return Html::default() };
     let (diagram, frame) = (&picture.diagram, &picture.frame);
     let begins: Vec<_> = diagram.epochs();
     let band = match frame.way {
-        Way::Right => (18.0, 40.0),
-        Way::Down => (frame.across.0 - 12.0, frame.across.0 - 3.0),
+        TimeDirection::Right => (18.0, 40.0),
+        TimeDirection::Down => (frame.across.0 - 12.0, frame.across.0 - 3.0),
     };
     let bands = begins.iter().enumerate().filter_map(|(index, (at, epoch))| {
         let from = frame.scale.place((*at).max(diagram.from)).max(frame.time.0);
         let until = begins.get(index + 1).map_or(frame.time.1, |(next, _)| frame.scale.place((*next).max(diagram.from)));
         let ends_before = begins.get(index + 1).is_some_and(|(next, _)| *next <= diagram.from);
         let class = if index % 2 == 0 { "epoch" } else { "epoch later" };
-        let wide = until - from > 70.0 && frame.way == Way::Right;
+        let wide = until - from > 70.0 && frame.way == TimeDirection::Right;
         (!ends_before && until > from).then(|| {
             html! {
                 <g key={epoch.0}>
@@ -191,9 +191,9 @@ fn epochs(picture: &Picture) -> Html {
 
 fn axis(picture: &Picture) -> Html {
     let frame = &picture.frame;
-    let apart = if frame.way == Way::Right { 56.0 } else { 44.0 };
+    let apart = if frame.way == TimeDirection::Right { 56.0 } else { 44.0 };
     let ticks = frame.scale.ticks(picture.zero, apart);
-    // As many decimals as tell one tick from the next.
+    // Use just enough decimals to distinguish adjacent ticks.
     let decimals = match frame.scale.micros_per_pixel() * apart {
         ..10.0 => 6,
         ..100.0 => 5,
@@ -206,8 +206,8 @@ fn axis(picture: &Picture) -> Html {
         let fraction = passed % 1_000_000 / 10_u64.pow(6 - decimals);
         let words = format!("{}.{fraction:0width$}", passed / 1_000_000, width = decimals as usize);
         let (x, y, anchor) = match frame.way {
-            Way::Right => (along.min(frame.width - 24.0), frame.height - 14.0, Anchor::Middle),
-            Way::Down => (4.0, along + 4.0, Anchor::Start),
+            TimeDirection::Right => (along.min(frame.width - 24.0), frame.height - 14.0, Anchor::Middle),
+            TimeDirection::Down => (4.0, along + 4.0, Anchor::Start),
         };
         html! {
             <g key={at.as_micros().to_string()}>
@@ -220,7 +220,7 @@ fn axis(picture: &Picture) -> Html {
 }
 
 fn unit(frame: &Frame) -> Html {
-    let (x, y) = if frame.way == Way::Right { (10.0, frame.height - 14.0) } else { (4.0, 14.0) };
+    let (x, y) = if frame.way == TimeDirection::Right { (10.0, frame.height - 14.0) } else { (4.0, 14.0) };
     text("unit", classes!("tick-word"), "seconds", x, y, Anchor::Start)
 }
 
@@ -253,7 +253,7 @@ fn lanes(picture: &Picture) -> Html {
     html! { <>{ for drawn }</> }
 }
 
-/// The names over the columns once more, for where the drawing is scrolled: they stay in sight.
+/// A copy of the column headings that stays visible while the diagram scrolls.
 pub(crate) fn heads(picture: &Picture, roles: &[LaneRole]) -> Html {
     html! {
         <>
@@ -269,7 +269,7 @@ fn names(picture: &Picture, roles: &[LaneRole]) -> Html {
     let drawn = roles.iter().filter_map(|LaneRole { node, name, role, change }| {
         let lane = frame.lane(*node)?;
         Some(match frame.way {
-            Way::Right => html! {
+            TimeDirection::Right => html! {
                 <g key={node.to_string()}>
                     { text("name", classes!("lane-name"), name, 10.0, lane - 1.0, Anchor::Start) }
                     { text("role", classes!("lane-role"), role, 10.0, lane + 14.0, Anchor::Start) }
@@ -278,7 +278,7 @@ fn names(picture: &Picture, roles: &[LaneRole]) -> Html {
                     }
                 </g>
             },
-            Way::Down => html! {
+            TimeDirection::Down => html! {
                 <g key={node.to_string()}>
                     if let Some(change) = change { <title>{ change.clone() }</title> }
                     { text("name", classes!("lane-name"), name, lane, 32.0, Anchor::Middle) }
@@ -306,7 +306,7 @@ fn waits(picture: &Picture) -> Html {
     html! { <>{ for drawn }</> }
 }
 
-/// The two marks of each loss: open where it was certain, filled where it was carried out.
+/// The two marks of each loss: hollow where it became unavoidable, and filled where it happened.
 fn losses(picture: &Picture, losses: &[Loss]) -> Html {
     let drawn = losses.iter().flat_map(|loss| {
         let certain = (loss.certain != loss.carried_out).then_some((loss.certain, "loss certain", "loss unavoidable"));
@@ -329,7 +329,11 @@ fn folds(picture: &Picture) -> Html {
     let frame = &picture.frame;
     let drawn = frame.scale.folds().enumerate().map(|(index, (from, to, hidden))| {
         let middle = frame.xy(f64::midpoint(from, to), f64::midpoint(frame.across.0, frame.across.1));
-        let turn = if frame.way == Way::Right { format!("rotate(-90 {:.1} {:.1})", middle.0, middle.1) } else { String::new() };
+        let turn = if frame.way == TimeDirection::Right {
+            format!("rotate(-90 {:.1} {:.1})", middle.0, middle.1)
+        } else {
+            String::new()
+        };
         html! {
             <g key={index} class="fold">
                 { rect("box".to_owned(), "fold-box", frame.rect((from, to), frame.across), "0") }

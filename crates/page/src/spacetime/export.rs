@@ -1,14 +1,14 @@
-//! The drawing as a file of its own, in light colours whatever the page has, with every style in it.
+//! Exports the diagram as a standalone SVG with embedded styles, in light colours regardless of the theme.
 
 use web_sys::XmlSerializer;
 
 use crate::browser::dom;
 use crate::browser::picture::Drawing;
 
-/// The styles of the drawing, which the page has as well.
+/// The diagram's styles, shared with the page.
 const STYLES: &str = include_str!("diagram.css");
 
-/// The light tokens of the style sheet that the drawing uses.
+/// The light theme's values of the CSS variables that the diagram uses.
 const TOKENS: [(&str, &str); 18] = [
     ("--paper", "#f7f5f0"),
     ("--panel", "#fffdf9"),
@@ -30,7 +30,7 @@ const TOKENS: [(&str, &str); 18] = [
     ("--epoch", "#dfe8ea"),
 ];
 
-/// The drawing that is on the page.
+/// The diagram currently on the page.
 pub(crate) fn drawing() -> Option<Drawing> {
     let svg = dom::document()?.get_element_by_id("spacetime-svg")?;
     let text = XmlSerializer::new().ok()?.serialize_to_string(&svg).ok()?;
@@ -38,7 +38,7 @@ pub(crate) fn drawing() -> Option<Drawing> {
     Some(Drawing { svg: standalone(&text), width: bounds.width(), height: bounds.height() })
 }
 
-/// Puts the styles into the drawing, and colours in the place of tokens.
+/// Embeds the styles in the SVG and replaces CSS variables with colours.
 fn standalone(svg: &str) -> String {
     let font = "text{font-family:\"Segoe UI\",system-ui,\"Noto Sans\",sans-serif}";
     let (head, body) = svg.split_once('>').unwrap_or((svg, ""));
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_drawing_needs_no_page_around_it() {
+    fn an_exported_diagram_is_self_contained() {
         let text = standalone(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"dia\"><path style=\"fill:var(--file-b)\"/></svg>",
         );

@@ -1,6 +1,6 @@
-//! Places for labels, so that none covers another: who comes first has the choice, and who finds no place has none.
+//! Greedy label placement. Each label takes the first free spot, and is dropped if there is none.
 
-/// A box that is taken.
+/// A bounding box.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Box {
     pub(crate) x: f64,
@@ -10,7 +10,7 @@ pub(crate) struct Box {
 }
 
 impl Box {
-    fn meets(&self, other: &Self) -> bool {
+    fn overlaps(&self, other: &Self) -> bool {
         self.x < other.x + other.width
             && other.x < self.x + self.width
             && self.y < other.y + other.height
@@ -18,7 +18,7 @@ impl Box {
     }
 }
 
-/// Where a text begins and how it is anchored.
+/// A text's position and anchor.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Spot {
     pub(crate) x: f64,
@@ -43,14 +43,14 @@ impl Anchor {
     }
 }
 
-/// How wide a letter is at most, on average, at the size of the labels.
+/// An upper bound on the average width of a character in a label.
 const LETTER: f64 = 6.7;
 const ASCENT: f64 = 11.0;
 const HEIGHT: f64 = 15.0;
-/// What is left free at both ends, so that two labels are not read as one.
-const RIM: f64 = 5.0;
+/// The padding at both ends, so that two labels are not read as one.
+const PADDING: f64 = 5.0;
 
-/// What is taken.
+/// The areas that are already occupied.
 pub(crate) struct Places {
     bounds: Box,
     taken: Vec<Box>,
@@ -65,7 +65,7 @@ impl Places {
         self.taken.push(taken);
     }
 
-    /// The first of the spots where the text covers nothing.
+    /// Reserves the first spot at which the text is within bounds and overlaps nothing.
     pub(crate) fn find(&mut self, text: &str, spots: &[Spot]) -> Option<Spot> {
         for spot in spots {
             let found = extent(text, *spot);
@@ -73,7 +73,7 @@ impl Places {
                 && found.y >= self.bounds.y
                 && found.x + found.width <= self.bounds.x + self.bounds.width
                 && found.y + found.height <= self.bounds.y + self.bounds.height;
-            if inside && !self.taken.iter().any(|taken| taken.meets(&found)) {
+            if inside && !self.taken.iter().any(|taken| taken.overlaps(&found)) {
                 self.taken.push(found);
                 return Some(*spot);
             }
@@ -82,14 +82,14 @@ impl Places {
     }
 }
 
-/// The box of a text at a spot.
+/// The bounding box of a text at a spot.
 fn extent(text: &str, spot: Spot) -> Box {
     #[allow(clippy::cast_precision_loss)]
-    let width = text.chars().count() as f64 * LETTER + 2.0 * RIM;
+    let width = text.chars().count() as f64 * LETTER + 2.0 * PADDING;
     let x = match spot.anchor {
-        Anchor::Start => spot.x - RIM,
+        Anchor::Start => spot.x - PADDING,
         Anchor::Middle => spot.x - width / 2.0,
-        Anchor::End => spot.x - width + RIM,
+        Anchor::End => spot.x - width + PADDING,
     };
     Box { x, y: spot.y - ASCENT, width, height: HEIGHT }
 }

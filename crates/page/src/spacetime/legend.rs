@@ -9,7 +9,7 @@ use super::shapes;
 const SHAPES: [MessageKind; 5] =
     [MessageKind::Update, MessageKind::Ack, MessageKind::Request, MessageKind::Answer, MessageKind::Election];
 
-/// The legend under the diagram; `left_out` says what of it is not drawn.
+/// The legend under the diagram. `left_out` is a note about anything that is not drawn.
 pub(crate) fn draw(left_out: Option<&String>, protocol: Description) -> Html {
     let occurs = |kind: &MessageKind| *kind != MessageKind::Election || protocol.roles().is_some();
     let kinds = SHAPES.into_iter().filter(occurs).map(|kind| {

@@ -1,4 +1,4 @@
-//! The space-time diagram: a view of the same moment in which time is an axis, beside the stage.
+//! The space-time diagram, an alternative to the stage that shows time as an axis.
 
 pub(crate) mod bar;
 pub(crate) mod card;
@@ -20,7 +20,7 @@ use replicarium_session::analysis::Loss;
 use web_sys::Element;
 use yew::prelude::*;
 
-use self::frame::Way;
+use self::frame::TimeDirection;
 use self::picture::Picture;
 use self::trace::Trace;
 use crate::act::Act;
@@ -28,12 +28,12 @@ pub(crate) use crate::act::spacetime::{Filter, SpaceTimeAct, View};
 use crate::browser::dom;
 use crate::labels::Shared;
 
-/// What stands at the beginning of a line.
+/// The heading of a lane.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct LaneRole {
     pub(crate) node: NodeId,
     pub(crate) name: String,
-    /// What the node is now.
+    /// The node's current role.
     pub(crate) role: String,
     /// When that changed.
     pub(crate) change: Option<String>,
@@ -51,23 +51,23 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-/// Where the pointer went down, and whether it has moved since.
+/// The pointer's last position during a drag, and the total distance that it has moved.
 struct Drag {
     last: f64,
     moved: f64,
 }
 
-/// Draws the diagram, and turns the pointer and the keys into what they mean there.
+/// Draws the diagram and turns pointer and keyboard input into actions.
 pub(crate) struct SpaceTime {
     svg: NodeRef,
     room: NodeRef,
-    /// Whether another event is selected than was when it came into sight last.
-    is_to_scroll: bool,
+    /// Whether the selection has changed and has to be scrolled into view.
+    needs_scroll: bool,
     drag: Option<Drag>,
     hovered: Option<EventId>,
 }
 
-/// What the pointer did.
+/// A pointer event.
 pub(crate) enum Pointer {
     Down(MouseEvent),
     Move(MouseEvent),
@@ -75,7 +75,7 @@ pub(crate) enum Pointer {
     Leave,
 }
 
-/// How far the pointer may move between down and up for a click.
+/// The maximum pointer movement that still counts as a click.
 const CLICK: f64 = 4.0;
 
 impl Component for SpaceTime {
@@ -83,7 +83,7 @@ impl Component for SpaceTime {
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
-        Self { svg: NodeRef::default(), room: NodeRef::default(), is_to_scroll: true, drag: None, hovered: None }
+        Self { svg: NodeRef::default(), room: NodeRef::default(), needs_scroll: true, drag: None, hovered: None }
     }
 
     fn update(&mut self, ctx: &Context<Self>, pointer: Pointer) -> bool {
@@ -97,7 +97,7 @@ impl Component for SpaceTime {
             Pointer::Move(event) => {
                 let (x, y) = self.place(&event);
                 let along = picture.frame.along(x, y);
-                // Without a button the drag has ended outside.
+                // If no button is down, the drag ended outside the diagram.
                 if event.buttons() == 0 {
                     self.drag = None;
                 }
@@ -133,26 +133,25 @@ impl Component for SpaceTime {
 
     fn changed(&mut self, ctx: &Context<Self>, before: &Props) -> bool {
         let event = |props: &Props| props.pinned.as_ref().map(|trace| trace.event);
-        self.is_to_scroll |= event(ctx.props()) != event(before);
+        self.needs_scroll |= event(ctx.props()) != event(before);
         true
     }
 
-    /// Where the drawing is larger than its room, the selected event comes into sight. Whoever opens the diagram can use its
-    /// keys at once.
+    /// Scrolls the selected event into view. The first render also focuses the diagram, so that its keys work at once.
     fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
         if let Some(room) = self.room.cast::<Element>().filter(|_| is_first) {
             dom::focus_in_place(room);
         }
         let Props { picture, pinned, .. } = ctx.props();
         let mark = pinned.as_ref().and_then(|trace| picture.mark_of(trace.event));
-        if let (true, Some(mark), Some(room)) = (self.is_to_scroll, mark, self.room.cast::<Element>()) {
-            // A drawing has some thousand pixels at most.
+        if let (true, Some(mark), Some(room)) = (self.needs_scroll, mark, self.room.cast::<Element>()) {
+            // A diagram is at most a few thousand pixels in size.
             #[allow(clippy::cast_possible_truncation)]
             let (x, y) = (mark.x as i32, mark.y as i32);
             room.set_scroll_top(y - room.client_height() / 2);
             room.set_scroll_left(x - room.client_width() / 2);
         }
-        self.is_to_scroll = false;
+        self.needs_scroll = false;
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
@@ -188,7 +187,7 @@ impl Component for SpaceTime {
         html! {
             <div class="spacetime" ref={self.room.clone()} tabindex="0" role="group" data-testid="spacetime" {onkeydown}
                 aria-label="Space-time diagram. Left and right arrows follow cause and effect, up and down arrows change lines, Enter jumps to the moment, Escape clears the selection, and plus and minus zoom.">
-                if frame.way == Way::Down {
+                if frame.way == TimeDirection::Down {
                     <svg key="heads" class="dia heads" width={width.clone()} height={frame::HEADS.to_string()} aria-hidden="true" data-testid="spacetime-heads">
                         { draw::heads(picture, roles) }
                     </svg>
@@ -200,12 +199,13 @@ impl Component for SpaceTime {
                         <rect x={format!("{x:.1}")} y={format!("{y:.1}")} width={format!("{inner_width:.1}")} height={format!("{inner_height:.1}")} />
                     </clipPath></defs>
                     <rect key="back" class="back" width="100%" height="100%" />
-                    <draw::Ground key="ground" picture={picture.clone()} roles={roles.clone()} losses={losses.clone()} />
+                    <draw::BaseLayer key="ground" picture={picture.clone()} roles={roles.clone()}
+                        losses={losses.clone()} />
                     if let Some(trace) = preview {
-                        <Lit key="preview" picture={picture.clone()} trace={trace.clone()} preview={true} />
+                        <Highlights key="preview" picture={picture.clone()} trace={trace.clone()} preview={true} />
                     }
                     if let Some(trace) = pinned {
-                        <Lit key="pinned" picture={picture.clone()} trace={trace.clone()} preview={false} />
+                        <Highlights key="pinned" picture={picture.clone()} trace={trace.clone()} preview={false} />
                     }
                     <g key="now">{ draw::now(picture, *now) }</g>
                 </svg>
@@ -223,7 +223,7 @@ impl SpaceTime {
     }
 }
 
-/// What a key means in the diagram.
+/// The action for a key in the diagram.
 fn key(key: &str) -> Option<SpaceTimeAct> {
     Some(match key {
         "ArrowLeft" => SpaceTimeAct::Cause,
@@ -239,14 +239,14 @@ fn key(key: &str) -> Option<SpaceTimeAct> {
 }
 
 #[derive(Clone, PartialEq, Properties)]
-struct LitProps {
+struct HighlightsProps {
     picture: Shared<Picture>,
     trace: Shared<Trace>,
     preview: bool,
 }
 
-/// What is lit for one event; drawn again only when something of it changed.
+/// The highlights for one event, as a component so that they are rendered again only when they change.
 #[component]
-fn Lit(LitProps { picture, trace, preview }: &LitProps) -> Html {
-    draw::lit(picture, trace, *preview)
+fn Highlights(HighlightsProps { picture, trace, preview }: &HighlightsProps) -> Html {
+    draw::highlights(picture, trace, *preview)
 }

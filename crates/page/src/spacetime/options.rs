@@ -1,4 +1,4 @@
-//! What a person has chosen to see.
+//! The diagram's display options.
 
 pub(crate) use crate::act::spacetime::Filter;
 
@@ -8,7 +8,7 @@ pub(crate) struct Options {
     pub(crate) filter: Filter,
     /// Whether heartbeats are drawn.
     pub(crate) heartbeats: bool,
-    /// Whether quiet times are folded.
+    /// Whether idle periods are collapsed.
     pub(crate) fold: bool,
 }
 

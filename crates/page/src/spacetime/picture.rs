@@ -1,4 +1,5 @@
-//! What is drawn of a diagram, and where: made once for a window, and the same until something of it changes.
+//! The layout of a diagram's marks, arrows and labels. It is computed once per window and reused until something
+//! changes.
 
 use std::collections::BTreeMap;
 
@@ -7,19 +8,19 @@ use replicarium_engine::world::{Importance, LossReason, MessageKind};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Arrow, Diagram, Fate, Quiet, Sort};
 
-use super::frame::{Frame, Way};
+use super::frame::{Frame, TimeDirection};
 use super::labels::{Anchor, Box, Places, Spot};
 use super::options::{Filter, Options};
 
-/// How many messages, marks and labels are drawn at most.
+/// The maximum numbers of messages, marks and labels drawn.
 const MOST_ARROWS: usize = 260;
 const MOST_MARKS: usize = 520;
 const MOST_LABELS: usize = 110;
 
-/// A quiet time is folded if it would take more room than this, in pixels, without a fold.
-const WORTH_A_FOLD: f64 = 90.0;
+/// An idle period is collapsed if it would otherwise be longer than this, in pixels.
+const MIN_FOLDED_PIXELS: f64 = 90.0;
 
-/// The events on one line at one moment.
+/// The events on one lane at one time.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Mark {
     pub(crate) at: Time,
@@ -28,7 +29,7 @@ pub(crate) struct Mark {
     pub(crate) y: f64,
     pub(crate) sort: Sort,
     pub(crate) importance: Importance,
-    /// The event that stands for the others, and all of them.
+    /// The event that represents the mark. `events` lists all of them.
     pub(crate) event: EventId,
     pub(crate) events: Vec<EventId>,
     pub(crate) label: String,
@@ -36,44 +37,44 @@ pub(crate) struct Mark {
 
 /// A message as it is drawn.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Drawn {
+pub(crate) struct DrawnArrow {
     pub(crate) arrow: Arrow,
     pub(crate) begins: (f64, f64),
     pub(crate) ends: (f64, f64),
-    /// Where its shape is, if there is room for it.
+    /// The position of its shape, if there is room for one.
     pub(crate) shape: Option<(f64, f64)>,
 }
 
-impl Drawn {
+impl DrawnArrow {
     pub(crate) fn angle(&self) -> f64 {
         (self.ends.1 - self.begins.1).atan2(self.ends.0 - self.begins.0).to_degrees()
     }
 }
 
-/// A label and where it stands.
+/// A label and its position.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Label {
     pub(crate) text: String,
     pub(crate) spot: Spot,
-    /// The event that it belongs to, by which it is drawn with it.
+    /// The event that it belongs to and is highlighted with.
     pub(crate) event: EventId,
     pub(crate) importance: Importance,
     pub(crate) is_message: bool,
 }
 
-/// All of a drawing but what depends on the selected event and on the moment now.
+/// The parts of the diagram that depend on neither the selection nor the current time.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Picture {
     pub(crate) diagram: Diagram,
     pub(crate) frame: Frame,
     pub(crate) marks: Vec<Mark>,
-    pub(crate) arrows: Vec<Drawn>,
+    pub(crate) arrows: Vec<DrawnArrow>,
     pub(crate) labels: Vec<Label>,
     /// How many heartbeats are in the window.
     pub(crate) heartbeats: usize,
-    /// What is left out, or that there is nothing, in a sentence.
+    /// A note that events are omitted, or that there are none.
     pub(crate) left_out: Option<String>,
-    /// When the learner enters: 0 on the clock.
+    /// The visible clock's 0.
     pub(crate) zero: Time,
     /// What the protocol calls an epoch, if it has any.
     pub(crate) epoch_word: Option<&'static str>,
@@ -98,11 +99,11 @@ impl Picture {
         self.marks.iter().find(|mark| mark.events.contains(&event))
     }
 
-    /// The event nearest to a point of the drawing, within a finger's reach.
+    /// The event nearest to a point, within a touch target's radius.
     pub(crate) fn nearest(&self, x: f64, y: f64) -> Option<EventId> {
         let reach = 22.0;
         let marks = self.marks.iter().map(|mark| ((mark.x, mark.y), mark.event));
-        // What a message's shape stands for is its arrival; what never arrived was sent.
+        // A message's shape selects its arrival, or its sending if it never arrived.
         let shapes = self.arrows.iter().filter_map(|drawn| {
             let arrived = drawn.arrow.ended.filter(|_| drawn.arrow.fate == Fate::Delivered);
             Some((drawn.shape?, arrived.filter(|id| self.mark_of(*id).is_some()).unwrap_or(drawn.arrow.sent)))
@@ -116,14 +117,14 @@ impl Picture {
             .map(|(_, event)| event)
     }
 
-    /// The mark nearest in time to a moment, on one line or on any.
+    /// The mark nearest to a time, on the given lane or on any.
     pub(crate) fn nearest_in_time(&self, at: Time, on: Option<NodeId>) -> Option<&Mark> {
         let here = self.marks.iter().filter(|mark| mark.place.is_some() && (on.is_none() || mark.place == on));
         here.min_by_key(|mark| (mark.at.since(at).as_micros().max(at.since(mark.at).as_micros()), mark.event))
     }
 }
 
-/// The quiet times that are worth a fold in this room. Where all is quiet, nothing would be left beside the fold.
+/// The idle periods that are long enough to collapse. If the whole window is idle, nothing is collapsed.
 fn folds(diagram: &Diagram, room: (f64, f64)) -> Vec<Quiet> {
     if diagram.quiet.iter().any(|quiet| (quiet.from, quiet.to) == (diagram.from, diagram.to)) {
         return Vec::new();
@@ -132,10 +133,10 @@ fn folds(diagram: &Diagram, room: (f64, f64)) -> Vec<Quiet> {
     let pixels = if room.0 < 560.0 { room.1.max(720.0) } else { room.0 };
     #[allow(clippy::cast_precision_loss)]
     let share = |quiet: &Quiet| quiet.to.since(quiet.from).as_micros() as f64 / whole as f64;
-    // A little of the quiet stays on both sides, so that one sees where it begins.
+    // Keep a margin of idle time on both sides, so that the start and end are visible.
     let margin = Span::from_micros(whole / 100);
     let shrunk = |quiet: Quiet| Quiet { from: quiet.from + margin, to: quiet.to - margin };
-    let worth = diagram.quiet.iter().filter(|quiet| share(quiet) * pixels > WORTH_A_FOLD);
+    let worth = diagram.quiet.iter().filter(|quiet| share(quiet) * pixels > MIN_FOLDED_PIXELS);
     worth.map(|quiet| shrunk(*quiet)).collect()
 }
 
@@ -164,7 +165,7 @@ fn nearest<T>(mut items: Vec<T>, most: usize, anchor: Time, at: impl Fn(&T) -> T
     (items, left)
 }
 
-fn arrows(diagram: &Diagram, frame: &Frame, options: Options, anchor: Time) -> (Vec<Drawn>, usize) {
+fn arrows(diagram: &Diagram, frame: &Frame, options: Options, anchor: Time) -> (Vec<DrawnArrow>, usize) {
     let is_wanted = |arrow: &&Arrow| {
         let client = |node: NodeId| matches!(node, NodeId::Client(_));
         (options.heartbeats || arrow.cargo.kind != MessageKind::Heartbeat)
@@ -176,11 +177,11 @@ fn arrows(diagram: &Diagram, frame: &Frame, options: Options, anchor: Time) -> (
     (kept.into_iter().filter_map(|arrow| drawn(frame, arrow)).collect(), left)
 }
 
-fn drawn(frame: &Frame, arrow: &Arrow) -> Option<Drawn> {
+fn drawn(frame: &Frame, arrow: &Arrow) -> Option<DrawnArrow> {
     let (from, to) = (frame.lane(arrow.from)?, frame.lane(arrow.to)?);
     let sent = frame.scale.place(arrow.sent_at);
     let ended = frame.scale.place(arrow.ended_at);
-    // How far across it came, as far as one can tell; what was lost at once is drawn as a stub.
+    // Estimate how far across the message got. One that was lost immediately is drawn as a stub.
     let (along, share) = match arrow.fate {
         Fate::Delivered => (ended, 1.0),
         Fate::UnderWay => (ended.max(sent + 6.0), 0.55),
@@ -197,7 +198,7 @@ fn drawn(frame: &Frame, arrow: &Arrow) -> Option<Drawn> {
     let ends = (whole.0 - dx / length * short, whole.1 - dy / length * short);
     let middle = (begins.0 + dx * 0.52, begins.1 + dy * 0.52);
     let is_inside = frame.along(middle.0, middle.1) > frame.time.0 && frame.along(middle.0, middle.1) < frame.time.1;
-    Some(Drawn { arrow: arrow.clone(), begins, ends, shape: (length > 34.0 && is_inside).then_some(middle) })
+    Some(DrawnArrow { arrow: arrow.clone(), begins, ends, shape: (length > 34.0 && is_inside).then_some(middle) })
 }
 
 fn marks(diagram: &Diagram, frame: &Frame, options: Options, anchor: Time) -> (Vec<Mark>, usize) {
@@ -233,7 +234,7 @@ fn marks(diagram: &Diagram, frame: &Frame, options: Options, anchor: Time) -> (V
     nearest(marks.into_values().collect(), MOST_MARKS, anchor, |mark| mark.at)
 }
 
-fn labels(frame: &Frame, marks: &[Mark], arrows: &[Drawn]) -> Vec<Label> {
+fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
     let bounds = frame.rect((frame.time.0, frame.time.1 + 10.0), (frame.across.0 - 2.0, frame.across.1));
     let mut places = Places::new(Box { x: bounds.0, y: bounds.1, width: bounds.2, height: bounds.3 });
     for mark in marks {
@@ -277,11 +278,11 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[Drawn]) -> Vec<Label> {
     labels
 }
 
-/// Where a mark's label may stand, the best place first.
-fn around(way: Way, x: f64, y: f64) -> Vec<Spot> {
+/// The candidate positions for a mark's label, best first.
+fn around(way: TimeDirection, x: f64, y: f64) -> Vec<Spot> {
     let spot = |dx: f64, dy: f64, anchor| Spot { x: x + dx, y: y + dy, anchor };
     match way {
-        Way::Right => vec![
+        TimeDirection::Right => vec![
             spot(-2.0, -12.0, Anchor::Start),
             spot(0.0, -12.0, Anchor::Middle),
             spot(2.0, -12.0, Anchor::End),
@@ -290,7 +291,7 @@ fn around(way: Way, x: f64, y: f64) -> Vec<Spot> {
             spot(-2.0, -27.0, Anchor::Start),
             spot(-2.0, 37.0, Anchor::Start),
         ],
-        Way::Down => vec![
+        TimeDirection::Down => vec![
             spot(10.0, 4.0, Anchor::Start),
             spot(-10.0, 4.0, Anchor::End),
             spot(0.0, -12.0, Anchor::Middle),

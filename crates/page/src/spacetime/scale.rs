@@ -1,12 +1,12 @@
-//! From moments to pixels: along one axis, in which quiet times may be folded.
+//! Maps times to pixels along one axis, on which idle periods may be collapsed into folds.
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_session::analysis::Quiet;
 
-/// How wide a folded stretch is drawn.
+/// The width of a fold, in pixels.
 pub(crate) const FOLD_WIDTH: f64 = 44.0;
 
-/// A stretch of time and where it is drawn.
+/// A time range and its pixel range.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Piece {
     from: Time,
@@ -16,20 +16,20 @@ struct Piece {
     is_fold: bool,
 }
 
-/// The places of moments.
+/// A piecewise linear map from times to pixels.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Scale {
     pieces: Vec<Piece>,
 }
 
-/// Micros of one window fit a float exactly.
+/// A window's microseconds fit a float exactly.
 #[allow(clippy::cast_precision_loss)]
 fn micros(span: Span) -> f64 {
     span.as_micros() as f64
 }
 
 impl Scale {
-    /// Spreads the window over the pixels from `begins` to `ends`, with these stretches folded.
+    /// Maps the window to the pixels from `begins` to `ends`, collapsing the given periods.
     pub(crate) fn new(from: Time, to: Time, begins: f64, ends: f64, folds: &[Quiet]) -> Self {
         let to = to.max(from + Span::from_micros(1));
         let folded: f64 = folds.iter().map(|fold| micros(fold.to.since(fold.from))).sum();
@@ -50,7 +50,7 @@ impl Scale {
         Self { pieces }
     }
 
-    /// Where a moment is; one outside of the window lies beyond its edge, at the pace of the piece there.
+    /// The position of a time. Times outside the window are extrapolated from the nearest piece.
     pub(crate) fn place(&self, at: Time) -> f64 {
         let Some(piece) = self.pieces.iter().find(|piece| at <= piece.to).or(self.pieces.last()) else { return 0.0 };
         let width = micros(piece.to.since(piece.from));
@@ -65,18 +65,18 @@ impl Scale {
         }
     }
 
-    /// The folds, with where they are drawn.
+    /// Each fold's pixel range and hidden duration.
     pub(crate) fn folds(&self) -> impl Iterator<Item = (f64, f64, Span)> + '_ {
         let folds = self.pieces.iter().filter(|piece| piece.is_fold);
         folds.map(|piece| (piece.begins, piece.ends, piece.to.since(piece.from)))
     }
 
-    /// The stretches that are drawn to scale.
+    /// The time ranges that are drawn to scale.
     pub(crate) fn open(&self) -> impl Iterator<Item = (Time, Time)> + '_ {
         self.pieces.iter().filter(|piece| !piece.is_fold && piece.to > piece.from).map(|piece| (piece.from, piece.to))
     }
 
-    /// How many microseconds a pixel is, where nothing is folded.
+    /// The microseconds per pixel outside the folds.
     pub(crate) fn micros_per_pixel(&self) -> f64 {
         let open = self.pieces.iter().filter(|piece| !piece.is_fold && piece.ends > piece.begins);
         let (time, pixels) = open.fold((0.0, 0.0), |(time, pixels), piece| {
@@ -85,7 +85,7 @@ impl Scale {
         if pixels > 0.0 { time / pixels } else { 1.0 }
     }
 
-    /// Round moments for the ticks, counted from `zero`, at least so many pixels apart.
+    /// Round tick times, counted from `zero` and at least `apart` pixels apart.
     pub(crate) fn ticks(&self, zero: Time, apart: f64) -> Vec<Time> {
         let least = self.micros_per_pixel() * apart;
         let step = (0..9)
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn later_moments_are_further_with_folds_and_without() {
+    fn positions_increase_with_time_with_and_without_folds() {
         let fold = Quiet { from: at(140), to: at(260) };
         for folds in [&[][..], &[fold][..]] {
             let scale = Scale::new(at(100), at(400), 50.0, 950.0, folds);
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fold_is_as_wide_whatever_it_hides() {
+    fn a_fold_has_a_fixed_width() {
         let scale = Scale::new(at(0), at(1_000), 0.0, 500.0, &[Quiet { from: at(100), to: at(900) }]);
         let (begins, ends, hidden) = scale.folds().next().expect("a fold");
         assert!((ends - begins - FOLD_WIDTH).abs() < 0.001);

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::labels::{HUES, hue_index};
 
-/// A message's shape at a place; what has a direction points along the arrow.
+/// A message's shape at a position. An update's shape points along the arrow.
 pub(crate) fn message(cargo: &Cargo, (x, y): (f64, f64), angle: f64) -> Html {
     // A request and its answer look the same whatever file they are about.
     let has_hue = matches!(cargo.kind, MessageKind::Update | MessageKind::FullCopy);
@@ -61,13 +61,13 @@ pub(crate) fn outline(kind: MessageKind) -> Html {
     }
 }
 
-/// The burst of what was lost.
+/// The burst that marks a lost message.
 pub(crate) fn burst((x, y): (f64, f64)) -> Html {
     let transform = format!("translate({x:.1} {y:.1})");
     html! { <path class="g-lost" {transform} d="M0 -3V-8M0 3V8M-3 0H-8M3 0H8M-2 -2L-6 -6M2 2L6 6M-2 2L-6 6M2 -2L6 -6" /> }
 }
 
-/// An event's shape on its line.
+/// An event's shape on its lane.
 pub(crate) fn event(sort: Sort, importance: Importance, x: f64, y: f64) -> Html {
     let at = |d: &str| {
         let transform = format!("translate({x:.1} {y:.1})");

@@ -1,4 +1,4 @@
-//! What the page remembers of the diagram: its window, what is chosen in it, and what was drawn last.
+//! The diagram's state: its time window, its selection and its cached picture.
 
 use replicarium_engine::sim::{EventId, Span, Time};
 use replicarium_session::Session;
@@ -11,11 +11,11 @@ use super::picture::Picture;
 use super::trace::Trace;
 use crate::labels::Shared;
 
-/// The most events of a window, of which the drawing takes what it can.
+/// The maximum number of events in a window. The picture may draw fewer.
 const MOST_EVENTS: usize = 9_000;
 
-/// How many events are taken note of at once.
-const NOTED_AT_ONCE: usize = 4_096;
+/// The number of events indexed per batch.
+const INDEX_BATCH: usize = 4_096;
 
 /// The shortest and the longest window.
 const SHORTEST: Span = Span::from_millis(2);
@@ -24,41 +24,38 @@ const LONGEST: Span = Span::from_millis(30_000);
 /// The window of a run in which nothing happened yet.
 const OPENING: Span = Span::from_millis(300);
 
-/// The shortest window that shows now again once an event was let go.
+/// The minimum window when it returns to the current time after the selection is cleared.
 const RELEASED: Span = Span::from_millis(700);
 
-/// How many messages can be told from each other, heartbeats aside.
+/// The number of messages, excluding heartbeats, that a window can show legibly.
 const LEGIBLE: usize = 48;
 
-/// How long after a window all of its messages have come to their ends.
+/// The time after a window's end by which all its messages have arrived or been lost.
 const SETTLED_AFTER: Span = Span::from_millis(500);
 
-/// What a picture was made from: if this is the same, so is the picture.
+/// The inputs of a picture. The picture is reused while they are unchanged.
 #[derive(Clone, Debug, PartialEq)]
-struct Made {
-    /// How far the run had got, unless the window lies so far back that nothing changes in it any more.
-    reached: Option<Reached>,
+struct PictureInputs {
+    /// The run's progress, or `None` if the window is so far back that it can no longer change.
+    reached: Option<RunProgress>,
     window: (Time, Span),
     options: Options,
     room: (f64, f64),
     losses: usize,
 }
 
-/// How far a run has got.
 #[derive(Clone, Debug, PartialEq)]
-struct Reached {
+struct RunProgress {
     now: Time,
     end: Time,
     events: usize,
     known_to: Time,
 }
 
-/// When the diagram was looked at last.
+/// The playback state when the diagram was last drawn.
 #[derive(Clone, Copy, Default)]
-struct Seen {
-    /// The moment that the clock showed.
+struct Playback {
     now: Time,
-    /// Whether time ran.
     playing: bool,
 }
 
@@ -67,82 +64,80 @@ struct Seen {
 pub(crate) struct Diagrammer {
     pub(crate) view: View,
     pub(crate) options: Options,
-    /// Whether an exercise asks for what the diagram would tell.
+    /// Whether an exercise asks a question that the diagram would give away.
     pub(crate) asks: bool,
     pub(crate) causality: Causality,
-    /// Whether the room that it will have is not there to be measured yet.
+    /// Whether the diagram's container is not rendered yet, and so can't be measured.
     pub(crate) awaits_room: bool,
-    /// Whether the last note left something out that had happened by then.
+    /// Whether the last batch left events unindexed.
     pub(crate) is_behind: bool,
-    /// Where the window begins, and how long it is; none before the diagram was shown.
+    /// The window's start and length, or `None` until the diagram is first shown.
     window: Option<(Time, Span)>,
     pub(crate) pinned: Option<EventId>,
     pub(crate) hovered: Option<EventId>,
-    /// The event from which causes are followed, to which the way back leads.
+    /// The event from which the user started following causes. Following effects leads back to it.
     tip: Option<EventId>,
-    made: Option<Made>,
-    seen: Seen,
+    inputs: Option<PictureInputs>,
+    last_playback: Playback,
     pub(crate) made_at_ms: f64,
     pub(crate) picture: Option<Shared<Picture>>,
     pub(crate) pinned_trace: Option<Shared<Trace>>,
     pub(crate) hovered_trace: Option<Shared<Trace>>,
     pub(crate) told: Option<Shared<Told>>,
-    /// The last event that was known when it was told.
+    /// The last known event when `told` was built.
     told_from: Option<EventId>,
 }
 
 impl Diagrammer {
-    /// Whether it is what is looked at.
     pub(crate) fn is_shown(&self) -> bool {
         self.view == View::SpaceTime
     }
 
-    /// Takes in some of what happened; what was chosen in another run means nothing in this one.
+    /// Indexes a batch of new events. If the run has changed, resets the selection and the window.
     pub(crate) fn note(&mut self, session: &Session) {
-        if self.causality.refresh_some(session, NOTED_AT_ONCE) {
+        if self.causality.refresh_some(session, INDEX_BATCH) {
             self.pin(None);
-            (self.hovered, self.window, self.made, self.picture) = (None, None, None, None);
+            (self.hovered, self.window, self.inputs, self.picture) = (None, None, None, None);
         }
         self.is_behind = self.causality.is_behind(session);
     }
 
-    /// Takes in what happened, and draws it anew if it differs. Returns whether there is more to come that is known, and
-    /// not looked at yet.
+    /// Indexes new events and rebuilds the picture if needed. Returns whether the look-ahead has more to do.
     pub(crate) fn draw(&mut self, session: &Session, playing: bool, room: (f64, f64)) -> bool {
         self.note(session);
         if self.is_behind {
-            // The picture follows once all is known.
+            // Wait until all events are indexed.
             return false;
         }
         let (from, span) = self.follow(session, playing);
         let more = self.causality.look_ahead(session, from + span, 300);
-        let reached = Reached {
+        let reached = RunProgress {
             now: session.now(),
             end: session.end(),
             events: session.events().len(),
             known_to: self.causality.known_to(session),
         };
-        let made = Made {
+        let inputs = PictureInputs {
             reached: Some(reached).filter(|reached| reached.now <= from + span + SETTLED_AFTER),
             window: (from, span),
             options: self.options,
             room,
             losses: self.causality.losses().len(),
         };
-        if self.made.as_ref() != Some(&made) {
+        if self.inputs.as_ref() != Some(&inputs) {
             let anchor = self.anchor(session);
             let diagram = self.causality.diagram(session, from, from + span, anchor, MOST_EVENTS);
             if diagram.is_cut {
                 self.window = Some((diagram.from, diagram.to.since(diagram.from).max(SHORTEST)));
             }
             self.picture = Some(Shared::new(Picture::new(diagram, self.options, anchor, session, room)));
-            self.made = Some(made);
+            self.inputs = Some(inputs);
             self.light(session);
         }
         more
     }
 
-    /// Lights what belongs to the pinned and the hovered event.
+    /// Updates the highlights for the pinned and the hovered event.
     pub(crate) fn light(&mut self, session: &Session) {
         let Some(picture) = self.picture.clone() else { return };
         let with_future = self.options.filter == super::options::Filter::PastAndFuture;
@@ -150,11 +145,11 @@ impl Diagrammer {
         let trace = |event: EventId| Shared::new(Trace::new(&self.causality, session, &picture, event, how));
         let (pinned, hovered) = (self.pinned.map(trace), self.hovered.map(trace));
         let known = self.causality.last(session);
-        let is_told = |event| {
+        let has_details = |event| {
             let told = self.told.as_ref().filter(|told| told.is_of(event, &self.causality));
             told.is_some_and(|told| told.has_effect || self.told_from == known)
         };
-        if !self.pinned.is_some_and(is_told) {
+        if !self.pinned.is_some_and(has_details) {
             self.told_from = known;
             let told = self.pinned.and_then(|event| Told::new(&self.causality, session, event));
             if told.as_ref() != self.told.as_deref() {
@@ -171,14 +166,14 @@ impl Diagrammer {
         }
     }
 
-    /// The event that a key starts from if none is pinned: the one nearest to now.
+    /// The event that keyboard navigation starts from if none is pinned: the one nearest to the current time.
     fn begin(&self, session: &Session) -> Option<EventId> {
         let picture = self.picture.as_ref()?;
         let near = picture.nearest_in_time(session.now(), None).map(|mark| mark.event);
         near.or_else(|| if self.asks { None } else { self.causality.highlight(session) })
     }
 
-    /// Goes to the cause of the pinned event, at another place or moment.
+    /// Selects the pinned event's nearest cause at another node or time.
     pub(crate) fn go_to_cause(&mut self, session: &Session) -> Result<(), &'static str> {
         let Some(pinned) = self.pinned else {
             let begin = self.begin(session);
@@ -195,7 +190,7 @@ impl Diagrammer {
         Ok(())
     }
 
-    /// Goes back on the way along which causes were followed, or on to what the pinned event caused.
+    /// Retraces the causes that the user followed, or else selects an effect of the pinned event.
     pub(crate) fn go_to_effect(&mut self, session: &Session) -> Result<(), &'static str> {
         let Some(pinned) = self.pinned else {
             let begin = self.begin(session);
@@ -219,7 +214,7 @@ impl Diagrammer {
         Ok(())
     }
 
-    /// Goes to the nearest event on the next line that has one.
+    /// Selects the nearest event on the next or previous lane that has one.
     pub(crate) fn go_to_lane(&mut self, session: &Session, next: bool) -> Option<()> {
         let picture = self.picture.clone()?;
         let at = self.pinned.and_then(|pinned| self.causality.event(session, pinned));
@@ -253,10 +248,10 @@ impl Diagrammer {
         self.window = Some(((anchor - before).max(session.start()), wanted));
     }
 
-    /// Moves the window by so many pixels, as far as there is a run.
+    /// Pans the window by a number of pixels, within the bounds of the run.
     pub(crate) fn pan(&mut self, session: &Session, pixels: f64) {
         let (Some((from, span)), Some(picture)) = (self.window, &self.picture) else { return };
-        // A drag is some thousand pixels at most.
+        // A drag is at most a few thousand pixels.
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
         let by = Span::from_micros((pixels.abs() * picture.frame.scale.micros_per_pixel()) as u64);
         let moved = if pixels > 0.0 { from + by } else { from - by };
@@ -264,7 +259,8 @@ impl Diagrammer {
         self.window = Some((moved.min(last).max(session.start()), span));
     }
 
-    /// Lets go of the selected event. If now is out of sight, the window ends there, and is long enough to show what led to it.
+    /// Clears the selection. If the current time is outside the window, moves the window to end there, with enough
+    /// length to show what led up to it.
     pub(crate) fn release(&mut self, session: &Session) {
         self.pin(None);
         let now = session.now();
@@ -274,7 +270,7 @@ impl Diagrammer {
         }
     }
 
-    /// Has the window show a moment.
+    /// Centres the window on a time, unless that time is already visible.
     pub(crate) fn reveal(&mut self, session: &Session, at: Time) {
         if let Some((_, span)) = self.window.filter(|(from, span)| at < *from || at > *from + *span) {
             let before = Span::from_micros(span.as_micros() / 2);
@@ -282,25 +278,25 @@ impl Diagrammer {
         }
     }
 
-    /// The moment around which the window is kept: that of the pinned event if it is in it, or now.
+    /// The time that the window is anchored to: the pinned event's if it is visible, or else the current time.
     fn anchor(&self, session: &Session) -> Time {
         let pinned = self.pinned.and_then(|pinned| self.causality.event(session, pinned)).map(|found| found.at);
         let (from, to) = self.window.map_or((Time::ZERO, Time::ZERO), |(from, span)| (from, from + span));
         pinned.filter(|at| *at >= from && *at <= to).unwrap_or(session.now())
     }
 
-    /// What was looked at stays, as long as the clock does; else the diagram opens anew.
+    /// Keeps the window and the selection if the clock hasn't moved, and resets them otherwise.
     pub(crate) fn reopen(&mut self, now: Time) {
-        if self.seen.now != now {
+        if self.last_playback.now != now {
             self.pin(None);
             (self.window, self.picture) = (None, None);
         }
     }
 
-    /// Opens at what is worth a look, and selects it, unless that is for the learner to find.
+    /// Chooses the initial window around the most interesting event, and selects it unless the learner has to find it.
     fn open(&mut self, session: &Session) -> (Time, Span) {
         self.pin(if self.asks { None } else { self.causality.highlight(session) });
-        // Where nobody was told anything, be it because too much is asked, it shows what happened last.
+        // With no event selected, show the last response to a client, or else the last event.
         let event = self.pinned.or_else(|| Causality::last_answer(session)).or_else(|| session.events().last_id());
         let found = event.and_then(|event| self.causality.window(session, event, LEGIBLE));
         let found = found.map(|(from, to)| (from.max(session.start()), to)).filter(|(from, to)| from < to);
@@ -308,21 +304,22 @@ impl Diagrammer {
         (from, to.since(from).max(SHORTEST))
     }
 
-    /// The window. It follows the clock while time runs and nothing is selected, and else only if the moment has left it.
+    /// Updates the window. It follows the clock during playback if nothing is selected. When paused, it moves only if
+    /// the user seeks out of it.
     fn follow(&mut self, session: &Session, playing: bool) -> (Time, Span) {
         let now = session.now();
         let part = |span: Span, per_cent: u64| Span::from_micros(span.as_micros() / 100 * per_cent);
         let back = |span: Span, per_cent: u64| (now - part(span, per_cent)).max(session.start());
         let is_reading = self.pinned.is_some();
-        // Whoever stops the clock to read on was not somewhere else before.
-        let has_moved = !playing && self.seen.now != now && !(self.seen.playing && is_reading);
+        // Pausing to read the selected event doesn't count as seeking.
+        let has_moved = !playing && self.last_playback.now != now && !(self.last_playback.playing && is_reading);
         let window = match self.window {
             None => self.open(session),
             Some((from, span)) if playing && !is_reading && now > from + part(span, 96) => (back(span, 96), span),
             Some((from, span)) if has_moved && (now < from || now > from + span) => (back(span, 60), span),
             Some(window) => window,
         };
-        (self.window, self.seen) = (Some(window), Seen { now, playing });
+        (self.window, self.last_playback) = (Some(window), Playback { now, playing });
         window
     }
 }

@@ -1,4 +1,4 @@
-//! What is lit for one event: the chain that caused it, its past, and its future if it is asked for.
+//! The highlights for one event: its causal chain, its causal past and, optionally, its future.
 
 use std::collections::BTreeSet;
 
@@ -6,9 +6,9 @@ use replicarium_engine::sim::{EventId, NodeId};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Causality, Cone, Fate, Heartbeats};
 
-use super::picture::{Drawn, Picture};
+use super::picture::{DrawnArrow, Picture};
 
-/// The rank of something drawn, as seen from the event.
+/// How an element of the diagram relates to the event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Rank {
     Future,
@@ -26,7 +26,7 @@ impl Rank {
     }
 }
 
-/// What is lit.
+/// The events to highlight.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Trace {
     pub(crate) event: EventId,
@@ -35,12 +35,12 @@ pub(crate) struct Trace {
     future: Cone,
 }
 
-/// A part of a line that is lit.
+/// A highlighted segment of a lane.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Stretch {
     pub(crate) rank: Rank,
     pub(crate) node: NodeId,
-    /// From and to, along the axis of time.
+    /// Its start and end along the time axis.
     pub(crate) along: (f64, f64),
 }
 
@@ -56,7 +56,7 @@ impl Trace {
         let (first, last) =
             (points.first().map_or(event, |point| point.event), points.last().map_or(event, |point| point.event));
         let heartbeats = if heartbeats { Heartbeats::Counted } else { Heartbeats::LeftOut };
-        // A message that was sent before the window and arrives in it comes from the past as well.
+        // Include messages that were sent before the window and arrive within it.
         let first = picture.diagram.arrows.iter().map(|arrow| arrow.sent).min().map_or(first, |sent| sent.min(first));
         Self {
             event,
@@ -66,7 +66,7 @@ impl Trace {
         }
     }
 
-    /// The rank of an event; none for what has nothing to do with it.
+    /// The rank of an event, or `None` if it is unrelated.
     pub(crate) fn rank(&self, event: EventId) -> Option<Rank> {
         if event == self.event || self.chain.contains(&event) {
             Some(Rank::Cause)
@@ -77,8 +77,8 @@ impl Trace {
         }
     }
 
-    /// The rank of a message: that of the lesser of its two ends; what never arrived has brought nothing.
-    pub(crate) fn rank_of(&self, drawn: &Drawn) -> Option<Rank> {
+    /// The rank of a message, which is the lower rank of its two ends. An undelivered message has none.
+    pub(crate) fn rank_of(&self, drawn: &DrawnArrow) -> Option<Rank> {
         if drawn.arrow.fate != Fate::Delivered {
             return None;
         }
@@ -94,7 +94,7 @@ impl Trace {
         (in_future(sent) && in_future(arrived)).then_some(Rank::Future)
     }
 
-    /// The parts of the lines that are lit.
+    /// The highlighted segments of all lanes.
     pub(crate) fn stretches(&self, picture: &Picture) -> Vec<Stretch> {
         let (diagram, frame) = (&picture.diagram, &picture.frame);
         let mut stretches = Vec::new();
@@ -111,7 +111,7 @@ impl Trace {
                 let at = frame.scale.place(point.at);
                 let rank = |event: EventId| self.rank(event);
                 match (before.map(|before| rank(before.event)), rank(point.event)) {
-                    // What is in the past brings with it all that its line was before, from the edge of the window on.
+                    // If a lane's first event is in the causal past, so is the lane from the window's edge up to it.
                     (None, Some(Rank::Past | Rank::Cause)) => push(Rank::Past, (frame.time.0, at)),
                     (Some(Some(Rank::Cause)), Some(Rank::Cause)) => push(Rank::Cause, (begins, at)),
                     (Some(Some(Rank::Past | Rank::Cause)), Some(Rank::Past | Rank::Cause)) => {
@@ -123,7 +123,7 @@ impl Trace {
                 begins = at;
             }
         }
-        // What caused it is drawn over the rest.
+        // The causal chain is drawn on top.
         stretches.sort_by_key(|stretch| stretch.rank);
         stretches
     }

@@ -1,4 +1,4 @@
-//! What stands over the track when a run has as much as one may have, and the two ways on from there.
+//! The notice above the track when a run has reached its size limit, with buttons to go back or start over.
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_session::Session;
@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::labels;
 
-/// How far before its end a run goes back: far enough to try something else.
+/// How far "Go back" rewinds, which is enough to try something else.
 const BACK: Span = Span::from_millis(1_000);
 
 /// The notice, if the run is full.

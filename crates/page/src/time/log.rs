@@ -13,39 +13,38 @@ use crate::time::timeline::Line;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    /// What it shows, oldest first.
+    /// The lines to show, oldest first.
     pub(crate) lines: Shared<Vec<Rc<Line>>>,
-    /// The moment at which the learner enters.
+    /// The visible clock's 0.
     pub(crate) start: Time,
     pub(crate) all: bool,
-    /// Whether time runs.
     pub(crate) playing: bool,
     pub(crate) act: Callback<Act>,
 }
 
-/// How near to its end, in pixels, the list counts as scrolled to it.
+/// The distance from the end, in pixels, within which the list counts as scrolled to the end.
 const NEAR: i32 = 24;
 
-/// How many of the last lines are drawn while the list follows; all are as soon as somebody scrolls back.
+/// The number of lines rendered while the list follows new events. Scrolling back renders all of them.
 const LAST: usize = 60;
-/// With more new lines at once than this nobody can read them, and only so many of the last are drawn.
-const CROWD: usize = 8;
-const LAST_OF_CROWD: usize = 12;
+/// More new lines than this in one update are an unreadable burst, of which only the last few are rendered.
+const BURST: usize = 8;
+const LAST_OF_BURST: usize = 12;
 
 pub(crate) struct Log {
     list: NodeRef,
-    /// Whether it shows the newest lines: until somebody scrolls back, and from when the end is reached again.
+    /// Whether the list follows new events. It stops when the user scrolls back, and resumes at the end.
     follows: bool,
-    /// What is shown. While somebody has scrolled back to read and time runs, it stays as it is.
+    /// The lines shown. They are frozen while the user has scrolled back during playback.
     shown: Shared<Vec<Rc<Line>>>,
-    /// How many of the last lines are drawn while it follows.
+    /// The number of lines to render while following.
     last: usize,
 }
 
 pub(crate) enum Msg {
-    /// Somebody, or the list itself, has scrolled.
+    /// The list was scrolled, by the user or programmatically.
     Scrolled,
-    /// Somebody wants to see the newest lines again.
+    /// The user asked to jump to the newest lines.
     Newest,
 }
 
@@ -62,7 +61,7 @@ impl Component for Log {
         if matches!(msg, Msg::Newest) {
             list.set_scroll_top(0);
         }
-        // The list is laid out from its end, where it stands at 0: nothing but somebody who scrolls takes it away from there.
+        // The list is laid out from its end, at scroll position 0, so only the user can scroll it away from there.
         let follows = list.scroll_top() > -NEAR;
         let differs = follows != self.follows;
         self.follows = follows;
@@ -106,8 +105,8 @@ impl Component for Log {
                         <li key="none" class="quiet"><span class="tag"></span><time></time><span>{ "Nothing has happened yet. Events appear here." }</span></li>
                     }
                     { for lines[first..].iter().enumerate().map(|(place, line)| {
-                        // Where all lines are new, each takes the place of one that was there.
-                        let key = if self.follows && self.last == LAST_OF_CROWD { place as u64 } else { line.id.0 };
+                        // In a burst all lines are new, so key them by position to reuse the elements.
+                        let key = if self.follows && self.last == LAST_OF_BURST { place as u64 } else { line.id.0 };
                         row(line, key, *start)
                     }) }
                   </ol>
@@ -131,12 +130,12 @@ impl Log {
     }
 }
 
-/// How many of the last lines are drawn when so many are new, and so many were drawn before.
+/// The number of lines to render, given the previous number and the number of new lines.
 fn last_drawn(before: usize, fresh: usize) -> usize {
-    if fresh > CROWD { LAST_OF_CROWD } else { (before + fresh).min(LAST) }
+    if fresh > BURST { LAST_OF_BURST } else { (before + fresh).min(LAST) }
 }
 
-/// The class and the mark of an importance.
+/// The CSS class and the symbol for an importance.
 pub(crate) fn tone(importance: Importance) -> (&'static str, &'static str) {
     match importance {
         Importance::Routine => ("routine", "·"),
@@ -165,11 +164,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_crowd_of_lines_is_cut_and_a_few_are_all_drawn() {
+    fn a_burst_of_lines_is_truncated() {
         assert_eq!(last_drawn(LAST, 3), LAST);
-        assert_eq!(last_drawn(LAST, CROWD + 1), LAST_OF_CROWD);
-        // Afterwards what was drawn stays, and what is new comes to it.
-        assert_eq!(last_drawn(LAST_OF_CROWD, 5), LAST_OF_CROWD + 5);
+        assert_eq!(last_drawn(LAST, BURST + 1), LAST_OF_BURST);
+        // After a burst, the rendered lines stay and new ones are added.
+        assert_eq!(last_drawn(LAST_OF_BURST, 5), LAST_OF_BURST + 5);
         assert_eq!(last_drawn(LAST - 2, 5), LAST);
     }
 }

@@ -1,4 +1,4 @@
-//! Time on the page: how fast it runs, what has happened in it, and the controls to move in it.
+//! Playback: its speed, the event history, and the controls for moving through time.
 
 pub(crate) mod flags;
 pub(crate) mod full;

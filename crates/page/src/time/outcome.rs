@@ -1,22 +1,22 @@
-//! What came of a branch, in a few words.
+//! A short summary of a branch's outcome.
 
 use replicarium_engine::check::Verdict;
 use replicarium_engine::world::{Duty, View};
 
-/// What came of a branch: the worst that can be said of its last moment.
+/// The worst condition in a branch's final state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BranchOutcome {
-    /// It was not run to its end yet.
+    /// The branch has not been run to its end yet.
     Unknown,
-    /// Nothing that a client was told is kept is gone, and all of it can be read.
+    /// No acknowledged write is lost, and every file is available.
     NothingLost,
-    /// There is no file to lose, and each service is served.
+    /// There are no files, and every service is available.
     Served,
-    /// No instance of so many services serves.
+    /// The number of services with no serving instance.
     NotServed(usize),
-    /// So many files exist, but no client can reach them.
+    /// The number of files that exist but that no client can reach.
     OutOfReach(usize),
-    /// So many files have lost what a client was told is kept.
+    /// The number of files that have lost an acknowledged write.
     Lost(usize),
 }
 
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn the_worst_is_told() {
+    fn the_worst_condition_is_reported() {
         assert_eq!(after("at-work", Vec::new()), BranchOutcome::NothingLost);
         assert_eq!(after("active-active", Vec::new()), BranchOutcome::Served);
         assert_eq!(after("active-active", vec![crash(1), crash(2)]), BranchOutcome::NotServed(1));

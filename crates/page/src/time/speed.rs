@@ -1,8 +1,8 @@
-//! The clock of the page: how fast virtual time runs, and how a frame's time becomes a step of it.
+//! Playback speeds, and the conversion of frame times to virtual time.
 
 use replicarium_engine::sim::Span;
 
-/// How fast virtual time runs beside the wall clock: so many times as fast, and that divided by so many.
+/// The ratio of virtual time to wall-clock time, as a fraction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Speed {
     times: u32,
@@ -41,7 +41,7 @@ pub(crate) const DEFAULT_SPEED: usize = 9;
 /// The speed of the wall clock.
 pub(crate) const REAL_TIME: usize = 5;
 
-/// A frame never counts for more than this: a tab that slept must not leap.
+/// The cap on a frame's duration, so that the clock doesn't jump when a suspended tab wakes up.
 const LONGEST_FRAME_MS: f64 = 100.0;
 
 /// The label of a speed, as in `1/25×` or `20×`.
@@ -53,7 +53,7 @@ pub(crate) fn label(speed: usize) -> String {
     }
 }
 
-/// The slowest speed at which so much virtual time passes within so many seconds of the wall clock.
+/// The slowest speed at which `virtual_time` passes within `seconds` of wall-clock time.
 pub(crate) fn slowest_within(virtual_time: Span, seconds: u32) -> usize {
     let passes = |speed: &Speed| {
         let needed_us = virtual_time.as_micros() * u64::from(speed.divided_by) / u64::from(speed.times);
@@ -62,17 +62,17 @@ pub(crate) fn slowest_within(virtual_time: Span, seconds: u32) -> usize {
     SPEEDS.iter().rposition(passes).unwrap_or(0)
 }
 
-/// Turns frames into whole microseconds of virtual time, and keeps the rest for the next frame.
+/// Converts frames to whole microseconds of virtual time, and carries the remainder over to the next frame.
 #[derive(Default)]
 pub(crate) struct Pacer {
     last_ms: Option<f64>,
     rest_micros: f64,
-    /// Which share of the time that was due the last frames went on by, from 0 to 1.
+    /// The moving average of the fraction of the requested time that frames actually advanced, from 0 to 1.
     kept_up: Share,
     is_behind: bool,
 }
 
-/// A share; all of it to begin with.
+/// A fraction that defaults to 1.
 struct Share(f64);
 
 impl Default for Share {
@@ -81,9 +81,9 @@ impl Default for Share {
     }
 }
 
-/// A clock is behind below the first share, and no longer above the second.
+/// Hysteresis: the clock falls behind below the first fraction, and recovers above the second.
 const BEHIND: [f64; 2] = [0.9, 0.97];
-/// How much a single frame counts.
+/// The weight of one frame in the moving average.
 const WEIGHT: f64 = 0.1;
 
 impl Pacer {
@@ -92,8 +92,8 @@ impl Pacer {
         self.last_ms = None;
     }
 
-    /// Tells how much of the time that was due a frame went on by. What is missing is not made up for: the clock runs
-    /// slower, and the frames go on.
+    /// Records that a frame advanced `by` out of the requested `due`. A shortfall is not made up later: the clock slows
+    /// down, and the frame rate is kept.
     pub(crate) fn went_on(&mut self, due: Span, by: Span) {
         // A frame's time fits a float exactly.
         #[allow(clippy::cast_precision_loss)]
@@ -102,7 +102,7 @@ impl Pacer {
         self.is_behind = self.kept_up.0 < BEHIND[usize::from(self.is_behind)];
     }
 
-    /// Whether the clock runs slower than it should, since the machine can't compute that much.
+    /// Whether the clock is slower than the selected speed because the machine can't keep up.
     pub(crate) fn is_behind(&self) -> bool {
         self.is_behind
     }
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_speed_is_told_as_it_is() {
+    fn speed_labels_match_the_speeds() {
         let labels: Vec<String> = (0..SPEEDS.len()).map(label).collect();
         assert_eq!(
             [labels[0].as_str(), &labels[5], &labels[DEFAULT_SPEED], &labels[13]],
@@ -148,14 +148,14 @@ mod tests {
     }
 
     #[test]
-    fn a_speed_is_found_that_shows_enough_soon_enough() {
+    fn the_slowest_sufficient_speed_is_chosen() {
         let within = |ms: u64| label(slowest_within(Span::from_millis(ms), 12));
         assert_eq!([within(400), within(2_000), within(4_000), within(12_000)], ["1/25×", "1/5×", "1/2×", "1×"]);
         assert_eq!(within(3_600_000), "60×", "there is nothing faster");
     }
 
     #[test]
-    fn a_clock_is_behind_after_some_frames_and_for_some_frames() {
+    fn the_behind_flag_has_hysteresis() {
         let mut pacer = Pacer::default();
         let due = Span::from_millis(16);
         pacer.went_on(due, Span::from_millis(4));

@@ -19,13 +19,13 @@ pub(crate) struct Line {
     pub(crate) importance: Importance,
     pub(crate) sentence: String,
     /// The server that went down with this event.
-    pub(crate) fell: Option<ServerId>,
+    pub(crate) failed_server: Option<ServerId>,
     /// The epoch that began with this event.
     pub(crate) epoch: Option<u64>,
 }
 
-/// Whether somebody is back, or has all again: worth hearing, though it is no fault.
-fn is_return(event: &Event) -> bool {
+/// Whether an event is a recovery, which is worth announcing although it is not a fault.
+fn is_recovery(event: &Event) -> bool {
     if let EventKind::Protocol { fact, .. } = &event.kind {
         return fact.topic() == FactTopic::Recovery && fact.importance() == Importance::Good;
     }
@@ -40,9 +40,11 @@ fn is_return(event: &Event) -> bool {
 
 impl Line {
     fn of(session: &Session, event: &Event) -> Self {
-        let (mut fell, mut epoch) = (None, None);
+        let (mut failed_server, mut epoch) = (None, None);
         match &event.kind {
-            EventKind::ServerCrashed { server, .. } | EventKind::ServerKilled { server } => fell = Some(*server),
+            EventKind::ServerCrashed { server, .. } | EventKind::ServerKilled { server } => {
+                failed_server = Some(*server)
+            }
             EventKind::Promoted { epoch: begun, .. } => epoch = Some(begun.0),
             EventKind::BecamePrimary { epoch: begun, .. }
                 if session.description().roles().is_some_and(|roles| !roles.is_appointed)
@@ -57,13 +59,12 @@ impl Line {
             at: event.at,
             importance: event.importance(),
             sentence: session.sentence(event),
-            fell,
+            failed_server,
             epoch,
         }
     }
 }
 
-/// One mark on the track.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Mark {
     pub(crate) id: EventId,
@@ -72,7 +73,7 @@ pub(crate) struct Mark {
     pub(crate) sentence: String,
 }
 
-/// A stretch of the track under one epoch.
+/// The part of the track that one epoch covers.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Band {
     pub(crate) from: Time,
@@ -88,56 +89,56 @@ pub(crate) struct Track {
     pub(crate) bands: Vec<Band>,
 }
 
-/// What the page knows of the events so far. It keeps the last lines only, and what it hands out changes a few times a
-/// second while time runs: all else is in the session's events.
+/// The page's digest of the events so far. It keeps only the last lines, and publishes changes a few times a second
+/// during playback. The session has the full history.
 ///
-/// A long run that is new to it is read for its marks a piece at a time, with each [`Timeline::refresh`], and no event of it
-/// twice: who goes back and forth in time meets the same marks again.
+/// A long run is scanned for marks in batches, one per [`Timeline::refresh`]. No event is scanned twice, so seeking
+/// back and forth shows the same marks.
 pub(crate) struct Timeline {
     /// The last lines of the log, oldest first.
     pub(crate) lines: Shared<Vec<Rc<Line>>>,
-    /// The lines with which a server went down or an epoch began, up to now.
+    /// The lines at which a server went down or an epoch began, up to the current time.
     pub(crate) falls: Shared<Vec<Rc<Line>>>,
     pub(crate) track: Shared<Track>,
-    /// The moment at which the control stands with which one moves in time.
+    /// The position of the seek slider.
     pub(crate) at: Time,
-    /// Whether the log shows routine events too, and those of before the learner entered.
+    /// Whether the log also shows routine events and those from setup.
     all: bool,
-    /// The lines that are to be handed out, made of so many events, and whether they differ from those that were.
+    /// The lines to publish next, followed by the number of events they cover and whether they have changed.
     recent: VecDeque<Rc<Line>>,
-    told: usize,
+    logged: usize,
     has_new_lines: bool,
-    /// The track that is to be handed out, and whether it differs.
+    /// The track to publish next, followed by whether it has changed.
     next_track: Track,
     has_new_marks: bool,
-    /// How far apart the marks of what went well are at least: the further, the more of them there were.
+    /// The minimum time between success marks. It grows with their number.
     spacing: Span,
-    /// How many events there were up to now, at the last look.
+    /// The number of events up to the current time, as of the last refresh.
     count: usize,
-    /// How many events it has read for marks and falls, and up to when: from now on too, if one went back.
+    /// The number of events scanned, followed by the time of the last. After seeking back, this includes future events.
     read: usize,
     read_to: Time,
-    /// All falls that it has read of.
+    /// All scanned lines at which a server went down or an epoch began.
     known_falls: Vec<Rc<Line>>,
-    /// What was there before it began is no news.
+    /// The number of events that existed when the timeline was created. These are not announced.
     old: usize,
 }
 
-/// How many events are read for marks at once: more than the busiest cluster has from one look to the next.
+/// The number of events scanned per batch, which is more than the busiest cluster produces between refreshes.
 const READ_AT_ONCE: usize = 12_288;
 
-/// How many lines the log shows; the events themselves are all kept by the session.
+/// The maximum number of lines in the log. The session keeps all events.
 const MOST_LINES: usize = 240;
 
-/// How many marks are drawn; beyond that those of what went well stand further apart.
+/// The maximum number of marks. Beyond it, success marks are thinned out.
 const MOST_MARKS: usize = 160;
-/// How far apart they stand at first when there are too many.
+/// The initial spacing when there are too many marks.
 const FIRST_SPACING: Span = Span::from_millis(1);
-/// No run is so long that marks would have to stand further apart.
+/// The maximum spacing, which is enough for the longest run.
 const WIDEST_SPACING: Span = Span::from_millis(3_600_000);
 
 impl Timeline {
-    /// Begins to read a session from its beginning.
+    /// Starts scanning a session from its beginning.
     pub(crate) fn new(session: &Session) -> Self {
         let mut timeline = Self {
             lines: Shared::new(Vec::new()),
@@ -146,7 +147,7 @@ impl Timeline {
             at: session.now(),
             all: false,
             recent: VecDeque::new(),
-            told: 0,
+            logged: 0,
             has_new_lines: true,
             next_track: Track::default(),
             has_new_marks: true,
@@ -161,15 +162,15 @@ impl Timeline {
         timeline
     }
 
-    /// Shows routine events too, or no longer.
+    /// Shows or hides routine events.
     pub(crate) fn show_all(&mut self, all: bool, session: &Session) {
         self.all = all;
         self.forget_lines();
-        self.hand_out(session, Due::ALL);
+        self.publish(session, Due::ALL);
     }
 
-    /// Takes in some of what happened since, or forgets what is now to come; returns the lines of what went wrong, and of
-    /// who is back. What is due of what is shown follows.
+    /// Scans a batch of new events, or drops lines that are now in the future, and publishes the parts that are due.
+    /// Returns the new faults and recoveries to announce.
     pub(crate) fn refresh(&mut self, session: &Session, due: Due) -> Vec<Rc<Line>> {
         let events = session.events();
         if events.len() < self.count {
@@ -177,10 +178,10 @@ impl Timeline {
         }
         self.count = events.len();
         self.forget_after(session);
-        let mut news = Vec::new();
+        let mut announcements = Vec::new();
         let new = events.skip(self.read).first(READ_AT_ONCE);
         if let Some(last) = new.last() {
-            self.mark(session, new, &mut news);
+            self.mark(session, new, &mut announcements);
             self.read += new.len();
             self.read_to = last.at;
         }
@@ -189,46 +190,46 @@ impl Timeline {
         if falls != self.falls.len() {
             self.falls = Shared::new(self.known_falls[..falls].to_vec());
         }
-        self.hand_out(session, due);
-        news
+        self.publish(session, due);
+        announcements
     }
 
-    /// Whether there is more to read up to now.
+    /// Whether there are unscanned events up to the current time.
     pub(crate) fn is_behind(&self, session: &Session) -> bool {
         self.read < session.events().len()
     }
 
     fn forget_lines(&mut self) {
         self.recent.clear();
-        self.told = 0;
+        self.logged = 0;
         self.has_new_lines = true;
     }
 
-    /// Adds the last of the events that were not told yet to the lines of the log; only of these a sentence is made.
-    fn recall(&mut self, session: &Session) {
+    /// Appends the newest events to the log. Only the lines that fit are formatted.
+    fn append_lines(&mut self, session: &Session) {
         let events = session.events();
-        let is_told = |event: &Event| {
+        let is_logged = |event: &Event| {
             event.importance() != Importance::Routine && event.at >= session.start() && !session.concerns_nobody(event)
         };
-        let is_shown = |event: &Event| self.all || is_told(event);
-        let untold = events.skip(self.told);
-        let newest: Vec<Event> = untold.iter().rev().filter(is_shown).take(MOST_LINES).collect();
+        let is_shown = |event: &Event| self.all || is_logged(event);
+        let unlogged = events.skip(self.logged);
+        let newest: Vec<Event> = unlogged.iter().rev().filter(is_shown).take(MOST_LINES).collect();
         self.has_new_lines |= !newest.is_empty();
         self.recent.extend(newest.into_iter().rev().map(|event| Rc::new(Line::of(session, &event))));
         let surplus = self.recent.len().saturating_sub(MOST_LINES);
         self.recent.drain(..surplus);
-        self.told = events.len();
+        self.logged = events.len();
     }
 
-    /// Marks new events on the track, and remembers the falls among them.
-    fn mark(&mut self, session: &Session, new: EventList<'_>, news: &mut Vec<Rc<Line>>) {
+    /// Marks new events on the track, and records server failures and new epochs.
+    fn mark(&mut self, session: &Session, new: EventList<'_>, announcements: &mut Vec<Rc<Line>>) {
         let known = self.next_track.marks.last().map(|mark| mark.id);
         let is_good = |mark: &&Mark| mark.importance == Importance::Good;
         let mut last_good = self.next_track.marks.iter().rev().find(is_good).map(|mark| mark.at);
         for (place, event) in (self.read..).zip(new) {
             let importance = event.importance();
-            if place >= self.old && is_return(&event) {
-                news.push(Rc::new(Line::of(session, &event)));
+            if place >= self.old && is_recovery(&event) {
+                announcements.push(Rc::new(Line::of(session, &event)));
             }
             let is_marked = !matches!(importance, Importance::Routine | Importance::Notable | Importance::Waiting);
             let is_crowded =
@@ -254,17 +255,17 @@ impl Timeline {
                 self.next_track.bands.push(Band { from: line.at, epoch, word });
                 self.has_new_marks = true;
             }
-            if line.fell.is_some() || line.epoch.is_some() {
+            if line.failed_server.is_some() || line.epoch.is_some() {
                 self.known_falls.push(Rc::clone(&line));
             }
             if place >= self.old && matches!(importance, Importance::Fault | Importance::Failover | Importance::Loss) {
-                news.push(line);
+                announcements.push(line);
             }
         }
         self.thin_marks();
     }
 
-    /// Leaves out marks of what went well, evenly, until there are few enough; if that does not do, the oldest of all.
+    /// Thins out success marks evenly until the marks fit. If that is not enough, drops the oldest marks.
     fn thin_marks(&mut self) {
         let marks = &mut self.next_track.marks;
         while marks.len() > MOST_MARKS && self.spacing < WIDEST_SPACING {
@@ -283,7 +284,7 @@ impl Timeline {
         marks.drain(..surplus);
     }
 
-    /// Forgets what has been replaced.
+    /// Drops everything after the session's end, where its future has been replaced.
     fn forget_after(&mut self, session: &Session) {
         let end = session.end();
         if end < self.read_to {
@@ -302,9 +303,9 @@ impl Timeline {
         self.has_new_marks |= marks.len() + bands.len() < before;
     }
 
-    fn hand_out(&mut self, session: &Session, due: Due) {
+    fn publish(&mut self, session: &Session, due: Due) {
         if due.has(Topic::Log) {
-            self.recall(session);
+            self.append_lines(session);
             if std::mem::take(&mut self.has_new_lines) {
                 self.lines = Shared::new(self.recent.iter().cloned().collect());
             }
@@ -317,13 +318,13 @@ impl Timeline {
         }
     }
 
-    /// The marks and epochs of another look at the same run, which reach further.
+    /// Adopts the marks and epochs of another timeline that has scanned more of the same run.
     pub(crate) fn take_track(&mut self, track: &Shared<Track>) {
         self.next_track = (**track).clone();
         self.track = track.clone();
     }
 
-    /// The moment of the last event before now that is more than routine.
+    /// The time of the last non-routine event before the current time.
     pub(crate) fn before(session: &Session) -> Option<Time> {
         let earlier = session.events().before_time(session.now());
         earlier.iter().rev().find(|event| event.importance() != Importance::Routine).map(|event| event.at)
@@ -338,7 +339,7 @@ mod tests {
 
     use super::*;
 
-    /// A run in which something goes well hundreds of times a second.
+    /// A run with hundreds of successful writes per second.
     fn busy() -> Session {
         let scenario = Scenario::by_slug("three-copies").expect("it is built in");
         let busy = scenario.set("clients[1].workload", "{ rate = 300, read_percent = 0 }").expect("it is sound");
@@ -347,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_of_what_goes_well_are_spread_over_the_run_and_stay_where_they_are() {
+    fn success_marks_are_evenly_spread_and_stable() {
         let mut session = busy();
         let mut timeline = Timeline::new(&session);
         let mut kept = 0;
@@ -369,7 +370,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_run_is_read_a_piece_at_a_time_and_no_part_of_it_twice() {
+    fn a_long_run_is_scanned_once_in_batches() {
         let mut session = busy();
         let (start, end) = (session.start(), session.start() + Span::from_millis(4_000));
         let mut follower = Timeline::new(&session);
@@ -399,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_follow_when_they_are_due_and_none_is_left_out() {
+    fn lines_are_published_when_due_and_none_is_skipped() {
         let mut session = busy();
         let mut timeline = Timeline::new(&session);
         session.advance(session.start() + Span::from_millis(30));
@@ -407,13 +408,13 @@ mod tests {
         assert!(timeline.lines.is_empty(), "not yet");
         session.advance(session.start() + Span::from_millis(60));
         timeline.refresh(&session, Due::ALL);
-        let is_told = |event: &Event| event.importance() != Importance::Routine && event.at >= session.start();
-        let told: Vec<EventId> = session.events().iter().filter(is_told).map(|event| event.id).collect();
-        assert!(told.len() > 20, "{}", told.len());
-        let last = &told[told.len().saturating_sub(MOST_LINES)..];
+        let is_logged = |event: &Event| event.importance() != Importance::Routine && event.at >= session.start();
+        let logged: Vec<EventId> = session.events().iter().filter(is_logged).map(|event| event.id).collect();
+        assert!(logged.len() > 20, "{}", logged.len());
+        let last = &logged[logged.len().saturating_sub(MOST_LINES)..];
         assert_eq!(timeline.lines.iter().map(|line| line.id).collect::<Vec<_>>(), last);
         session.seek(session.start());
         timeline.refresh(&session, Due::ALL);
-        assert!(timeline.lines.is_empty(), "what is to come is not told");
+        assert!(timeline.lines.is_empty(), "future events are not logged");
     }
 }

@@ -1,4 +1,4 @@
-//! A track: the stretch of time that a run has, with its epochs and what happened, at a scale that stays while time runs.
+//! The track: a run's time span with its epochs and events, at a scale that is stable during playback.
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Importance;
@@ -11,24 +11,24 @@ use crate::time::timeline::Track;
 /// The shortest track.
 const SHORTEST: Span = Span::from_millis(200);
 
-/// The narrowest band that has its epoch written in it, in percent of the track.
+/// The minimum width of a band with an epoch label, in percent of the track.
 const LABELLED_PERCENT: f64 = 7.0;
 
-/// How far apart two marks of the same kind are at least, in percent of the track.
+/// The minimum distance between two marks of the same kind, in percent of the track.
 const APART_PERCENT: f64 = 1.8;
 
-/// What a track is drawn by.
+/// The time range that a track covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Scale {
-    /// The time at its left end: when the learner enters.
+    /// The time at its left end, which is the visible clock's 0.
     pub(crate) start: Time,
-    /// How much time it has room for.
+    /// The duration that the track spans.
     pub(crate) room: Span,
 }
 
 impl Scale {
-    /// A scale with room for all that was reached, and for more: it changes a few times in a run, never from frame to
-    /// frame, so that a moment stays where it is while one points at it.
+    /// The smallest round scale that fits the run. It changes only a few times per run, so that positions don't move
+    /// under the pointer.
     pub(crate) fn of(start: Time, end: Time) -> Self {
         let reached = end.since(start).as_micros();
         let mut room = SHORTEST.as_micros();
@@ -40,7 +40,7 @@ impl Scale {
         Self { start, room: Span::from_micros(room) }
     }
 
-    /// The share of the track at a moment, in percent.
+    /// The position of a time on the track, in percent.
     pub(crate) fn percent(self, at: Time) -> f64 {
         let passed = at.since(self.start).as_micros().min(self.room.as_micros());
         // Microseconds of a session fit a float exactly.
@@ -49,12 +49,12 @@ impl Scale {
         share * 100.0
     }
 
-    /// The last moment that it has room for.
+    /// The time at the track's right end.
     pub(crate) fn most(self) -> Time {
         self.start + self.room
     }
 
-    /// Moments to be written over it: four or five of them, at round times, and none at its ends.
+    /// Round times that divide the track into four or five parts, excluding its ends.
     pub(crate) fn ticks(self) -> Vec<Time> {
         let room = self.room.as_micros();
         let parts = if room / 10_u64.pow(room.ilog10()) == 2 { 4 } else { 5 };
@@ -62,7 +62,7 @@ impl Scale {
     }
 }
 
-/// The epochs, the marks and the unwritten rest of a track, for the eyes only: what happened is told by the log.
+/// Draws a track's epochs, marks and elapsed part. They are hidden from screen readers, which use the log instead.
 pub(crate) fn draw(track: &Shared<Track>, scale: Scale, begin: Time, end: Time) -> Html {
     let left = scale.percent(begin);
     let right = scale.percent(end);
@@ -79,7 +79,7 @@ pub(crate) fn draw(track: &Shared<Track>, scale: Scale, begin: Time, end: Time) 
             </div>
         }
     });
-    // What grows with every frame is clipped: another width would have the browser lay the page out anew.
+    // Clip the part that grows with every frame, because changing its width would trigger a layout.
     let reached = format!("clip-path:inset(0 {:.2}% 0 {left:.2}% round 4px)", 100.0 - right);
     html! {
         <>
@@ -97,12 +97,12 @@ struct MarksProps {
     begin: Time,
 }
 
-/// What happened. It is drawn anew when there is more of it, not with every frame.
+/// The marks, as a component so that they are rendered again only when they change.
 #[component]
 fn Marks(MarksProps { track, scale, begin }: &MarksProps) -> Html {
     let is_shown = |importance: Importance| importance != Importance::Routine;
     let marks = track.marks.iter().filter(|mark| is_shown(mark.importance) && mark.at >= *begin);
-    // Of what is the same and too near to be told apart, the first one is drawn.
+    // Of overlapping marks of the same kind, draw only the first.
     let mut last: Vec<(&str, f64)> = Vec::new();
     let marks = marks.filter(|mark| {
         let (class, at) = (log::tone(mark.importance).0, scale.percent(mark.at));
@@ -142,8 +142,8 @@ mod tests {
     #[test]
     fn ticks_are_at_round_times_within_the_track() {
         let scale = Scale::of(Time::from_micros(400_000), Time::from_micros(2_300_000));
-        let told: Vec<u64> = scale.ticks().iter().map(|tick| tick.since(scale.start).as_micros()).collect();
-        assert_eq!(told, [500_000, 1_000_000, 1_500_000]);
+        let ticks: Vec<u64> = scale.ticks().iter().map(|tick| tick.since(scale.start).as_micros()).collect();
+        assert_eq!(ticks, [500_000, 1_000_000, 1_500_000]);
         assert!((scale.percent(scale.most()) - 100.0).abs() < f64::EPSILON);
     }
 }

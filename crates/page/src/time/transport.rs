@@ -1,4 +1,4 @@
-//! The time machine's controls: back, play, step, speed, the clock and the track.
+//! The playback controls: back, play, step, speed, the clock and the track.
 
 use replicarium_engine::sim::Time;
 use replicarium_session::Stop;
@@ -17,27 +17,27 @@ use crate::time::tree::{Tree, Twig};
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) now: Time,
-    /// Where the control stands with which one moves in time; while time runs it follows a few times a second.
+    /// The position of the seek slider. During playback it is updated a few times a second.
     pub(crate) at: Time,
     pub(crate) start: Time,
     pub(crate) end: Time,
     pub(crate) playing: bool,
     pub(crate) speed: usize,
-    /// What a step goes to, and whether it is being looked for.
+    /// The step target, followed by whether a search for it is running.
     pub(crate) stop: Stop,
     pub(crate) searching: bool,
     /// The step target that can never occur in this cluster, if there is one.
     pub(crate) hidden_stop: Option<Stop>,
-    /// Whether the clock runs slower than that, since the machine can't compute that much.
+    /// Whether the clock is slower than the selected speed because the machine can't keep up.
     pub(crate) behind: bool,
     pub(crate) track: Shared<Track>,
-    /// Losses and broken promises, which stand over it.
+    /// The losses and violated guarantees, shown above the track.
     pub(crate) flags: Shared<Vec<Flag>>,
     /// The branches, if there are several.
     pub(crate) tree: Shared<Vec<Twig>>,
-    /// What came of the one at hand, if it is known.
+    /// The outcome of the current branch, if known.
     pub(crate) outcome: BranchOutcome,
-    /// The stretches of time that the space-time diagram shows.
+    /// The time ranges that the space-time diagram shows.
     pub(crate) shown: Vec<(Time, Time)>,
     pub(crate) act: Callback<Act>,
 }
@@ -70,7 +70,7 @@ impl Component for Transport {
             act,
             ..
         } = ctx.props();
-        // All branches have one scale, so it has room for the longest.
+        // All branches share one scale, which has to fit the longest.
         let longest = tree.iter().map(|twig| *start + twig.end.since(twig.start)).fold(*end, Time::max);
         let scale = Scale::of(*start, longest);
         html! {
@@ -97,7 +97,7 @@ impl Component for Transport {
                                 <i key={tick.as_micros().to_string()} style={format!("left:{:.2}%", scale.percent(tick))}>{ labels::tick(tick.since(*start)) }</i>
                             }) }
                         </span>
-                        // On a low screen some of them have to be scrolled to.
+                        // On a short screen, some branches are visible only after scrolling.
                         if tree.len() > 2 { <span key="count" class="tree-count">{ format!("{} branches", tree.len()) }</span> }
                     </div>
                     <Tree key="tree" twigs={tree.clone()} track={track.clone()} flags={flags.clone()} end={*end} outcome={*outcome} {scale} now={*now} seek={seek(ctx.props(), scale)} act={act.clone()} />
@@ -118,7 +118,7 @@ struct ControlsProps {
     act: Callback<Act>,
 }
 
-/// What one presses, and whether the machine keeps up: nothing that moves with time.
+/// The controls and the "behind" indicator, none of which changes with every frame.
 #[component]
 fn Controls(ControlsProps { playing, speed, stop, hidden_stop, searching, behind, act }: &ControlsProps) -> Html {
     html! {
@@ -132,7 +132,7 @@ fn Controls(ControlsProps { playing, speed, stop, hidden_stop, searching, behind
     }
 }
 
-/// The buttons with which every clock begins.
+/// The back and play buttons, shared with the comparison's clock.
 pub(crate) fn back_and_play(playing: bool, act: &Callback<Act>) -> Html {
     let (to_start, toggle) = (act.reform(|_: MouseEvent| Act::ToStart), act.reform(|_: MouseEvent| Act::TogglePlay));
     html! {
@@ -147,7 +147,7 @@ pub(crate) fn back_and_play(playing: bool, act: &Callback<Act>) -> Html {
     }
 }
 
-/// What a step goes to, in one word.
+/// The name of a step target.
 fn word(stop: Stop) -> &'static str {
     match stop {
         Stop::Event => "event",
@@ -159,7 +159,7 @@ fn word(stop: Stop) -> &'static str {
     }
 }
 
-/// The button that steps, and the list of what it steps to.
+/// The step button and the list of step targets.
 fn step(stop: Stop, hidden_stop: Option<Stop>, searching: bool, act: &Callback<Act>) -> Html {
     let name = format!("Step to the next {}", word(stop));
     let onclick = {
@@ -211,7 +211,7 @@ pub(crate) fn icon(path: &'static str) -> Html {
     html! { <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true"><path d={path} /></svg> }
 }
 
-/// The control with which one moves in time.
+/// The seek slider.
 fn seek(props: &Props, scale: Scale) -> Html {
     let Props { at, start, act, .. } = props;
     let oninput = {

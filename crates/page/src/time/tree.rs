@@ -1,4 +1,4 @@
-//! The branches as a small tree: a track each, at one scale, with its name before it and what came of it behind.
+//! The branches as a small tree. Each has a name, a track and an outcome, and all share one scale.
 
 use replicarium_engine::sim::Time;
 use replicarium_session::BranchId;
@@ -21,17 +21,17 @@ pub(crate) struct Twig {
     pub(crate) id: BranchId,
     pub(crate) name: String,
     pub(crate) is_current: bool,
-    /// The branch on which somebody acted in the past, and when that was.
+    /// The parent branch and the time of the fork.
     pub(crate) fork: Option<(BranchId, Time)>,
     pub(crate) start: Time,
     pub(crate) end: Time,
-    /// Of the current one the transport has a newer one.
+    /// For the current branch, the transport has a newer track.
     pub(crate) track: Shared<Track>,
     pub(crate) outcome: BranchOutcome,
 }
 
 impl Twig {
-    /// The first moment that is its own.
+    /// The time at which the branch forked, or its start if it has no parent.
     fn begin(&self) -> Time {
         self.fork.map_or(self.start, |(_, at)| at)
     }
@@ -40,16 +40,16 @@ impl Twig {
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) twigs: Shared<Vec<Twig>>,
-    /// The track of the current branch, how far it was run, and its outcome up to now.
+    /// The track of the current branch.
     pub(crate) track: Shared<Track>,
-    /// What stands over the track of the current one.
+    /// The flags of the current branch.
     pub(crate) flags: Shared<Vec<Flag>>,
     pub(crate) end: Time,
-    /// What came of the current one, if it is known.
+    /// The outcome of the current branch, if known.
     pub(crate) outcome: BranchOutcome,
     pub(crate) scale: Scale,
     pub(crate) now: Time,
-    /// The control with which one moves in the current one.
+    /// The seek slider of the current branch.
     pub(crate) seek: Html,
     pub(crate) act: Callback<Act>,
 }
@@ -60,9 +60,9 @@ pub(crate) enum Msg {
     Renamed(BranchId, Option<String>),
 }
 
-/// The tree, with the menu or the name that is open in it.
+/// The tree's state: the open menu and the branch that is being renamed.
 pub(crate) struct Tree {
-    /// Whose menu is open, and what closes it.
+    /// The branch whose menu is open, and the listeners that dismiss it.
     menu: Option<(BranchId, Option<Dismiss>)>,
     naming: Option<BranchId>,
     name: NodeRef,
@@ -116,7 +116,7 @@ impl Component for Tree {
     }
 }
 
-/// Selects the button that opens the menu of a branch.
+/// The CSS selector of the button that opens a branch's menu.
 fn opener(branch: BranchId) -> String {
     format!("[data-branch-menu=\"{}\"]", branch.0)
 }
@@ -132,7 +132,7 @@ impl Tree {
         let number = id.0.to_string();
         let (drawn, end, outcome) =
             if twig.is_current { (track, *end, *outcome) } else { (&twig.track, twig.end, twig.outcome) };
-        // Tracks of the same story begin at the same place, though setting it up took more or less time.
+        // Align the tracks at their starts, even if their setups took different amounts of time.
         let own = if twig.is_current { *scale } else { Scale { start: twig.start, room: scale.room } };
         let from = twig.fork.map(|(_, at)| format!("from {}", labels::clock(at, twig.start)));
         let switch = {
@@ -223,7 +223,7 @@ fn menu(ctx: &Context<Tree>, twig: &Twig) -> Html {
     }
 }
 
-/// The line from the track on which it began down to its own.
+/// The line from the parent's track down to the branch's own.
 fn fork_line(twigs: &[Twig], twig: &Twig, place: usize, scale: Scale) -> Html {
     let parent = twig.fork.and_then(|(parent, at)| Some((twigs.iter().position(|other| other.id == parent)?, at)));
     let style = parent

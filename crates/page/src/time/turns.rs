@@ -1,10 +1,9 @@
-//! Nobody reads what changes with every frame: while time runs, what is read follows a few times a second, and one thing
-//! at a time, so that no frame has to draw all of it.
+//! Throttles text updates during playback, because text that changes with every frame is unreadable.
 //!
-//! The log, the marks and the panes take turns, at most one per frame; when paused, all are exact. While the log
-//! follows, only its last lines are in the page.
+//! The log, the marks and the panes each update a few times a second. They take turns, so that no frame has to render
+//! all of them. When paused, all are exact.
 
-/// What is read.
+/// A part of the page that is throttled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Topic {
     /// The panes at the right, and the hint.
@@ -19,21 +18,21 @@ impl Topic {
     const ALL: [Self; 3] = [Self::Panes, Self::Log, Self::Track];
 }
 
-/// How long each stays at least while there is another one to follow, in milliseconds.
-const STAYS_MS: f64 = 215.0;
-/// After how long it follows in any case: what is on the screen does not contradict itself for longer.
-const LATEST_MS: f64 = 250.0;
-/// How far apart their turns begin.
-const APART_MS: f64 = 72.0;
-/// How many times as long all of this takes in a crowd, where figures and lines come faster than anyone reads.
-const SLOWER_IN_CROWD: f64 = 2.0;
+/// The minimum interval between updates of one part, in milliseconds.
+const MIN_INTERVAL_MS: f64 = 215.0;
+/// The maximum interval, which limits how long the parts can disagree with each other.
+const MAX_INTERVAL_MS: f64 = 250.0;
+/// The offset between the updates of different parts.
+const STAGGER_MS: f64 = 72.0;
+/// The factor on these intervals under heavy traffic, when numbers and lines change too fast to read.
+const HEAVY_TRAFFIC_FACTOR: f64 = 2.0;
 
-/// What may change now.
+/// The parts that may update in this frame.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Due([bool; Topic::ALL.len()]);
 
 impl Due {
-    /// Everything: time stands still, or a person asked for something.
+    /// All parts, for when playback is paused or the user has acted.
     pub(crate) const ALL: Self = Self([true; Topic::ALL.len()]);
 
     pub(crate) fn has(self, topic: Topic) -> bool {
@@ -45,38 +44,38 @@ impl Due {
     }
 }
 
-/// When each of them changed last, in milliseconds since the page was opened; nothing as long as all are to follow at once.
+/// When each part was last updated, in milliseconds since the page was opened. `None` makes all of them due.
 #[derive(Debug, Default)]
 pub(crate) struct Turns {
     last_ms: Option<[f64; Topic::ALL.len()]>,
-    /// When the frame before this one was drawn.
+    /// The time of the previous frame.
     frame_ms: f64,
 }
 
 impl Turns {
-    /// Everything follows at the next frame.
+    /// Makes all parts due in the next frame.
     pub(crate) fn hurry(&mut self) {
         self.last_ms = None;
     }
 
-    /// Whose turn it is in a frame at `now_ms`, where there is a crowd of messages or not.
+    /// The parts that are due in the frame at `now_ms`. `is_crowded` means heavy message traffic.
     pub(crate) fn at(&mut self, now_ms: f64, is_crowded: bool) -> Due {
-        let slower = if is_crowded { SLOWER_IN_CROWD } else { 1.0 };
-        let stays_ms = STAYS_MS * slower;
-        // What would be late in the next frame follows in this one: that one may be as far off as the last one was.
+        let slower = if is_crowded { HEAVY_TRAFFIC_FACTOR } else { 1.0 };
+        let min_interval_ms = MIN_INTERVAL_MS * slower;
+        // Update now whatever would be overdue in the next frame, assuming that it takes as long as the last one.
         let frame_ms = now_ms - std::mem::replace(&mut self.frame_ms, now_ms);
-        let latest_ms = LATEST_MS * slower - frame_ms.clamp(0.0, stays_ms);
+        let max_interval_ms = MAX_INTERVAL_MS * slower - frame_ms.clamp(0.0, min_interval_ms);
         let due = self.last_ms.map_or(Due::ALL, |last_ms| {
             let ages = last_ms.map(|last| now_ms - last);
             let oldest = ages.iter().copied().fold(f64::MIN, f64::max);
-            Due(ages.map(|age| !(0.0..=latest_ms).contains(&age) || (age >= stays_ms && age >= oldest)))
+            Due(ages.map(|age| !(0.0..=max_interval_ms).contains(&age) || (age >= min_interval_ms && age >= oldest)))
         });
-        // Those that follow together take turns from now on.
+        // Stagger the parts that update together, so that they take turns from now on.
         let mut turn_ms = now_ms;
         for (last, is_due) in self.last_ms.get_or_insert_default().iter_mut().zip(due.0) {
             if is_due {
                 *last = turn_ms;
-                turn_ms -= APART_MS * slower;
+                turn_ms -= STAGGER_MS * slower;
             }
         }
         due
@@ -87,7 +86,7 @@ impl Turns {
 mod tests {
     use super::*;
 
-    /// The moments at which each has its turn, in a second of frames that are so far apart.
+    /// The update times of each part during one second of frames, `frame_ms` apart.
     fn second(frame_ms: f64, is_crowded: bool) -> [Vec<f64>; 3] {
         let mut turns = Turns::default();
         let mut all = [const { Vec::new() }; 3];
@@ -105,14 +104,14 @@ mod tests {
     }
 
     #[test]
-    fn each_follows_in_time_and_no_two_in_one_frame() {
+    fn parts_update_on_time_and_in_separate_frames() {
         let all = second(16.7, false);
         for moments in &all {
             assert!(moments.len() >= 4, "{moments:?}");
             let gaps = moments.windows(2).map(|two| two[1] - two[0]);
-            assert!(gaps.clone().all(|gap| gap <= LATEST_MS), "{moments:?}");
-            // After the first one of all.
-            assert!(gaps.skip(1).all(|gap| gap >= STAYS_MS), "{moments:?}");
+            assert!(gaps.clone().all(|gap| gap <= MAX_INTERVAL_MS), "{moments:?}");
+            // Skip the first gap, which staggering shortens.
+            assert!(gaps.skip(1).all(|gap| gap >= MIN_INTERVAL_MS), "{moments:?}");
         }
         let mut later: Vec<f64> = all.into_iter().flatten().filter(|moment| *moment > 1_000.0).collect();
         later.sort_by(f64::total_cmp);
@@ -120,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn in_a_crowd_each_follows_half_as_often() {
+    fn heavy_traffic_halves_the_update_rate() {
         let counts = |is_crowded| second(16.7, is_crowded).map(|moments| moments.len() - 1);
         let (usual, crowded) = (counts(false), counts(true));
         assert!(
@@ -141,14 +140,14 @@ mod tests {
     }
 
     #[test]
-    fn slow_frames_keep_nothing_waiting() {
+    fn slow_frames_do_not_delay_updates() {
         for moments in second(120.0, false) {
-            assert!(moments.windows(2).all(|two| two[1] - two[0] <= LATEST_MS), "{moments:?}");
+            assert!(moments.windows(2).all(|two| two[1] - two[0] <= MAX_INTERVAL_MS), "{moments:?}");
         }
     }
 
     #[test]
-    fn what_a_person_asked_for_is_seen_at_once() {
+    fn a_user_action_updates_everything_at_once() {
         let mut turns = Turns::default();
         assert_eq!(turns.at(1_000.0, false), Due::ALL);
         assert!(turns.at(1_016.0, false).is_none());

@@ -23,7 +23,7 @@ const ACTIONS: [&str; 13] = [
     "crash coordinator",
 ];
 
-/// What is wrong with the hint of a session that has settled.
+/// The hint of a settled session, if it is wrong.
 fn mistake(session: &Session) -> Option<String> {
     let view = session.view();
     let Next { sentence, button } = hint(session.scenario(), &view, &Timeline::new(session).falls, session.start());

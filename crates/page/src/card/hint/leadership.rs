@@ -1,4 +1,4 @@
-//! Hints for the time in which a group has no working leader.
+//! Hints for a group that has no working leader.
 
 use replicarium_engine::replication::majority;
 use replicarium_engine::world::{Role, ServerStatus, ServerView, View};
@@ -43,10 +43,10 @@ pub(super) fn failover(view: &View, leader: &str) -> Option<Next> {
         });
     }
     if view.coordinator.waits_for_operator {
-        return Some(promote_somebody(view));
+        return Some(manual_failover(view));
     }
     let Some(primary) = view.coordinator.primary.filter(|_| !view.coordinator.electing) else {
-        return who_is_missed(view)
+        return blocked_failover(view)
             .or_else(|| watch("Watch the coordinator look for a replica to promote.".to_owned()));
     };
     let named = view.servers.iter().find(|server| server.id == primary);
@@ -59,8 +59,8 @@ pub(super) fn failover(view: &View, leader: &str) -> Option<Next> {
     }
 }
 
-/// The server for which a search for a primary waits: no other is sure to have everything that was acknowledged.
-fn who_is_missed(view: &View) -> Option<Next> {
+/// The hint when failover is blocked on a stopped server, because no other is sure to have every acknowledged write.
+fn blocked_failover(view: &View) -> Option<Next> {
     let in_sync = &view.coordinator.in_sync;
     let mut running = view.servers.iter().filter(|server| in_sync.contains(&server.id) && is_up(view, server.id));
     let none_runs = running.clone().next().is_none();
@@ -69,7 +69,7 @@ fn who_is_missed(view: &View) -> Option<Next> {
     }
     // With every in-sync disk lost, it waits for any server that may still have the data.
     let stopped = || view.servers.iter().filter(|server| is_stopped(server));
-    let Some(missed) = stopped().find(|server| none_runs && in_sync.contains(&server.id)).map(|server| server.id)
+    let Some(awaited) = stopped().find(|server| none_runs && in_sync.contains(&server.id)).map(|server| server.id)
     else {
         return paused(view).or_else(|| {
             let id = stopped().next()?.id;
@@ -78,18 +78,18 @@ fn who_is_missed(view: &View) -> Option<Next> {
         });
     };
     let sentence =
-        format!("The coordinator can't promote a replica, because no in-sync server is up. Restart {missed}.");
-    Some(Next { sentence, button: Some((format!("Restart {missed}"), Step::Restart(missed))) })
+        format!("The coordinator can't promote a replica, because no in-sync server is up. Restart {awaited}.");
+    Some(Next { sentence, button: Some((format!("Restart {awaited}"), Step::Restart(awaited))) })
 }
 
-/// Failover is by hand, and the primary is gone: whoever is at the page is the operator.
-fn promote_somebody(view: &View) -> Next {
-    let is_there = |server: &&ServerView| server.status == ServerStatus::Up && !server.suspected;
+/// The hint when the primary is gone and failover is manual. The user is the operator.
+fn manual_failover(view: &View) -> Next {
+    let is_available = |server: &&ServerView| server.status == ServerStatus::Up && !server.suspected;
     let rank = |server: &&ServerView| {
         let is_in_sync = view.coordinator.in_sync.contains(&server.id);
         (is_in_sync, server.epoch, server.last_index, core::cmp::Reverse(server.id))
     };
-    let Some(best) = view.servers.iter().filter(is_there).max_by_key(rank).map(|server| server.id) else {
+    let Some(best) = view.servers.iter().filter(is_available).max_by_key(rank).map(|server| server.id) else {
         let sentence = "Failover is manual, but there is no running server to promote. Restart one.".to_owned();
         return Next { sentence, button: None };
     };

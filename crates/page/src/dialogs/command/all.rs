@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn one_undo_takes_it_all_back() {
+    fn one_undo_reverts_all_expanded_commands() {
         let mut runs = runs();
         let statuses = |runs: &Branches| runs.session().view().servers.iter().map(|one| one.status).collect::<Vec<_>>();
         let give = |runs: &mut Branches, line: &str| runs.apply_all(expanded(line, runs).unwrap().unwrap(), line);

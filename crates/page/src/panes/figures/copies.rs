@@ -10,13 +10,13 @@ use yew::prelude::*;
 use super::Figures;
 use crate::labels;
 
-/// The size of a chart's own coordinates; the style sheet decides how big it is drawn.
+/// The size of a chart's `viewBox`. The style sheet sets its size on screen.
 const WIDTH: u64 = 1_000;
 const HEIGHT: u64 = 100;
-/// A chart is never narrower than so many microseconds, so that the first moments don't fill it.
+/// The minimum time span of a chart, so that the first few samples don't fill it.
 const LEAST_MICROS: u64 = 200_000;
 
-/// One file's numbers of copies.
+/// The number of copies of one file over time.
 #[derive(Debug, PartialEq, Eq)]
 struct Curve {
     file: FileId,
@@ -29,7 +29,7 @@ impl Curve {
         Self { file, points }
     }
 
-    /// The chart's line: level until the next sample, so that nothing between two of them is made up.
+    /// The chart's path. It stays level until the next sample instead of interpolating.
     fn path(&self, from: Time, until: Time, most: u16) -> String {
         let whole = until.since(from).as_micros().max(LEAST_MICROS);
         let x = |at: Time| at.since(from).as_micros().min(whole) * WIDTH / whole;
@@ -51,7 +51,7 @@ impl Curve {
         path
     }
 
-    /// The same in words.
+    /// The chart's description for screen readers.
     fn words(&self, name: &str, protocol: Description) -> String {
         let (Some((start, first)), Some((_, last))) = (self.points.first(), self.points.last()) else {
             return format!("{name}: not sampled yet");
@@ -62,7 +62,7 @@ impl Curve {
         if let Some((at, fewest)) = self.points.iter().min_by_key(|(_, count)| *count)
             && (fewest < first || fewest < last)
         {
-            // The first sample is from when the learner enters, which is 0 on the visible clock.
+            // The first sample is taken at 0 on the visible clock.
             let at = crate::labels::clock(*at, *start);
             let _ = write!(words, ", a minimum of {} at {at}", copies(*fewest));
         }
@@ -95,7 +95,7 @@ pub(super) fn charts(figures: &Figures) -> Html {
     html! { <ul class="copies-chart">{ for rows }</ul> }
 }
 
-/// What the charts rest on.
+/// A note on how the charts were sampled.
 pub(super) fn note(series: &CopiesOverTime) -> String {
     match series.points.last() {
         None => "Not sampled yet.".to_owned(),
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn the_words_tell_the_first_the_fewest_and_the_last() {
+    fn the_description_gives_the_first_lowest_and_last_count() {
         let protocol = replicarium_engine::replication::Policy::default().description();
         assert_eq!(
             curve(&[3, 3, 1, 2]).words("a.txt", protocol),

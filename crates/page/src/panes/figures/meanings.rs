@@ -1,4 +1,4 @@
-//! What each figure means, in the field's words.
+//! The explanation of each metric.
 
 pub(super) const AVAILABILITY: &str = "The percentage of completed operations that succeeded before the client gave up. Refused and timed-out operations count as failures.";
 pub(super) const OK: &str =

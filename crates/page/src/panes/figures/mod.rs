@@ -1,4 +1,4 @@
-//! The figures: what was measured of the run, live, and what each of them means.
+//! The metrics pane: live measurements of the run, each with an explanation.
 
 mod copies;
 mod meanings;
@@ -15,13 +15,13 @@ use self::sheet::{Cell, Label, Row, Section};
 use crate::labels::{self, Shared};
 use crate::stage::service::serves_only;
 
-/// What was measured up to one moment.
+/// The metrics at one point in time.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Figures {
     metrics: Metrics,
     /// The names of the files whose copies are counted.
     names: Vec<String>,
-    /// The servers that follow the primary; nothing where there are services and no files.
+    /// The servers that follow the primary, or `None` if the cluster has services and no files.
     replicas: Option<Vec<ServerId>>,
     protocol: Description,
 }
@@ -42,13 +42,13 @@ pub(crate) struct Props {
     pub(crate) figures: Shared<Figures>,
 }
 
-/// The pane. It knows which explanation is open, and nothing else.
+/// The pane's only state is which explanation is open.
 pub(crate) struct FiguresPane {
     open: Option<String>,
 }
 
 impl Component for FiguresPane {
-    /// The label whose explanation is to be opened, or closed if it is open.
+    /// The slug of the label whose explanation to toggle.
     type Message = String;
     type Properties = Props;
 
@@ -71,7 +71,7 @@ impl Component for FiguresPane {
             .map(|section| self.section(&section, &toggle))
             .collect();
         if figures.replicas.is_some() {
-            // The charts stand where the story turns from clients to copies.
+            // The charts go before the last two sections, repair and cost.
             sections.insert(sections.len() - 2, self.copies(copies::note(copies), figures, &toggle));
         }
         html! {
@@ -84,7 +84,8 @@ impl Component for FiguresPane {
 }
 
 impl FiguresPane {
-    /// A section. Its rows are lists by themselves: the buttons in them stay what they are when one more row opens.
+    /// Renders a section. Its rows form their own keyed list, so that opening an explanation doesn't recreate the
+    /// buttons.
     fn section(&self, section: &Section, toggle: &Callback<String>) -> Html {
         let Section { slug, title, note, columns, rows } = section;
         let across = 1 + columns.len().max(1);
@@ -109,7 +110,7 @@ impl FiguresPane {
         }
     }
 
-    /// A row, and below it what it means if that is open.
+    /// Renders a row, followed by its explanation if that is open.
     fn row(&self, row: &Row, columns: &[Label], across: usize, toggle: &Callback<String>) -> Vec<Html> {
         let cells = row.cells.iter().enumerate().map(|(index, each)| {
             let column = columns.get(index).map_or("value", |column| column.slug.as_str());
@@ -124,7 +125,7 @@ impl FiguresPane {
         std::iter::once(shown).chain(self.meaning(&row.label, across)).collect()
     }
 
-    /// A name; a term that is explained is a button, so that a finger, a key and a screen reader get at its meaning.
+    /// Renders a label. One with an explanation is a button, so that it works by touch, keyboard and screen reader.
     fn label(&self, label: &Label, toggle: &Callback<String>) -> Html {
         let Label { slug, text, unit, meaning } = label;
         let unit = html! { if !unit.is_empty() { <small>{ *unit }</small> } };
@@ -167,7 +168,7 @@ impl FiguresPane {
     }
 }
 
-/// A figure, or a dash that tells its reason to whoever points at it or has the page read out.
+/// Renders a value, or a dash with the reason in a tooltip and in text for screen readers.
 fn cell(cell: &Cell) -> Html {
     match cell {
         Cell::Value(value) => html! { { value } },

@@ -1,4 +1,4 @@
-//! What was measured, as sections of tables: which figures there are, what each means, and why one may be missing.
+//! Lays out the metrics as tables, with each one's explanation and the reason why a value may be missing.
 
 use replicarium_engine::check::{FailoverTimes, Metrics, Operations, Repairs, ReplicaLag};
 use replicarium_engine::replication::Description;
@@ -12,9 +12,9 @@ use crate::labels;
 pub(crate) struct Section {
     pub(crate) slug: &'static str,
     pub(crate) title: String,
-    /// What the figures rest on, or why there are none yet.
+    /// What the values are based on, or why there are none yet.
     pub(crate) note: String,
-    /// The heads of the columns of figures; none above a single column that needs no name.
+    /// The column headings. Empty if there is a single unnamed column.
     pub(crate) columns: Vec<Label>,
     pub(crate) rows: Vec<Row>,
 }
@@ -36,7 +36,6 @@ impl Section {
     }
 }
 
-/// One row of a table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Row {
     pub(crate) label: Label,
@@ -46,22 +45,21 @@ pub(crate) struct Row {
 /// The name of a row or a column.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Label {
-    /// Its name for tests and for what is open, unlike that of any other label.
+    /// A unique id, used by tests and to track which explanation is open.
     pub(crate) slug: String,
     pub(crate) text: String,
-    /// The unit of its figures; empty for plain counts and where each figure has its own.
+    /// The unit of its values. Empty for plain counts and for values that carry their own unit.
     pub(crate) unit: &'static str,
-    /// What it means, in a sentence or two; empty for a name that needs no explanation.
+    /// The explanation, in a sentence or two. Empty if the name needs none.
     pub(crate) meaning: String,
 }
 
-/// One figure.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Cell {
     Value(String),
     /// Nothing was measured, for this reason.
     Missing(&'static str),
-    /// There is no such figure.
+    /// The metric doesn't apply to this column.
     Blank,
 }
 
@@ -77,7 +75,7 @@ fn count(value: u64) -> Cell {
     Cell::Value(value.to_string())
 }
 
-/// Milliseconds with one decimal: percentiles are no more exact than that.
+/// Formats milliseconds with one decimal, which is as precise as the percentiles are.
 fn milliseconds(span: Span) -> String {
     let micros = span.as_micros();
     if (1..50).contains(&micros) {
@@ -91,7 +89,7 @@ fn hundredths(value: u64) -> String {
     format!("{}.{:02}", value / 100, value % 100)
 }
 
-/// `1 write`, `3 writes`.
+/// Counts the completed operations: `1 write`, `3 writes`.
 fn ended(kind: &str, operations: &Operations) -> String {
     match operations.ok + operations.refused + operations.unknown {
         1 => format!("1 {kind}"),
@@ -99,10 +97,10 @@ fn ended(kind: &str, operations: &Operations) -> String {
     }
 }
 
-/// All sections, in the order in which they are shown. There are as many rows before anything was measured as after.
+/// All sections in display order. Rows are present even before anything has been measured.
 ///
-/// `replicas` are the servers that follow another one, whether anything has come to them yet or not; nothing is said of them
-/// where there are services and no files.
+/// `replicas` are the servers that follow another, whether or not they have received an update. It is `None` if the
+/// cluster has services and no files.
 pub(crate) fn sections(metrics: &Metrics, replicas: Option<&[ServerId]>) -> Vec<Section> {
     let Some(replicas) = replicas else { return vec![clients(metrics, false), cost(metrics, false)] };
     vec![clients(metrics, true), lag(&metrics.lags, replicas), failover(metrics), repair(metrics), cost(metrics, true)]
@@ -184,7 +182,7 @@ fn clients(metrics: &Metrics, has_files: bool) -> Section {
     }
 }
 
-/// One row for each server that is a replica of some group; over several groups the updates add up.
+/// One row per replica. Its current lag in updates is summed over its groups.
 fn lag(lags: &[ReplicaLag], replicas: &[ServerId]) -> Section {
     let mut servers: Vec<ServerId> = lags.iter().map(|lag| lag.server).chain(replicas.iter().copied()).collect();
     servers.sort_unstable();
@@ -347,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_measured_fills_the_rows_that_were_there() {
+    fn measurements_fill_the_existing_rows() {
         let mut session = Session::new(&Scenario::all()[0], 61);
         let before = sections(&session.metrics(), Some(&[ServerId(2), ServerId(3)]));
         let read = Command::Read { file: "notes.txt".to_owned(), from: ReadFrom::Primary };
@@ -360,12 +358,12 @@ mod tests {
     }
 
     #[test]
-    fn of_a_service_nothing_is_told_that_only_files_have() {
+    fn a_service_has_no_file_metrics() {
         let scenario = Scenario::by_slug("active-standby").expect("it is built in");
         let sections = sections(&Session::new(scenario, 61).metrics(), None);
-        let told: Vec<&str> =
+        let headings: Vec<&str> =
             sections.iter().flat_map(|section| &section.columns).map(|one| one.text.as_str()).collect();
-        assert_eq!(told, ["Calls"]);
+        assert_eq!(headings, ["Calls"]);
         let rows = sections.iter().flat_map(|section| &section.rows);
         let of_files = ["stale", "corrupt", "bytes-written", "bytes-stored", "amplification"];
         assert!(rows.clone().count() > 8 && !rows.clone().any(|row| of_files.contains(&row.label.slug.as_str())));

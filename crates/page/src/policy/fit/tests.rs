@@ -66,14 +66,14 @@ fn missing_servers_are_added_unless_the_cluster_is_locked() {
 }
 
 #[test]
-fn servers_are_no_cure_for_rules_that_contradict_each_other() {
+fn adding_servers_does_not_fix_contradictory_settings() {
     let changes = [("protocol.write_quorum".to_owned(), "5".to_owned())];
     let refusal = fit(built_in("quorum-overlap"), &changes, &|_| true).err().expect("it doesn't fit");
     assert!(refusal.contains("W = 5 is above N = 3") && !refusal.contains(".toml"), "{refusal}");
 }
 
 #[test]
-fn what_is_left_out_is_listed() {
+fn dropped_settings_are_listed() {
     let notes = |slug: &str, word: &str| switch(built_in(slug), word).notes.join(" ");
     assert!(notes("ring-repair", "erasure").contains("The number of copies of 6 files doesn't fit"));
     assert_eq!(

@@ -26,7 +26,7 @@ const WITHOUT: &[(&str, &str)] = &[
     ("chaos.seed", "the page has a field for the run's own seed"),
 ];
 
-/// All keys under one of the schema, as far as it is a table.
+/// Collects the keys below a schema key, descending into tables.
 fn walk(schema: &Json, part: &Json, key: &str, found: &mut BTreeSet<String>) {
     let named = |part: &Json| {
         let name = part["$ref"].as_str()?.strip_prefix("#/$defs/")?.to_owned();
@@ -73,14 +73,14 @@ fn every_setting_has_a_control() {
     assert_eq!(missing, without, "left: without a control; right: those that are meant to be");
 }
 
-/// What a control offers can be set, and is what the editor shows then.
+/// Every choice can be set, and the editor then shows it as the current value.
 #[test]
 fn every_choice_is_one_that_a_scenario_can_have() {
     let scenario = Scenario::by_slug("stormy-weather").unwrap();
     for setting in sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings) {
         assert!(!setting.says.is_empty() && !setting.label.is_empty(), "{}", setting.key);
         for choice in &setting.choices {
-            // Some go together with others only; those that can be set are shown as they were set.
+            // Some choices are valid only in combination with others, so skip those that are rejected.
             let Ok(changed) = scenario.set(&setting.key, &choice.value) else { continue };
             let shown = sections(&changed.settings, &changed).into_iter().flat_map(|section| section.settings);
             let now = shown.filter(|one| one.key == setting.key).map(|one| one.now).next();
@@ -90,7 +90,7 @@ fn every_choice_is_one_that_a_scenario_can_have() {
 }
 
 #[test]
-fn what_was_without_a_control_can_be_set() {
+fn less_common_settings_can_be_set() {
     let scenario = Scenario::by_slug("at-work").unwrap();
     for (key, value) in [
         ("files[1].copies", "2"),

@@ -1,4 +1,4 @@
-//! The general settings as a protocol has them.
+//! Adapts the general settings to a protocol.
 
 use replicarium_engine::replication::{Description, Layout};
 use replicarium_engine::world::WorldSettings;
