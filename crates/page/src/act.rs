@@ -1,4 +1,4 @@
-//! What a person can do on the page: each is one message to the playground.
+//! The user's actions. Each is one message to the playground.
 
 pub(crate) mod arrange;
 pub(crate) mod candidate;
@@ -22,7 +22,7 @@ use self::candidate::Candidate;
 use self::spacetime::{SpaceTimeAct, View};
 use crate::browser::shelf::Entry;
 
-/// A tab of the right side.
+/// A tab of the right pane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Tab {
     Ledger,
@@ -45,7 +45,7 @@ impl Tab {
         }
     }
 
-    /// Its name for style sheets and tests.
+    /// The name used in style sheets and tests.
     pub(crate) fn slug(self) -> &'static str {
         match self {
             Self::Ledger => "ledger",
@@ -56,14 +56,14 @@ impl Tab {
         }
     }
 
-    /// The tab `by` places further, going round at the ends.
+    /// The tab `by` places further, wrapping around.
     pub(crate) fn moved(self, by: usize) -> Self {
         let at = Self::ALL.iter().position(|tab| *tab == self).unwrap_or(0);
         Self::ALL[(at + by) % Self::ALL.len()]
     }
 }
 
-/// A file as it can be opened or downloaded: a name, a word on where it came from, and its bytes.
+/// A file that can be previewed or downloaded, with a description of its origin.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Specimen {
     pub(crate) name: String,
@@ -71,16 +71,15 @@ pub(crate) struct Specimen {
     pub(crate) content: Content,
 }
 
-/// What the write dialog starts with.
+/// The initial contents of the write dialog.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Draft {
     pub(crate) name: String,
     pub(crate) text: String,
-    /// Whether the file is known, so that its placement is settled.
+    /// Whether the file already exists, so that its placement is fixed.
     pub(crate) known: bool,
 }
 
-/// The dialog that is open.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Dialog {
     Help,
@@ -90,29 +89,27 @@ pub(crate) enum Dialog {
         copied: Option<bool>,
         stand_ins: Vec<String>,
     },
-    /// The run can't be put into a link, for this reason.
+    /// The reason why the run can't be shared as a link.
     NoLink(String),
-    /// A file that is a scenario, or was meant as one.
+    /// A scenario file, which may be invalid.
     ScenarioFile(Candidate),
     Preview(Specimen),
-    /// The runs that the browser keeps.
+    /// The runs saved in the browser.
     Runs(Kept),
-    /// What can be saved as a file.
     Export,
-    /// Any command, as a line of text.
+    /// A text field for any command.
     Command,
     Why,
-    /// Whom a partition cuts off.
+    /// Selects the nodes that a partition cuts off.
     Partition,
     History(HistorySource),
 }
 
-/// Where a history is from.
 #[derive(Clone, PartialEq)]
 pub(crate) enum HistorySource {
-    /// The run, at the end of what was recorded.
+    /// The current run, up to its last recorded event.
     Run(Shared<Session>),
-    /// The name of a file, and its history or why that can't be read.
+    /// A file's name, and its history or the read error.
     File(String, Shared<Result<HistoryFile, String>>),
 }
 
@@ -122,28 +119,27 @@ impl core::fmt::Debug for HistorySource {
     }
 }
 
-/// What can be saved as a file.
+/// An export format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Export {
     /// The run's events.
     JsonLines,
-    /// What was measured.
+    /// The metrics, as CSV.
     Figures,
-    /// The scenario.
     Scenario,
-    /// One of the two views of this moment, as a drawing or in pixels.
+    /// An image of the current moment in one of the two views.
     Svg(View),
     Png(View),
 }
 
-/// What is known of the list.
+/// The state of the list of saved runs.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Kept {
-    /// The browser was asked.
+    /// The list is loading.
     Asked,
-    /// The browser keeps nothing, for this reason.
+    /// The reason why the browser's storage is unavailable.
     Nothing(String),
-    /// These, and the one of this tab.
+    /// The saved runs, and the ID of this tab's run.
     List(Vec<Entry>, String),
 }
 
@@ -157,17 +153,17 @@ pub(crate) struct UnreadableRun {
 
 /// A message to the playground.
 pub(crate) enum Act {
-    /// A frame is due; the time in milliseconds as the browser tells it.
+    /// An animation frame, with the browser's timestamp in milliseconds.
     Frame(f64),
     TogglePlay,
-    /// Steps to what was chosen, or back to the event before.
+    /// Steps to the next event of the selected kind.
     Step,
     StepBack,
-    /// Chooses what a step goes to.
+    /// Selects the kind of event that a step stops at.
     StopAt(Stop),
-    /// Looks further for what the step goes to.
+    /// Continues the search for that event.
     StepSlice,
-    /// Ends the search for it.
+    /// Cancels the search.
     StopStep,
     ToStart,
     Seek(Time),
@@ -175,68 +171,63 @@ pub(crate) enum Act {
     Faster,
     Slower,
     Apply(Command),
-    /// Gives several commands as one action, with this name.
+    /// Applies several commands as one named action.
     ApplyAll(Vec<Command>, String),
-    /// Opens the actions of a server, or closes them.
+    /// Opens or closes a server's action menu.
     Select(Option<ServerId>),
-    /// Shows a server in the inspector, without its actions.
+    /// Shows a server in the inspector without opening its menu.
     Inspect(ServerId),
-    /// Moves a server or a zone of the stage, or puts all back.
+    /// Moves a server or a zone on the stage, or resets the layout.
     Arrange(Move),
-    /// Acts on a server.
     OnServer(ServerId, ServerAct),
     ShowTab(Tab),
-    /// Judges the run's history; files were chosen as histories; a file was read as a history, or refused.
+    /// Checks the consistency of the run's history.
     ShowHistory,
     HistoryChosen(Vec<web_sys::File>),
     HistoryLoaded(Result<HistorySource, String>),
-    /// Reads on in what has happened in a run that is new to the page.
+    /// Indexes more events of a newly opened run.
     ReadOn,
-    /// Begins the audit, tries the next cases of it, or ends it early.
+    /// Starts the audit.
     Audit,
     AuditSlice,
     StopAudit,
-    /// Asks why a file is in trouble; looks for the causes and for what would have saved it, a slice at a time.
+    /// Explains why a file is in trouble. Causes and remedies are searched for in slices.
     Why(String),
     SeekRemedy,
     RemedySlice,
     Open(Dialog),
     CloseDialog,
-    /// Opens the write dialog for a known file with its text, if it has any.
+    /// Opens the write dialog for an existing file, filled with its text if it has any.
     Overwrite(FileId),
     /// Runs a built-in scenario, by its slug.
     Scenario(String),
-    /// Has the browser ask for a scenario's file; what was chosen; what was read.
+    /// Opens the file picker for a scenario.
     ChooseScenario,
     ScenarioChosen(Vec<web_sys::File>),
     ScenarioLoaded(String, Result<Vec<u8>, String>),
     /// Runs a scenario that was read from a file.
     RunScenario(Arc<Scenario>),
-    /// Begins again with the changed scenario and the same seed; the text says what was set.
+    /// Restarts with a changed scenario and the same seed. The text describes the change.
     Redesign(Arc<Scenario>, String),
-    /// Runs the same story again with this variation of its scenario, counted from 1, or as it was.
+    /// Restarts with this variation of the scenario, counted from 1, or with the original.
     Try(Option<usize>),
-    /// Runs the same story again with a remedy that *why* has found: its settings.
+    /// Restarts with the settings of a remedy found by *Why*.
     RunRemedy(Vec<Override>),
-    /// Goes to the moment of an audit and plays what it has tried.
+    /// Seeks to the time of an audit and plays the faults that it tried.
     PlayFaults(Time, Vec<Fault>),
     /// Stores some bytes as a file on every server.
     Store(String, Content),
     Seed(u64),
-    /// What was typed as a seed is none.
+    /// The typed seed is invalid.
     BadSeed,
-    /// Goes on opening a run, or gives it up.
     Opening(OpeningAct),
-    /// What is done with the branches, and with the runs that the browser keeps.
     Branch(BranchAct),
     Shelf(ShelfAct),
-    /// What the policy editor and the panel for chaos ask for.
     Policy(PolicyAct),
     Share,
     Copied(bool),
-    /// Saves something as a file; a picture of this name is ready, or can't be made.
     Export(Export),
-    /// Goes on with a long file, or gives it up.
+    /// Continues a long export.
     WriteOn,
     StopWriting,
     Exported(String, Option<web_sys::Blob>),
@@ -251,40 +242,37 @@ pub(crate) enum Act {
     HashChanged,
     DismissToast,
     DismissEngineNotice,
-    /// Has the browser keep the runs as they are now.
+    /// Saves the runs in the browser.
     Keep,
     Announce,
-    /// What is done in the course.
     Course(course::CourseAct),
-    /// Two worlds side by side.
     Compare(compare::Move),
 }
 
-/// What the policy editor and the panel for chaos ask for.
+/// An action in the policy editor or the chaos panel.
 pub(crate) enum PolicyAct {
     Open,
     Close,
-    /// Opens it at the setting with this key.
+    /// Opens the editor at the setting with this key.
     Show(String),
-    /// Opens or closes the panel for chaos.
+    /// Opens or closes the chaos panel.
     ToggleChaos,
-    /// Sets these keys of the scenario to these values in the cluster that runs.
+    /// Applies these keys and values to the running cluster.
     Now(Vec<(String, String)>),
-    /// These changes are chosen in the editor, and not yet applied.
+    /// The changes that are selected in the editor but not yet applied.
     Pending(Vec<(String, String)>),
-    /// Begins the same story again with them.
+    /// Restarts the scenario with these changes.
     Again(Vec<(String, String)>),
 }
 
-/// What is done with a run that is being opened.
+/// An action on a run that is being opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OpeningAct {
-    /// Does the next slice of the work.
+    /// Runs the next slice of work.
     Slice,
     Cancel,
 }
 
-/// What can be done to a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ServerAct {
     Kill,
@@ -312,33 +300,31 @@ impl ServerAct {
     }
 }
 
-/// What is done with the branches.
 pub(crate) enum BranchAct {
-    /// Takes back what was done last, or does it again.
     Undo,
     Redo,
     Switch(BranchId),
     Rename(BranchId, String),
     Delete(BranchId),
-    /// The browser went back or forward to where this branch was taken up.
+    /// The browser navigated back or forward to this branch's history entry.
     Visit(BranchId),
-    /// Runs branches that are not at hand a little further, to know what came of them.
+    /// Runs the other branches a little further, to find their outcomes.
     Survey,
 }
 
-/// What is done with the runs that the browser keeps.
+/// An action on the runs saved in the browser.
 pub(crate) enum ShelfAct {
-    /// The browser could not keep the runs.
+    /// The browser could not save the runs.
     Failed(String),
-    /// Shows the runs that are kept, opens or forgets one of them, or begins a fresh one.
+    /// Shows the list of saved runs.
     Show,
     Are(Kept),
     Open(String),
     Read(String, Result<Vec<u8>, String>),
     Forget(String),
-    /// Downloads the bytes of one that can't be read.
+    /// Downloads the bytes of an unreadable run.
     Download(String),
-    /// One can't be read; whether the browser keeps it.
+    /// Reports an unreadable run, and whether the browser still stores it.
     Unreadable(UnreadableRun, bool),
     Fresh,
 }

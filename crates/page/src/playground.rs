@@ -1,4 +1,4 @@
-//! The root of the page: it owns the session, and every message comes here.
+//! The root component. It owns the session and receives every message.
 
 mod acts;
 mod branches;
@@ -88,29 +88,29 @@ use crate::time::turns::{Due, Turns};
 
 /// The scenario and the seed with which the page opens.
 const OPENING: (&str, u64) = ("at-work", 61);
-/// The name of a run that hangs on no other.
+/// The name of a root branch.
 pub(crate) const AS_IT_WAS: &str = "original";
 
-/// A line that appears over the stage for a while.
+/// A temporary message over the stage.
 struct Toast {
     text: String,
     error: bool,
-    /// A button that leads on, by its label.
+    /// An optional button, with its label.
     way: Option<(String, Callback<MouseEvent>)>,
-    /// Takes it away again.
+    /// Dismisses the toast.
     _timer: Timeout,
 }
 
-/// The runs with which the page begins.
+/// The page's initial runs.
 #[derive(Clone)]
 pub(crate) struct Entered {
-    /// Under which name the browser keeps them.
+    /// Their ID in the browser's storage.
     pub(crate) id: String,
-    /// The page takes them out.
+    /// Taken by the page when it is created.
     pub(crate) runs: Rc<RefCell<Option<Branches>>>,
-    /// What is to be told of them, and whether that is an error.
+    /// A message to show about them, and whether it is an error.
     pub(crate) told: Option<(String, bool)>,
-    /// Whether they are those from before a reload.
+    /// Whether they were restored after a reload.
     pub(crate) is_restored: bool,
     /// The run from before a reload, if it could not be opened.
     pub(crate) unreadable: Option<UnreadableRun>,
@@ -127,7 +127,6 @@ pub(crate) struct Props {
     pub(crate) entered: Entered,
 }
 
-/// The page.
 pub(crate) struct Playground {
     runs: Branches,
     shelf: Shelf,
@@ -137,69 +136,69 @@ pub(crate) struct Playground {
     scene: Snapshot,
     timeline: Timeline,
     stage: Handle,
-    /// What is read follows in turns while time runs; what of it does in this frame.
+    /// During playback, the text panes refresh in turn. `due` lists those that refresh in this frame.
     turns: Turns,
     due: Due,
-    /// What is known of the branches that are not at hand, and who finds it out.
+    /// The tracks and outcomes of the other branches.
     surveys: Surveys,
     /// The branches as the tree shows them, if there are several.
     tree: Shared<Vec<Twig>>,
     /// The space-time diagram.
     diagram: Diagrammer,
-    /// The small stage beside it, and the tab that was shown before it.
+    /// The small stage beside the diagram.
     moments: Moments,
     tab_before: Option<Tab>,
     figures: Shared<Figures>,
-    /// When they were taken last, in milliseconds since the page was opened.
+    /// When the metrics were last computed, in milliseconds since the page loaded.
     figures_at_ms: f64,
-    /// The invariants that did not hold up to now.
+    /// The invariants violated so far.
     broken: Shared<Vec<Broken>>,
     flags: flags::Flags,
-    /// The run that is being written as a file, if one is.
+    /// The export in progress.
     writing: Option<Writing>,
-    /// The next slice in which the page reads on in what has happened.
+    /// The next slice of event indexing.
     reading: Option<Next>,
-    /// How the stages of scenarios were arranged by hand, by their titles.
+    /// The user's stage layouts, by scenario title.
     arrangements: BTreeMap<String, Adjustments>,
     playing: bool,
     speed: usize,
-    /// What a step goes to, and until when it is looked for, if it is.
+    /// The kind of event that a step stops at.
     stop: Stop,
     stepping: Option<Search>,
     pacer: Pacer,
     frames: Frames,
     frame: Option<AnimationFrame>,
     tab: Tab,
-    /// The server whose actions are open, and the one that was last looked at.
+    /// The server whose menu is open.
     open: Option<ServerId>,
     inspected: Option<ServerId>,
-    /// What the protocol of an inspected server tells of it.
+    /// The inspected server, and its protocol's description of it.
     lines: (Option<ServerId>, Vec<(&'static str, String)>),
     dialog: Option<Dialog>,
-    /// Two worlds side by side, while they are compared.
+    /// The open comparison.
     comparing: Option<Comparing>,
-    /// Selects what had the focus when the comparison began.
+    /// A selector for the element that had the focus before the comparison.
     compared_from: Option<String>,
-    /// The course, while it is open, and the runs of the playground meanwhile.
+    /// The open course. During an exercise, the playground's own runs are in `parked`.
     course: Option<CourseState>,
     parked: Option<Branches>,
     inquiry: Option<Inquiry>,
     question: Option<Question>,
-    /// The operations that the person asked for: their outcomes are told, those of workloads stand in the log.
+    /// The operations that the user started. Their outcomes get a toast; those of workloads only appear in the log.
     asked: BTreeSet<OperationId>,
     toast: Option<Toast>,
     engine_notice: EngineNotice,
     show_all: bool,
     dragging: bool,
-    /// What a screen reader was told last, what it is to be told next, and the timer that keeps the two apart.
+    /// The last screen reader announcement. `unspoken` queues the next one, and `speaking` spaces them out.
     spoken: String,
     unspoken: Vec<String>,
-    /// What it is to be told in any case, however much else there is.
+    /// Announcements that are never dropped, however long the queue is.
     announced: Vec<String>,
     speaking: Option<Timeout>,
     rules: Rules,
     room: NodeRef,
-    /// The same, once it is there: it grows and shrinks with the footer, the tools and the panes.
+    /// Observes the size of `room`, which depends on the footer, the tools and the panes.
     watched: Option<Watched>,
     act: Callback<Act>,
     _listeners: Vec<EventListener>,
@@ -303,7 +302,7 @@ impl Component for Playground {
         self.frames.is_resting = false;
         let is_frame = matches!(act, Act::Frame(_));
         let render = match act {
-            // What was begun goes on wherever one is.
+            // Background work continues in every mode.
             Act::ReadOn => self.read_on(),
             Act::WriteOn => self.write_on(),
             act => self.act(act),
@@ -406,18 +405,18 @@ impl Component for Playground {
     }
 }
 
-/// What opens the scenario with which the page begins, where nothing else is asked for.
+/// Starts opening the default scenario.
 pub(crate) fn opening_run() -> Opening {
     Opening::new(Scenario::by_slug(OPENING.0).unwrap_or_else(|| &Scenario::all()[0]), OPENING.1)
 }
 
 impl Playground {
-    /// The run at hand.
+    /// The current run.
     fn session(&self) -> &Session {
         self.runs.session()
     }
 
-    /// Measures again whenever the room of the stage and the diagram changes its size.
+    /// Measures again whenever the container of the stage and the diagram is resized.
     fn watch_room(&mut self) {
         let room = self.room.cast::<Element>();
         if self.watched.as_ref().is_some_and(|watched| room.as_ref().is_some_and(|room| watched.is(room))) {
@@ -433,7 +432,7 @@ impl Playground {
         });
     }
 
-    /// Draws the messages that are under way.
+    /// Draws the messages in flight.
     fn paint(&mut self) {
         if self.frames.is_resting {
             return;

@@ -1,4 +1,4 @@
-//! A file that is meant as a scenario, and what was read of it.
+//! A scenario file and the result of parsing it.
 
 use std::sync::Arc;
 
@@ -10,11 +10,11 @@ use replicarium_scenario::{Decoded, Scenario};
 pub(crate) struct Candidate {
     pub(crate) name: String,
     pub(crate) content: Content,
-    /// The scenario, or the sentence that says in which line and field something is wrong.
+    /// The scenario, or an error message with the line and field.
     pub(crate) read: Result<Arc<Scenario>, String>,
-    /// What was unusual about its encoding, as a sentence.
+    /// A note about an unusual encoding.
     pub(crate) note: Option<String>,
-    /// Whether it came as any file does, so that it may be stored instead.
+    /// Whether it was dropped like any other file, so that it may be stored as data instead.
     pub(crate) may_be_stored: bool,
 }
 
@@ -30,7 +30,7 @@ impl Candidate {
         Self { name, content: Content::new(bytes), read, note, may_be_stored: false }
     }
 
-    /// A file that was dropped, if somebody meant it as a scenario.
+    /// A dropped file, if it looks like a scenario.
     pub(crate) fn dropped(name: &str, bytes: &[u8]) -> Option<Self> {
         let is_meant = Decoded::from_bytes(bytes).is_some_and(|decoded| Scenario::is_meant(name, &decoded.text));
         is_meant.then(|| Self { may_be_stored: true, ..Self::chosen(name.to_owned(), bytes) })

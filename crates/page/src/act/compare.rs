@@ -1,13 +1,13 @@
-//! What a person can do with two worlds side by side.
+//! The user's actions on a side-by-side comparison.
 
 use replicarium_engine::sim::Span;
 use replicarium_session::BranchId;
 use replicarium_session::analysis::Side;
 
-/// What is to be one of the two worlds.
+/// The source of one of the two compared runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Pick {
-    /// The run from which the comparison was opened, as it is.
+    /// The unchanged run from which the comparison was opened.
     Here,
     /// Another branch.
     Branch(BranchId),
@@ -19,28 +19,28 @@ pub(crate) enum Pick {
     Scenario(String),
 }
 
-/// What a person can do with a comparison, and what it does by itself.
+/// A message to the comparison.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Move {
-    /// Compares the branch at hand with the newest other one, or with nothing yet.
+    /// Compares the current branch with the newest other branch, if there is one.
     Open,
-    /// Compares the branch at hand with this one.
+    /// Compares the current branch with this one.
     With(BranchId),
     Close,
     Swap,
-    /// Runs both a little further, between two frames.
+    /// Advances both runs by one slice.
     Slice,
-    /// Compares what was reached, instead of running on.
+    /// Stops both runs and compares them as far as they got.
     Stop,
-    /// Opens the dialog in which one of the two is chosen.
+    /// Opens the dialog that picks the run for one side.
     Choose(Side),
     Pick(Side, Pick),
-    /// To a time of the visible clock.
+    /// Seeks to a time on the displayed clock.
     To(Span),
     NextDifference,
     PreviousDifference,
-    /// Shows the outcome at the end, or now.
+    /// Shows the outcome at the end (`true`) or at the current time.
     AtEnd(bool),
-    /// The mouse is over a mark of a track, or over none.
+    /// The track marker under the pointer, if any.
     Hover(Option<(Side, usize)>),
 }

@@ -1,13 +1,12 @@
-//! What is done in the course.
+//! The user's actions in the course.
 
 use replicarium_course::Course;
 use replicarium_engine::sim::Span;
 
-/// Where a course is from.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Source {
     BuiltIn,
-    /// The address of its map or of its only exercise.
+    /// The URL of its map or of its only exercise.
     Address(String),
     /// The folder's name, and the names and texts of its files.
     Files(String, Vec<(String, String)>),
@@ -15,7 +14,7 @@ pub(crate) enum Source {
     Draft,
 }
 
-/// Where one stands in an exercise.
+/// The learner's step in an exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Step {
     Predict,
@@ -23,7 +22,7 @@ pub(crate) enum Step {
     Happened,
     Why,
     Challenge,
-    /// All of a challenge.
+    /// The only step of a challenge.
     Work,
 }
 
@@ -51,7 +50,7 @@ impl Step {
         }
     }
 
-    /// Its word in what is kept.
+    /// Its name in stored progress.
     pub(crate) fn word(self) -> &'static str {
         match self {
             Self::Predict => "predict",
@@ -68,58 +67,57 @@ impl Step {
     }
 }
 
-/// What is done in the course.
 pub(crate) enum CourseAct {
     /// Shows the map.
     Map,
-    /// What came of fetching it.
+    /// The result of fetching the map.
     MapCame(Box<(Source, Result<Course, String>)>),
-    /// What came of fetching its text.
+    /// The result of fetching an exercise's text.
     TextCame(String, Result<String, String>),
-    /// Downloads the stored progress that can't be read, or deletes it.
+    /// Downloads the stored progress that can't be read.
     DownloadUnreadable,
     DeleteUnreadable,
-    /// Back to the playground.
+    /// Returns to the playground.
     Leave,
-    /// Chooses an answer, or takes the present moment for one.
+    /// Selects an answer to a question.
     Pick(String, String),
     PickNow(String),
     /// Locks the answer in.
     Lock(String),
-    /// To the next step, or back to one that was reached.
+    /// Advances to the next step.
     GoOn,
     Back(Step),
-    /// Goes to a moment of the run.
+    /// Seeks to a time in the run.
     See(Span),
-    /// Shows one hint more.
+    /// Shows the next hint.
     Hint,
-    /// Grades what was done; grades a little further; ends it early.
+    /// Grades the attempt.
     HandIn,
     GradeSlice,
-    /// Finds out a little more about what came of the answers that were locked in.
+    /// Continues checking the locked-in answers.
     DecideSlice,
-    /// Shows a run in which a criterion was missed, by its short name; goes back to one's own.
+    /// Shows a run that fails the criterion with this ID.
     ShowCounterexample(String),
     EndCounterexample,
     StopGrading,
-    /// Begins the exercise anew, under the same seed or another.
+    /// Restarts the exercise with the same seed.
     Again,
     Variant,
-    /// The submission as a file; the name that stands in it.
+    /// Downloads the submission.
     Download,
     Name(String),
-    /// Asks for the student ID of an assignment; takes the one that was typed.
+    /// Asks for the student ID of an assignment.
     AskStudent,
     Student(String),
-    /// Progress out of the browser, into it, and away.
+    /// Downloads the progress.
     Export,
     Import(Vec<web_sys::File>),
     Imported(Result<Vec<u8>, String>),
-    /// Asks whether to erase it, or no longer; erases it.
+    /// Toggles the confirmation (`false`), or erases the progress (`true`).
     Erase(bool),
-    /// Opens files as a course: the name of their folder, if they came in one; then their names and texts.
+    /// Opens files as a course, with the name of their folder if they came in one.
     OpenFiles(Option<String>, Vec<web_sys::File>),
     FilesRead(String, Result<Vec<(String, String)>, String>),
-    /// Back to the course that comes with the page.
+    /// Returns to the built-in course.
     OpenBuiltIn,
 }

@@ -1,8 +1,8 @@
-//! What a person can do with the space-time diagram.
+//! The user's actions on the space-time diagram.
 
 use replicarium_engine::sim::{EventId, Time};
 
-/// How a moment is looked at.
+/// The two views of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum View {
     #[default]
@@ -10,16 +10,15 @@ pub(crate) enum View {
     SpaceTime,
 }
 
-/// What of the diagram is in front.
+/// Which events the diagram emphasizes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Filter {
-    /// All of it.
     All,
     /// The past of the selected event; the rest is dimmed.
     Past,
     /// The past and the future of the selected event; the rest is dimmed.
     PastAndFuture,
-    /// What clients ask and are told; the rest is hidden.
+    /// Client requests and responses; the rest is hidden.
     Clients,
 }
 
@@ -45,33 +44,32 @@ impl Filter {
     }
 }
 
-/// What can be done with the diagram.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum SpaceTimeAct {
     Show(View),
-    /// Shows the other view.
+    /// Switches to the other view.
     Turn,
-    /// Looks at a little more of what is to come.
+    /// Continues the diagram's look-ahead.
     Look,
     Hover(Option<EventId>),
     Pin(Option<EventId>),
-    /// Lets go of the selected event, and shows the moment now.
+    /// Deselects the event and shows the current time.
     Release,
-    /// Selects the cause of the selected event, or what it caused.
+    /// Selects the cause of the selected event.
     Cause,
     Effect,
-    /// Selects the nearest event on the line before, or after.
+    /// Selects the nearest event in the next lane (`true`) or the previous one.
     Lane(bool),
-    /// Zooms in, or out.
+    /// Zooms in (`true`) or out.
     Zoom(bool),
-    /// Moves the window by so many pixels.
+    /// Pans by this many pixels.
     Pan(f64),
     Filter(Filter),
     Heartbeats,
     Fold,
-    /// Makes the selected event the present moment.
+    /// Seeks to the selected event.
     Go,
     Export,
-    /// Asks why a file is lost, at the moment at which its loss was carried out.
+    /// Seeks to the time at which a file was lost, and explains the loss.
     Why(String, Time),
 }

@@ -1,6 +1,6 @@
-//! What happens when the page itself breaks: a plain dialog with a link to the last good state.
+//! The panic handler: it shows a plain dialog with a link to the last good state.
 //!
-//! After a panic nothing of the page's own machinery can be trusted, so the dialog is made by hand.
+//! Yew can't be trusted after a panic, so the dialog is built directly in the DOM.
 
 use std::cell::{Cell, RefCell};
 use std::panic::PanicHookInfo;
@@ -16,19 +16,19 @@ thread_local! {
     static STOPPED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Remembers the link of a state that was good.
+/// Remembers the link of the last good state.
 pub(crate) fn remember(link: String) {
     LAST_GOOD.with_borrow_mut(|last| *last = link);
 }
 
-/// Whether the page broke: nothing may run after that.
+/// Whether the page has panicked. Nothing may run after that.
 pub(crate) fn stopped() -> bool {
     STOPPED.get()
 }
 
 /// Installs the hook, and the two ways to test it: `?panic=test` and the window's event `replicarium-test-panic`.
 pub(crate) fn install() {
-    // Set through yew, which would otherwise put its own hook in its place.
+    // Set through Yew, which would otherwise replace it with its own hook.
     yew::set_custom_panic_hook(Box::new(on_panic));
     let Some(window) = dom::window() else { return };
     EventListener::new(&window, "replicarium-test-panic", |_| test_panic()).forget();

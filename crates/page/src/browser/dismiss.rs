@@ -1,4 +1,4 @@
-//! How an open menu goes away: by Escape, wherever the focus is, and by a press elsewhere.
+//! Closes an open menu on Escape, wherever the focus is, and on a press outside it.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
@@ -7,16 +7,16 @@ use yew::Callback;
 
 use super::dom;
 
-/// Listens, for as long as it lives, for what closes a menu.
+/// Listens for the events that close a menu, until it is dropped.
 pub(crate) struct Dismiss {
     _listeners: [EventListener; 2],
 }
 
 impl Dismiss {
-    /// Closes the menu that, with its button, matches `own`; after Escape the focus is on what matches `opener`.
+    /// `own` matches the menu and its button. After Escape, the focus moves to the element that matches `opener`.
     pub(crate) fn new(own: &'static str, opener: String, close: Callback<()>) -> Option<Self> {
         let document = dom::document()?;
-        // Before anything else hears of it: Escape closes the menu, and nothing behind it.
+        // Use the capture phase, so that Escape closes the menu and nothing behind it.
         let first = EventListenerOptions::run_in_capture_phase();
         let elsewhere = close.clone();
         let press = EventListener::new_with_options(&document, "pointerdown", first, move |event| {

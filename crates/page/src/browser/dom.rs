@@ -29,7 +29,7 @@ pub(crate) fn fragment() -> String {
         .unwrap_or_default()
 }
 
-/// The width and the height of what is seen of the page, in pixels.
+/// The viewport's width and height, in pixels.
 pub(crate) fn viewport() -> (f64, f64) {
     let length = |value: Result<wasm_bindgen::JsValue, wasm_bindgen::JsValue>| value.ok().and_then(|one| one.as_f64());
     window().map_or((0.0, 0.0), |window| {
@@ -51,13 +51,13 @@ pub(crate) fn focused() -> Option<Element> {
     document().and_then(|document| document.active_element())
 }
 
-/// Selects what has the focus, wherever the page draws it anew; none if it has no name.
+/// A selector for the focused element that survives a re-render; `None` if it has no test ID.
 pub(crate) fn focused_selector() -> Option<String> {
     let name = focused()?.get_attribute("data-testid")?;
     Some(format!("[data-testid='{name}']"))
 }
 
-/// Folds a part of the page that a person has opened.
+/// Collapses an open `details` element.
 pub(crate) fn fold(selector: &str) {
     if let Some(element) = find(selector) {
         element.remove_attribute("open").ok();
@@ -69,13 +69,13 @@ pub(crate) fn find(selector: &str) -> Option<Element> {
     document().and_then(|document| document.query_selector(selector).ok().flatten())
 }
 
-/// Whether an element matches a selector.
+/// Whether any element matches a selector.
 pub(crate) fn is_there(selector: &str) -> bool {
     find(selector).is_some()
 }
 
-/// Whether the focus may be moved. In a frame only while it is there: it is not to be taken from the page around it, which
-/// would scroll to it.
+/// Whether the focus may be moved. A frame may only move it while it has it, or the embedding page would lose the focus
+/// and scroll to the frame.
 fn may_focus() -> bool {
     let parent = window().and_then(|window| window.parent().ok().flatten());
     parent == window() || document().is_some_and(|document| document.has_focus().unwrap_or(false))
@@ -84,7 +84,7 @@ fn may_focus() -> bool {
 /// Moves the focus to the first element that matches a selector.
 pub(crate) fn focus(selector: &str) {
     let found = find(selector).filter(|_| may_focus());
-    // An SVG element has `focus` too, though it is no `HtmlElement`; the call goes by name.
+    // An SVG element is not an `HtmlElement`, but it has `focus` too, and the call is dispatched by name.
     if let Some(element) = found {
         element.unchecked_into::<HtmlElement>().focus().ok();
     }
@@ -97,7 +97,7 @@ pub(crate) fn scroll_to_top(selector: &str) {
     }
 }
 
-/// Scrolls what surrounds an element until its end is in sight, once what is being drawn is there.
+/// Scrolls the end of an element into view after the next render.
 pub(crate) fn show_later(element: yew::NodeRef) {
     let show = move || {
         if let Some(element) = element.cast::<Element>() {
@@ -107,13 +107,13 @@ pub(crate) fn show_later(element: yew::NodeRef) {
     gloo::timers::callback::Timeout::new(0, show).forget();
 }
 
-/// How many turns of the browser it takes at most until an element is there that is to get the focus.
+/// The most event loop turns to wait for an element that should get the focus.
 const TURNS_TO_COME: u32 = 100;
 
-/// The same for a change of the page: where drawing takes long, Yew draws some of it in a later turn.
+/// The most turns to wait for a render. Yew defers part of a slow render to a later turn.
 const TURNS_TO_DRAW: u32 = 3;
 
-/// Waits until something is so, for a number of turns at most.
+/// Waits until a condition holds, for at most this many event loop turns.
 async fn turns(most: u32, is_so: impl Fn() -> bool) {
     for _ in 0..most {
         TimeoutFuture::new(0).await;
@@ -123,7 +123,7 @@ async fn turns(most: u32, is_so: impl Fn() -> bool) {
     }
 }
 
-/// Moves the focus to the first element that matches a selector, once that is there.
+/// Focuses the first element that matches a selector, once it exists.
 pub(crate) fn focus_later(selector: String) {
     spawn_local(async move {
         turns(TURNS_TO_COME, || is_there(&selector)).await;
@@ -131,7 +131,7 @@ pub(crate) fn focus_later(selector: String) {
     });
 }
 
-/// Gives the focus back to what had it, once the page is drawn; if that is gone, to the first element that matches a selector.
+/// Restores the focus to an element after the next render, or to the first match of `otherwise` if it is gone.
 pub(crate) fn focus_back_later(element: Option<Element>, otherwise: &'static str) {
     spawn_local(async move {
         turns(TURNS_TO_DRAW, || false).await;
@@ -144,8 +144,8 @@ pub(crate) fn focus_back_later(element: Option<Element>, otherwise: &'static str
     });
 }
 
-/// Moves the focus to the first element that matches a selector, if what had it is gone once the page is drawn. Nothing
-/// scrolls: on a phone the stage would leave the screen.
+/// Focuses the first element that matches a selector if the next render loses the focus. It doesn't scroll, because on
+/// a phone the stage would leave the screen.
 pub(crate) fn focus_if_lost(selector: &'static str) {
     spawn_local(async move {
         let is_lost = || focused().is_none_or(|element| element.tag_name() == "BODY");
@@ -156,7 +156,7 @@ pub(crate) fn focus_if_lost(selector: &'static str) {
     });
 }
 
-/// Moves the focus to an element, and scrolls nothing.
+/// Focuses an element without scrolling.
 pub(crate) fn focus_in_place(element: Element) {
     if may_focus() {
         let options = FocusOptions::new();
@@ -165,7 +165,7 @@ pub(crate) fn focus_in_place(element: Element) {
     }
 }
 
-/// Moves the focus to the first element that matches a selector, and scrolls so that all that follows it is seen too.
+/// Focuses the first element that matches a selector, and scrolls it to the top so that what follows is visible too.
 pub(crate) fn focus_in_sight_later(selector: &'static str) {
     spawn_local(async move {
         turns(TURNS_TO_COME, || is_there(selector)).await;

@@ -1,4 +1,4 @@
-//! Real files in and out of the page: read what was dropped, open it, and save it byte for byte.
+//! Reads, previews and downloads real files, byte for byte.
 
 use std::fmt::Write as _;
 
@@ -10,7 +10,7 @@ use yew::{Callback, TargetCast};
 
 use crate::browser::dom;
 
-/// A file larger than this is not taken.
+/// The largest accepted file.
 pub(crate) const MOST_BYTES: u64 = 4 * 1024 * 1024;
 
 /// How a file can be shown.
@@ -21,7 +21,7 @@ pub(crate) enum Look {
     Bytes,
 }
 
-/// The media type that a file's name speaks of.
+/// The media type for a file's extension.
 pub(crate) fn media_type(name: &str) -> &'static str {
     let ending = name.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
     match ending.as_str() {
@@ -61,13 +61,13 @@ pub(crate) fn hex(content: &Content) -> String {
     lines
 }
 
-/// What a field for files does when files were chosen in it: it makes a message of them, and forgets them, so that
-/// choosing the same file again is a change again.
+/// The change handler of a file input. It sends the files as a message and clears the input, so that choosing the same
+/// file again fires another event.
 pub(crate) fn on_chosen<M: 'static>(act: &Callback<M>, make: fn(Vec<web_sys::File>) -> M) -> Callback<Event> {
     chosen(&act.reform(make))
 }
 
-/// The same for whoever takes the files themselves.
+/// Like [`on_chosen`], with a callback that takes the files directly.
 pub(crate) fn chosen(take: &Callback<Vec<web_sys::File>>) -> Callback<Event> {
     let take = take.clone();
     Callback::from(move |event: Event| {
@@ -79,17 +79,17 @@ pub(crate) fn chosen(take: &Callback<Vec<web_sys::File>>) -> Callback<Event> {
     })
 }
 
-/// An address under which the browser can show a content, for as long as the value lives.
+/// An object URL for the content, valid until the value is dropped.
 pub(crate) fn object_url(name: &str, content: &Content) -> ObjectUrl {
     ObjectUrl::from(Blob::new_with_options(content.bytes(), Some(media_type(name))))
 }
 
-/// Has the browser save a content under a name.
+/// Downloads the content under this file name.
 pub(crate) fn download(name: &str, content: &Content) -> Option<()> {
     download_blob(name, Blob::new_with_options(content.bytes(), Some("application/octet-stream")))
 }
 
-/// Has the browser save under a name what it holds itself.
+/// Downloads a blob under this file name.
 pub(crate) fn download_blob(name: &str, blob: Blob) -> Option<()> {
     let url = ObjectUrl::from(blob);
     let document = dom::document()?;
@@ -99,12 +99,12 @@ pub(crate) fn download_blob(name: &str, blob: Blob) -> Option<()> {
     document.body()?.append_child(&anchor).ok()?;
     anchor.click();
     anchor.remove();
-    // The browser reads the address after this call returns, so it stays valid for a while.
+    // The browser reads the URL after this call returns, so keep it valid for a while.
     gloo::timers::callback::Timeout::new(20_000, move || drop(url)).forget();
     Some(())
 }
 
-/// Why a file can't be taken, in one sentence.
+/// The error message for a file that is too large.
 pub(crate) fn refusal(name: &str, bytes: f64) -> Option<String> {
     // Sizes of files are whole numbers far below 2^53.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]

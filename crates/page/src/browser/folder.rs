@@ -1,4 +1,4 @@
-//! A dropped folder: the browser hands out its files one by one.
+//! Lists the files of a dropped folder.
 
 use js_sys::{Array, Promise};
 use wasm_bindgen::{JsCast, JsValue};
@@ -7,11 +7,11 @@ use web_sys::{
     DataTransfer, File, FileSystemDirectoryEntry, FileSystemDirectoryReader, FileSystemEntry, FileSystemFileEntry,
 };
 
-/// The most files that are taken out of a folder.
+/// The most files to read from a folder.
 const FILES: usize = 1_000;
 
-/// The name of a folder that was dropped, and its files, those in folders within it not among them. None if no folder was
-/// dropped. It has to be asked for while the browser tells of the drop; the files come later.
+/// The name and the files of a dropped folder, ignoring subfolders; `None` if no folder was dropped. It must be called
+/// during the drop event, although the files arrive later.
 pub(crate) fn dropped(transfer: &DataTransfer) -> Option<(String, impl Future<Output = Vec<File>> + use<>)> {
     let items = transfer.items();
     let entries = (0..items.length()).filter_map(|at| items.get(at)?.webkit_get_as_entry().ok().flatten());
@@ -23,7 +23,7 @@ pub(crate) fn dropped(transfer: &DataTransfer) -> Option<(String, impl Future<Ou
 
 async fn files(reader: &FileSystemDirectoryReader) -> Vec<File> {
     let mut files = Vec::new();
-    // A reader tells a hundred at a time, and nothing once it has told all.
+    // A reader returns up to a hundred entries per call, and an empty list at the end.
     while files.len() < FILES {
         let some = Promise::new(&mut |resolve, reject| {
             reader.read_entries_with_callback_and_callback(&resolve, &reject).ok();

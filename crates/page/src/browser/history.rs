@@ -1,11 +1,11 @@
-//! The browser's back and forward go through the runs: each entry knows the branch that was at hand.
+//! Maps the browser's back and forward buttons to branches: each history entry stores a branch ID.
 
 use replicarium_session::BranchId;
 use wasm_bindgen::JsValue;
 
 use crate::browser::dom;
 
-/// Adds an entry for a branch. The address loses its link, which is that of another run.
+/// Adds an entry for a branch, and removes the previous run's link from the address.
 pub(crate) fn push(branch: BranchId) {
     if let Some(window) = dom::window()
         && let Ok(history) = window.history()
@@ -14,7 +14,7 @@ pub(crate) fn push(branch: BranchId) {
     }
 }
 
-/// Ties the present entry to a branch.
+/// Sets the current entry's branch.
 pub(crate) fn replace(branch: BranchId) {
     if let Some(window) = dom::window()
         && let Ok(history) = window.history()
@@ -23,7 +23,7 @@ pub(crate) fn replace(branch: BranchId) {
     }
 }
 
-/// Ties the present entry to a branch, and takes the link out of the address: it is that of a run that was not opened.
+/// Sets the current entry's branch, and removes the link of a run that was not opened from the address.
 pub(crate) fn leave_link(branch: BranchId) {
     if let Some(window) = dom::window()
         && let Ok(history) = window.history()
@@ -32,10 +32,10 @@ pub(crate) fn leave_link(branch: BranchId) {
     }
 }
 
-/// The branch of the present entry, if it is tied to one.
+/// The current entry's branch, if it has one.
 pub(crate) fn present() -> Option<BranchId> {
     let state = dom::window()?.history().ok()?.state().ok()?.as_f64()?;
-    // A number that this page put there is a small whole one.
+    // This page only stores small integers there.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
     (state.fract() == 0.0 && (0.0..1e9).contains(&state)).then_some(BranchId(state as u32))
 }

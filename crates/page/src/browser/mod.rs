@@ -1,4 +1,4 @@
-//! What the page needs of the browser: its document, files, and its storage.
+//! Wrappers for the browser's document, files and storage.
 
 pub(crate) mod crash;
 pub(crate) mod dismiss;

@@ -1,11 +1,11 @@
-//! What the page tells the script beside it that speaks to an embedding page (`static/embed/page.js`), and the place
-//! where a frame keeps what the embedding page holds for it.
+//! The interface to the embedding script (`static/embed/page.js`): the events sent to it, and the state that an
+//! embedding page stores in the frame's name.
 
 use web_sys::{CustomEvent, CustomEventInit};
 
 use crate::browser::dom;
 
-/// Tells the window that something happened, with a text that says what.
+/// Dispatches a custom event on the window, with the text as its detail.
 pub(crate) fn tell(event: &str, text: &str) {
     let details = CustomEventInit::new();
     details.set_detail(&text.into());
@@ -16,12 +16,12 @@ pub(crate) fn tell(event: &str, text: &str) {
     }
 }
 
-/// The text that an embedding page put into the name of this frame, where it stays over a reload, if it begins so.
+/// The text that an embedding page put into this frame's name, if it has this prefix. The name survives a reload.
 pub(crate) fn held(beginning: &str) -> Option<String> {
     dom::window()?.name().ok().filter(|name| name.starts_with(beginning))
 }
 
-/// Puts a text in the place of the one that is held.
+/// Replaces the text in the frame's name.
 pub(crate) fn hold(text: &str) {
     if let Some(window) = dom::window() {
         window.set_name(text).ok();

@@ -1,4 +1,4 @@
-//! A drawing of the page as a file of its own: every style is in it, and nothing else is needed to look at it.
+//! Exports a drawing as a standalone file with all styles inlined.
 //!
 //! Each element of the copy gets the style that the browser computed for it. Messages, which the page paints on a
 //! canvas, are added as paths. A PNG is that drawing at twice the size.
@@ -12,7 +12,7 @@ use web_sys::{
 
 use super::dom;
 
-/// What of an element's style a drawing needs, and the value that it has if nobody says another.
+/// The style properties to inline, with their default values.
 const STYLES: [(&str, &str); 18] = [
     ("fill", "rgb(0, 0, 0)"),
     ("fill-opacity", "1"),
@@ -33,7 +33,7 @@ const STYLES: [(&str, &str); 18] = [
     ("paint-order", "normal"),
     ("font-variant-numeric", "normal"),
 ];
-/// Those that only matter where there is text.
+/// The properties that only apply to text.
 const OF_TEXT: [&str; 8] = [
     "font-family",
     "font-size",
@@ -44,7 +44,7 @@ const OF_TEXT: [&str; 8] = [
     "dominant-baseline",
     "font-variant-numeric",
 ];
-/// The attributes that are part of the drawing; what else an element has is the page's.
+/// The attributes to keep. All others only matter to the page.
 const DRAWN: [&str; 37] = [
     "x",
     "y",
@@ -84,12 +84,12 @@ const DRAWN: [&str; 37] = [
     "stroke-width",
     "stroke-dasharray",
 ];
-/// How many pixels a picture has for each of the page's, so that it is sharp on a slide.
+/// Image pixels per CSS pixel, so that the image is sharp on a slide.
 const SHARPNESS: f64 = 2.0;
-/// The longest side of a picture in pixels: browsers refuse much more.
+/// The longest side of an image in pixels. Browsers refuse much larger canvases.
 const LONGEST_SIDE: f64 = 8_000.0;
 
-/// A drawing: the text of an SVG file, and how big it is on the page.
+/// The text of an SVG file, and its size on the page.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Drawing {
     pub(crate) svg: String,
@@ -118,7 +118,7 @@ pub(super) fn style_of(element: &Element) -> Option<CssStyleDeclaration> {
     dom::window()?.get_computed_style(element).ok()?
 }
 
-/// Gives a copied element the looks of the one on the page, and nothing else; tells whether it is seen.
+/// Inlines the computed style into a copied element and strips its other attributes; returns whether it is visible.
 fn dress(shown: &Element, copied: &Element) -> Option<bool> {
     let style = style_of(shown)?;
     let value = |name: &str| style.get_property_value(name).unwrap_or_default();
@@ -138,7 +138,7 @@ fn dress(shown: &Element, copied: &Element) -> Option<bool> {
         }
     }
     if matches!(shown.tag_name().as_str(), "g" | "title" | "defs" | "pattern" | "tspan") && !is_text {
-        // A group has nothing to paint; what it may have is how much of it is seen.
+        // A group paints nothing itself, so only its opacity matters.
         let opacity = value("opacity");
         if opacity != "1" {
             copied.set_attribute("style", &format!("opacity:{opacity}")).ok();
@@ -156,7 +156,7 @@ pub(super) fn with_ground(svg: &str, over: &str) -> Option<String> {
     Some(format!("{head}><rect width=\"100%\" height=\"100%\" style=\"fill:{}\"/>{body}{over}</svg>\n", ground.trim()))
 }
 
-/// Makes a picture in pixels of a drawing, and hands over the bytes of a PNG file, or nothing if the browser can't.
+/// Renders a drawing as a PNG and passes it to `done`, or `None` if the browser can't.
 pub(crate) fn png(drawing: &Drawing, done: impl FnOnce(Option<web_sys::Blob>) + 'static) {
     let Some(image) = HtmlImageElement::new().ok() else { return done(None) };
     let sharpness = SHARPNESS.min(LONGEST_SIDE / drawing.width.max(drawing.height).max(1.0));
@@ -167,12 +167,12 @@ pub(crate) fn png(drawing: &Drawing, done: impl FnOnce(Option<web_sys::Blob>) + 
     wasm_bindgen_futures::spawn_local(async move {
         let is_there = wasm_bindgen_futures::JsFuture::from(loaded).await.is_ok();
         let made = if is_there { paint(&image, width, height) } else { None };
-        // The image needs the address until it is painted.
+        // The image needs the URL until it is painted.
         drop(url);
         match made {
             Some(canvas) => {
                 let done = Closure::once_into_js(move |blob: JsValue| done(blob.dyn_into().ok()));
-                // Without the function nothing would be told; a canvas always takes one.
+                // A valid callback is always accepted, so the result can be ignored.
                 canvas.to_blob(done.unchecked_ref()).ok();
             }
             None => done(None),

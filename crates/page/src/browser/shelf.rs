@@ -1,21 +1,22 @@
-//! The runs that this browser keeps, in its `IndexedDB`: for each a title, how many branches it has, when it was last
-//! looked at, and its bytes.
+//! The runs saved in the browser's `IndexedDB`, each with a title, a branch count, the time of its last use and its
+//! bytes.
 //!
-//! The shelf may be missing, as in a private window or a sandboxed frame; then every call tells so, and nothing else fails.
+//! The database may be unavailable, as in a private window or a sandboxed frame. Every call then returns an error, and
+//! the rest of the page still works.
 
 use idb::{Database, DatabaseEvent as _, Factory, ObjectStoreParams, Query, TransactionMode};
 use js_sys::{Array, Uint8Array};
 use replicarium_session::StoredBranches;
 use wasm_bindgen::{JsCast, JsValue};
 
-/// The names of the database and of its two stores: what the list shows, and the bytes.
+/// The names of the database and of its two stores: the list entries and the bytes.
 const DATABASE: &str = "replicarium";
 const ENTRIES: &str = "runs";
 const BYTES: &str = "bytes";
 const VERSION: u32 = 1;
 
-/// How many runs are kept: the one that was not looked at for longest goes first. Unreadable ones don't count, and
-/// only the user deletes them.
+/// The most runs to keep; the least recently used is evicted first. Unreadable runs don't count, and only the user
+/// deletes them.
 const MOST: usize = 30;
 
 /// One run as the list shows it.
@@ -24,7 +25,7 @@ pub(crate) struct Entry {
     pub(crate) id: String,
     pub(crate) title: String,
     pub(crate) branches: u32,
-    /// When it was last looked at, in milliseconds since 1970.
+    /// When it was last used, in milliseconds since 1970.
     pub(crate) at_ms: f64,
     /// Whether the page has failed to read it.
     pub(crate) is_unreadable: bool,
@@ -67,7 +68,7 @@ async fn open() -> Result<Database, idb::Error> {
     request.on_upgrade_needed(|event| {
         if let Ok(database) = event.database() {
             for store in [ENTRIES, BYTES] {
-                // If a store can't be made, keeping anything will fail, and say so.
+                // If a store can't be created, saving will fail and report the error.
                 database.create_object_store(store, ObjectStoreParams::new()).ok();
             }
         }
@@ -75,7 +76,7 @@ async fn open() -> Result<Database, idb::Error> {
     request.await
 }
 
-/// Keeps a run in the place of what was kept of it before.
+/// Saves a run, replacing its previous version, and evicts old runs.
 pub(crate) async fn keep(entry: &Entry, bytes: &[u8]) -> Result<(), idb::Error> {
     put(entry, Some(bytes)).await?;
     for old in list().await?.into_iter().filter(|entry| !entry.is_unreadable).skip(MOST) {
@@ -95,7 +96,7 @@ pub(crate) async fn keep_unreadable(id: &str, bytes: &[u8]) -> Result<(), idb::E
     {
         return put(&Entry { is_unreadable: true, ..entry }, None).await;
     }
-    // They came from the tab's own copy, and what the shelf has under this name may still be readable.
+    // The bytes came from the tab's own copy, and the database's version under this ID may still be readable.
     put(&Entry::unreadable(format!("{id}-unreadable"), js_sys::Date::now()), Some(bytes)).await
 }
 
@@ -113,7 +114,7 @@ async fn put(entry: &Entry, bytes: Option<&[u8]>) -> Result<(), idb::Error> {
     Ok(())
 }
 
-/// All that are kept, the one that was looked at last first.
+/// All saved runs, most recently used first.
 pub(crate) async fn list() -> Result<Vec<Entry>, idb::Error> {
     let database = open().await?;
     let transaction = database.transaction(&[ENTRIES], TransactionMode::ReadOnly)?;
@@ -130,7 +131,7 @@ pub(crate) async fn list() -> Result<Vec<Entry>, idb::Error> {
     Ok(entries)
 }
 
-/// The bytes of a run, if it is kept.
+/// The bytes of a saved run.
 pub(crate) async fn load(id: &str) -> Result<Option<Vec<u8>>, idb::Error> {
     let database = open().await?;
     let transaction = database.transaction(&[BYTES], TransactionMode::ReadOnly)?;
@@ -140,7 +141,7 @@ pub(crate) async fn load(id: &str) -> Result<Option<Vec<u8>>, idb::Error> {
     Ok(value.and_then(|value| value.dyn_into::<Uint8Array>().ok()).map(|bytes| bytes.to_vec()))
 }
 
-/// Keeps a run no longer.
+/// Deletes a saved run.
 pub(crate) async fn forget(id: &str) -> Result<(), idb::Error> {
     let database = open().await?;
     let transaction = database.transaction(&[ENTRIES, BYTES], TransactionMode::ReadWrite)?;

@@ -1,4 +1,4 @@
-//! Work that takes long is done in slices, between which the browser has its turn.
+//! Splits long work into slices, and yields to the browser between them.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -9,24 +9,24 @@ use web_sys::{MessageChannel, MessageEvent};
 
 use crate::browser::dom;
 
-/// How long a slice may take, in milliseconds: less than half a frame.
+/// The time budget of a slice: less than half a frame.
 const SLICE_MS: f64 = 6.0;
 
-/// Whether there is still time in a slice that begins now.
+/// Starts a slice; the returned function reports whether time remains.
 pub(crate) fn begin() -> impl FnMut() -> bool {
     let ends_ms = dom::now_ms() + SLICE_MS;
     move || dom::now_ms() < ends_ms
 }
 
-/// What is done in a slice, until it is or nobody wants it any more.
+/// A slice's callback, until it runs or is cancelled.
 type Work = Rc<RefCell<Option<Box<dyn FnOnce()>>>>;
 
-/// A slice that is to be done; if this is dropped, it is not.
+/// A handle to a scheduled slice. Dropping it cancels the slice.
 #[must_use]
 pub(crate) struct Next(Option<Work>);
 
 impl Next {
-    /// Has it done in any case.
+    /// Drops the handle without cancelling the slice.
     pub(crate) fn forget(mut self) {
         self.0 = None;
     }
@@ -41,10 +41,9 @@ impl Drop for Next {
 }
 
 thread_local! {
-    /// The slices to come, in their order.
+    /// The scheduled slices, in order.
     static WAITING: RefCell<VecDeque<Work>> = const { RefCell::new(VecDeque::new()) };
-    /// A message that the page sends to itself comes back after what the browser has to do, and sooner than any timer, which
-    /// would wait for 4 ms each time.
+    /// A message that the page posts to itself yields to the browser without a timer's 4 ms minimum delay.
     static CHANNEL: Option<MessageChannel> = channel();
 }
 
@@ -57,17 +56,17 @@ fn channel() -> Option<MessageChannel> {
         }
     });
     channel.port1().set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-    // It is there as long as the page.
+    // The handler lives as long as the page.
     on_message.forget();
     Some(channel)
 }
 
-/// Has the next slice done, once the browser had its turn.
+/// Schedules a slice to run after yielding to the browser.
 pub(crate) fn next(slice: impl FnOnce() + 'static) -> Next {
     let work: Work = Rc::new(RefCell::new(Some(Box::new(slice))));
     WAITING.with_borrow_mut(|waiting| waiting.push_back(Rc::clone(&work)));
     CHANNEL.with(|channel| {
-        // The page's own port takes any message.
+        // Posting `null` to the page's own port can't fail.
         let _ = channel.as_ref().map(|channel| channel.port2().post_message(&JsValue::NULL));
     });
     Next(Some(work))

@@ -1,5 +1,4 @@
-//! What a tab of the browser remembers over a reload: which of the kept runs is its own, with which link it began, and how
-//! one looked at it.
+//! The state that a tab keeps across reloads: its run, the link that it started with, and the view settings.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use replicarium_engine::sim::Span;
@@ -10,10 +9,10 @@ const RUN: &str = "replicarium-run";
 const LOOK: &str = "replicarium-look";
 const RUNS: &str = "replicarium-runs";
 const WATCHED: &str = "replicarium-watched";
-/// The tab keeps no more than this, in bytes: a browser gives a page some megabytes.
+/// The largest run to keep in session storage, whose quota is a few megabytes.
 const RUNS_LIMIT_BYTES: usize = 1 << 20;
 
-/// The run of this tab, if the address still has the link, or the absence of one, with which it was kept.
+/// The ID of this tab's run, if the address has the same fragment as when it was saved.
 pub(crate) fn own_run() -> Option<String> {
     kept(RUN)
 }
@@ -23,23 +22,24 @@ pub(crate) fn remember(id: &str) {
     keep(RUN, id);
 }
 
-/// Remembers the runs themselves, unless they are big: at once, while the shelf takes a moment that a reload may not give it.
+/// Stores the runs themselves, unless they are large. This is synchronous, whereas a reload may interrupt a write to
+/// `IndexedDB`.
 pub(crate) fn remember_runs(bytes: &[u8]) {
     let text = if bytes.len() > RUNS_LIMIT_BYTES { String::new() } else { BASE64_STANDARD.encode(bytes) };
     keep(RUNS, &text);
 }
 
-/// The runs that it remembered last, if they were not too big.
+/// The last stored runs, unless they were too large.
 pub(crate) fn runs() -> Option<Vec<u8>> {
     BASE64_STANDARD.decode(kept(RUNS)?).ok().filter(|bytes| !bytes.is_empty())
 }
 
-/// How far somebody watched a run in which nothing was done, under the same condition.
+/// How far an untouched run was played, if the fragment is unchanged.
 pub(crate) fn watched() -> Option<Span> {
     kept(WATCHED)?.parse().ok().map(Span::from_micros)
 }
 
-/// Remembers how far one watched a run in which nothing was done; the runs before it are no longer this tab's.
+/// Stores how far an untouched run was played, and forgets the tab's previous runs.
 pub(crate) fn remember_watched(clock: Span) {
     if let Some(storage) = storage() {
         for key in [RUN, RUNS] {
@@ -49,12 +49,12 @@ pub(crate) fn remember_watched(clock: Span) {
     keep(WATCHED, &clock.as_micros().to_string());
 }
 
-/// How one looked at the run of this tab, under the same condition.
+/// The view settings, if the fragment is unchanged.
 pub(crate) fn look() -> Option<String> {
     kept(LOOK)
 }
 
-/// Remembers how one looks at the run.
+/// Stores the view settings.
 pub(crate) fn remember_look(look: &str) {
     keep(LOOK, look);
 }
@@ -69,14 +69,14 @@ fn kept(key: &str) -> Option<String> {
 fn keep(key: &str, text: &str) {
     let Some(storage) = storage() else { return };
     if storage.set_item(key, &format!("{}\n{text}", dom::fragment())).is_err() {
-        // There is no room for it, and what was kept before is older than what the shelf has.
+        // The storage is full, and the old value is staler than the database's.
         storage.remove_item(key).ok();
     }
 }
 
-/// A name for a new run that no other has: the time and a random number.
+/// A unique ID for a new run: the time and a random number.
 pub(crate) fn new_id() -> String {
-    // Both are whole and not negative.
+    // Both are non-negative, and the fraction doesn't matter.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
     let (time, random) = (js_sys::Date::now() as u64, (js_sys::Math::random() * 1e9) as u64);
     format!("{time:x}-{random:x}")

@@ -1,4 +1,4 @@
-//! Light or dark: as the system has it, or as the person chose.
+//! The colour theme: the system's, or the user's choice of light or dark.
 
 use crate::browser::dom;
 
@@ -29,7 +29,7 @@ impl Theme {
     }
 }
 
-/// What was chosen last; a browser may refuse its storage, and then it is `Auto`.
+/// The last choice, or `Auto` if storage is unavailable.
 pub(crate) fn stored() -> Theme {
     let stored = dom::window()
         .and_then(|window| window.local_storage().ok().flatten())
@@ -37,7 +37,7 @@ pub(crate) fn stored() -> Theme {
     named(stored.as_deref())
 }
 
-/// The theme in which the page is shown; a script beside it can have changed it.
+/// The theme in effect, which another script may have changed.
 pub(crate) fn shown() -> Theme {
     let root = dom::document().and_then(|document| document.document_element());
     named(root.and_then(|root| root.get_attribute("data-theme")).as_deref())
@@ -51,7 +51,7 @@ fn named(slug: Option<&str>) -> Theme {
     }
 }
 
-/// Shows the page in a theme and remembers it where that is allowed.
+/// Applies a theme, and stores it if storage is available.
 pub(crate) fn apply(theme: Theme) {
     if let Some(root) = dom::document().and_then(|document| document.document_element()) {
         if theme == Theme::Auto {

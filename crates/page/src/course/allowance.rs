@@ -1,4 +1,4 @@
-//! What may be done in a challenge: commands by their names, settings as links to their places in the panel.
+//! Lists what a challenge allows: commands by name, and settings as links into the policy editor.
 
 use replicarium_course::{Allowed, Exercise, Kind};
 use yew::prelude::*;
@@ -7,7 +7,7 @@ use crate::act::{Act, PolicyAct};
 use crate::course::state::Opened;
 use crate::policy::rows;
 
-/// What may be done, and how much of it.
+/// The allowed commands and settings, and their limits.
 pub(super) fn draw(opened: &Opened, act: &Callback<Act>) -> Html {
     let exercise = &opened.exercise;
     let commands: Vec<String> = exercise.allowed.commands.iter().map(|name| name.replace('_', " ")).collect();
@@ -36,7 +36,7 @@ pub(super) fn draw(opened: &Opened, act: &Callback<Act>) -> Html {
     }
 }
 
-/// The settings that may be made, as the panel calls them, each with the key that leads to it.
+/// The key and the policy editor's label of each allowed setting.
 fn settings(exercise: &Exercise) -> Vec<(String, String)> {
     let scenario = &exercise.scenario;
     let all: Vec<rows::Setting> =

@@ -1,4 +1,4 @@
-//! A question with its options, and what came of the answer.
+//! A question with its options, and the verdict on the answer.
 
 use replicarium_course::Question;
 use replicarium_engine::sim::Span;
@@ -10,7 +10,7 @@ use crate::course::CourseAct;
 use crate::course::state::Opened;
 use crate::markdown::unbroken;
 
-/// A question that is still open, or was answered and is not judged yet. `pick_now` chooses the moment on the stage.
+/// A question that is unanswered, or answered but not yet checked. `pick_now` selects the time shown on the stage.
 pub(crate) fn form(
     question: &Question,
     opened: &Opened,
@@ -29,7 +29,7 @@ pub(crate) fn form(
         })
     };
     let options = question.order(opened.exercise.seed).into_iter().filter_map(|index| question.answers.get(index));
-    // The next question needs the room of the options that can't be chosen any more.
+    // Hide the options that can no longer be chosen, to make room for the next question.
     let options = options.filter(|answer| !is_locked || picked == Some(&answer.id)).map(|answer| {
         let is_picked = picked == Some(&answer.id);
         let (act, question, chosen) = (act.clone(), id.clone(), answer.id.clone());
@@ -60,7 +60,7 @@ pub(crate) fn form(
     }
 }
 
-/// A moment is chosen by going there.
+/// The learner selects a moment by seeking to it.
 fn moment(id: &str, picked: Option<&str>, onclick: Callback<MouseEvent>) -> Html {
     html! {
         <div class="moment">
@@ -71,7 +71,7 @@ fn moment(id: &str, picked: Option<&str>, onclick: Callback<MouseEvent>) -> Html
     }
 }
 
-/// What came of an answer that was locked in. After a wrong one, `see` shows the moment that contradicts it.
+/// The verdict on a locked-in answer. After a wrong one, `see` shows the moment that contradicts it.
 pub(crate) fn verdict(question: &Question, opened: &Opened, see: &Callback<Span>) -> Html {
     let given = opened.given(question).unwrap_or_default();
     let Some(verdict) = opened.verdicts.get(&question.id) else {

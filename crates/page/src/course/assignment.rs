@@ -23,7 +23,7 @@ pub(crate) fn key() -> Option<String> {
     parameter("assignment")
 }
 
-/// A student ID as it is stored; none if nothing was typed.
+/// A student ID as it is stored; `None` if nothing was typed.
 pub(crate) fn student_id(typed: &str) -> Option<String> {
     Some(typed.trim().chars().take(ID_LIMIT_CHARACTERS).collect::<String>()).filter(|id| !id.is_empty())
 }
@@ -39,7 +39,7 @@ pub(crate) fn random_seed() -> u64 {
     (js_sys::Math::random() * SEEDS) as u64
 }
 
-/// The seed with which an exercise opens; `kept` is the one with which it was open before.
+/// The seed with which an exercise opens; `kept` is the seed saved with its progress.
 pub(crate) fn seed(exercise: &Exercise, typed_student: Option<&str>, kept: Option<u64>) -> u64 {
     if let Some((key, student)) = key().zip(student(typed_student)) {
         return assigned_seed(&key, &student, &exercise.id);

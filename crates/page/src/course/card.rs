@@ -1,4 +1,4 @@
-//! A challenge beside the stage: its text, what it asks, and what comes of it.
+//! The challenge card beside the stage: its text, its questions or criteria, and the result.
 
 use replicarium_course::{Entry, Submission};
 use yew::prelude::*;
@@ -12,16 +12,15 @@ use crate::markdown::markdown;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) opened: Opened,
-    /// Whether a counterexample is shown in the place of the learner's run.
+    /// Whether a counterexample is shown instead of the learner's run.
     pub(crate) is_aside: bool,
-    /// The name that stands in submissions.
+    /// The name to put in submissions.
     pub(crate) name: Option<String>,
     /// The exercise that comes next.
     pub(crate) onward: Option<Entry>,
     pub(crate) act: Callback<Act>,
 }
 
-/// The card.
 pub(crate) struct Card;
 
 impl Component for Card {
@@ -55,7 +54,7 @@ impl Component for Card {
     }
 }
 
-/// Whose attempt is shown, where it is not the learner's own.
+/// The note shown while someone else's submission is open.
 fn submitted(submission: &Submission, act: &Callback<Act>) -> Html {
     let whose = submission.name.as_ref().map_or_else(String::new, |name| format!(" from {name}"));
     html! {

@@ -1,4 +1,4 @@
-//! What an attempt was worth.
+//! Shows the grade of an attempt.
 
 use replicarium_course::{Entry, Grade, Kind};
 use web_sys::HtmlInputElement;
@@ -10,7 +10,7 @@ use crate::course::state::Opened;
 use crate::course::{address, assignment};
 use crate::markdown::{markdown, unbroken};
 
-/// The grade, or how far the grading is.
+/// The grade, or the grading progress.
 pub(super) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callback<Act>) -> Html {
     let emit = |make: fn() -> CourseAct| {
         let act = act.clone();
@@ -72,18 +72,18 @@ pub(super) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, 
     }
 }
 
-/// The way to the exercise that comes next.
+/// The link to the next exercise.
 fn next(entry: &Entry, class: &'static str) -> Html {
     let what = if entry.kind == Kind::Lesson { "Next lesson" } else { "Next challenge" };
     html! { <a key="onward" class={classes!("button", class)} data-testid="onward" href={address(Some(&entry.id))}>{ format!("{what}: {}", entry.title) }</a> }
 }
 
-/// Takes the name that is typed.
+/// The change handler of the name field.
 fn named(act: &Callback<Act>) -> Callback<Event> {
     act.reform(|event: Event| Act::Course(CourseAct::Name(event.target_unchecked_into::<HtmlInputElement>().value())))
 }
 
-/// The way to the run in which a criterion was missed.
+/// The button that shows a criterion's counterexample.
 fn counterexample(id: &str, act: &Callback<Act>) -> Html {
     let (act, shown) = (act.clone(), id.to_owned());
     let onclick =

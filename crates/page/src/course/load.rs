@@ -1,4 +1,4 @@
-//! Fetches the texts of a course, each when it is opened.
+//! Fetches a course's files on demand.
 
 use js_sys::{Reflect, Uint8Array};
 use replicarium_course::EXERCISE_SIZE_LIMIT_BYTES;
@@ -8,13 +8,13 @@ use web_sys::{ReadableStreamDefaultReader, Response};
 
 use crate::browser::dom;
 
-/// Where the texts are, beside the page.
+/// The folder of the built-in course, relative to the page.
 const FOLDER: &str = "exercises";
 
-/// The text of a file of the course that comes with the page.
+/// Fetches a file of the built-in course.
 ///
 /// # Errors
-/// If it can't be fetched; the sentence says why.
+/// If it can't be fetched.
 pub(crate) async fn text(file: &str) -> Result<String, String> {
     let answer = fetch(&format!("{FOLDER}/{file}")).await;
     let answer = answer.ok_or_else(|| format!("{file} can't be loaded; check your network connection"))?;
@@ -24,10 +24,10 @@ pub(crate) async fn text(file: &str) -> Result<String, String> {
     read(file, &answer).await
 }
 
-/// The text at an address that may be another server's.
+/// Fetches the text at a URL, which may be on another server.
 ///
 /// # Errors
-/// If it can't be fetched; the sentence says why.
+/// If it can't be fetched.
 pub(crate) async fn foreign(address: &str) -> Result<String, String> {
     let shown = replicarium_engine::text::shortened(address);
     let failed =
@@ -44,7 +44,7 @@ async fn fetch(address: &str) -> Option<Response> {
     answer.dyn_into().ok()
 }
 
-/// Reads an answer piece by piece, and no more of it than a file may have.
+/// Reads a response in chunks, up to the size limit of an exercise.
 async fn read(file: &str, answer: &Response) -> Result<String, String> {
     let broken = || format!("the download of {file} was interrupted");
     let body = answer.body().ok_or_else(broken)?;
@@ -58,7 +58,7 @@ async fn read(file: &str, answer: &Response) -> Result<String, String> {
         }
         bytes.extend(Uint8Array::new(&of("value")).to_vec());
         if bytes.len() > EXERCISE_SIZE_LIMIT_BYTES {
-            // Whether the rest is still sent or not, nobody reads it.
+            // The rest is never read, so it doesn't matter whether cancelling succeeds.
             drop(reader.cancel());
             return Err(format!("{file}: expected at most {EXERCISE_SIZE_LIMIT_BYTES} bytes"));
         }

@@ -1,4 +1,4 @@
-//! The map of the course: its lessons as a path in parts, its challenges by kind, and where one stands.
+//! The course map: the lessons by part, the challenges by kind, and the learner's progress.
 
 use replicarium_course::{Course, Entry, Kind};
 use yew::prelude::*;
@@ -19,7 +19,6 @@ const CHALLENGES: [(Kind, &str, &str); 4] = [
     (Kind::Order, "Order it", "predict what comes next"),
 ];
 
-/// The map.
 pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
     let Some(course) = &state.map else {
         let told = state.failed.as_ref().map_or("Loading the course…", |failed| failed.as_str());
@@ -62,7 +61,7 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
     }
 }
 
-/// The way back to the course that comes with the page.
+/// The link back to the built-in course.
 fn built_in(state: &CourseState, act: &Callback<Act>) -> Html {
     if source::asked().is_some() {
         return html! { <a key="built-in" data-testid="built-in" href={source::without_course()}>{ "Open the built-in course" }</a> };
@@ -75,7 +74,7 @@ fn built_in(state: &CourseState, act: &Callback<Act>) -> Html {
     html! { <button key="built-in" class="quiet" data-testid="built-in" {onclick}>{ "Open the built-in course" }</button> }
 }
 
-/// Exercises of one's own.
+/// The links for writing an exercise and opening a custom course.
 fn for_teachers(act: &Callback<Act>) -> Html {
     let taken = |list: Vec<web_sys::File>| Act::Course(CourseAct::OpenFiles(None, list));
     html! {
@@ -88,7 +87,7 @@ fn for_teachers(act: &Callback<Act>) -> Html {
     }
 }
 
-/// How an exercise stands: a mark, a class and a word.
+/// An exercise's status: a symbol, a CSS class and a label.
 fn standing(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
     match kept {
         Some(kept) if kept.done && kept.right < kept.asked => {
@@ -152,7 +151,7 @@ fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &Cou
     }
 }
 
-/// The way to where one stopped, or to the beginning.
+/// The link to the last unfinished exercise, or else to the next one.
 fn go_on(state: &CourseState, course: &Course) -> Html {
     let last = state.progress.last.as_ref().and_then(|id| course.entry(id));
     let is_open = |entry: &&Entry| state.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
@@ -200,7 +199,7 @@ fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
                 <input class="hidden" type="file" accept=".toml" data-testid="progress-import" onchange={files::on_chosen(act, taken)} /></label>
             if state.erasing {
                 <button key="sure" class="danger" data-testid="progress-erase-sure" onclick={emit(|| CourseAct::Erase(true))}>{ "Erase everything" }</button>
-                // It stands where one has just clicked, so that a second click does no harm.
+                // It takes the place of the button just clicked, so that a double click does no harm.
                 <button key="keep" data-testid="progress-keep" onclick={emit(|| CourseAct::Erase(false))}>{ "Cancel" }</button>
             } else {
                 <button key="erase" data-testid="progress-erase" onclick={emit(|| CourseAct::Erase(false))}>{ "Erase…" }</button>

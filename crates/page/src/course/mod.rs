@@ -20,21 +20,21 @@ pub(crate) mod unreadable;
 pub(crate) use crate::act::course::CourseAct;
 use crate::editor;
 
-/// The address of the map, and what comes before the short name of an exercise.
+/// The address of the map, and the prefix of each exercise's address.
 pub(crate) const ADDRESS: &str = "/course";
 
-/// Where an address of the course leads.
+/// The page that a course address refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Place {
     Map,
-    /// The exercise with this short name.
+    /// The exercise with this ID.
     Exercise(String),
-    /// Where exercises are written, and the draft as a learner sees it.
+    /// The exercise editor.
     Editor,
     Preview,
 }
 
-/// Where an address leads; none where it is not of the course.
+/// Parses a fragment; `None` if it is not a course address.
 pub(crate) fn addressed(fragment: &str) -> Option<Place> {
     match fragment {
         editor::ADDRESS => return Some(Place::Editor),

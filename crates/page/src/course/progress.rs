@@ -1,4 +1,4 @@
-//! What the browser remembers of the course: what was done in each exercise, so that a reload loses nothing.
+//! The progress in each exercise, which the browser stores so that a reload loses nothing.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -9,12 +9,12 @@ use serde::Deserialize;
 
 use crate::act::course::Step;
 
-/// With what its text begins.
+/// The first line of a progress file.
 const BEGINNING: &str = "progress = 1\n";
-/// The most bytes that are taken in: what a whole course needs, and far more.
+/// The largest accepted file, far more than a whole course needs.
 const SIZE_LIMIT_BYTES: usize = 1 << 20;
 
-/// What was done in one exercise.
+/// The progress in one exercise.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Kept {
@@ -24,7 +24,7 @@ pub(crate) struct Kept {
     /// The seeds of earlier tries whose answers were shown.
     #[serde(default)]
     pub(crate) revealed: Vec<u64>,
-    /// The word of the step at which it stands.
+    /// The name of the furthest step reached.
     #[serde(default)]
     pub(crate) step: String,
     #[serde(default)]
@@ -34,21 +34,21 @@ pub(crate) struct Kept {
     /// How many hints were opened.
     #[serde(default)]
     pub(crate) hints: usize,
-    /// How many questions of a lesson were answered right, and how many there are.
+    /// A lesson's number of correct answers, out of `asked`.
     #[serde(default)]
     pub(crate) right: u32,
     #[serde(default)]
     pub(crate) asked: u32,
-    /// Whether what was done last was handed in, and its grade was seen.
+    /// Whether the latest attempt was submitted and its grade shown.
     #[serde(default)]
     pub(crate) graded: bool,
-    /// What was chosen and not locked in.
+    /// The answers that are selected but not locked in.
     #[serde(default)]
     pub(crate) picked: BTreeMap<String, String>,
     /// The answers that were locked in.
     #[serde(default)]
     pub(crate) answers: BTreeMap<String, String>,
-    /// The submission up to now, where something was done to the cluster.
+    /// The submission so far, in exercises where the learner acts on the cluster.
     #[serde(default)]
     pub(crate) attempt: String,
 }
@@ -59,12 +59,12 @@ impl Kept {
     }
 }
 
-/// What was done in the course.
+/// The progress in a course.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Progress {
     /// The exercise that was open last.
     pub(crate) last: Option<String>,
-    /// The name that stands in submissions, if one was typed.
+    /// The name to put in submissions, if one was typed.
     pub(crate) name: Option<String>,
     /// The ID that was typed for an assignment.
     pub(crate) student: Option<String>,
@@ -83,17 +83,17 @@ struct ProgressForm {
 }
 
 impl Progress {
-    /// Reads the text of a file in which it was exported.
+    /// Reads an exported progress file.
     ///
     /// # Errors
-    /// If it is none; the sentence says what is wrong.
+    /// If the text is not a valid progress file.
     pub(crate) fn read(text: &str) -> Result<Self, String> {
         let mut progress = Self::read_all(text)?;
         progress.kept.retain(|_, kept| kept.has_known_step());
         Ok(progress)
     }
 
-    /// The same, including the exercises at steps that this page doesn't know.
+    /// Like [`Self::read`], but keeps the exercises at steps that this page doesn't know.
     pub(super) fn read_all(text: &str) -> Result<Self, String> {
         if text.len() > SIZE_LIMIT_BYTES {
             return Err(format!("this file is larger than {SIZE_LIMIT_BYTES} bytes"));
@@ -106,7 +106,7 @@ impl Progress {
         Ok(Self { last: form.last, name: form.name, student: form.student, kept: form.exercise })
     }
 
-    /// All of it as text.
+    /// Serializes the progress as TOML.
     pub(crate) fn text(&self) -> String {
         let mut text = BEGINNING.to_owned();
         if let Some(last) = &self.last {
@@ -152,7 +152,7 @@ impl Progress {
         ids.filter(|id| self.kept.get(*id).is_some_and(|kept| kept.done)).count()
     }
 
-    /// Takes over what another one has, exercise by exercise: what is done stays done.
+    /// Merges in other progress, exercise by exercise. A completed exercise stays completed.
     pub(crate) fn merge(&mut self, other: Self) {
         for (id, theirs) in other.kept {
             match self.kept.get(&id) {
@@ -168,7 +168,7 @@ impl Progress {
     }
 }
 
-/// Answers by their questions, as TOML has them on one line.
+/// Formats answers by question as an inline TOML table.
 fn table(answers: &BTreeMap<String, String>) -> String {
     let entries =
         answers.iter().map(|(question, answer)| format!("{} = {}", toml_string(question), toml_string(answer)));

@@ -5,7 +5,7 @@ use replicarium_course::Submission;
 use crate::browser::{dom, outlet};
 use crate::course::progress::Progress;
 
-/// How progress of any version begins in the name of a frame.
+/// The prefix that identifies progress of any version in a frame's name.
 const HELD_PREFIX: &str = "progress = ";
 
 /// The progress of one course in the browser's storage, or in the frame if an embedding page holds it.

@@ -1,4 +1,4 @@
-//! Where a course is from: the page itself, an address, files of the person's own, or the editor's draft.
+//! The source of a course: built in, a URL, the user's files, or the editor's draft.
 
 use replicarium_course::{COURSE_FILE, Course, Exercise, Manuscript};
 use wasm_bindgen::JsValue;
@@ -8,17 +8,16 @@ pub(crate) use crate::act::course::Source;
 use crate::browser::dom;
 use crate::course::{assignment, load};
 
-/// Where a tab keeps the files that were opened as a course.
+/// The session storage key for the files that were opened as a course.
 const FILES: &str = "replicarium-course-files";
-/// Where the browser keeps the progress in the course that comes with the page.
+/// The local storage key for the progress in the built-in course.
 const PROGRESS: &str = "replicarium-course";
 
 impl Source {
-    /// The course that the address of the page asks for, or else that of the files that this tab has opened, or else the one
-    /// that comes with the page.
+    /// The course named in the page's address, or else the files that this tab has opened, or else the built-in course.
     ///
     /// # Errors
-    /// If the address asks for a course where there can be none.
+    /// If the course's address is invalid.
     pub(crate) fn present() -> Result<Self, String> {
         if let Some(asked) = asked() {
             return address(&asked).map(Self::Address);
@@ -28,13 +27,13 @@ impl Source {
         Ok(kept.map_or(Self::BuiltIn, |(folder, files)| Self::Files(folder, files)))
     }
 
-    /// Has the tab keep the files of a course over a reload.
+    /// Stores a course's files in the tab, so that they survive a reload.
     pub(crate) fn keep(&self) {
         let Some(storage) = storage() else { return };
         match self {
             Self::Files(folder, files) => {
                 let text = serde_json::to_string(&(folder, files)).unwrap_or_default();
-                // A tab that keeps nothing forgets the course with a reload, and nothing else fails.
+                // If this fails, the only effect is that a reload forgets the course.
                 storage.set_item(FILES, &text).ok();
             }
             Self::BuiltIn | Self::Address(_) | Self::Draft => {
@@ -43,7 +42,7 @@ impl Source {
         }
     }
 
-    /// Under which name the browser keeps the progress; none where there is nothing to keep.
+    /// The storage key of the course's progress; `None` for a draft.
     pub(crate) fn shelf(&self) -> Option<String> {
         match self {
             Self::BuiltIn => Some(PROGRESS.to_owned()),
@@ -53,7 +52,7 @@ impl Source {
         }
     }
 
-    /// Where it is from, if it doesn't come with the page.
+    /// A description of the source, unless it is built in.
     pub(crate) fn origin(&self) -> Option<String> {
         match self {
             Self::BuiltIn => None,
@@ -66,7 +65,7 @@ impl Source {
     /// The map of the course.
     ///
     /// # Errors
-    /// If it can't be fetched, or is none; the sentence says why.
+    /// If it can't be fetched or is invalid.
     pub(crate) async fn map(&self) -> Result<Course, String> {
         match self {
             Self::BuiltIn | Self::Draft => read(COURSE_FILE, &load::text(COURSE_FILE).await?),
@@ -78,10 +77,10 @@ impl Source {
         }
     }
 
-    /// The text of an exercise, by its short name or the name of an earlier revision.
+    /// The text of an exercise, by its ID or the name of an earlier revision.
     ///
     /// # Errors
-    /// If it can't be fetched; the sentence says why.
+    /// If it can't be fetched.
     pub(crate) async fn text(&self, id: &str) -> Result<String, String> {
         let file = format!("{id}.toml");
         match self {
@@ -99,7 +98,7 @@ impl Source {
     }
 }
 
-/// The map in a text, or a map of the one exercise that it is.
+/// Parses a course map, or wraps a single exercise in one.
 fn read(file: &str, text: &str) -> Result<Course, String> {
     let manuscript = Manuscript::read(file, text).map_err(|error| error.to_string())?;
     let read = if manuscript.get("kind").is_some() {
@@ -116,12 +115,12 @@ fn file_of(address: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-/// What the page's own address has after `?course=`.
+/// The value of `?course=` in the page's address.
 pub(crate) fn asked() -> Option<String> {
     assignment::parameter("course")
 }
 
-/// The address of a course, seen from the page. A folder stands for the map in it.
+/// Resolves a course's address relative to the page. A folder resolves to its map file.
 fn address(asked: &str) -> Result<String, String> {
     let page = dom::window().and_then(|window| window.location().href().ok()).unwrap_or_default();
     let wrong = |_: JsValue| format!("{} is not a valid course address", replicarium_engine::text::quoted(asked));
@@ -140,7 +139,7 @@ fn storage() -> Option<web_sys::Storage> {
     dom::window()?.session_storage().ok().flatten()
 }
 
-/// The page's address without what it asks for, which leads to the course that comes with it.
+/// The page's address without its query, which opens the built-in course.
 pub(crate) fn without_course() -> String {
     let location = dom::window().map(|window| window.location());
     let path = location.and_then(|location| location.pathname().ok()).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! The course as it stands: its map, and the exercise that is open.
+//! The state of the course: its map and the open exercise.
 
 use std::collections::BTreeMap;
 
@@ -18,12 +18,13 @@ use crate::course::progress_store::ProgressStore;
 use crate::course::source::Source;
 use crate::labels::Shared;
 
-/// What a text puts at a round moment may come a little after it, since messages keep a microsecond apart on their link.
+/// An event may occur slightly after the round time that a text gives, because messages on a link are a microsecond
+/// apart.
 pub(crate) const JUST_AFTER: Span = Span::from_micros(200);
 /// The most variants whose answers are remembered as shown.
 const REVEALED_LIMIT: usize = 20;
 
-/// What came of an answer that was locked in.
+/// The verdict on a locked-in answer.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Judged {
     pub(crate) is_right: bool,
@@ -62,30 +63,30 @@ impl Judged {
 pub(crate) struct Opened {
     pub(crate) exercise: Shared<Exercise>,
     pub(crate) step: Step,
-    /// The furthest step that was reached.
+    /// The furthest step reached.
     pub(crate) reached: Step,
-    /// What was chosen and is not locked in yet.
+    /// The answers that are selected but not yet locked in.
     pub(crate) picked: BTreeMap<String, String>,
-    /// What was locked in.
+    /// The locked-in answers.
     pub(crate) answers: BTreeMap<String, String>,
-    /// What came of that, as far as the engine has found out.
+    /// The verdicts on the locked-in answers that have been checked so far.
     pub(crate) verdicts: BTreeMap<String, Judged>,
     pub(crate) hints: usize,
-    /// How far the grading is, while it goes on.
+    /// The grading progress as (done, total), while grading runs.
     pub(crate) graded: Option<(usize, usize)>,
     pub(crate) grade: Option<Shared<Grade>>,
-    /// For each criterion that the last attempt missed in a run, that run.
+    /// A counterexample for each criterion that the last attempt failed in a run.
     pub(crate) counterexamples: Shared<BTreeMap<String, Counterexample>>,
     pub(crate) tries: u32,
-    /// How many questions of a lesson were answered right, and how many there are, once it was graded.
+    /// A graded lesson's number of correct answers, and its number of questions.
     pub(crate) right: (u32, u32),
-    /// Whether what was graded has been solved, now or before.
+    /// Whether the exercise has been completed, in this attempt or an earlier one.
     pub(crate) done: bool,
-    /// What was handed in last.
+    /// The last submission.
     pub(crate) handed_in: Option<Shared<Submission>>,
-    /// Whether what is graded was graded before it was taken up again: then it is no new try.
+    /// Whether a resumed attempt is being graded again, which doesn't count as a new try.
     pub(crate) is_seen_again: bool,
-    /// What is looked at, if it came as a file; nothing of it is kept as the learner's own.
+    /// The submission file being reviewed. It is never saved as the learner's progress.
     pub(crate) submitted: Option<Shared<Submission>>,
     /// The seeds of earlier tries whose answers were shown, and whether this variant is one of theirs.
     revealed: Vec<u64>,
@@ -133,7 +134,7 @@ impl Opened {
         }
     }
 
-    /// Takes up what was handed in.
+    /// Loads a submission for review.
     pub(crate) fn look_at(&mut self, submission: Submission) {
         for (question, answer) in &submission.answers {
             self.picked.insert(question.clone(), answer.clone());
@@ -166,7 +167,7 @@ impl Opened {
         }
     }
 
-    /// Whether the kept answers belong to this revision. Earlier releases didn't store the revision.
+    /// Whether the saved answers belong to this revision. Earlier releases didn't store the revision.
     fn fits(&self, kept: &Kept) -> bool {
         let exists = |(id, answer): (&String, &String)| {
             let question = self.questions().find(|question| question.id == *id);
@@ -176,7 +177,7 @@ impl Opened {
             && kept.answers.iter().chain(&kept.picked).all(exists)
     }
 
-    /// Takes up what was kept of it. After a change of the revision or the variant, only the results remain.
+    /// Resumes from saved progress. If the revision or the variant has changed, only the results remain.
     pub(crate) fn take_up(&mut self, kept: &Kept) {
         if kept.seed != self.exercise.seed || !self.fits(kept) {
             return self.follow(kept);
@@ -191,7 +192,7 @@ impl Opened {
         self.is_seen_again = kept.graded;
         let step = Step::of(&kept.step).filter(|step| (*step == Step::Work) == self.exercise.is_challenge());
         self.step = step.unwrap_or(self.step);
-        // Who has not answered stands where she is asked.
+        // Go back to the first step with an unanswered question.
         let is_open = |question: &Question| !self.answers.contains_key(&question.id);
         if !self.exercise.is_challenge() {
             if self.exercise.predict.as_ref().is_some_and(is_open) {
@@ -203,7 +204,7 @@ impl Opened {
         self.reached = self.step;
     }
 
-    /// What is kept of it.
+    /// The progress to save.
     pub(crate) fn kept(&self, session: &Session) -> Kept {
         let attempt = if self.exercise.kind.is_of_questions() { None } else { self.submission(session).text() };
         let open = self.picked.iter().filter(|(question, _)| !self.answers.contains_key(*question));
@@ -225,7 +226,7 @@ impl Opened {
         }
     }
 
-    /// The questions of the step at hand.
+    /// The questions of the current step.
     pub(crate) fn asked(&self) -> Vec<&Question> {
         match self.step {
             Step::Predict => self.exercise.predict.iter().collect(),
@@ -235,7 +236,7 @@ impl Opened {
         }
     }
 
-    /// Where the run stands while a challenge asks about it.
+    /// The time at which a challenge pauses for its questions.
     pub(crate) fn asks_at(&self) -> Option<Span> {
         self.exercise.questions.iter().find_map(|question| question.at)
     }
@@ -250,12 +251,12 @@ impl Opened {
         }
     }
 
-    /// The last moment at which a command counts, if that is before the run ends.
+    /// The deadline for commands, if it is before the end of the run.
     pub(crate) fn last_command_at(&self) -> Option<Span> {
         self.exercise.limits.time.filter(|time| self.step == Step::Work && *time < self.exercise.scenario.until)
     }
 
-    /// Why the run goes no further than its bound.
+    /// Explains why the run stops at its bound.
     pub(crate) fn why_it_stands(&self) -> &'static str {
         if self.exercise.kind.is_of_questions() {
             "The run is paused here until you answer."
@@ -269,7 +270,7 @@ impl Opened {
         self.asked().iter().all(|question| self.answers.contains_key(&question.id))
     }
 
-    /// Locks in what was chosen for a question; tells whether it could.
+    /// Locks in the selected answer to a question; returns whether there was one.
     pub(crate) fn lock(&mut self, question: &str) -> bool {
         let is_asked = self.questions().any(|one| one.id == question);
         let Some(answer) = self.picked.get(question).filter(|_| is_asked).cloned() else { return false };
@@ -281,14 +282,14 @@ impl Opened {
         self.exercise.predict.iter().chain(self.exercise.asked())
     }
 
-    /// The answer that was locked in, as people read it.
+    /// The display text of the locked-in answer.
     pub(crate) fn given(&self, question: &Question) -> Option<String> {
         let answer = self.answers.get(&question.id)?;
         let chosen = question.answers.iter().find(|one| one.id == *answer);
         Some(chosen.map_or_else(|| answer.clone(), |one| one.text.clone()))
     }
 
-    /// Finds out a little more about what came of the answers; tells whether there is more to find out.
+    /// Does one step of checking the locked-in answers; returns whether work may remain.
     pub(crate) fn decide(&mut self, deciding: &mut Deciding) -> bool {
         let exercise = self.exercise.clone();
         let mut questions = exercise.predict.iter().chain(exercise.asked());
@@ -309,7 +310,7 @@ impl Opened {
         true
     }
 
-    /// What is done and answered up to now, as it can be graded.
+    /// The commands, settings and answers so far, ready for grading.
     pub(crate) fn submission(&self, session: &Session) -> Submission {
         let mut submission = Submission::new(&self.exercise);
         submission.answers.clone_from(&self.answers);
@@ -331,21 +332,21 @@ impl Opened {
         submission
     }
 
-    /// Whether nothing was done or answered since it was handed in.
+    /// Whether the attempt is unchanged since it was submitted.
     fn is_as_handed_in(&self, session: &Session) -> bool {
         let Some(handed_in) = &self.handed_in else { return false };
         let now = self.submission(session);
         (&now.answers, &now.overrides, &now.commands) == (&handed_in.answers, &handed_in.overrides, &handed_in.commands)
     }
 
-    /// Whether a command attacks the student's own design. It may be given, and is not part of the submission.
+    /// Whether a command only tests the student's own design. It is allowed, but is not part of the submission.
     pub(crate) fn is_only_a_test(&self, command: &Command) -> bool {
         self.exercise.kind == Kind::Build
             && is_test(command)
             && !self.exercise.allowed.allows_command(&name_of(command))
     }
 
-    /// Why a command is locked here; none if it may be given.
+    /// Why a command is locked; `None` if it is allowed.
     pub(crate) fn lock_on(&self, command: &Command) -> Option<String> {
         let name = name_of(command);
         if self.exercise.allowed.allows_command(&name) || self.is_only_a_test(command) {
@@ -354,12 +355,12 @@ impl Opened {
         Some(self.locked_because(&format!("The {name} command")))
     }
 
-    /// Why a setting is locked here; none if it may be made.
+    /// Why a setting is locked; `None` if it is allowed.
     pub(crate) fn lock_on_setting(&self, key: &str) -> Option<String> {
         (!self.exercise.allowed.allows_setting(key)).then(|| self.locked_because(&format!("The {key} setting")))
     }
 
-    /// Why what explains a run is locked; none once it may be asked.
+    /// Why the run's explanations are locked; `None` once they are available.
     pub(crate) fn lock_on_explanations(&self) -> Option<String> {
         let is_open = !self.exercise.questions.is_empty() && !self.is_answered();
         is_open.then(|| {
@@ -367,7 +368,7 @@ impl Opened {
         })
     }
 
-    /// That a tool is locked here, and why.
+    /// The message that `what` is locked, with the exercise's reason.
     pub(crate) fn locked_because(&self, what: &str) -> String {
         let because = self.exercise.allowed.because.trim();
         if because.is_empty() {
@@ -382,7 +383,7 @@ impl Opened {
 #[allow(clippy::struct_excessive_bools, reason = "they are independent of each other")]
 pub(crate) struct CourseState {
     pub(crate) source: Source,
-    /// Whether an exercise is being written, in the place of the map.
+    /// Whether the exercise editor is shown instead of the map.
     pub(crate) is_writing: bool,
     pub(crate) map: Option<Shared<Course>>,
     /// Why the map or an exercise could not be opened.
@@ -393,27 +394,27 @@ pub(crate) struct CourseState {
     pub(crate) downloaded_unreadable: usize,
     pub(crate) opened: Option<Opened>,
     pub(crate) grading: Option<Grading>,
-    /// What is known about the questions of the exercise that is open.
+    /// The state of checking the open exercise's answers.
     pub(crate) deciding: Deciding,
     /// The learner's own runs, while a counterexample is shown in their place.
     pub(crate) aside: Option<Branches>,
-    /// The lesson that was opened last: its challenge leads on to the lesson after it.
+    /// The last lesson opened. Its challenge links to the following lesson.
     pub(crate) lesson: Option<String>,
-    /// A submission whose exercise is on its way.
+    /// A submission whose exercise is still loading.
     pub(crate) submitted: Option<Submission>,
-    /// The exercise whose text is on its way, and whether that is an earlier revision.
+    /// The exercise whose text is loading.
     pub(crate) awaited: Option<String>,
     pub(crate) awaits_revision: bool,
     /// Whether the form for the student ID is shown.
     pub(crate) asks_student: bool,
     /// Counts the changes of the page's size and colours.
     pub(crate) measurements: u32,
-    /// Whether it was asked to forget everything, and not yet confirmed.
+    /// Whether the confirmation for erasing the progress is shown.
     pub(crate) erasing: bool,
 }
 
 impl CourseState {
-    /// A course from its source; from what the address says and this tab has opened, if none is given.
+    /// Opens a course from `source`, or else from the address or the files that this tab has opened.
     pub(crate) fn new(source: Option<Source>) -> Self {
         let (source, failed) = match source.map_or_else(Source::present, Ok) {
             Ok(source) => (source, None),
@@ -459,7 +460,7 @@ impl CourseState {
         map.entries.iter().skip(at).chain(&map.entries).find(is_next)
     }
 
-    /// Has the browser keep the progress.
+    /// Saves the progress.
     pub(crate) fn store(&mut self) {
         self.progress_store.save(&self.progress);
     }

@@ -1,4 +1,4 @@
-//! The bar of an exercise: which one it is, and the way out.
+//! The bar above an exercise, with its name and the buttons to leave it.
 
 use replicarium_course::{Course, Kind};
 use yew::prelude::*;
@@ -8,7 +8,7 @@ use crate::course::CourseAct;
 use crate::course::locked::Locked;
 use crate::course::state::{Opened, Step};
 
-/// The bar. The draft of an exercise has a way back to the editor.
+/// The bar. For a draft, it links back to the editor.
 pub(crate) fn draw(opened: &Opened, course: Option<&Course>, is_draft: bool, act: &Callback<Act>) -> Html {
     let emit = |make: fn() -> CourseAct| act.reform(move |_: MouseEvent| Act::Course(make()));
     let exercise = &opened.exercise;

@@ -1,4 +1,4 @@
-//! What the learner may do, and how much of it.
+//! The commands and settings that the learner may use, and their limits.
 
 use replicarium_course::{Field, Kind};
 use web_sys::HtmlInputElement;
@@ -55,7 +55,7 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-/// The usual commands, and what else the file names.
+/// The usual commands, plus any others that the file names.
 fn commands(sheet: &Sheet<'_>) -> Vec<String> {
     let own = sheet.manuscript().entries("allow.commands").iter().map(Field::said);
     let unusual = own.filter(|name| !COMMANDS.contains(name));

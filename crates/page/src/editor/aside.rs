@@ -1,4 +1,4 @@
-//! What is done with the whole draft: check it, try it as a learner, save it, open another one.
+//! The sidebar with actions on the whole draft: check, preview, save and open.
 
 use yew::prelude::*;
 
@@ -43,7 +43,7 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-/// What a check has found: fields that can't be read, and what the engine found by trying.
+/// The results of a check: parse errors and lint findings.
 fn findings(sheet: &Sheet<'_>) -> Html {
     let editor = sheet.editor;
     if !editor.is_checked {
@@ -59,7 +59,7 @@ fn findings(sheet: &Sheet<'_>) -> Html {
         (field.clone(), message)
     });
     let complaints = editor.lint.iter().flat_map(|lint| &lint.complaints);
-    // What stands for a missing text would be complained about a second time.
+    // Lint would report the placeholders of missing fields a second time.
     let complaints = complaints.filter(|_| editor.reading.faults.is_empty());
     let all: Vec<(String, String)> = faults
         .chain(complaints.map(|one| (place::field(sheet.manuscript(), &one.part), sentence(&one.message))))
@@ -78,7 +78,7 @@ fn findings(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-/// A finding, and the way to its field.
+/// A finding, as a button that focuses its field.
 fn finding(index: usize, field: &str, message: &str) -> Html {
     let id = id_of(field);
     let onclick = Callback::from(move |_: MouseEvent| dom::focus(&format!("#{id}")));

@@ -1,4 +1,4 @@
-//! What counts: criteria, chosen from what is true and what is false in the run.
+//! The grading criteria, chosen from the facts of the run.
 
 use replicarium_course::{Fact, Field, Manuscript};
 use yew::prelude::*;
@@ -10,7 +10,7 @@ use super::{Msg, facts};
 /// The most facts that are offered as buttons.
 const OFFERED: usize = 6;
 
-/// What an audit can ask for, by the words of the format.
+/// The properties that an audit can require: the format's keyword and a title.
 const AUDITED: [(&str, &str); 4] = [
     ("data", "No single fault loses a file"),
     ("reads", "No single fault stops reads"),
@@ -35,7 +35,7 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-/// What is true only because of what was done: a button each.
+/// A button for each fact that is true only because of the teacher's actions.
 fn offered(sheet: &Sheet<'_>) -> Html {
     if !sheet.editor.draft.has_run() {
         return html! { <p key="offered" class="quiet-note">{ "Import a run first. You can then choose from the conditions that are true in it." }</p> };
@@ -75,7 +75,7 @@ fn offered(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-/// What single faults do to the cluster as it is at the end of the run.
+/// The effect of single faults on the cluster at the end of the run.
 fn audited(sheet: &Sheet<'_>) -> Html {
     if sheet.editor.kept.is_empty() {
         return Html::default();
@@ -131,7 +131,7 @@ fn criterion(sheet: &Sheet<'_>, number: usize) -> Html {
     }
 }
 
-/// Whether it holds when nothing is done, so that it counts only together with the others.
+/// The checkbox for a criterion that holds even if nothing is done, and so only counts together with the others.
 fn already(sheet: &Sheet<'_>, path: &str) -> Html {
     let (path, checked) = (path.to_owned(), sheet.manuscript().said(path) == "true");
     let id = super::fields::id_of(&path);
@@ -150,7 +150,7 @@ fn already(sheet: &Sheet<'_>, path: &str) -> Html {
     }
 }
 
-/// Adds a criterion. What the examiner does in the first one happens in all of them.
+/// Adds a criterion, copying the examiner's commands from the first one.
 fn add(manuscript: &mut Manuscript, title: &str, (key, judged): (&str, Field)) {
     let id = free_id(manuscript, title);
     let examined = manuscript.get("criterion[1].at").cloned();
@@ -160,13 +160,13 @@ fn add(manuscript: &mut Manuscript, title: &str, (key, judged): (&str, Field)) {
     manuscript.push("criterion", Field::Table(entry));
 }
 
-/// What is said of a run as a title. The name of a file keeps its letters.
+/// Turns a condition's description into a title. A leading file name is not capitalized.
 fn title_of(says: &str) -> String {
     let begins_with_name = says.split(' ').next().is_some_and(|word| word.contains('.'));
     if begins_with_name { says.to_owned() } else { sentence(says).trim_end_matches('.').to_owned() }
 }
 
-/// A short name out of a title that no other criterion has.
+/// Derives a unique criterion ID from a title.
 fn free_id(manuscript: &Manuscript, title: &str) -> String {
     let plain = |letter: char| if letter.is_ascii_alphanumeric() { letter.to_ascii_lowercase() } else { ' ' };
     let plain: String = title.chars().map(plain).collect();

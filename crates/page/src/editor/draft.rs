@@ -1,4 +1,4 @@
-//! The exercise that is being written: its file, what is wrong with it, and what a run of the playground gives it.
+//! The exercise being written: its file, its errors, and importing a run from the playground.
 
 use std::sync::Arc;
 
@@ -8,39 +8,38 @@ use replicarium_scenario::{Override, Scenario, TimedCommand, command_text, exact
 
 use crate::browser::dom;
 
-/// Under which name the browser keeps it.
+/// The draft's local storage key.
 const KEY: &str = "replicarium-draft";
-/// What stands for a text that is still to be written, so that the rest can be read and tried.
+/// Replaces a missing text, so that the rest can be parsed and previewed.
 const PLACEHOLDER: &str = "…";
-/// The fields without which a file is no exercise, and what stands for them in TOML.
+/// The required fields, with their placeholders in TOML.
 const REQUIRED: [(&str, &str); 5] =
     [("title", "\"…\""), ("summary", "\"…\""), ("goal", "\"…\""), ("text", "\"…\""), ("minutes", "5")];
-/// How long before the first thing that happens a lesson asks for a prediction, so that at 1/50 one sees it come.
+/// How long before the first command a lesson asks for a prediction, so that the lead-up is visible at 1/50 speed.
 const BEFORE_FIRST: Span = Span::from_millis(30);
-/// How many faults of a file are looked for.
+/// The most errors to look for in a file.
 const FAULTS: usize = 60;
 
-/// The run at hand in the playground.
+/// The playground's current run.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Material {
     pub(crate) scenario: Arc<Scenario>,
     pub(crate) seed: u64,
-    /// What was done by hand, counted from when the learner enters.
+    /// The user's commands, with times relative to the run's start.
     pub(crate) commands: Vec<TimedCommand>,
-    /// How far it went, counted from then.
+    /// The current time, relative to the run's start.
     pub(crate) now: Span,
 }
 
 /// An exercise that is being written.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Draft {
-    /// The name of its file without the ending, by which submissions name it.
+    /// The file name without its extension, which identifies the exercise in submissions.
     pub(super) name: String,
     pub(super) manuscript: Manuscript,
 }
 
-/// A draft as far as it can be read: what is wrong with which field, and the exercise with something in the place of what
-/// is missing.
+/// A parsed draft: the errors by field, and the exercise with placeholders for what is missing.
 #[derive(Default)]
 pub(super) struct Reading {
     pub(super) faults: Vec<(String, String)>,
@@ -48,7 +47,7 @@ pub(super) struct Reading {
 }
 
 impl Draft {
-    /// An exercise in which nothing is written yet.
+    /// An empty exercise.
     pub(super) fn new() -> Self {
         let manuscript = Manuscript::new([
             ("version", Field::Plain("1".to_owned())),
@@ -62,7 +61,7 @@ impl Draft {
         Self { name: "my-exercise".to_owned(), manuscript }
     }
 
-    /// What the browser has kept.
+    /// The draft stored in the browser.
     pub(super) fn stored() -> Option<Self> {
         let text = storage()?.get_item(KEY).ok().flatten()?;
         let (name, source) = text.split_once('\n')?;
@@ -70,13 +69,13 @@ impl Draft {
         Some(Self { name: name.to_owned(), manuscript })
     }
 
-    /// Has the browser keep it; tells whether it does.
+    /// Stores the draft in the browser; returns whether that succeeded.
     pub(super) fn store(&self) -> bool {
         let text = format!("{}\n{}", self.name, self.manuscript.text());
         storage().is_some_and(|storage| storage.set_item(KEY, &text).is_ok())
     }
 
-    /// Reads the text of an exercise's file, to go on with it.
+    /// Opens an exercise file for editing.
     pub(super) fn open(file: &str, bytes: &[u8]) -> Result<Self, String> {
         let source = crate::text_file::plain_text(file, bytes)?;
         let manuscript = Manuscript::read(file, &source).map_err(|error| error.to_string())?;
@@ -101,7 +100,7 @@ impl Draft {
         self.manuscript.get("scenario").is_some()
     }
 
-    /// Reads it, and finds all that is wrong: where a field can't be read, something takes its place, and the rest is read.
+    /// Parses the draft and collects all errors, by replacing each invalid field with a placeholder and trying again.
     pub(super) fn read(&self) -> Reading {
         let mut reading = Reading::default();
         let mut filled = self.manuscript.clone();
@@ -125,7 +124,7 @@ impl Draft {
                     let times = reading.faults.iter().filter(|(field, _)| *field == error.field).count();
                     let is_filled = match times {
                         0 => fill(&mut filled, &error.field),
-                        // What was put there doesn't do either.
+                        // The placeholder is invalid too.
                         1 => {
                             filled.remove(&error.field);
                             true
@@ -148,8 +147,8 @@ impl Draft {
         reading
     }
 
-    /// Takes the cluster and what was done to it from a run. What it is to an exercise depends on the kind: the solution, the
-    /// examiner's faults, or the story.
+    /// Imports a run's cluster and commands. Depending on the kind of exercise, the commands become the solution, the
+    /// examiner's faults or the scenario's plan.
     pub(super) fn take(&mut self, material: &Material) -> Result<(), String> {
         let Material { scenario, seed, commands, now } = material;
         let done = written(commands)
@@ -199,14 +198,14 @@ impl Draft {
         Ok(())
     }
 
-    /// Whether a run is in it as it would be taken now.
+    /// Whether importing this run again would leave the scenario and the seed unchanged.
     pub(super) fn has_taken(&self, material: &Material) -> bool {
         let parts = |draft: &Self| ["scenario", "seed"].map(|part| draft.manuscript.get(part).cloned());
         let mut again = self.clone();
         again.take(material).is_ok() && parts(&again) == parts(self)
     }
 
-    /// Gives it the parts that its kind needs, and takes away those that it can't have.
+    /// Adds the sections that the draft's kind requires, and removes those that it can't have.
     pub(super) fn prepare(&mut self) {
         let manuscript = &mut self.manuscript;
         let kind = manuscript.said("kind").to_owned();
@@ -237,7 +236,7 @@ impl Draft {
         }
     }
 
-    /// Adds a wrong try, with the criteria that it misses.
+    /// Adds a wrong attempt, with the criteria that it fails.
     pub(super) fn add_wrong(&mut self, trial: &Trial, misses: &[String]) {
         let texts = |texts: Vec<String>| Field::List(texts.into_iter().map(Field::Text).collect());
         let mut entry = vec![("title".to_owned(), Field::text(&trial.title)), ("belief".to_owned(), Field::text(""))];
@@ -252,7 +251,7 @@ impl Draft {
     }
 }
 
-/// Commands with their times as entries of the file; none if one of them has no form there.
+/// Converts timed commands to file entries; `None` if one of them has no text form.
 fn written(commands: &[TimedCommand]) -> Option<Vec<Field>> {
     let one = |timed: &TimedCommand| {
         let text = command_text(&timed.command)?;
@@ -262,7 +261,7 @@ fn written(commands: &[TimedCommand]) -> Option<Vec<Field>> {
 }
 
 impl Material {
-    /// The run as a try of an exercise; none if it is of another cluster, or if nothing was done in it.
+    /// The run as an attempt at an exercise; `None` if it uses another scenario or changes nothing.
     pub(super) fn tried(&self, exercise: &Exercise) -> Option<Trial> {
         let given = &exercise.scenario;
         let is_own = |one: &&Override| one.key != "until" && !given.overrides.contains(one);
@@ -278,7 +277,7 @@ impl Material {
     }
 }
 
-/// The exercise that the browser keeps as a draft, as far as it can be tried.
+/// The stored draft as an exercise, with placeholders for what is missing.
 pub(super) fn preview() -> Result<Exercise, String> {
     let draft = Draft::stored().ok_or("there is no draft in this browser")?;
     let Reading { faults, exercise } = draft.read();
@@ -288,7 +287,7 @@ pub(super) fn preview() -> Result<Exercise, String> {
     })
 }
 
-/// Puts something that can be read in the place of a field that can't; tells whether there was a way.
+/// Replaces an invalid field with a placeholder; returns whether that was possible.
 fn fill(manuscript: &mut Manuscript, field: &str) -> bool {
     let last = field.rsplit('.').next().unwrap_or_default();
     let entry = |text: &str| Field::entry(text).unwrap_or(Field::List(Vec::new()));
@@ -311,7 +310,7 @@ fn fill(manuscript: &mut Manuscript, field: &str) -> bool {
     true
 }
 
-/// A question with two answers, in which nothing is written yet.
+/// A blank question with two answers.
 pub(super) fn question(id: &str) -> Field {
     let answer = |id| Field::table([("id", Field::text(id)), ("text", Field::text("")), ("because", Field::text(""))]);
     Field::table([
@@ -321,8 +320,8 @@ pub(super) fn question(id: &str) -> Field {
     ])
 }
 
-/// How long the exercise's run is: at least as long as the cluster had anyway, since the teacher may have left the playground
-/// before anything came of what she did.
+/// The duration of the exercise's run. It is at least the scenario's own, since the teacher may have left the
+/// playground before the commands took effect.
 fn lasts(scenario: &Scenario, now: Span) -> Span {
     let tenth = 100_000;
     let now = Span::from_micros(now.as_micros().div_ceil(tenth).max(1) * tenth);
@@ -333,7 +332,7 @@ fn line(one: &Override) -> String {
     format!("{} = {}", one.key, one.value)
 }
 
-/// The settings that add these commands to what a scenario has planned, whose times have to be in order.
+/// The overrides that merge these commands into a scenario's plan, which must stay sorted by time.
 fn planned(scenario: &Scenario, commands: &[TimedCommand]) -> Result<Vec<String>, String> {
     if scenario.variation.is_some() && !commands.is_empty() {
         return Err(
@@ -352,10 +351,10 @@ fn planned(scenario: &Scenario, commands: &[TimedCommand]) -> Result<Vec<String>
     Ok(entries.collect())
 }
 
-/// What is allowed beside what the solution does, which would otherwise give it away.
+/// Commands that are always allowed, so that the list doesn't give the solution away.
 const USUAL: [&str; 6] = ["write", "read", "kill", "crash", "restart", "cut"];
 
-/// Allows what a solution does among other things, and as many faults as it needs.
+/// Allows the usual commands and the solution's, and as many faults as the solution needs.
 fn allow(manuscript: &mut Manuscript, commands: &[TimedCommand]) {
     let mut names: Vec<String> = USUAL.map(str::to_owned).to_vec();
     for name in commands.iter().map(|timed| name_of(&timed.command)) {
@@ -369,7 +368,7 @@ fn allow(manuscript: &mut Manuscript, commands: &[TimedCommand]) {
     manuscript.set("limits.faults", Field::Plain(faults.max(1).to_string()));
 }
 
-/// Has every criterion judged while this happens.
+/// Sets these commands as the examiner's in every criterion, adding a default criterion if there is none.
 fn examine(manuscript: &mut Manuscript, done: &[Field]) {
     if manuscript.entries("criterion").is_empty() {
         manuscript.push(

@@ -1,4 +1,4 @@
-//! What is true and what is false in the run, to choose from.
+//! The picker for conditions that are true or false in the run.
 
 use replicarium_course::{Fact, Field};
 use replicarium_scenario::Condition;
@@ -7,10 +7,9 @@ use yew::prelude::*;
 
 use super::fields::{Sheet, change, id_of};
 
-/// A heading, and which facts stand under it.
+/// A heading, and the filter for its facts.
 type Group = (&'static str, fn(&Fact) -> bool);
 
-/// The headings under which facts stand.
 const GROUPS: [Group; 3] = [
     ("True only because of your actions", |fact| fact.is_so && !fact.is_so_anyway),
     ("Always true", |fact| fact.is_so && fact.is_so_anyway),
@@ -57,7 +56,7 @@ pub(super) fn conditions(sheet: &Sheet<'_>, path: &str, label: &str) -> Html {
     }
 }
 
-/// A condition of the file in words, or as it is written where it can't be read.
+/// Describes a condition in words, or returns its source text if it can't be parsed.
 pub(super) fn says(entry: &Field) -> String {
     let written = entry.between_braces();
     let time = entry.get("time").map(|time| format!(", at {}", time.said())).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! The fields of the editor: each is one of the exercise's file, with what is wrong with it beside it.
+//! The editor's form controls. Each edits one field of the file and shows that field's error.
 
 use replicarium_course::{Field, Manuscript};
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
@@ -7,19 +7,19 @@ use yew::prelude::*;
 
 use super::{Editor, Msg, Props};
 
-/// What every part of the editor is drawn from.
+/// The context for drawing any part of the editor.
 pub(super) struct Sheet<'a> {
     pub(super) editor: &'a Editor,
     pub(super) link: &'a Scope<Editor>,
     pub(super) props: &'a Props,
 }
 
-/// The message that changes the file.
+/// Wraps an edit in a message.
 pub(super) fn change(change: impl FnOnce(&mut Manuscript) + 'static) -> Msg {
     Msg::Change(Box::new(change))
 }
 
-/// Whether a text is left out of the file while it is empty.
+/// Whether a text field is omitted from the file when empty.
 fn is_optional(path: &str) -> bool {
     let name = path.rsplit('.').next().unwrap_or(path);
     path != "allow.because" && ["because", "belief", "see", "time", "speed", "challenge"].contains(&name)
@@ -36,7 +36,6 @@ impl Sheet<'_> {
         &self.editor.draft.manuscript
     }
 
-    /// A button that does something.
     pub(super) fn button(
         &self,
         label: &str,
@@ -48,7 +47,7 @@ impl Sheet<'_> {
         html! { <button key={test.to_owned()} type="button" {class} data-testid={test.to_owned()} {onclick}>{ label }</button> }
     }
 
-    /// A button that takes a field or an entry away.
+    /// A button that removes a field or an entry.
     pub(super) fn remover(&self, label: &str, path: &str) -> Html {
         let (path, test) = (path.to_owned(), format!("{}-remove", id_of(path)));
         let onclick = self.link.callback(move |_: MouseEvent| {
@@ -58,12 +57,12 @@ impl Sheet<'_> {
         html! { <button key="remove" type="button" class="icon quiet" aria-label={label.to_owned()} title={label.to_owned()} data-testid={test} {onclick}>{ "✕" }</button> }
     }
 
-    /// A text of one line.
+    /// A single-line text field.
     pub(super) fn line(&self, path: &str, label: &str, says: &str) -> Html {
         self.input(path, label, says, "text", Field::Text)
     }
 
-    /// A number; without one the field is left out.
+    /// A number field, omitted from the file when empty.
     pub(super) fn number(&self, path: &str, label: &str, says: &str) -> Html {
         self.input(path, label, says, "number", Field::Plain)
     }
@@ -93,14 +92,14 @@ impl Sheet<'_> {
         }
     }
 
-    /// A text of several lines.
+    /// A multi-line text field.
     pub(super) fn area(&self, path: &str, label: &str, says: &str, rows: u32) -> Html {
         let value = self.manuscript().said(path).to_owned();
         let path_of = path.to_owned();
         self.lines(path, label, says, rows, value, move |manuscript, text| manuscript.set(&path_of, Field::Text(text)))
     }
 
-    /// A list of texts, one a line.
+    /// A list of texts, one per line.
     pub(super) fn list(&self, path: &str, label: &str, says: &str, rows: u32) -> Html {
         let entries: Vec<&str> = self.manuscript().entries(path).iter().map(Field::said).collect();
         let path_of = path.to_owned();
@@ -138,7 +137,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// What a field is for, or what is wrong with it.
+    /// A field's error, or else its help text.
     fn notes(&self, path: &str, says: &str) -> Html {
         let id = format!("{}-says", id_of(path));
         match self.fault(path) {
@@ -149,7 +148,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// What is wrong with a field. That something is still to be written is said once somebody has asked for a check.
+    /// A field's error. Empty fields are only reported after a check.
     pub(super) fn fault(&self, path: &str) -> Option<String> {
         let (_, message) = self.editor.reading.faults.iter().find(|(field, _)| field == path)?;
         let is_empty = self.manuscript().said(path).trim().is_empty();
@@ -160,7 +159,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// What the last check has found in a part, such as `solution 1`.
+    /// The last check's findings for a part, such as `solution 1`.
     pub(super) fn findings(&self, part: &str) -> Html {
         let complaints = self.editor.lint.iter().flat_map(|lint| &lint.complaints);
         let found: Vec<Html> = complaints
@@ -176,7 +175,7 @@ impl Sheet<'_> {
     }
 }
 
-/// A message as a sentence.
+/// Capitalizes a message and ends it with a period.
 pub(super) fn sentence(message: &str) -> String {
     let mut letters = message.trim_end_matches('.').chars();
     let first = letters.next().map(|letter| letter.to_uppercase().to_string()).unwrap_or_default();

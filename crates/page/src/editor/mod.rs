@@ -1,9 +1,9 @@
-//! The editor for teachers: an exercise made out of a run, without a compiler.
+//! The editor in which teachers turn a run into an exercise, without a compiler.
 //!
-//! The rest of the page knows its address, the component, and the draft as a learner would see it.
+//! It exposes only its address, the component, and the preview of the draft.
 //!
-//! It changes a `Manuscript`, the fields of the file as a tree, and keeps the fields that it has no control for. To
-//! find all faults at once, and to try an incomplete draft, it puts a placeholder into each field that can't be read.
+//! It edits a `Manuscript`, the file's fields as a tree, and preserves the fields that it has no control for. To report
+//! all errors at once, and to preview an incomplete draft, it puts a placeholder into each field that can't be parsed.
 
 mod allowed;
 mod aside;
@@ -32,71 +32,70 @@ use crate::browser::{dom, files, slice};
 
 /// The address of the editor.
 pub(crate) const ADDRESS: &str = "/editor";
-/// The address under which the draft is tried as a learner would.
+/// The address of the draft's preview.
 pub(crate) const PREVIEW: &str = "/editor/preview";
 
-/// How long nothing is typed before the draft is read again, in milliseconds.
+/// How long typing must pause before the draft is parsed again.
 const PAUSE_MS: u32 = 350;
 
-/// The draft as a learner would see it, with something in the place of what is still missing.
+/// The draft as a learner would see it, with placeholders for what is missing.
 ///
 /// # Errors
-/// If there is none, or too much is missing.
+/// If there is no draft, or too much is missing.
 pub(crate) fn preview() -> Result<Exercise, String> {
     draft::preview()
 }
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The run at hand in the playground.
+    /// The playground's current run.
     pub(crate) material: Material,
-    /// The short names of the exercises that links may lead to.
+    /// The IDs of the exercises that links may refer to.
     pub(crate) known: Vec<String>,
     pub(crate) act: Callback<Act>,
 }
 
-/// A change of the file.
+/// An edit of the file.
 type Change = Box<dyn FnOnce(&mut Manuscript)>;
 
 pub(crate) enum Msg {
     Change(Change),
     Name(String),
     Kind(Kind),
-    /// Takes the run at hand, as what it is to an exercise of this kind.
+    /// Imports the playground's current run.
     Take,
-    /// Begins anew, opens a file, or goes back to the draft before.
+    /// Starts a new draft.
     Fresh,
     Chosen(Vec<web_sys::File>),
     Read(String, Result<Vec<u8>, String>),
     Restore,
-    /// Nothing was typed for a while.
+    /// Typing has paused.
     Paused,
     Slice,
     Audit,
-    /// Looks for wrong tries, and adds one of those that were found.
+    /// Searches for wrong attempts near the solution.
     Near,
     AddWrong(usize),
     Check,
     Download,
 }
 
-/// The editor.
 pub(crate) struct Editor {
     draft: Draft,
-    /// The draft that a new one or a file has replaced.
+    /// The previous draft, so that replacing it can be undone.
     before: Option<Draft>,
-    /// The run that is in it, if it was taken since the editor was opened.
+    /// The imported run, if it is known.
     taken: Option<Material>,
     reading: Reading,
     known: Known,
     kept: Kept,
     near: Vec<Tried>,
     lint: Option<Lint>,
-    /// Whether something was changed since the last check, and whether there was one.
+    /// Whether the draft has changed since the last check.
     is_changed: bool,
     is_checked: bool,
     work: Option<Work>,
-    /// What is to be said, and whether it is a complaint.
+    /// A status message, and whether it is an error.
     told: Option<(String, bool)>,
     pause: Option<Timeout>,
     next: Option<slice::Next>,
@@ -149,7 +148,7 @@ impl Component for Editor {
                 self.draft.manuscript.set("kind", Field::text(kind.word()));
                 self.draft.prepare();
                 if let Some(material) = self.taken.clone() {
-                    // It was taken before, so it can be taken again.
+                    // The import succeeded before, so it succeeds again.
                     self.draft.take(&material).ok();
                 }
                 if before.kind().is_of_questions() != kind.is_of_questions() {
@@ -228,7 +227,7 @@ impl Component for Editor {
 }
 
 impl Editor {
-    /// Takes the run at hand, and says why if it can't.
+    /// Imports the current run, or reports why it can't.
     fn take(&mut self, ctx: &Context<Self>) {
         let taken = self.draft.take(&ctx.props().material);
         self.told = Some(match taken {
@@ -264,7 +263,7 @@ impl Editor {
         });
     }
 
-    /// Has the browser keep the draft, and reads it as soon as nobody types.
+    /// Stores the draft, and parses it once typing pauses.
     fn changed(&mut self, ctx: &Context<Self>) {
         self.is_changed = true;
         if !self.draft.store() {
@@ -274,7 +273,7 @@ impl Editor {
         self.pause = Some(Timeout::new(PAUSE_MS, move || link.send_message(Msg::Paused)));
     }
 
-    /// Reads the draft; what is true of its run is found out anew if that is another one now.
+    /// Parses the draft, and recomputes the facts if its run has changed.
     fn read(&mut self, ctx: &Context<Self>) {
         let before = core::mem::replace(&mut self.reading, self.draft.read()).exercise;
         let Some(exercise) = &self.reading.exercise else { return };
@@ -285,7 +284,7 @@ impl Editor {
         }
     }
 
-    /// Begins some work on the draft in the place of what is under way.
+    /// Starts a job on the draft, replacing any job in progress.
     fn begin(&mut self, ctx: &Context<Self>, make: impl FnOnce(Exercise, &[String]) -> Work) {
         if let Some(exercise) = self.reading.exercise.clone() {
             self.work = Some(make(exercise, &ctx.props().known));
@@ -326,7 +325,7 @@ impl Editor {
     }
 }
 
-/// Whether what was found out about one exercise's run holds for the other's.
+/// Whether the results of one exercise's run also hold for the other's.
 fn has_same_run(one: &Exercise, other: &Exercise) -> bool {
     let commands = |exercise: &Exercise| exercise.criteria.first().map(|criterion| criterion.commands.clone());
     let tried =

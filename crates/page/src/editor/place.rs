@@ -1,8 +1,8 @@
-//! Where a finding belongs: the field that it leads to, and what people call it.
+//! Maps a finding to its field, and a field to its display name.
 
 use replicarium_course::Manuscript;
 
-/// The field that a part of the lint leads to: `question vanished` is about the question with that short name.
+/// The field that a lint location refers to: `question vanished` is the question with the ID `vanished`.
 pub(super) fn field(manuscript: &Manuscript, part: &str) -> String {
     let Some((list, id)) = part.split_once(' ') else { return part.to_owned() };
     let is_it = |path: &String| manuscript.said(&format!("{path}.id")) == id;
@@ -21,7 +21,7 @@ pub(super) fn field(manuscript: &Manuscript, part: &str) -> String {
     }
 }
 
-/// What people call a field: `question[1].answer[2].because` is `Question 1, answer 2, explanation`.
+/// A field's display name: `question[1].answer[2].because` is `Question 1, answer 2, explanation`.
 pub(super) fn named(field: &str) -> String {
     if field.is_empty() {
         return "The exercise".to_owned();

@@ -1,4 +1,4 @@
-//! Questions about the run: what is asked, and what would be true if an answer were right.
+//! The questions about the run, and the conditions under which each answer is correct.
 
 use replicarium_course::{Field, Kind, Manuscript};
 use yew::prelude::*;

@@ -1,4 +1,4 @@
-//! What the exercise is made of: its kind, and the run of the playground.
+//! The exercise's kind, and the run imported from the playground.
 
 use replicarium_course::{Field, Kind};
 use replicarium_session::command_label;
@@ -13,7 +13,7 @@ use crate::act::course::CourseAct;
 /// The most commands that are shown.
 const SHOWN: usize = 8;
 
-/// The kinds, and what the teacher's run is to each.
+/// The kinds of exercise, and the role of the teacher's run in each.
 const KINDS: [(Kind, &str, &str); 5] = [
     (Kind::Break, "Break it", "Your run is the solution. Learners have to cause the same outcome."),
     (Kind::Build, "Build it", "Your settings are the solution. Learners’ designs have to survive your faults."),
@@ -55,7 +55,7 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-/// The run of the playground, and the way to take it.
+/// The playground's current run, with the button that imports it.
 fn at_hand(sheet: &Sheet<'_>) -> Html {
     let material = &sheet.props.material;
     let act = sheet.props.act.clone();
@@ -90,7 +90,7 @@ fn at_hand(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-/// When the run ends, which is one of the settings over the scenario.
+/// The duration field, which edits the scenario's `until` override.
 fn until(sheet: &Sheet<'_>) -> Html {
     let settings = sheet.manuscript().entries("scenario.set");
     let own = settings.iter().enumerate().find_map(|(index, one)| Some((index, one.said().strip_prefix("until = ")?)));

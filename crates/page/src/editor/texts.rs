@@ -1,4 +1,4 @@
-//! The texts that learners read, and what other teachers want to know.
+//! The texts for learners and the notes for other teachers.
 
 use replicarium_course::Kind;
 use web_sys::HtmlInputElement;
@@ -42,7 +42,7 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-/// The short name, which is that of the file.
+/// The field for the short name, which is also the file's name.
 fn name(sheet: &Sheet<'_>) -> Html {
     let oninput =
         sheet.link.callback(|event: InputEvent| Msg::Name(event.target_unchecked_into::<HtmlInputElement>().value()));

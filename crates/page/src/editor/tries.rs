@@ -1,4 +1,4 @@
-//! Solutions, which have to pass, and typical wrong tries, which have to miss what they are said to miss.
+//! The solutions, which must pass, and typical wrong attempts, which must fail their listed criteria.
 
 use replicarium_course::Field;
 use yew::prelude::*;
@@ -39,7 +39,7 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-/// The titles of the criteria with these short names.
+/// The titles of the criteria with these IDs.
 fn titles(sheet: &Sheet<'_>, ids: &[String]) -> String {
     let criteria = sheet.manuscript().entries("criterion");
     let said = |one: &Field, field: &str| one.get(field).map(|field| field.said().to_owned());

@@ -1,5 +1,5 @@
-//! What the engine finds out about a draft, a slice at a time: what is true of its run, what single faults do to it, what is
-//! wrong with it, and which tries near its solution fail.
+//! Background analysis of a draft, in slices: the facts of its run, the effect of single faults, lint, and the failing
+//! attempts near its solution.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,23 +10,23 @@ use replicarium_course::{
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::analysis::{Audit, AuditSettings};
 
-/// What is known of the run of a draft.
+/// The results of running a draft.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Known {
     pub(super) facts: Vec<Fact>,
-    /// For each question and answer, by their short names, whether it is right.
+    /// Whether each answer is correct, by question ID and answer ID.
     pub(super) right: BTreeMap<(String, String), bool>,
-    /// What could not be done in the run, or why it did not come to its end.
+    /// The commands that were refused, and why the run stopped early if it did.
     pub(super) notes: Vec<String>,
 }
 
-/// For each word of what may be kept, what single fault takes it.
+/// For each audited property, a single fault that breaks it, if there is one.
 pub(super) type Kept = Vec<(&'static str, Option<String>)>;
 
-/// A try and the criteria that it misses.
+/// An attempt and the criteria that it fails.
 pub(super) type Tried = (Trial, Vec<String>);
 
-/// What came of the work.
+/// The result of a job.
 pub(super) enum Found {
     Known(Known),
     Kept(Kept),
@@ -34,10 +34,10 @@ pub(super) enum Found {
     Near(Vec<Tried>),
 }
 
-/// Work under way. It can be dropped at any time.
+/// A job in progress. It can be dropped at any time.
 pub(super) struct Work {
     job: Job,
-    /// How far it is, of how much.
+    /// The progress as (done, total).
     pub(super) progress: Option<(usize, usize)>,
 }
 
@@ -48,7 +48,7 @@ enum Job {
     Near { exercise: Box<Exercise>, tries: Vec<Trial>, grading: Option<Box<Grading>>, found: Vec<Tried> },
 }
 
-/// The run with the solution, and then the one to which that makes a difference.
+/// The run with the solution, followed by the baseline run that it is compared with.
 struct Runs {
     exercise: Exercise,
     running: Running,
@@ -72,7 +72,7 @@ impl Runs {
 }
 
 impl Work {
-    /// Finds out what is true at the end of the run.
+    /// Finds the facts that hold at the end of the run.
     pub(super) fn run(exercise: Exercise) -> Self {
         let (running, undone) = (with_solution(&exercise), Some(untouched(&exercise)));
         Self::new(Job::Run(Box::new(Runs { exercise, running, undone, done: None })))
@@ -87,7 +87,7 @@ impl Work {
         Self::new(Job::Lint(Some(Box::new(Linting::new(exercise, is_known)))))
     }
 
-    /// Grades a run, if there is one, and the tries that are near the first solution.
+    /// Grades the given run, if any, and the attempts near the first solution.
     pub(super) fn near(exercise: Exercise, run: Option<Trial>) -> Self {
         let solution = exercise.solutions.first();
         let is_new = |run: &Trial| {
@@ -95,7 +95,7 @@ impl Work {
         };
         let near = solution.map(|solution| near(&exercise, solution)).unwrap_or_default();
         let mut tries: Vec<Trial> = run.filter(is_new).into_iter().chain(near).collect();
-        // What the exercise locks is no try.
+        // Skip the attempts that the exercise doesn't allow.
         tries.retain(|one| {
             let scenario = exercise.varied(&one.overrides);
             scenario.is_ok_and(|scenario| {
@@ -110,7 +110,7 @@ impl Work {
         Self { job, progress: None }
     }
 
-    /// Works a little further; returns what was found once that is known.
+    /// Does one step; returns the result once the job is done.
     pub(super) fn step(&mut self) -> Option<Found> {
         match &mut self.job {
             Job::Run(runs) => runs.step().map(Found::Known),
@@ -162,7 +162,7 @@ impl Work {
     }
 }
 
-/// The examiner's commands, which strike whatever the learner does: those of the first criterion stand for all.
+/// The examiner's commands, which run whatever the learner does. Those of the first criterion represent all criteria.
 fn examined(exercise: &Exercise) -> Vec<TimedCommand> {
     exercise.criteria.first().map(|criterion| criterion.commands.clone()).unwrap_or_default()
 }
@@ -170,7 +170,7 @@ fn examined(exercise: &Exercise) -> Vec<TimedCommand> {
 fn with_solution(exercise: &Exercise) -> Running {
     let Some(solution) = exercise.solutions.first() else { return with_nothing(exercise) };
     let commands: Vec<TimedCommand> = solution.commands.iter().cloned().chain(examined(exercise)).collect();
-    // What can't be set is told by the lint; the run is then that of the cluster as it is.
+    // Lint reports invalid overrides, so fall back to the unchanged scenario.
     let scenario = exercise.varied(&solution.overrides).unwrap_or_else(|_| exercise.scenario.clone());
     Running::new(&scenario, exercise.seed, &commands)
 }
@@ -179,7 +179,7 @@ fn with_nothing(exercise: &Exercise) -> Running {
     Running::new(&exercise.scenario, exercise.seed, &examined(exercise))
 }
 
-/// The run to which what was done makes a difference. Where learners only answer, what was done is the exercise's own plan.
+/// The baseline run, without the solution. In an exercise with only questions, it omits the scenario's plan instead.
 fn untouched(exercise: &Exercise) -> Running {
     if !exercise.kind.is_of_questions() {
         return with_nothing(exercise);
@@ -191,7 +191,7 @@ fn untouched(exercise: &Exercise) -> Running {
 
 fn known(exercise: &Exercise, done: &Attempt, undone: &Attempt) -> Known {
     let mut right = BTreeMap::new();
-    // Questions are about the run as the exercise has it.
+    // Questions refer to the run as the exercise defines it.
     let own = if exercise.kind.is_of_questions() { done } else { undone };
     for question in exercise.predict.iter().chain(exercise.asked()) {
         if let Ok(Right::Answers(are)) = question.right(exercise, own) {

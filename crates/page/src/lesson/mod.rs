@@ -20,7 +20,7 @@ use crate::course::CourseAct;
 use crate::course::state::{JUST_AFTER, Opened, Step};
 use crate::markdown::{markdown, unbroken};
 
-/// A frame never counts for more than this, so that a tab that slept doesn't leap.
+/// The longest that a frame counts for, so that a suspended tab doesn't jump ahead.
 const LONGEST_FRAME_MS: f64 = 100.0;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -55,7 +55,7 @@ pub(crate) struct Lesson {
     stage: EmbeddedStage,
     frame: Option<AnimationFrame>,
     last_frame_ms: Option<f64>,
-    /// The narrator's caption as it was drawn.
+    /// The last caption that was rendered.
     narration: String,
     shows_hint: bool,
 }

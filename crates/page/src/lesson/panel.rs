@@ -1,4 +1,4 @@
-//! The panel beside a lesson's stage: what the step asks, and the way on.
+//! The panel beside a lesson's stage: the current step and its buttons.
 
 use replicarium_course::{Practice, Question};
 use yew::prelude::*;

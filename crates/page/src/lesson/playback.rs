@@ -1,4 +1,5 @@
-//! A lesson's run: it moves from pause to pause, and then follows the moves of the task. Nothing here knows the browser.
+//! A lesson's run: it moves from pause to pause, and then follows the moves of the task. Nothing here depends on the
+//! browser.
 
 use replicarium_course::{Attempt, Exercise, LessonPlan, Pause, Played, PossibleAnswer};
 use replicarium_engine::sim::{Span, Time};
@@ -12,7 +13,7 @@ pub(super) struct Playback {
     pause: usize,
     /// Where the run is going, while it moves.
     target: Option<Time>,
-    /// Whether the run is the one that an answer supposes, and not the lesson's.
+    /// Whether the run is an answer's hypothetical one instead of the lesson's.
     pub(super) is_supposed: bool,
     /// The task so far, and the action that was chosen last.
     played: Option<(Played, Option<usize>)>,
@@ -20,7 +21,7 @@ pub(super) struct Playback {
     refusal: Option<String>,
 }
 
-/// What the task says after a move.
+/// The task's feedback after a move.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
     Solved(String),
@@ -34,7 +35,7 @@ fn run_of(plan: &LessonPlan, session: Session) -> Run {
 }
 
 impl Playback {
-    /// The run where the student predicts.
+    /// The run at the point where the student makes a prediction.
     pub(super) fn new(exercise: &Exercise) -> Self {
         // The exercise was read from the same text a moment ago.
         let plan = exercise.lesson_plan().unwrap_or_default();
@@ -82,7 +83,7 @@ impl Playback {
         self.approach();
     }
 
-    /// Lets a frame pass.
+    /// Advances by one frame.
     pub(super) fn tick(&mut self, frame_ms: f64) {
         if self.target.is_some_and(|target| self.run.play_to(frame_ms, target)) {
             self.target = None;
@@ -118,7 +119,7 @@ impl Playback {
     /// The author's caption for the present moment of the lesson's run.
     pub(super) fn reviewed_caption(&self) -> &str {
         let passed = self.plan.pauses.iter().rfind(|pause| pause.stops_at() <= self.now());
-        // What a pause says before its action is no longer true after it.
+        // A pause's text no longer holds after its action.
         passed.filter(|pause| pause.action.is_none()).map_or("", |pause| &pause.text)
     }
 

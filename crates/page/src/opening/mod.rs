@@ -1,4 +1,4 @@
-//! Runs that are being opened, and how the page waits for them.
+//! Opens runs in slices and shows their progress.
 
 pub(crate) mod waiting;
 
@@ -7,16 +7,16 @@ use yew::prelude::*;
 
 use crate::browser::{dom, slice};
 
-/// After which time the page says that it waits, in milliseconds: what is quicker needs no word.
+/// The delay before the progress card appears.
 const SAID_AFTER_MS: f64 = 300.0;
-/// How far apart two drawings of the progress are, in milliseconds.
+/// The interval between redraws of the progress.
 const DRAW_EVERY_MS: f64 = 100.0;
 
-/// What a slice of work has led to.
+/// The result of one slice of work.
 pub(crate) enum Slice {
-    /// There is more to do; whether there is something to draw.
+    /// Work remains. The flag is whether to render.
     More(bool),
-    /// It has taken long enough for a word, just now.
+    /// Work remains, and the progress card has just become due.
     Said,
     Opened(Box<Opened>),
     Failed(OpeningError),
@@ -25,7 +25,7 @@ pub(crate) enum Slice {
 /// A run that is being opened, a slice at a time.
 pub(crate) struct Pending {
     opening: Opening,
-    /// What is being opened.
+    /// A description of the run, for messages.
     what: String,
     began_ms: f64,
     drawn_ms: f64,
@@ -39,7 +39,7 @@ impl Pending {
         Self { opening, what, began_ms: dom::now_ms(), drawn_ms: 0.0, is_said: false, timer: None }
     }
 
-    /// Goes on for the time of a slice; if there is more to do, `again` is called after the browser's turn.
+    /// Works for one slice. If work remains, `again` is called after yielding to the browser.
     pub(crate) fn slice(&mut self, again: impl FnOnce() + 'static) -> Slice {
         match self.opening.go_on(slice::begin()) {
             Err(error) => return Slice::Failed(error),
@@ -60,17 +60,17 @@ impl Pending {
         Slice::More(is_drawn)
     }
 
-    /// What is being opened.
+    /// A description of the run, for messages.
     pub(crate) fn what(&self) -> &str {
         &self.what
     }
 
-    /// Whether the page says that it waits.
+    /// Whether the progress card is shown.
     pub(crate) fn is_said(&self) -> bool {
         self.is_said
     }
 
-    /// Says that the page waits, how far it is, and how to end it; nothing if that is not needed.
+    /// The progress card, or nothing if it isn't due yet.
     pub(crate) fn draw(&self, cancel: Callback<MouseEvent>) -> Html {
         let doing = self.opening.doing().filter(|_| self.is_said);
         doing.map(|doing| waiting::draw(&self.what, doing, cancel)).unwrap_or_default()

@@ -1,4 +1,4 @@
-//! The card that says that something takes its time: what, how far it is, and a way out.
+//! The progress card for slow work, with a cancel button.
 
 use replicarium_engine::sim::Span;
 use replicarium_session::Doing;
@@ -13,7 +13,7 @@ pub(super) fn draw(what: &str, doing: Doing, cancel: Callback<MouseEvent>) -> Ht
     card("Opening", what, (done, total), &words(doing), cancel)
 }
 
-/// Draws the card: what is done and with what, how far it is, of how much, and the same in words.
+/// Draws the card, with the progress both as a bar and in words.
 pub(crate) fn card(
     verb: &'static str,
     what: &str,
@@ -33,7 +33,7 @@ pub(crate) fn card(
     }
 }
 
-/// What is being done, in words.
+/// Describes the progress in words.
 fn words(doing: Doing) -> String {
     match doing {
         Doing::Files { done, total } if done < total => {

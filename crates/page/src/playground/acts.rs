@@ -1,4 +1,4 @@
-//! What each message does to the page.
+//! The playground's message handler.
 
 use gloo::render::request_animation_frame;
 use gloo::timers::callback::Timeout;
@@ -30,7 +30,7 @@ impl Playground {
     #[allow(clippy::too_many_lines)]
     pub(super) fn act(&mut self, act: Act) -> bool {
         let act = self.meant(act);
-        // What an exercise has locked is locked before anything else is done with it.
+        // The course goes first, so that an exercise's locks apply to everything else.
         let act = match self.in_course(act).or_else(|act| self.in_comparison(act)) {
             Ok(render) => return render,
             Err(act) => act,
@@ -48,7 +48,7 @@ impl Playground {
             Act::Keep => self.keep(),
             Act::Announce => self.announce(),
             Act::Select(None) | Act::StopWriting if self.writing.is_some() => self.stop_writing(),
-            // Taken above.
+            // Handled earlier.
             Act::Compare(_) | Act::Course(_) | Act::ReadOn | Act::WriteOn | Act::StopWriting => {}
             Act::Select(None) if self.says_it_waits() => self.cancel_opening(),
             Act::Step | Act::StopAt(_) | Act::StepSlice | Act::StopStep => self.on_step(&act),
@@ -142,7 +142,7 @@ impl Playground {
         true
     }
 
-    /// Where there are no files, who wants to write one calls the service.
+    /// In a scenario without files, turns the write action into a call of the service.
     fn meant(&self, act: Act) -> Act {
         match act {
             Act::Open(Dialog::Write(draft)) if draft == Draft::default() => match service::only(&self.scene.live) {
@@ -153,7 +153,7 @@ impl Playground {
         }
     }
 
-    /// Time goes on if it was the dialog that halted it.
+    /// Closes the dialog, and resumes playback if the dialog paused it.
     fn close_dialog(&mut self) {
         let question = self.question.as_ref().filter(|_| self.dialog == Some(Dialog::Why));
         let goes_on = question.is_some_and(|question| question.halted_time);
@@ -163,14 +163,14 @@ impl Playground {
         }
     }
 
-    /// The key that pauses a server lets a paused one go on.
+    /// The pause key resumes a server that is already paused.
     pub(super) fn act_for(&self, server: ServerId, act: ServerAct) -> ServerAct {
         let found = self.scene.live.servers.iter().find(|found| found.id == server);
         let is_paused = found.is_some_and(|found| found.status == ServerStatus::Paused);
         if act == ServerAct::Pause && is_paused { ServerAct::Resume } else { act }
     }
 
-    /// What is tried on copies of the world, a slice between two frames.
+    /// Handles audits and *Why* questions, which run on copies of the world in slices.
     fn inquire(&mut self, act: Act) {
         match act {
             Act::Audit => {
@@ -202,7 +202,7 @@ impl Playground {
                 if let Some(question) = &mut self.question {
                     question.seek_remedy(self.runs.session());
                 }
-                // The button goes, and the focus is to stay in the dialog.
+                // The button disappears, and the focus must stay in the dialog.
                 dom::focus_later("[data-testid='remedies']".to_owned());
                 self.later(Act::RemedySlice);
             }
@@ -222,7 +222,7 @@ impl Playground {
         }
     }
 
-    /// Asks for the next frame, if time runs and none is asked for yet.
+    /// Requests the next animation frame during playback, unless one is pending.
     pub(super) fn arm(&mut self) {
         let playing = self.comparing.as_ref().map_or(self.playing, |comparing| comparing.playing);
         if playing && self.frame.is_none() && !crash::stopped() {
@@ -231,7 +231,7 @@ impl Playground {
         }
     }
 
-    /// The browser gets its turn between two slices.
+    /// Sends a message after yielding to the browser.
     pub(super) fn later(&self, what: Act) {
         let act = self.act.clone();
         slice::next(move || act.emit(what)).forget();
@@ -252,7 +252,7 @@ impl Playground {
 
     pub(super) fn seek(&mut self, to: Time) {
         self.play(false);
-        // What was told was true of another moment.
+        // The toast was about another point in time.
         self.toast = None;
         let to = to.clamp(self.session().start(), self.session().end());
         self.runs.session_mut().seek(to);
@@ -260,15 +260,15 @@ impl Playground {
         self.refresh();
     }
 
-    /// Takes the view and the events anew, and tells what is worth telling. In most frames only messages move while time
-    /// runs; tells whether there is more to draw.
+    /// Refreshes the view and the events, and announces any news. Returns whether to render; during playback, most
+    /// frames only move the messages.
     pub(super) fn refresh(&mut self) -> bool {
-        // While time runs, what is read changes a few times a second.
+        // During playback, text changes only a few times a second.
         let due = if self.playing { self.turns.at(dom::now_ms(), self.scene.is_crowded()) } else { Due::ALL };
         self.refresh_what_is(due)
     }
 
-    /// The same for what is due.
+    /// Refreshes only the parts that are due.
     pub(super) fn refresh_what_is(&mut self, due: Due) -> bool {
         let Frame { view: before, scene: drawn } = self.scene.frame();
         self.due = due;
@@ -278,7 +278,7 @@ impl Playground {
             return false;
         }
         let news = self.timeline.refresh(self.runs.session(), self.due);
-        // A quiet cluster has answers too.
+        // A variation's result can be due even if nothing has changed.
         self.answer();
         self.unspoken.extend(news.iter().map(|line| line.sentence.clone()));
         let is_stage_alone = self.playing && self.due.is_none();
@@ -305,7 +305,7 @@ impl Playground {
         let is_told = !ended.is_empty();
         if let Some(last) = ended.last().cloned() {
             self.unspoken.extend(ended);
-            // What went wrong since it was asked for is not to be missed.
+            // Don't replace an error that the user may not have seen yet.
             if !self.toast.as_ref().is_some_and(|toast| toast.error) {
                 self.tell(last, false);
             }
@@ -314,7 +314,7 @@ impl Playground {
         !(is_stage_alone && !is_told && self.stage.show(self.scene.frame()))
     }
 
-    /// A screen reader gets what happened at most about once a second, and only the latest of it.
+    /// Schedules a screen reader announcement: about one a second at most, with only the latest sentences.
     pub(super) fn speak(&mut self) {
         let extra = self.unspoken.len().saturating_sub(3);
         self.unspoken.drain(..extra);
@@ -325,7 +325,7 @@ impl Playground {
         }
     }
 
-    /// Has a screen reader told what waits to be told.
+    /// Moves the queued sentences into the live region.
     fn announce(&mut self) {
         self.speaking = None;
         let mut told = std::mem::take(&mut self.announced);
@@ -337,7 +337,7 @@ impl Playground {
         self.give(command, Branches::apply);
     }
 
-    /// Has a command carried out in one of the two ways that the runs have for it, and shows what came of it.
+    /// Applies a command with the given method of `Branches`, and shows the result.
     pub(super) fn give(
         &mut self,
         command: Command,
@@ -350,7 +350,7 @@ impl Playground {
         let before = self.track_of_current();
         match carry_out(&mut self.runs) {
             Ok(begun) => {
-                // What went wrong before is no longer what was done last.
+                // The error was about an earlier action.
                 if self.toast.as_ref().is_some_and(|toast| toast.error) {
                     self.toast = None;
                 }
@@ -424,12 +424,12 @@ impl Playground {
         });
     }
 
-    /// Tells something for a while; it takes the place of what was told before.
+    /// Shows a toast, replacing the previous one.
     pub(super) fn tell(&mut self, text: String, error: bool) {
         self.show_toast(text, error, None, if error { 9_000 } else { 5_000 });
     }
 
-    /// Tells something with a button that leads on; there is more time to choose than to read.
+    /// Shows a toast with a button. It stays longer, to leave time to decide.
     pub(super) fn offer(&mut self, text: String, error: bool, label: &str, way: impl Fn() -> Act + 'static) {
         let onclick = self.act.reform(move |_: MouseEvent| way());
         self.show_toast(text, error, Some((label.to_owned(), onclick)), 12_000);

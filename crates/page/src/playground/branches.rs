@@ -1,4 +1,4 @@
-//! The branches: what begins one, undo and redo, and what came of those that are not at hand.
+//! Branches: creating and switching them, undo and redo, and finding their outcomes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,13 +19,13 @@ use crate::time::outcome::BranchOutcome;
 use crate::time::timeline::{Timeline, Track};
 use crate::time::tree::Twig;
 
-/// What came of the branches that are not at hand: found out bit by bit.
+/// The tracks and outcomes of the branches, computed in the background.
 #[derive(Default)]
 pub(super) struct Surveys {
     known: BTreeMap<BranchId, Survey>,
-    /// The branch that is being run or read.
+    /// The survey in progress.
     running: Option<(BranchId, Surveying)>,
-    /// The branches that can't be run: what was stored of them may be from another version.
+    /// The branches that can't be run, perhaps because another version stored them.
     failed: BTreeSet<BranchId>,
 }
 
@@ -48,7 +48,7 @@ impl Playground {
                 let deleted = self.runs.delete(branch);
                 if deleted.is_ok() {
                     self.tell("Branch deleted. Use Undo to restore it.".to_owned(), false);
-                    // The tree goes with its last but one branch.
+                    // The tree disappears when only one branch is left.
                     dom::focus_later(".twig.current [data-branch-menu]".to_owned());
                     dom::focus_if_lost("[data-testid=play]");
                 }
@@ -59,16 +59,16 @@ impl Playground {
         }
     }
 
-    /// Goes on with another run: another scenario, setting or seed. What was at hand stays as a branch.
+    /// Switches to a run with another scenario, setting or seed. The current run remains as a branch.
     pub(super) fn start(&mut self, session: Session) {
         if self.take_up(session) {
             self.enter_in_history(self.runs.current());
-            // The button that began it may be gone.
+            // The button that started it may be gone.
             dom::focus_if_lost("[data-testid=play]");
         }
     }
 
-    /// Goes on with the run of a link that was put into the address.
+    /// Switches to the run of a link in the address.
     pub(super) fn open_link(&mut self, session: Session) {
         if self.take_up(session) {
             history::replace(self.runs.current());
@@ -91,7 +91,7 @@ impl Playground {
         }
     }
 
-    /// What tells a new run from the one at hand.
+    /// Names a new run after how it differs from the current one.
     fn name_of(&self, session: &Session) -> String {
         let (old, new) = (self.session().scenario(), session.scenario());
         if old.slug != new.slug {
@@ -110,7 +110,7 @@ impl Playground {
         }
     }
 
-    /// A branch began with a command that was given in the past; `before` is what was known of the one that it left.
+    /// Handles a fork caused by a command in the past. `before` is the previous branch and its track.
     pub(super) fn forked(&mut self, branch: BranchId, before: (BranchId, Shared<Track>)) {
         let (left, track) = before;
         if let (Ok(run), start) = (self.runs.run(left), self.session().start()) {
@@ -129,12 +129,12 @@ impl Playground {
         self.timeline.show_all(self.show_all, self.runs.session());
     }
 
-    /// The branch at hand, and its track as it is now.
+    /// The current branch and its track.
     pub(super) fn track_of_current(&self) -> (BranchId, Shared<Track>) {
         (self.runs.current(), self.timeline.track.clone())
     }
 
-    /// Turns to another run: at once if that is near, else when it is open.
+    /// Switches to another run, immediately if it needs no opening.
     fn turn(&mut self, turn: Turn, is_new_visit: bool) {
         if turn == Turn::To(self.runs.current()) {
             return;
@@ -201,7 +201,7 @@ impl Playground {
         }
     }
 
-    /// Another run is at hand: everything is drawn anew.
+    /// Resets the views after the current run was replaced.
     pub(super) fn show_anew(&mut self) {
         self.scene = Snapshot::new(self.session(), Detail::FULL);
         self.attempts.begin(self.runs.session());
@@ -225,7 +225,7 @@ impl Playground {
         self.changed();
     }
 
-    /// Something was done: what depends on all that was done is brought up to date.
+    /// Updates the crash link, the tree, the saved runs and the surveys after an action.
     pub(super) fn changed(&mut self) {
         crash::remember(self.session().to_link());
         self.grow_tree();
@@ -235,7 +235,7 @@ impl Playground {
         }
     }
 
-    /// Draws the tree anew, if there are several branches.
+    /// Rebuilds the branch tree, which is empty unless there are several branches.
     pub(super) fn grow_tree(&mut self) {
         let family = self.runs.family();
         let twigs: Vec<Twig> =
@@ -245,7 +245,7 @@ impl Playground {
         }
     }
 
-    /// What came of the run at hand: as far as it was run, or, seen from its past, as it is known.
+    /// The outcome of the current run: live at its end, and from its survey when rewound.
     pub(super) fn outcome(&self) -> BranchOutcome {
         if self.session().now() == self.session().end() {
             return BranchOutcome::of(&self.scene.live);
@@ -275,7 +275,7 @@ impl Playground {
         }
     }
 
-    /// A branch of the family of which it is not known what came of it.
+    /// A related branch whose outcome is still unknown.
     fn unsurveyed(&self) -> Option<Branch> {
         let is_known = |branch: &Branch| {
             self.surveys
@@ -289,7 +289,7 @@ impl Playground {
         self.runs.family().into_iter().find(|branch| is_open(branch) && can_be_run(branch) && !is_known(branch))
     }
 
-    /// Runs a branch that is not at hand a little further, and keeps what came of it once it is at its end.
+    /// Runs one slice of a survey, starting the next survey if none is in progress.
     fn survey(&mut self) {
         if self.surveys.running.is_none() {
             let Some(branch) = self.unsurveyed() else { return };
@@ -309,7 +309,7 @@ impl Playground {
         }
     }
 
-    /// It is known what came of a branch.
+    /// Records a finished survey.
     fn take_survey(&mut self, branch: BranchId, survey: Survey) {
         let current = self.runs.run(branch).is_ok_and(|run| survey.is_of(&run));
         if current && branch == self.runs.current() {

@@ -1,4 +1,4 @@
-//! The mode in which two worlds are compared: what opens and closes it, and what moves it.
+//! The comparison mode, which shows two runs side by side.
 
 use replicarium_engine::sim::Span;
 use replicarium_session::BranchId;
@@ -17,11 +17,11 @@ use crate::compare::{Move, bar, world};
 use crate::header::Header;
 use crate::time::speed::SPEEDS;
 
-/// What is told of an act that would change a world that is compared.
+/// The error for an action that would change a compared run.
 const READ_ONLY: &str = "Runs can't be changed during a comparison. Close it first.";
 
 impl Playground {
-    /// Takes what is meant for the comparison, if there is one; gives back what is not.
+    /// Handles an action that is meant for the comparison, or returns it as `Err`.
     pub(super) fn in_comparison(&mut self, act: Act) -> Result<bool, Act> {
         match act {
             Act::Compare(what) => {
@@ -68,7 +68,7 @@ impl Playground {
                 self.with_comparing(Comparing::measure);
                 return Err(act);
             }
-            // Another scenario, seed or run takes the page back to one world.
+            // Opening another scenario, seed or run closes the comparison.
             Act::Scenario(_)
             | Act::RunScenario(_)
             | Act::Redesign(..)
@@ -90,7 +90,7 @@ impl Playground {
         }
     }
 
-    /// Goes to a moment, if there is one to go to.
+    /// Seeks to the time that `to` returns, if any.
     fn go(&mut self, to: impl FnOnce(&Comparing) -> Option<Span>) {
         let Some(comparing) = &mut self.comparing else { return };
         let Some(to) = to(comparing).filter(|_| comparing.is_ready()) else { return };
@@ -138,7 +138,7 @@ impl Playground {
         }
     }
 
-    /// Shows the branch at hand beside another one, or beside what is chosen yet.
+    /// Compares the current branch with `other`, or with a run that is yet to be picked.
     fn compare_with(&mut self, other: Option<BranchId>) {
         self.play(false);
         self.open = None;
@@ -149,7 +149,7 @@ impl Playground {
         dom::focus_later("[data-testid='compare-close']".to_owned());
     }
 
-    /// Begins to run both anew, unless a slice of an earlier beginning is still to come.
+    /// Applies a change that restarts both runs, and schedules a slice unless one is pending.
     fn begin(&mut self, change: impl FnOnce(&mut Comparing)) {
         let Some(comparing) = &mut self.comparing else { return };
         let idle = comparing.is_ready() || comparing.complaint.is_some();
@@ -193,7 +193,7 @@ impl Playground {
     pub(super) fn close_comparison(&mut self) {
         if self.comparing.take().is_some() {
             self.frame = None;
-            // A diagram that was opened just before the comparison has its room now.
+            // A diagram that was opened just before the comparison can be laid out now.
             self.diagram.awaits_room = false;
             self.later(Act::Measure);
             if let Some(opener) = self.compared_from.take() {
@@ -203,7 +203,7 @@ impl Playground {
         }
     }
 
-    /// A screen reader hears what has become true in either world.
+    /// Announces each side's situation if it has changed.
     fn speak_situations(&mut self, before: Option<[String; 2]>) {
         let after = self.comparing.as_ref().and_then(situations);
         let (Some(before), Some(after)) = (before, after) else { return };
@@ -215,7 +215,7 @@ impl Playground {
         self.speak();
     }
 
-    /// The page while two worlds are compared.
+    /// The page in comparison mode.
     pub(super) fn comparison(&self, comparing: &Comparing) -> Html {
         let act = &self.act;
         let scenario = comparing.here().scenario();
@@ -274,7 +274,7 @@ impl Playground {
     }
 }
 
-/// What stands there while both run, and if one of them can't.
+/// The placeholder shown while both runs are computed, or if one fails.
 fn waiting(comparing: &Comparing, act: &Callback<Act>) -> Html {
     let stop = {
         let act = act.clone();
@@ -299,14 +299,14 @@ fn waiting(comparing: &Comparing, act: &Callback<Act>) -> Html {
     }
 }
 
-/// What is true of both, in one sentence each.
+/// The situation of each side, in one sentence.
 fn situations(comparing: &Comparing) -> Option<[String; 2]> {
     let arena = comparing.arena.as_ref()?;
     let sentence = |situation: &Situation| situation.sentence.clone();
     Some([sentence(&arena.shown[0].situation), sentence(&arena.shown[1].situation)])
 }
 
-/// The focus goes back to the button from which the dialog was opened.
+/// Returns the focus to the button that opened the dialog.
 fn focus_way(side: Option<Side>) {
     match side {
         Some(Side::A) => dom::focus_later("[data-testid='change-a']".to_owned()),

@@ -1,7 +1,7 @@
-//! The course on the page: what opens and closes an exercise, and what is kept of it.
+//! Opens and closes exercises, and saves their progress.
 //!
 //! While an exercise is open, the playground's runs are set aside. A counterexample from grading sets the learner's run
-//! aside in turn, so nothing done in it can be handed in. Progress is kept under the name of the course's source.
+//! aside in turn, so nothing done in it can be submitted. Progress is stored under the name of the course's source.
 
 mod begin;
 mod counterexample;
@@ -28,11 +28,11 @@ use crate::course::state::{CourseState, JUST_AFTER, Opened};
 use crate::course::{CourseAct, Place, addressed, assignment};
 use crate::locks::is_command;
 
-/// Where one is once the map is there.
+/// The element that gets the focus once the map is shown.
 const MAP_HEADING: &str = "[data-testid='course'] h1";
 
 impl Playground {
-    /// Takes what is meant for the course, and what the exercise that is open has locked; gives back all else.
+    /// Handles course actions and those that the open exercise locks. Returns any other action as `Err`.
     pub(super) fn in_course(&mut self, act: Act) -> Result<bool, Act> {
         let act = match act {
             Act::Course(act) => {
@@ -50,7 +50,7 @@ impl Playground {
             self.leave(false);
             return Err(act);
         }
-        // A lesson plays its own run, so like the map it takes nothing that is meant for the lab.
+        // A lesson plays its own run, so like the map it ignores the lab's actions.
         let Some(opened) = course.opened.as_ref().filter(|opened| opened.exercise.is_challenge()) else {
             return match act {
                 Act::Measure => {
@@ -69,7 +69,7 @@ impl Playground {
             self.tell(opened.why_it_stands().to_owned(), false);
             return Ok(true);
         }
-        // A submission is opened wherever it is dropped, also where no file may be stored.
+        // A dropped submission is opened even if the exercise forbids writing files.
         let act = match act {
             Act::Drop(list) if !opened.exercise.allowed.allows_command("write") && is_one_text(&list) => {
                 self.open_files(None, list);
@@ -86,7 +86,7 @@ impl Playground {
                 self.tell(reason, true);
                 Ok(true)
             }
-            // Where the browser went back to another run, the address says so too.
+            // Browser navigation also changes the address, which is handled separately.
             None if matches!(act, Act::Branch(BranchAct::Visit(_))) => Ok(false),
             None if is_command(&act) && self.is_too_late() => Ok(true),
             None => Err(act),
@@ -160,7 +160,7 @@ impl Playground {
         }
     }
 
-    /// What is done in the exercise that is open.
+    /// Handles an action within the open exercise.
     fn in_exercise(&mut self, act: CourseAct) {
         match act {
             CourseAct::Pick(question, answer) => self.with_opened(|opened| {
@@ -208,7 +208,7 @@ impl Playground {
                 course.progress.name = Some(name.trim().to_owned()).filter(|name| !name.is_empty());
                 course.store();
             }),
-            // Taken before.
+            // Handled in `on_course`.
             CourseAct::Map
             | CourseAct::MapCame(_)
             | CourseAct::TextCame(..)
@@ -255,7 +255,7 @@ impl Playground {
         self.speak();
     }
 
-    /// Goes where an address of the course leads; tells whether it is one.
+    /// Opens a course address; returns whether the fragment is one.
     pub(super) fn visit_course(&mut self, fragment: &str) -> bool {
         let Some(place) = addressed(fragment) else {
             if self.course.is_some() {
@@ -287,22 +287,21 @@ impl Playground {
         true
     }
 
-    /// Gives a branch an entry of its own in the browser's history. Those of an exercise get none: the address there is
-    /// that of the exercise.
+    /// Adds a browser history entry for a branch, except in an exercise, which keeps its own address.
     pub(super) fn enter_in_history(&self, branch: BranchId) {
         if self.parked.is_none() {
             history::push(branch);
         }
     }
 
-    /// Closes what lies over the stage or in place of the panes.
+    /// Closes the policy editor and any dialog.
     fn put_away(&mut self) {
         self.rules.is_open = false;
         self.dialog = None;
         self.question = None;
     }
 
-    /// Draws the exercise anew, for this seed.
+    /// Restarts the exercise with the variant for this seed.
     fn draw_variant(&mut self, seed: u64) {
         let Some(opened) = self.opened() else { return };
         match opened.exercise.drawn(seed) {
@@ -333,7 +332,7 @@ impl Playground {
         }
     }
 
-    /// Has the browser keep how the exercise stands.
+    /// Saves the progress of the open exercise.
     pub(super) fn keep_course(&mut self) {
         let Some((id, kept)) = self.unsaved_attempt() else { return };
         self.with_course(|course| {
@@ -353,13 +352,13 @@ impl Playground {
 
     /// The open exercise and the learner's work on it, unless the progress has that already.
     fn unsaved_attempt(&self) -> Option<(String, Kept)> {
-        // What somebody else handed in is not the learner's own progress.
+        // Someone else's submission is not the learner's own progress.
         let opened = self.opened().filter(|opened| opened.submitted.is_none())?;
         let (id, kept) = (opened.exercise.id.clone(), opened.kept(self.attempt()));
         (self.course.as_ref()?.progress.kept.get(&id) != Some(&kept)).then_some((id, kept))
     }
 
-    /// Closes the exercise; the runs of the playground are at hand again.
+    /// Closes the exercise and restores the playground's runs.
     fn close_exercise(&mut self) {
         self.keep_course();
         self.with_course(|course| {
@@ -376,7 +375,7 @@ impl Playground {
         }
     }
 
-    /// Back to the playground.
+    /// Returns to the playground.
     fn leave(&mut self, is_new_visit: bool) {
         self.came_by(Way::Page);
         self.give_up_opening();
@@ -389,7 +388,7 @@ impl Playground {
     }
 }
 
-/// Whether an act takes one out of the course.
+/// Whether an action leaves the course.
 fn leaves(act: &Act) -> bool {
     matches!(
         act,
@@ -397,7 +396,7 @@ fn leaves(act: &Act) -> bool {
     )
 }
 
-/// Whether an act means something while the map is shown.
+/// Whether an action applies while the map is shown.
 fn is_for_map(act: &Act) -> bool {
     matches!(
         act,
@@ -419,7 +418,7 @@ fn is_for_map(act: &Act) -> bool {
     )
 }
 
-/// Whether it is one file that can be a submission or a course.
+/// Whether the list is a single TOML file, which may be a submission or a course.
 fn is_one_text(list: &[web_sys::File]) -> bool {
     matches!(list, [file] if file.name().to_ascii_lowercase().ends_with(".toml"))
 }

@@ -1,4 +1,4 @@
-//! What is saved as a file: the run, its figures, its scenario, and pictures of its views.
+//! Exports the run, its metrics, its scenario and images of its views.
 
 use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::Content;
@@ -11,7 +11,7 @@ use crate::browser::{files, picture, vector};
 use crate::spacetime::{SpaceTimeAct, View, export};
 use crate::stage::picture::messages;
 
-/// How long a view that was not shown takes until it is drawn, in milliseconds.
+/// How long to wait for a view to be drawn after switching to it.
 const DRAWN_AFTER_MS: u32 = 120;
 
 impl Playground {
@@ -49,7 +49,7 @@ impl Playground {
         }
     }
 
-    /// A picture in pixels is ready, or can't be made.
+    /// Downloads a finished PNG, or reports that it couldn't be created.
     pub(super) fn exported(&mut self, name: &str, blob: Option<web_sys::Blob>) {
         let saved = blob.and_then(|blob| files::download_blob(name, blob.into()));
         match saved {

@@ -1,4 +1,4 @@
-//! The flags over the track, which follow what is known of losses and broken promises.
+//! The timeline's flags for losses and violated invariants.
 
 use replicarium_session::analysis::Loss;
 
@@ -6,7 +6,7 @@ use super::Playground;
 use crate::labels::Shared;
 use crate::time::flags::{self, Flag};
 
-/// The flags, and what they were made from.
+/// The flags, and the inputs they were built from.
 pub(super) struct Flags {
     pub(super) shown: Shared<Vec<Flag>>,
     losses: Vec<Loss>,
@@ -20,7 +20,7 @@ impl Default for Flags {
 }
 
 impl Playground {
-    /// Takes the flags anew if there is another loss or another broken promise.
+    /// Rebuilds the flags if the losses or violations have changed.
     pub(super) fn keep_flags(&mut self) {
         let losses = self.told_losses();
         let broken = if self.hides_explanations() { 0 } else { self.broken.len() };
@@ -35,7 +35,7 @@ impl Playground {
         self.flags = Flags { shown: Shared::new(shown), losses, broken };
     }
 
-    /// The losses that may be shown: an exercise may ask for their moments.
+    /// The losses to show. They are hidden while an exercise may ask about them.
     pub(super) fn told_losses(&self) -> Vec<Loss> {
         if self.hides_explanations() { Vec::new() } else { self.diagram.causality.losses().to_vec() }
     }

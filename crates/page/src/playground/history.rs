@@ -15,7 +15,7 @@ use crate::labels::Shared;
 const ENDINGS: [&str; 3] = ["edn", "jsonl", "ndjson"];
 /// A dropped file with one of these endings may be a history, even if it is too large to store.
 const TEXT_ENDINGS: [&str; 3] = ["json", "log", "txt"];
-/// The browser has its turn between two pieces of a file.
+/// A file is read in chunks of this size, yielding to the browser in between.
 const PIECE_BYTES: u64 = 256 << 10;
 
 impl Playground {
@@ -67,7 +67,7 @@ impl Playground {
         }
     }
 
-    /// Judges a dropped file if it is a history; returns whether it is one.
+    /// Checks a dropped file if it is a history; returns whether it is one.
     pub(super) fn take_as_history(&mut self, name: &str, bytes: &[u8]) -> bool {
         let read = formats::read(bytes);
         let start = String::from_utf8_lossy(&bytes[..bytes.len().min(4_096)]);

@@ -1,4 +1,4 @@
-//! Files that come in: data to be stored, and scenarios to be run.
+//! Incoming files: data to store and scenarios to run.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::act::{Act, Dialog};
 use crate::browser::files;
 
 impl Playground {
-    /// Reads files; each comes back by itself as a message that `then` makes.
+    /// Reads files, and sends the message that `then` builds for each.
     pub(super) fn take(&mut self, list: Vec<web_sys::File>, then: fn(String, Result<Vec<u8>, String>) -> Act) {
         for file in list {
             let name = file.name();
@@ -30,7 +30,7 @@ impl Playground {
         }
     }
 
-    /// Stores what was dropped, or asks first if it is a scenario.
+    /// Stores a dropped file, or asks first if it is a scenario.
     pub(super) fn loaded(&mut self, name: String, read: Result<Vec<u8>, String>) {
         let Some(bytes) = self.readable(&name, read) else { return };
         if self.is_submission(&name, &bytes) || self.take_as_history(&name, &bytes) {
@@ -42,7 +42,7 @@ impl Playground {
         }
     }
 
-    /// Opens what was chosen as a scenario, or says what is wrong with it.
+    /// Runs a chosen scenario file, or shows its error.
     pub(super) fn scenario_loaded(&mut self, name: String, read: Result<Vec<u8>, String>) {
         let Some(bytes) = self.readable(&name, read) else { return };
         if self.is_submission(&name, &bytes) {
@@ -55,12 +55,12 @@ impl Playground {
         }
     }
 
-    /// Opens a file if it is a submission of the course; tells whether it is one.
+    /// Opens a file if it is a course submission; returns whether it is one.
     fn is_submission(&mut self, name: &str, bytes: &[u8]) -> bool {
         Decoded::from_bytes(bytes).is_some_and(|decoded| self.open_submission(name, &decoded.text))
     }
 
-    /// Runs a scenario from its beginning, with the seed that it asks for.
+    /// Runs a scenario from the start with its own seed.
     pub(super) fn run(&mut self, scenario: &Arc<Scenario>) {
         self.run_with_note(scenario, None);
     }
@@ -81,7 +81,7 @@ impl Playground {
     }
 
     fn present(&mut self, candidate: Candidate) {
-        // A question that is still open is not to be answered with another file in mind.
+        // Don't swap the file under a dialog that the user is still answering.
         if matches!(self.dialog, Some(Dialog::ScenarioFile(_))) {
             self.tell(format!("{} was not opened. You can only open one scenario at a time.", candidate.name), true);
             return;

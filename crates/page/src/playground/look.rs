@@ -1,4 +1,4 @@
-//! How one looks at the run, which a reload brings back: the speed, and how the stages were arranged by hand.
+//! The view settings that survive a reload: the speed and the stage layouts.
 
 use std::collections::BTreeMap;
 
@@ -8,13 +8,13 @@ use crate::stage::arrangement;
 use crate::time::speed::SPEEDS;
 
 impl Playground {
-    /// Time runs at another speed; beyond the slowest there is none.
+    /// Sets the playback speed, clamped to the slowest.
     pub(super) fn set_speed(&mut self, speed: usize) {
         self.speed = speed.min(SPEEDS.len() - 1);
         self.keep_look();
     }
 
-    /// Lets the browser keep it, for as long as the tab is open.
+    /// Saves the view settings for the lifetime of the tab.
     pub(super) fn keep_look(&self) {
         let mut lines = vec![self.speed.to_string()];
         lines.extend(
@@ -23,7 +23,7 @@ impl Playground {
         tab::remember_look(&lines.join("\n"));
     }
 
-    /// Looks at the run as before the reload, if there was one.
+    /// Restores the view settings after a reload.
     pub(super) fn look_again(&mut self) {
         let Some(kept) = tab::look() else { return };
         let mut lines = kept.lines();

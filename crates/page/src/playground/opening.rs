@@ -1,4 +1,4 @@
-//! Opening a run beside the one at hand: that one stays as it is until the other is ready, or for good.
+//! Opening a run in the background.
 //!
 //! The current run stays in use until the new one is open. After 300 ms a card shows progress and *Cancel*, which
 //! restores the dialog, the header and the address. A second opening replaces the first.
@@ -15,43 +15,43 @@ use crate::browser::{dom, history};
 use crate::header;
 use crate::opening::{Pending, Slice, complaint};
 
-/// What is done with the run once it is open.
+/// Called once the run is open.
 type Then = Box<dyn FnOnce(&mut Playground, Opened)>;
 
-/// What is done if it can't be opened.
+/// Called if the run can't be opened.
 type OnFailure = Box<dyn FnOnce(&mut Playground, &OpeningError)>;
 
-/// The run that is being opened, and what is to come of it.
+/// The run that is being opened, with its callbacks.
 pub(super) struct Awaited {
     pending: Pending,
     then: Then,
     on_failure: Option<OnFailure>,
-    /// The dialog that was open when the page began to say that it waits; it comes back if nothing comes of it.
+    /// The dialog that the progress card replaced. It is restored if the opening fails or is cancelled.
     dialog: Option<Dialog>,
     way: Way,
 }
 
-/// What of the browser's address and history has to go back if nothing comes of a run.
+/// What triggered an opening. It determines how the address and the history are restored if the run doesn't open.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Way {
-    /// Nothing.
+    /// A control on the page, so there is nothing to restore.
     #[default]
     Page,
-    /// The address has a link in it.
+    /// A link in the address.
     Link,
-    /// The browser stands at another entry of its history.
+    /// Navigation to another history entry.
     History,
-    /// The address is that of an exercise.
+    /// The address of an exercise.
     Exercise,
 }
 
 impl Playground {
-    /// Opens a run; what is quickly opened is there at once. What was being opened before is given up.
+    /// Opens a run, replacing any opening in progress. A run that fits in one slice opens before this returns.
     pub(super) fn open_run(&mut self, what: &str, opening: Opening, then: impl FnOnce(&mut Self, Opened) + 'static) {
         self.open_run_or(what, opening, then, |page, error| page.tell(complaint(error), true));
     }
 
-    /// The same, with what to do if it can't be opened.
+    /// Like [`Self::open_run`], with a callback for failure.
     pub(super) fn open_run_or(
         &mut self,
         what: &str,
@@ -59,7 +59,7 @@ impl Playground {
         then: impl FnOnce(&mut Self, Opened) + 'static,
         on_failure: impl FnOnce(&mut Self, &OpeningError) + 'static,
     ) {
-        // What goes back if nothing comes of it is what was there before the first of them.
+        // When openings replace each other, a failure restores the state from before the first.
         let (dialog, way) = self.awaited.take().map_or_else(Default::default, |old| (old.dialog, old.way));
         let pending = Pending::new(what.to_owned(), opening);
         self.awaited =
@@ -67,7 +67,7 @@ impl Playground {
         self.slice_opening();
     }
 
-    /// The same where only the run itself matters.
+    /// Like [`Self::open_run`], for callers that only need the session.
     pub(super) fn open_session(
         &mut self,
         what: &str,
@@ -77,7 +77,7 @@ impl Playground {
         self.open_run(what, opening, |page, opened| then(page, opened.session));
     }
 
-    /// Begins the same story again with a changed scenario; the text says what was set.
+    /// Restarts with a changed scenario; `setting` describes the change.
     pub(super) fn redesign(&mut self, scenario: &Arc<Scenario>, setting: String) {
         let opening = Opening::new(scenario, self.session().seed());
         self.open_session(&format!("the scenario with {setting}"), opening, move |page, session| {
@@ -86,13 +86,13 @@ impl Playground {
         });
     }
 
-    /// Begins the same story again with another seed.
+    /// Restarts the scenario with another seed.
     pub(super) fn reseed(&mut self, seed: u64) {
         let opening = Opening::new(self.session().scenario(), seed);
         self.open_session(&format!("the scenario with seed {seed}"), opening, Self::start);
     }
 
-    /// How one came to ask for the run that is being opened, if it is not open by now.
+    /// Records what triggered the opening, if it is still in progress.
     pub(super) fn came_by(&mut self, way: Way) {
         if let Some(awaited) = &mut self.awaited {
             awaited.way = way;
@@ -109,12 +109,12 @@ impl Playground {
         }
     }
 
-    /// Whether the page says that it waits for a run.
+    /// Whether the progress card is shown.
     pub(super) fn says_it_waits(&self) -> bool {
         self.awaited.as_ref().is_some_and(|awaited| awaited.pending.is_said())
     }
 
-    /// Goes on for the time of a slice; whether there is something to draw.
+    /// Works for one slice; returns whether to render.
     fn slice_opening(&mut self) -> bool {
         let Some(mut awaited) = self.awaited.take() else { return false };
         let act = self.act.clone();
@@ -124,7 +124,7 @@ impl Playground {
                 is_drawn
             }
             Slice::Said => {
-                // The card would stand behind it.
+                // The dialog would cover the progress card.
                 if let Some(dialog) = self.dialog.take() {
                     awaited.dialog = Some(dialog);
                 }
@@ -139,7 +139,7 @@ impl Playground {
                 }
                 self.close_comparison();
                 (awaited.then)(self, *opened);
-                // A run that is shown anew has nothing left to say of the one before, so this comes last.
+                // Showing a new run resets the pending announcements, so this comes last.
                 if let Some(told) = told {
                     self.whisper(told);
                 }
@@ -156,7 +156,7 @@ impl Playground {
         }
     }
 
-    /// Nothing comes of the run that is being opened.
+    /// Cancels the opening at the user's request.
     pub(super) fn cancel_opening(&mut self) {
         let Some(awaited) = self.awaited.take() else { return };
         let what = awaited.pending.what().to_owned();
@@ -165,7 +165,7 @@ impl Playground {
         self.tell("Cancelled. Nothing has changed.".to_owned(), false);
     }
 
-    /// Something else is done in its place.
+    /// Drops the opening because another action supersedes it.
     pub(super) fn give_up_opening(&mut self) {
         if let Some(awaited) = self.awaited.take() {
             let what = awaited.pending.what().to_owned();
@@ -176,7 +176,7 @@ impl Playground {
         }
     }
 
-    /// The page is as it was before: the dialog, the fields of the header and the address too.
+    /// Restores the dialog, the header's fields and the address.
     fn put_back(&mut self, awaited: Awaited) {
         if self.dialog.is_none() {
             self.dialog = awaited.dialog;
@@ -194,20 +194,20 @@ impl Playground {
         }
     }
 
-    /// The card goes, and the focus should not go with it.
+    /// Moves the focus off the progress card before it disappears.
     fn leave_card() {
         if dom::is_there(".opening-card :focus") {
             dom::focus_later("[data-testid=stage]".to_owned());
         }
     }
 
-    /// Has a screen reader told.
+    /// Queues a screen reader announcement that is never dropped.
     fn whisper(&mut self, told: String) {
         self.announced.push(told);
         self.speak();
     }
 
-    /// Says that the page waits, if it does.
+    /// The progress card, if it is shown.
     pub(super) fn waiting(&self) -> Html {
         let cancel = self.act.reform(|_: MouseEvent| Act::Opening(OpeningAct::Cancel));
         self.awaited.as_ref().map(|awaited| awaited.pending.draw(cancel)).unwrap_or_default()

@@ -1,4 +1,4 @@
-//! How far a frame lets the session run: no further than there is time for.
+//! Advances the session within each frame's time budget.
 
 use replicarium_engine::sim::Span;
 
@@ -7,42 +7,41 @@ use crate::browser::{dom, memory};
 use crate::time::speed::REAL_TIME;
 use crate::time::turns::Due;
 
-/// How long a frame may let the session run, in milliseconds: the rest is for drawing.
+/// The real time that a frame may spend on simulation. The rest is for drawing.
 const BUDGET_MS: f64 = 6.0;
 
-/// How much virtual time passes before the first look at the clock. It doubles while that takes next to nothing.
+/// The virtual time simulated before the first budget check. It doubles while steps take negligible time.
 const STEP: Span = Span::from_micros(500);
 const NEXT_TO_NOTHING_MS: f64 = 0.5;
 
-/// What frames leave to each other, since in a crowd one either draws or lets time pass.
+/// State carried between frames. In a large cluster, a frame either draws or simulates.
 #[derive(Default)]
 pub(super) struct Frames {
-    /// The time of a frame that drew in its place, as far as no later one has made up for it.
+    /// The virtual time that draw-only frames skipped and later frames have yet to make up.
     pub(super) owed: Span,
-    /// How long it takes to let the session run for a frame's time, in milliseconds.
+    /// The real time needed to simulate one frame.
     ran_ms: f64,
-    /// Whether this one leaves the messages as they were painted last.
+    /// Whether this frame skips repainting the messages.
     pub(super) is_resting: bool,
 }
 
 impl Playground {
-    /// Whether a frame only draws, and leaves its time to the next one: in a crowd, where both together would take long. The
-    /// messages go on meanwhile.
+    /// Whether this frame only draws and defers its simulation, because doing both is too slow in a large cluster. The
+    /// messages keep moving meanwhile.
     fn draws_in_place_of_time(&self, due: Due) -> bool {
         self.frames.ran_ms * 2.0 < BUDGET_MS
             && self.scene.is_crowded()
             && (!due.is_none() || self.scene.is_due(self.runs.session(), due))
     }
 
-    /// How much of the time that is owed passes beside a frame's own: at most half as much, so that no frame takes long.
+    /// The deferred time to make up in this frame: at most half of the frame's own, so that no frame is slow.
     fn pay_back(&mut self, own: Span) -> Span {
         let paid = self.frames.owed.min(Span::from_micros(own.as_micros().div_ceil(2)));
         self.frames.owed = Span::from_micros(self.frames.owed.as_micros() - paid.as_micros());
         paid
     }
 
-    /// Lets the time of a frame pass, or as much of it as there is time for; tells whether there is
-    /// more to draw than messages.
+    /// Simulates one frame, as far as the budget allows; returns whether more than the messages changed.
     pub(super) fn frame(&mut self, at_ms: f64) -> bool {
         self.frame = None;
         if !self.playing {
@@ -58,7 +57,7 @@ impl Playground {
             let has_more = self.refresh_what_is(due);
             self.frames.owed = span;
             self.scene.look_ahead(span);
-            // A message arrives within a frame or two then: nobody sees it go on.
+            // At this speed a message arrives within a frame or two, so its motion is invisible.
             self.frames.is_resting = self.speed <= REAL_TIME;
             return has_more;
         }
@@ -92,7 +91,7 @@ impl Playground {
             self.refresh_what_is(due)
         };
         self.mind_bound(from);
-        // What halts time has more to tell than where the messages are.
+        // If playback stopped, the whole page needs rendering.
         has_more || !self.playing
     }
 }

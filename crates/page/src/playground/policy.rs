@@ -1,4 +1,4 @@
-//! What the policy editor and the panel for chaos do to the run.
+//! Handles the actions of the policy editor and the chaos panel.
 
 use std::sync::Arc;
 
@@ -17,10 +17,10 @@ use crate::labels::{self, Shared};
 use crate::policy::control;
 use crate::policy::fit::{Fitted, fit};
 
-/// How long the tally of chaos may be old, in milliseconds.
+/// The interval between updates of the chaos tally during playback.
 const TALLY_EVERY_MS: f64 = 250.0;
 
-/// What the editor and the panel show.
+/// The state of the policy editor and the chaos panel.
 #[derive(Default)]
 pub(super) struct Rules {
     pub(super) is_open: bool,
@@ -28,7 +28,7 @@ pub(super) struct Rules {
     settings: Option<Shared<WorldSettings>>,
     tally: Option<Shared<ChaosTally>>,
     tallied_at_ms: f64,
-    /// What had the focus when one of them opened, which gets it back.
+    /// The element that gets the focus back when either closes.
     had_focus: Option<Element>,
     pending: Vec<(String, String)>,
 }
@@ -89,13 +89,13 @@ impl Playground {
         self.measure_soon();
     }
 
-    /// The stage has another size as soon as this is drawn.
+    /// Measures the stage after the next render, which resizes it.
     fn measure_soon(&self) {
         let act = self.act.clone();
         Timeout::new(0, move || act.emit(Act::Measure)).forget();
     }
 
-    /// Begins the same story again with other settings: the same seed, the same plan, and what the person did.
+    /// Restarts with other settings, but the same seed, plan and user commands.
     pub(super) fn rerun(&mut self, changes: &[(String, String)], then: fn(&mut Self)) {
         let allowed = self.allowed();
         let may_set = |key: &str| allowed.as_ref().is_none_or(|allowed| allowed.allows_setting(key));
@@ -130,13 +130,13 @@ impl Playground {
         });
     }
 
-    /// The settings of the cluster as they are now.
+    /// The cluster's current settings.
     pub(super) fn settings_now(&self) -> Shared<WorldSettings> {
         let known = self.rules.settings.as_ref().filter(|known| ***known == *self.session().settings());
         known.cloned().unwrap_or_else(|| Shared::new(self.session().settings().clone()))
     }
 
-    /// Keeps what the editor and the panel show in step with the run, no more often than needed.
+    /// Syncs the editor and the panel with the run. The tally is throttled during playback.
     pub(super) fn keep_rules(&mut self) {
         self.rules.settings = Some(self.settings_now());
         let now_ms = dom::now_ms();
@@ -152,7 +152,7 @@ impl Playground {
         }
     }
 
-    /// Whether random faults still begin.
+    /// Whether random faults are still being injected.
     pub(super) fn is_in_chaos(&self) -> bool {
         self.tally().until.is_some_and(|until| self.session().now() < until)
     }
@@ -162,7 +162,7 @@ impl Playground {
     }
 }
 
-/// The commands that set so in a cluster that runs.
+/// The commands that apply these changes to a running cluster.
 fn commands(changes: &[(String, String)]) -> Vec<Result<Command, String>> {
     let rules: Vec<String> = changes
         .iter()
@@ -187,8 +187,8 @@ fn commands(changes: &[(String, String)]) -> Vec<Result<Command, String>> {
     commands
 }
 
-/// What of the commands of a run is to be given again under other settings; their times count from when the learner enters.
-/// What an operator changed of the same rules is left out: they are as they are to be from the beginning.
+/// The commands to replay under other settings, with times relative to the run's start. Policy changes to the keys in
+/// `changes` are dropped, because the new values apply from the start.
 pub(super) fn still_to_do(old: &Session, given: &[TimedCommand], changes: &[(String, String)]) -> Vec<TimedCommand> {
     let is_new = |rule: &PolicyChange| changes.iter().any(|(key, _)| *key == rule.key());
     let again = |timed: &TimedCommand| {

@@ -1,5 +1,5 @@
-//! Reading a run that is new to the page: its marks, its epochs and its losses follow a slice at a time, while it is already
-//! there to be used.
+//! Indexes the events of a newly opened run in slices. The run is usable while its markers, epochs and losses are
+//! filled in.
 
 use super::Playground;
 use crate::act::Act;
@@ -7,7 +7,7 @@ use crate::browser::slice;
 use crate::time::turns::Due;
 
 impl Playground {
-    /// Has the page read on if it has not read all that has happened.
+    /// Schedules a slice if some events are not indexed yet.
     pub(super) fn read_later(&mut self) {
         if self.reading.is_none() && self.is_behind() {
             let act = self.act.clone();
@@ -15,7 +15,7 @@ impl Playground {
         }
     }
 
-    /// Reads on for the time of a slice; whether there is something new to draw.
+    /// Indexes events for one slice; returns whether to render.
     pub(super) fn read_on(&mut self) -> bool {
         self.reading = None;
         let mut has_time = slice::begin();
@@ -33,7 +33,7 @@ impl Playground {
         if self.is_behind() {
             return false;
         }
-        // What was read is shown at once, unless time runs: then it follows in its turn.
+        // During playback the result appears with the next regular refresh.
         if !self.playing {
             self.refresh();
         }

@@ -1,4 +1,4 @@
-//! Keeping the runs: what was done is kept by the browser a moment later, and comes back after a reload.
+//! Saves the runs in the browser shortly after each action, so that they survive a reload.
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
@@ -12,16 +12,16 @@ use crate::browser::shelf::{self, Entry};
 use crate::browser::{crash, dom, history, tab};
 use crate::opening::reason;
 
-/// How long after the last action a run is kept, in milliseconds.
+/// The delay between the last action and the save.
 const KEEP_AFTER_MS: u32 = 150;
 
-/// How the browser keeps the runs at hand.
+/// The save state of the current runs.
 pub(super) struct Shelf {
-    /// Under which name.
+    /// Their ID in the browser's storage.
     id: String,
-    /// The timer until it does.
+    /// The timer of the pending save.
     keeping: Option<Timeout>,
-    /// Whether it can't, as was found out.
+    /// Whether a save has failed, so that the error is reported only once.
     is_missing: bool,
 }
 
@@ -104,7 +104,7 @@ impl Playground {
         }
     }
 
-    /// Keeps the runs in a moment, if nothing else happens until then.
+    /// Schedules a save, replacing any pending one.
     pub(super) fn keep_soon(&mut self) {
         let act = self.act.clone();
         self.shelf.keeping = Some(Timeout::new(KEEP_AFTER_MS, move || act.emit(Act::Keep)));
@@ -113,7 +113,7 @@ impl Playground {
     pub(super) fn keep(&mut self) {
         self.shelf.keeping = None;
         if self.parked.is_some() {
-            // The runs at hand are those of an exercise, which is kept with the progress in the course.
+            // The current runs belong to an exercise, which is saved with the course progress.
             self.keep_course();
         } else {
             self.keep_runs();
@@ -122,7 +122,7 @@ impl Playground {
 
     fn keep_runs(&self) {
         if self.runs.is_untouched() {
-            // It follows from the address and the clock, so the shelf needs no room for it.
+            // The address and the clock are enough to reproduce it.
             return tab::remember_watched(self.session().now().since(self.session().start()));
         }
         let branches = u32::try_from(self.runs.list().len()).unwrap_or(u32::MAX);
@@ -165,7 +165,7 @@ impl Playground {
 
     /// Keeps a saved run that can't be opened, says so, and offers it for download.
     pub(super) fn keep_unreadable(&mut self, run: UnreadableRun) {
-        // The message would be behind the dialog.
+        // The dialog would cover the toast.
         self.dialog = None;
         let act = self.act.clone();
         wasm_bindgen_futures::spawn_local(async move {
@@ -180,7 +180,7 @@ impl Playground {
         self.offer(text, true, "Download it", move || download(&id, &bytes));
     }
 
-    /// Puts other runs in the place of those at hand, which stay on the shelf.
+    /// Saves the current runs and replaces them with `runs`.
     fn bring(&mut self, id: String, runs: Branches) {
         self.keep();
         self.dialog = None;

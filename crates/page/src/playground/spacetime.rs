@@ -1,4 +1,4 @@
-//! What is done with the space-time diagram.
+//! Handles the actions on the space-time diagram.
 
 use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::{NodeId, Time};
@@ -17,10 +17,10 @@ use crate::spacetime::frame::Way;
 use crate::spacetime::{LaneRole, SpaceTime, SpaceTimeAct, View, bar, legend};
 use crate::stage::tools::{self, Tools};
 
-/// How far apart two drawings are while time runs, in milliseconds.
+/// The interval between redraws during playback.
 const DRAW_EVERY_MS: f64 = 90.0;
 
-/// How far apart two notes of what has happened are while the stage is shown, in milliseconds.
+/// The interval between updates of the causality index while the stage is shown.
 const NOTE_EVERY_MS: f64 = 400.0;
 
 impl Playground {
@@ -80,11 +80,11 @@ impl Playground {
         true
     }
 
-    /// Draws the diagram anew, if it is shown and something of it changed.
+    /// Redraws the diagram if it is shown and has changed.
     pub(super) fn draw_space_time(&mut self) {
         let now_ms = dom::now_ms();
         if !self.diagram.is_shown() {
-            // What was lost is known only from where it has happened, so it is noted there.
+            // The timeline's flags need the losses, so keep indexing while the diagram is hidden.
             if !self.playing || now_ms - self.diagram.made_at_ms > NOTE_EVERY_MS {
                 self.diagram.made_at_ms = now_ms;
                 self.diagram.note(self.runs.session());
@@ -100,7 +100,7 @@ impl Playground {
         self.diagram.made_at_ms = now_ms;
         let Some(room) = self.room.cast::<Element>() else { return };
         let width = f64::from(room.client_width()).max(280.0);
-        // On a phone the page scrolls as a whole, so the diagram is as high as it needs to be.
+        // On a phone the whole page scrolls, so the diagram's height is unlimited.
         let height = if dom::media("(max-width: 760px)") { 0.0 } else { f64::from(room.client_height()) };
         self.diagram.asks = self.hides_explanations();
         let before = self.diagram.pinned;
@@ -115,7 +115,7 @@ impl Playground {
         self.take_moment();
     }
 
-    /// Takes the small stage of the moment that is told of, where the inspector shows it.
+    /// Updates the inspector's small stage for the selected event.
     fn take_moment(&mut self) {
         if self.tab != Tab::Inspect {
             self.moments.clear();
@@ -137,13 +137,13 @@ impl Playground {
                 if dom::is_there("[data-testid=spacetime]:focus") {
                     dom::focus_later("[data-testid=view-stage]".to_owned());
                 }
-                // Whoever chose another tab meanwhile keeps it.
+                // Keep the tab if the user chose another one meanwhile.
                 self.tab = self.tab_before.take().filter(|_| self.tab == Tab::Inspect).unwrap_or(self.tab);
             }
             (View::Stage, View::Stage) | (View::SpaceTime, View::SpaceTime) => {}
         }
         self.diagram.view = view;
-        // The room has another height beside the other view's tools.
+        // The other view's tools change the container's height.
         let then = match view {
             View::Stage => Act::Measure,
             View::SpaceTime => Act::SpaceTime(SpaceTimeAct::Look),
@@ -162,7 +162,7 @@ impl Playground {
         }
     }
 
-    /// Shows the pinned event in the window and in the inspector, and tells it.
+    /// Reveals the pinned event in the diagram and the inspector, and announces it.
     fn tell_pinned(&mut self) {
         let diagram = &mut self.diagram;
         if let Some(found) = diagram.pinned.and_then(|event| diagram.causality.event(self.runs.session(), event)) {
@@ -177,7 +177,7 @@ impl Playground {
     pub(super) fn view_bar(&self) -> Html {
         let heartbeats = self.diagram.picture.as_ref().map_or(0, |picture| picture.heartbeats);
         let adjustments = self.adjustments();
-        // Among very many servers nobody follows one update.
+        // In a large cluster, following a single update isn't useful.
         let beside = tools::many(&self.scene.scene, &adjustments, &self.act).unwrap_or_else(|| self.ripple());
         let reset = (!adjustments.zones.is_empty() || !adjustments.offsets.is_empty()).then(|| tools::reset(&self.act));
         html! {
@@ -187,10 +187,10 @@ impl Playground {
         }
     }
 
-    /// The diagram, if it is what is looked at.
+    /// The diagram, if it is the current view.
     pub(super) fn space_time(&self) -> Option<Html> {
         let diagram = &self.diagram;
-        // The stage stays until there is something in its place.
+        // Keep showing the stage until the diagram is ready.
         let is_seen = diagram.is_shown() && (diagram.picture.is_some() || !diagram.awaits_room);
         is_seen.then(|| {
             let Some(picture) = diagram.picture.clone() else { return html! { <p class="pane-note">{ "Drawing…" }</p> } };
@@ -202,7 +202,7 @@ impl Playground {
         })
     }
 
-    /// What stands under the view: the tools of the stage, or the legend of the diagram.
+    /// The row below the view: the stage's tools or the diagram's legend.
     pub(super) fn foot(&self) -> Html {
         match self.diagram.view {
             View::Stage => html! {
@@ -212,7 +212,7 @@ impl Playground {
             },
             View::SpaceTime => {
                 let left_out = self.diagram.picture.as_ref().and_then(|picture| picture.left_out.as_ref());
-                // Where the pane is far below, the finding stands under the drawing.
+                // On layouts where the pane is far below, the summary appears under the diagram.
                 let told = self.told().map(
                     |told| html! { <p key="found" class="found" data-testid="spacetime-found">{ told.in_short() }</p> },
                 );
@@ -221,12 +221,12 @@ impl Playground {
         }
     }
 
-    /// What is told of the pinned event, while the diagram is shown.
+    /// The details of the pinned event, while the diagram is shown.
     pub(super) fn told(&self) -> Option<Shared<Told>> {
         self.diagram.told.clone().filter(|_| self.diagram.is_shown())
     }
 
-    /// Since when a server is the primary, if it was not at the start, or until when it was.
+    /// When a server became or stopped being the primary, unless it has been the primary from the start.
     fn change(&self, node: NodeId, diagram: &Diagram) -> Option<String> {
         let (now, start) = (self.session().now(), self.session().start());
         let mut until_now = diagram.primacies.iter().rev().filter(|primacy| primacy.from <= now);
@@ -238,13 +238,13 @@ impl Playground {
         }
     }
 
-    /// The stretches of time that the diagram shows to scale, for the timeline.
+    /// The time ranges that the diagram shows to scale, for the timeline.
     pub(super) fn shown(&self) -> Vec<(Time, Time)> {
         let picture = self.diagram.picture.as_ref().filter(|_| self.diagram.is_shown());
         picture.map(|picture| picture.frame.scale.open().collect()).unwrap_or_default()
     }
 
-    /// The name of each line, what its node is now, and since when or until when it is or was the primary.
+    /// Each lane's name, its node's current role, and when it became or stopped being the primary.
     fn roles(&self) -> Vec<LaneRole> {
         let view = &self.scene.live;
         let Some(picture) = &self.diagram.picture else { return Vec::new() };

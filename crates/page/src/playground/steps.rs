@@ -1,4 +1,4 @@
-//! Steps: to the next event of the chosen kind, which may be far away, so it is looked for bit by bit.
+//! Stepping to the next event of the selected kind. It may be far away, so the search runs in slices.
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_session::Stop;
@@ -7,19 +7,19 @@ use super::Playground;
 use crate::act::Act;
 use crate::browser::slice;
 
-/// How far ahead it is looked for.
+/// The search horizon for an event of a specific kind.
 const FAR: Span = Span::from_millis(60_000);
-/// How far ahead the next event of any kind is looked for.
+/// The search horizon for an event of any kind.
 const NEAR: Span = Span::from_millis(1_000);
-/// How much virtual time is run between two looks at the clock.
+/// The virtual time simulated between checks of the slice's budget.
 const SLICE_STEP: Span = Span::from_millis(5);
 
-/// A search for an event of a kind that is under way.
+/// A search in progress.
 #[derive(Clone, Copy)]
 pub(super) struct Search {
-    /// How far it goes.
+    /// The search horizon.
     until: Time,
-    /// The moment at which it began, and how far the run had come.
+    /// The run's current time and end when the search began.
     from: Time,
     end: Time,
 }
@@ -54,7 +54,7 @@ impl Playground {
     fn step_further(&mut self) {
         let Some(Search { until, from, end }) = self.stepping else { return };
         if self.playing {
-            // Somebody let time run meanwhile.
+            // The user resumed playback meanwhile.
             self.stepping = None;
             return;
         }
@@ -69,7 +69,7 @@ impl Playground {
         let is_in_vain = !goes_on && !is_found && stop != Stop::Event;
         let is_full = session.check_room().is_err();
         if is_in_vain {
-            // Who looks for a loss wants to see it, not the time without one.
+            // Nothing was found, so return to where the search began.
             let session = self.runs.session_mut();
             session.forget_after(end);
             session.seek(from);
@@ -86,7 +86,7 @@ impl Playground {
             self.speak();
         }
         match (is_found, is_in_vain, is_full) {
-            // A run that is full says so by itself.
+            // Reaching the size limit is reported elsewhere.
             (true, ..) | (false, false, true) => {}
             (false, false, false) => self.tell(format!("{} within 1 s.", nothing(stop)), false),
             (false, true, false) => self.tell(format!("{} in the next 60 s.", nothing(stop)), false),

@@ -11,10 +11,10 @@ use crate::time::turns::Due;
 /// How long a branch runs past its end, at least, so that a failover in progress can finish.
 const SETTLE: Span = Span::from_millis(2_000);
 
-/// What is known of a branch.
+/// The track and the outcome of a branch.
 #[derive(Clone)]
 pub(super) struct Survey {
-    /// Up to when, and with how many commands: of another run nothing is known.
+    /// The end time and command count of the surveyed run. The survey is stale if either changes.
     pub(super) end: Time,
     pub(super) commands: usize,
     pub(super) start: Time,
@@ -46,7 +46,7 @@ pub(super) enum Surveying {
     Running(Box<Opening>),
     /// Its events are read for the marks on its track.
     Reading(Box<(Session, Timeline)>),
-    /// It runs on, for its outcome.
+    /// It runs past its end, to find its outcome.
     Settling(Box<(Opening, Survey)>),
 }
 
@@ -100,7 +100,7 @@ mod tests {
 
     use super::*;
 
-    /// A run that was left after so many milliseconds.
+    /// A run that was left after this many milliseconds.
     fn left_at(slug: &str, milliseconds: u64) -> Session {
         let mut session = Session::new(Scenario::by_slug(slug).expect("it is built in"), 61);
         session.advance(session.start() + Span::from_millis(milliseconds));

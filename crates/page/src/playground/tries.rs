@@ -1,4 +1,4 @@
-//! What the card offers to try, and what is run again with a change.
+//! Reruns with a variation, a remedy or an audit's faults.
 
 use std::sync::Arc;
 
@@ -15,11 +15,11 @@ use crate::card::attempts::Attempts;
 use crate::labels;
 use crate::time::speed::{DEFAULT_SPEED, slowest_within};
 
-/// How long somebody who tries something waits for its answer at most, in seconds.
+/// The longest real time that the user should wait for a variation's result.
 const ANSWER_WITHIN_SECONDS: u32 = 12;
 
 impl Playground {
-    /// Runs the same story again with a variation of its scenario, or as it was.
+    /// Restarts with a variation of the scenario, or with the original.
     pub(super) fn try_out(&mut self, number: Option<usize>) {
         match self.session().scenario().varied(number) {
             Ok(scenario) => {
@@ -31,7 +31,7 @@ impl Playground {
                 let what = scenario.tried().map_or_else(|| "the original scenario".to_owned(), |one| one.title.clone());
                 self.open_session(&what, Opening::new(&Arc::new(scenario), seed), |page, session| {
                     page.start(session);
-                    // Time that passes slowly shows each message; who tries something wants to see what comes of it.
+                    // Slow playback shows each message, but here the user is waiting for the result.
                     page.speed = match Attempts::awaited(page.session()) {
                         Some(left) => page.speed.min(slowest_within(left, ANSWER_WITHIN_SECONDS)),
                         None => DEFAULT_SPEED,
@@ -43,7 +43,7 @@ impl Playground {
         }
     }
 
-    /// Runs the same story again, with all that was done, under the settings of a remedy.
+    /// Restarts with a remedy's settings and replays the user's commands.
     pub(super) fn run_remedy(&mut self, settings: &[Override]) {
         let scenario = self.session().scenario();
         let overrides: Vec<Override> = scenario.overrides.iter().cloned().chain(settings.iter().cloned()).collect();
@@ -68,7 +68,7 @@ impl Playground {
                         skipped => format!(" {skipped} of your actions no longer apply."),
                     };
                     page.start(opened.session);
-                    // What asked for it goes a moment later, since the file is not lost any more.
+                    // The button that had the focus is about to disappear, because the file is no longer lost.
                     dom::focus_later("[data-testid=play]".to_owned());
                     page.tell(format!("Restarted the scenario with {lines}.{missing}"), false);
                 });
@@ -77,11 +77,11 @@ impl Playground {
         }
     }
 
-    /// Goes to the moment from which an audit has tried these faults, and plays them.
+    /// Seeks to the time at which an audit tried these faults, and plays them.
     pub(super) fn play_faults(&mut self, at: Time, faults: &[Fault]) {
         self.seek(at);
         let commands: Vec<Command> = faults.iter().flat_map(|fault| fault.commands_in(self.session())).collect();
-        // The run at hand stays as it is: this is what would happen.
+        // The faults are hypothetical, so they go on a new branch.
         let mut commands = commands.into_iter();
         if let Some(first) = commands.next() {
             self.give(first, Branches::apply_aside);
@@ -92,14 +92,14 @@ impl Playground {
         self.play(true);
     }
 
-    /// Takes in what the variation that runs has shown, once its time has come.
+    /// Announces the running variation's result once it is known.
     pub(super) fn answer(&mut self) {
         if let Some(told) = self.attempts.look(self.runs.session()) {
             self.say(told);
         }
     }
 
-    /// Has a screen reader told.
+    /// Queues a screen reader announcement.
     fn say(&mut self, told: String) {
         self.unspoken.push(told);
         self.speak();

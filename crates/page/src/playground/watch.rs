@@ -1,4 +1,4 @@
-//! What is measured of the run and judged in it, as the page shows it.
+//! Keeps the metrics, the inspector and the invariant violations up to date.
 
 use replicarium_engine::check::Statement;
 use replicarium_engine::sim::OperationId;
@@ -13,11 +13,11 @@ use crate::panes::figures::Figures;
 use crate::pieces;
 use crate::time::turns::Topic;
 
-/// How far apart two looks at the figures are at most while time runs, in milliseconds.
+/// The longest interval between updates of the metrics during playback.
 const LOOK_EVERY_MS: f64 = 250.0;
 
 impl Playground {
-    /// Takes the figures anew if they are seen, and if they are not from a moment ago while time runs.
+    /// Recomputes the metrics if they are visible. During playback this is throttled.
     pub(super) fn measure(&mut self) {
         if self.tab != Tab::Figures {
             return;
@@ -33,7 +33,7 @@ impl Playground {
         }
     }
 
-    /// Takes anew what is told of the inspected server, if that is seen, and as often as all that is read.
+    /// Updates the inspected server's details if they are visible, at the same rate as the other panes.
     pub(super) fn inspect(&mut self) {
         let server = self.inspected.filter(|_| self.tab == Tab::Inspect);
         if !self.playing || self.due.has(Topic::Panes) || self.lines.0 != server {
@@ -49,7 +49,7 @@ impl Playground {
         shown.filter_map(|operation| Some((operation.id, self.session().failure(operation.id)?.clone()))).collect()
     }
 
-    /// Takes in the invariants that did not hold up to now, and tells those that are new.
+    /// Records the invariant violations so far, and reports the new ones.
     pub(super) fn judge(&mut self) {
         let Some(broken) = Broken::news(self.session(), &self.broken) else { return };
         let told: Vec<String> = broken

@@ -1,5 +1,5 @@
-//! Writing a run as a file: a long one has hundreds of megabytes, so it is written a slice at a time, and what is written is
-//! handed to the browser piece by piece.
+//! Exports a run's events. A long run has hundreds of megabytes, so it is written in slices and handed to the browser
+//! in chunks.
 
 use gloo::file::Blob;
 use js_sys::Array;
@@ -12,24 +12,24 @@ use crate::act::Act;
 use crate::browser::{dom, files, slice};
 use crate::opening::waiting;
 
-/// How many events are written between two looks at the clock.
+/// The number of events written between checks of the slice's budget.
 const EVENTS_AT_ONCE: usize = 64;
-/// From so many bytes on a piece is handed to the browser.
+/// The size at which a chunk is handed to the browser.
 const PIECE_BYTES: usize = 1_048_576;
-/// After which time the page says how far it is, in milliseconds: what is quicker needs no word.
+/// The delay before the progress card appears.
 const SAID_AFTER_MS: f64 = 300.0;
-/// How far apart two drawings of the progress are, in milliseconds.
+/// The interval between redraws of the progress.
 const DRAW_EVERY_MS: f64 = 100.0;
 
-/// A run that is being written.
+/// An export in progress.
 pub(super) struct Writing {
     name: String,
-    /// The run as it was when this began: the one at hand may go on.
+    /// A copy of the run from when the export began, since the current run may continue.
     session: Session,
-    /// How many of its events are written.
+    /// The number of events written so far.
     written: usize,
     text: Vec<u8>,
-    /// What the browser has of it.
+    /// The chunks already handed to the browser.
     pieces: Array,
     began_ms: f64,
     drawn_ms: f64,
@@ -41,7 +41,7 @@ impl Writing {
         Self { name, session, written: 0, text: Vec::new(), pieces, began_ms, drawn_ms: began_ms }
     }
 
-    /// Goes on while there is time; whether all is written.
+    /// Writes while there is time; returns whether it is done.
     fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
         let events = self.session.events();
         while self.written < events.len() {
@@ -67,7 +67,7 @@ impl Writing {
 }
 
 impl Playground {
-    /// Goes on for the time of a slice; whether there is something to draw.
+    /// Writes for one slice; returns whether to render.
     pub(super) fn write_on(&mut self) -> bool {
         let Some(writing) = &mut self.writing else { return false };
         if !writing.go_on(slice::begin()) {
@@ -94,7 +94,7 @@ impl Playground {
         }
     }
 
-    /// Says how far the file is, if that takes its time.
+    /// The progress card of a slow export.
     pub(super) fn writing(&self) -> Html {
         let is_said = |writing: &&Writing| dom::now_ms() - writing.began_ms >= SAID_AFTER_MS;
         let Some(writing) = self.writing.as_ref().filter(is_said) else { return Html::default() };

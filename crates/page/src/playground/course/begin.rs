@@ -1,4 +1,4 @@
-//! An exercise begins: its cluster is set up beside what is shown, a slice at a time.
+//! Starts an exercise. Its cluster is set up in the background, in slices.
 
 use std::sync::Arc;
 
@@ -17,13 +17,13 @@ use crate::playground::opening::Way;
 use crate::playground::{Playground, history};
 use crate::time::speed::DEFAULT_SPEED;
 
-/// With what an exercise begins.
+/// The initial state of an exercise.
 pub(super) enum Beginning {
-    /// With nothing.
+    /// A new attempt.
     Anew,
-    /// With what was kept of it.
+    /// The saved progress.
     GoesOn,
-    /// With what somebody handed in.
+    /// A submission from a file.
     Submitted(Submission),
 }
 
@@ -73,7 +73,7 @@ impl Playground {
             self.runs = Branches::new(session, "your attempt");
         }
         if let Some(command) = last {
-            // What can't be done again wasn't done then, either.
+            // A command that fails now also failed originally.
             self.runs.apply(command).ok();
         }
         self.surveys = crate::playground::Surveys::default();
@@ -93,8 +93,8 @@ impl Playground {
     }
 }
 
-/// The exercise's cluster where its step has it stand, with what was set and done before, as far as it can be done again.
-/// The last command is to be given then, so that it can be undone.
+/// Opens the exercise's cluster at its starting time and replays the earlier attempt as far as possible. The last
+/// command is returned separately, so that the caller can apply it as an action that can be undone.
 fn resume(opened: &Opened, attempt: Option<Submission>) -> (Opening, Option<Command>) {
     let exercise = &opened.exercise;
     let stands_at = opened.asks_at();
@@ -108,7 +108,7 @@ fn resume(opened: &Opened, attempt: Option<Submission>) -> (Opening, Option<Comm
     let own = &exercise.scenario;
     let all = own.overrides.iter().chain(&submission.overrides).cloned().collect::<Vec<_>>();
     let scenario = Scenario::parse_with(&own.file_name(), &own.source, &all).map_or_else(|_| Arc::clone(own), Arc::new);
-    // What comes after the end counts for nothing, and could be years away.
+    // Commands after the end don't count, and could be years away.
     submission.commands.retain(|timed| timed.at.since(Time::ZERO) <= own.until);
     submission.commands.sort_by_key(|timed| timed.at);
     let last = submission.commands.pop();

@@ -1,4 +1,4 @@
-//! A run in which an attempt fails, shown in the place of the learner's own: that one stays as it is.
+//! Shows a run in which the attempt fails. The learner's own run is set aside unchanged.
 
 use replicarium_engine::sim::Span;
 use replicarium_session::{Branches, Session};
@@ -7,11 +7,11 @@ use super::show_from_the_top;
 use crate::browser::dom;
 use crate::playground::{Playground, Surveys};
 
-/// How long before the first thing that the examiner did the run is taken up, so that one sees it happen.
+/// Playback starts this long before the examiner's first command, so that the learner sees it happen.
 const BEFORE: Span = Span::from_millis(50);
 
 impl Playground {
-    /// The run that is the learner's attempt, whatever is shown.
+    /// The learner's own run, even while a counterexample is shown.
     pub(super) fn attempt(&self) -> &Session {
         let aside = self.course.as_ref().and_then(|course| course.aside.as_ref());
         aside.unwrap_or(&self.runs).session()

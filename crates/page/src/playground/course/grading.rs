@@ -1,4 +1,4 @@
-//! Handing in: an attempt is graded between two frames, and can be saved as a submission.
+//! Grades an attempt in slices, and saves it as a submission.
 
 use replicarium_course::{Grading, Provenance, Secret, Submission};
 use replicarium_engine::sim::Content;
@@ -12,10 +12,10 @@ use crate::course::{CourseAct, assignment};
 use crate::labels::Shared;
 use crate::playground::Playground;
 
-/// How long a slice of grading may take, in milliseconds.
+/// The time budget of one slice of grading.
 const SLICE_MS: f64 = 8.0;
 
-/// What an embedding page gets: the grade, and the submission, from which anybody gets the same grade again.
+/// The result sent to an embedding page: the grade, and the submission that reproduces it.
 #[derive(Serialize)]
 struct Handed {
     grade: GradeReport,
@@ -50,7 +50,7 @@ impl Playground {
         }
     }
 
-    /// Grades what came as a file, as it is in that file, and what had been graded before it was taken up again.
+    /// Grades a submission file as it is, or regrades a resumed attempt that was graded before.
     pub(super) fn grade_again(&mut self) {
         let Some(opened) = self.opened() else { return };
         if let Some(submission) = opened.submitted.clone() {
@@ -146,7 +146,7 @@ impl Playground {
         }
     }
 
-    /// Finds out what came of the answers that were locked in.
+    /// Checks the locked-in answers for one slice.
     pub(super) fn decide_further(&mut self) {
         let Some(CourseState { opened: Some(opened), deciding, .. }) = &mut self.course else { return };
         let until_ms = dom::now_ms() + SLICE_MS;
@@ -171,7 +171,7 @@ impl Playground {
     }
 }
 
-/// The name of a submission's file: those of a class can lie in one folder.
+/// The name of a submission's file. It includes the student's name, so that a class can share one folder.
 fn file_name(submission: &Submission) -> String {
     let typed = submission.name.as_deref().unwrap_or_default();
     let words = typed.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());

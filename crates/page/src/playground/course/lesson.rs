@@ -1,4 +1,4 @@
-//! How an exercise goes from step to step, and how far its run may go meanwhile.
+//! The steps of an exercise, and how far its run may advance in each.
 
 use replicarium_engine::sim::{Span, Time};
 
@@ -9,7 +9,7 @@ use crate::labels;
 use crate::playground::Playground;
 
 impl Playground {
-    /// How far the run may go now without a stop, if the step at hand says so.
+    /// Clamps `until` to the next point at which the current step pauses the run.
     pub(in crate::playground) fn bounded(&self, until: Time) -> Time {
         let now = self.session().now();
         let last_command = self.last_command_at().filter(|at| now < *at);
@@ -21,23 +21,23 @@ impl Playground {
         self.bound().is_some_and(|bound| self.session().now() >= bound)
     }
 
-    /// Where the learner's run may go no further.
+    /// The time past which the learner's run may not advance.
     fn bound(&self) -> Option<Time> {
         self.moment_of(Opened::bound)
     }
 
-    /// The last moment at which a command counts, if the run goes on after it.
+    /// The deadline for commands, if the run continues after it.
     fn last_command_at(&self) -> Option<Time> {
         self.moment_of(Opened::last_command_at)
     }
 
-    /// A moment of the learner's own run; a counterexample has none.
+    /// A time in the learner's own run; `None` while a counterexample is shown.
     fn moment_of(&self, find: impl Fn(&Opened) -> Option<Span>) -> Option<Time> {
         let is_aside = self.course.as_ref().is_some_and(|course| course.aside.is_some());
         self.opened().filter(|_| !is_aside).and_then(find).map(|at| self.session().start() + at)
     }
 
-    /// Pauses where the run may go no further, and where the last command may be given.
+    /// Pauses at the run's bound and at the deadline for commands.
     pub(in crate::playground) fn mind_bound(&mut self, from: Time) {
         let now = self.session().now();
         if !self.playing {
@@ -54,7 +54,7 @@ impl Playground {
         }
     }
 
-    /// Says that a command would come too late, if it would; then there is a way back.
+    /// Whether it is too late for a command. If so, it shows a toast that offers to rewind.
     pub(super) fn is_too_late(&mut self) -> bool {
         let now = self.session().now();
         let is_work = self.opened().is_some_and(|opened| opened.step == Step::Work);
@@ -74,7 +74,7 @@ impl Playground {
         is_over
     }
 
-    /// Tells something at the end of the run, with the way to its beginning.
+    /// Shows a toast that offers to rewind to the start.
     fn offer_way_back(&mut self, told: String, error: bool) {
         self.offer(told, error, "Back to the start", || Act::ToStart);
     }
@@ -92,7 +92,7 @@ impl Playground {
                 self.hand_in();
             }
             Step::Work if is_answered => self.hand_in(),
-            // The button that was pressed is gone; the next question is where one goes on.
+            // The pressed button is gone, so focus the next question.
             Step::Happened | Step::Work => dom::focus_later("form.ask fieldset:enabled :is(input, button)".to_owned()),
             Step::Observe | Step::Why | Step::Challenge => {}
         }

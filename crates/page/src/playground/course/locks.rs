@@ -1,4 +1,4 @@
-//! What the page shows of the locks of an exercise as a whole.
+//! The page-wide effects of an exercise's locks.
 
 use replicarium_course::Allowed;
 use yew::prelude::*;
@@ -7,7 +7,7 @@ use crate::locks::Locks;
 use crate::playground::Playground;
 
 impl Playground {
-    /// What is left out while it is locked, as classes of the whole.
+    /// The CSS classes that reflect the locks.
     pub(in crate::playground) fn locks(&self) -> Classes {
         let Some(opened) = self.opened() else { return Classes::new() };
         let watched = opened.exercise.kind.is_of_questions().then(|| "locks-all".to_owned());
@@ -15,23 +15,23 @@ impl Playground {
         watched.into_iter().chain(unexplained).chain(["exercising".to_owned()]).collect()
     }
 
-    /// What is locked now, for the controls that show it.
+    /// The current locks, for the controls that show them.
     pub(in crate::playground) fn locked(&self) -> Locks {
         let is_aside = self.course.as_ref().is_some_and(|course| course.aside.is_some());
         Locks::new(self.opened(), is_aside)
     }
 
-    /// What may be set and done, if an exercise is open.
+    /// The allowed settings and commands, if an exercise is open.
     pub(in crate::playground) fn allowed(&self) -> Option<Allowed> {
         self.opened().map(|opened| opened.exercise.allowed.clone())
     }
 
-    /// Whether what explains the run is still locked.
+    /// Whether the run's explanations are still locked.
     pub(in crate::playground) fn hides_explanations(&self) -> bool {
         self.opened().is_some_and(|opened| opened.lock_on_explanations().is_some())
     }
 
-    /// What stands under locked tools.
+    /// The note below the locked tools.
     pub(in crate::playground) fn lock_note(&self) -> Option<String> {
         let opened = self.opened()?;
         let because = opened.exercise.allowed.because.trim();

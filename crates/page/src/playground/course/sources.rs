@@ -1,4 +1,4 @@
-//! Which course is open: the one that comes with the page, one from an address or from files, or the draft of an exercise.
+//! Selects the course: the built-in one, one from a URL or from files, or the editor's draft.
 
 use replicarium_course::Course;
 
@@ -13,7 +13,7 @@ use crate::labels::Shared;
 use crate::playground::Playground;
 
 impl Playground {
-    /// Opens a course if none is open, or if one leaves the draft of an exercise or comes to it.
+    /// Opens a course if none is open, or when switching to or from the draft.
     pub(super) fn enter_course(&mut self, is_draft: bool) {
         let was_draft = self.course.as_ref().map(|course| course.source == Source::Draft);
         if was_draft != Some(is_draft) {
@@ -22,7 +22,7 @@ impl Playground {
         }
     }
 
-    /// Has the map fetched, if it isn't there yet.
+    /// Fetches the map unless it is already loaded.
     pub(super) fn fetch_map(&self) {
         let Some(course) = self.course.as_ref().filter(|course| course.map.is_none()) else { return };
         let (source, act) = (course.source.clone(), self.act.clone());
@@ -32,7 +32,7 @@ impl Playground {
         });
     }
 
-    /// Has the text of an exercise fetched; `name` is its short name, or the name of an earlier revision.
+    /// Fetches an exercise's text; `name` is its ID, or the name of an earlier revision.
     pub(super) fn fetch_text(&self, id: String, name: String) {
         let Some(course) = &self.course else { return };
         let (source, act) = (course.source.clone(), self.act.clone());
@@ -96,7 +96,7 @@ impl Playground {
         });
     }
 
-    /// Opens a course of files, or says what is wrong with it; then nothing changes.
+    /// Opens files as a course. If they are invalid, it reports the error and changes nothing.
     pub(super) fn files_read(&mut self, folder: String, read: Result<Vec<(String, String)>, String>) {
         if let Ok([(name, text)]) = read.as_deref()
             && self.open_submission(name, text)
@@ -113,17 +113,17 @@ impl Playground {
         }
     }
 
-    /// Goes over to another course; the tab keeps it over a reload.
+    /// Switches to another course, which the tab remembers across reloads.
     pub(super) fn change_course(&mut self, source: Source) {
         self.close_exercise();
-        // What was wrong with another one is settled.
+        // Any error was about the previous course.
         self.toast = None;
         source.keep();
         self.course = Some(CourseState::new(Some(source)));
         self.fetch_map();
     }
 
-    /// Goes to the address of the map, or of the editor while its draft is tried; it is opened when the browser says so.
+    /// Navigates to the map, or to the editor during a preview. The page follows on the `hashchange` event.
     pub(in crate::playground) fn go_to_map(&self) {
         let is_draft = self.course.as_ref().is_some_and(|course| course.source == Source::Draft);
         let to = if is_draft { format!("#{}", editor::ADDRESS) } else { address(None) };

@@ -1,4 +1,4 @@
-//! A submission from a file: its exercise opens as it was handed in, and is graded again.
+//! Opens a submission file: its exercise is restored as submitted and graded again.
 
 use replicarium_course::Submission;
 
@@ -7,7 +7,7 @@ use crate::course::address;
 use crate::playground::Playground;
 
 impl Playground {
-    /// Opens a text if it is a submission, or says what is wrong with it; tells whether it is one.
+    /// Opens a text if it is a submission, or reports its error; returns whether it is one.
     pub(in crate::playground) fn open_submission(&mut self, file: &str, text: &str) -> bool {
         if !is_submission(text) {
             return false;
@@ -30,7 +30,7 @@ impl Playground {
     }
 }
 
-/// Whether a text says of itself that it is a submission, before its first table.
+/// Whether a text has a `submission` field before its first table.
 fn is_submission(text: &str) -> bool {
     let mut fields = text.lines().map(str::trim).take_while(|line| !line.starts_with('['));
     fields.any(|line| line.strip_prefix("submission").is_some_and(|rest| rest.trim_start().starts_with('=')))

@@ -1,4 +1,4 @@
-//! Which revision and which variant of an exercise open once its text has come.
+//! Selects the revision and the variant of an exercise once its text has loaded.
 
 use replicarium_course::{Exercise, revision_name};
 

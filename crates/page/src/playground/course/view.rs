@@ -1,4 +1,4 @@
-//! What is drawn of the course.
+//! The course's views.
 
 use replicarium_engine::sim::Time;
 use replicarium_scenario::TimedCommand;
@@ -18,7 +18,7 @@ use crate::lesson::Lesson;
 use crate::playground::Playground;
 
 impl Playground {
-    /// The map, if it is what is shown.
+    /// The map, if it is the current page.
     pub(in crate::playground) fn view_map(&self) -> Option<Html> {
         let course = self.course.as_ref().filter(|course| course.opened.is_none())?;
         let act = &self.act;
@@ -89,7 +89,7 @@ impl Playground {
         })
     }
 
-    /// The run at hand, as the editor takes it.
+    /// The current run, as input for the editor.
     fn material(&self) -> Material {
         let session = self.session();
         let start = session.start();
@@ -115,7 +115,7 @@ impl Playground {
     }
 }
 
-/// The short names of the exercises of the course, which links may lead to.
+/// The IDs of the course's exercises, which links may refer to.
 fn known(course: &CourseState) -> Vec<String> {
     course.map.iter().flat_map(|map| &map.entries).map(|entry| entry.id.clone()).collect()
 }
