@@ -186,7 +186,7 @@ pub(crate) enum Act {
     HistoryChosen(Vec<web_sys::File>),
     HistoryLoaded(Result<HistorySource, String>),
     /// Indexes more events of a newly opened run.
-    ReadOn,
+    IndexSlice,
     /// Starts the audit.
     Audit,
     AuditSlice,
@@ -228,7 +228,7 @@ pub(crate) enum Act {
     Copied(bool),
     Export(Export),
     /// Continues a long export.
-    WriteOn,
+    WriteSlice,
     StopWriting,
     Exported(String, Option<web_sys::Blob>),
     NextTheme,

@@ -40,10 +40,10 @@ use yew::prelude::*;
 
 use self::branches::Surveys;
 use self::engine_notice::EngineNotice;
-use self::opening::Awaited;
+use self::opening::PendingOpen;
 use self::pace::Frames;
-use self::policy::Rules;
-use self::shelf::Shelf;
+use self::policy::PolicyPanels;
+use self::shelf::SaveState;
 use self::steps::Search;
 use self::writing::Writing;
 use crate::act::{Act, Dialog, Tab, UnreadableRun};
@@ -96,7 +96,7 @@ struct Toast {
     text: String,
     error: bool,
     /// An optional button, with its label.
-    way: Option<(String, Callback<MouseEvent>)>,
+    button: Option<(String, Callback<MouseEvent>)>,
     /// Dismisses the toast.
     _timer: Timeout,
 }
@@ -129,9 +129,9 @@ pub(crate) struct Props {
 
 pub(crate) struct Playground {
     runs: Branches,
-    shelf: Shelf,
+    save_state: SaveState,
     /// The run that is being opened, if one is.
-    awaited: Option<Awaited>,
+    pending_open: Option<PendingOpen>,
     attempts: Attempts,
     scene: Snapshot,
     timeline: Timeline,
@@ -196,7 +196,7 @@ pub(crate) struct Playground {
     /// Announcements that are never dropped, however long the queue is.
     announced: Vec<String>,
     speaking: Option<Timeout>,
-    rules: Rules,
+    panels: PolicyPanels,
     room: NodeRef,
     /// Observes the size of `room`, which depends on the footer, the tools and the panes.
     watched: Option<Watched>,
@@ -233,8 +233,8 @@ impl Component for Playground {
             scene,
             attempts: Attempts::new(runs.session()),
             runs,
-            shelf: Shelf::new(id),
-            awaited: None,
+            save_state: SaveState::new(id),
+            pending_open: None,
             diagram: Diagrammer::default(),
             moments: Moments::default(),
             tab_before: None,
@@ -265,24 +265,24 @@ impl Component for Playground {
             unspoken: Vec::new(),
             announced: Vec::new(),
             speaking: None,
-            rules: Rules::default(),
+            panels: PolicyPanels::default(),
             room: NodeRef::default(),
             watched: None,
-            _listeners: outside::listen(&act).into_iter().chain(shelf::keep_when_hidden(ctx.link())).collect(),
+            _listeners: outside::listen(&act).into_iter().chain(shelf::save_when_hidden(ctx.link())).collect(),
             act,
         };
         if let Some((text, is_error)) = told {
-            page.tell(text, is_error);
+            page.notify(text, is_error);
         }
         if let Some(run) = unreadable {
             page.keep_unreadable(run);
         }
         crate::browser::history::replace(page.runs.current());
-        page.look_again();
+        page.restore_view_settings();
         page.refresh_engine_notice();
         if is_restored {
             page.changed();
-            page.tell("Your run was restored after the reload.".to_owned(), false);
+            page.notify("Your run was restored after the reload.".to_owned(), false);
         }
         let fragment = crate::browser::dom::fragment();
         if addressed(&fragment).is_some() {
@@ -303,8 +303,8 @@ impl Component for Playground {
         let is_frame = matches!(act, Act::Frame(_));
         let render = match act {
             // Background work continues in every mode.
-            Act::ReadOn => self.read_on(),
-            Act::WriteOn => self.write_on(),
+            Act::IndexSlice => self.index_slice(),
+            Act::WriteSlice => self.write_slice(),
             act => self.act(act),
         };
         if is_frame && !render {
@@ -317,9 +317,9 @@ impl Component for Playground {
         self.inspect();
         self.judge();
         self.draw_space_time();
-        self.keep_flags();
-        self.keep_rules();
-        self.read_later();
+        self.update_flags();
+        self.update_panels();
+        self.schedule_indexing();
         self.arm();
         render
     }
@@ -374,7 +374,7 @@ impl Component for Playground {
                         </div>
                         <div key="tools" class={"tools-row"}>
                             <ChaosPanel key="chaos" tally={self.tally()} settings={self.settings_now()} runs={self.is_in_chaos()}
-                                start={self.session().start()} is_open={self.rules.chaos_is_open} speed={self.speed} act={act.clone()} />
+                                start={self.session().start()} is_open={self.panels.chaos_is_open} speed={self.speed} act={act.clone()} />
                             { self.foot() }
                             if let Some(note) = self.lock_note() {
                                 <p key="locks" class="lock-note" data-testid="locks">{ note }</p>
@@ -383,11 +383,11 @@ impl Component for Playground {
                         <div key="waiting" class="waiting">{ self.waiting() }{ self.writing() }</div>
                         <div key="toasts" class="toasts">{ self.toast() }</div>
                     </section>
-                    if self.rules.is_open {
+                    if self.panels.is_open {
                         <Drawer key="policy" scenario={scenario.clone()} settings={self.settings_now()} allowed={self.allowed()} act={act.clone()} />
                     } else {
                     <Panes key="panes" tab={self.tab} view={calm.clone()} start={self.session().start()} figures={self.figures.clone()} broken={self.broken.clone()} selected={self.inspected} lines={self.lines.1.clone()} failures={self.failures(calm)}
-                        audit={self.inquiry.as_ref().map(|inquiry| inquiry.shown.clone())} event={self.told()}
+                        audit={self.inquiry.as_ref().map(|inquiry| inquiry.shown.clone())} event={self.pinned_details()}
                         moment={self.moments.shown.clone()} {locks} act={act.clone()} />
                     }
                 </main>
@@ -452,7 +452,7 @@ impl Playground {
         html! {
             <div class={classes!("toast", toast.error.then_some("error"))} role={if toast.error { "alert" } else { "status" }} data-testid="toast">
                 <span>{ &toast.text }</span>
-                if let Some((label, onclick)) = &toast.way {
+                if let Some((label, onclick)) = &toast.button {
                     <button class="way" data-testid="toast-way" {onclick}>{ label }</button>
                 }
                 <button class="icon quiet" aria-label="Dismiss" onclick={Callback::from(move |_: MouseEvent| act.emit(Act::DismissToast))}>{ "✕" }</button>

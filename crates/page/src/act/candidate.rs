@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn another_encoding_is_read_with_a_note_and_what_is_no_text_is_refused() {
+    fn another_encoding_is_read_with_a_note_and_binary_is_refused() {
         let candidate =
             Candidate::dropped("slow.toml", b"version = 2\ntitle = \"\xc9t\xe9\"").expect("it is a scenario");
         assert_eq!(candidate.read.map(|scenario| scenario.title.clone()), Ok("Été".to_owned()));
@@ -52,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mistake_is_one_sentence_with_file_line_and_field() {
+    fn an_error_names_the_file_line_and_field() {
         let text = Scenario::all()[0].source.replace("verdict = \"safe\"", "verdict = \"fine\"");
         let sentence = Candidate::chosen("mine.toml".to_owned(), text.as_bytes()).read.expect_err("there is a mistake");
         assert!(sentence.starts_with("mine.toml, line ") && sentence.ends_with('.'), "{sentence}");

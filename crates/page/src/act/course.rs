@@ -71,9 +71,9 @@ pub(crate) enum CourseAct {
     /// Shows the map.
     Map,
     /// The result of fetching the map.
-    MapCame(Box<(Source, Result<Course, String>)>),
+    MapLoaded(Box<(Source, Result<Course, String>)>),
     /// The result of fetching an exercise's text.
-    TextCame(String, Result<String, String>),
+    TextLoaded(String, Result<String, String>),
     /// Downloads the stored progress that can't be read.
     DownloadUnreadable,
     DeleteUnreadable,
@@ -85,14 +85,14 @@ pub(crate) enum CourseAct {
     /// Locks the answer in.
     Lock(String),
     /// Advances to the next step.
-    GoOn,
+    NextStep,
     Back(Step),
     /// Seeks to a time in the run.
     See(Span),
     /// Shows the next hint.
     Hint,
     /// Grades the attempt.
-    HandIn,
+    Submit,
     GradeSlice,
     /// Continues checking the locked-in answers.
     DecideSlice,

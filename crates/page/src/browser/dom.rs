@@ -108,16 +108,16 @@ pub(crate) fn show_later(element: yew::NodeRef) {
 }
 
 /// The most event loop turns to wait for an element that should get the focus.
-const TURNS_TO_COME: u32 = 100;
+const TURNS_TO_APPEAR: u32 = 100;
 
 /// The most turns to wait for a render. Yew defers part of a slow render to a later turn.
 const TURNS_TO_DRAW: u32 = 3;
 
 /// Waits until a condition holds, for at most this many event loop turns.
-async fn turns(most: u32, is_so: impl Fn() -> bool) {
+async fn turns(most: u32, condition: impl Fn() -> bool) {
     for _ in 0..most {
         TimeoutFuture::new(0).await;
-        if is_so() {
+        if condition() {
             return;
         }
     }
@@ -126,7 +126,7 @@ async fn turns(most: u32, is_so: impl Fn() -> bool) {
 /// Focuses the first element that matches a selector, once it exists.
 pub(crate) fn focus_later(selector: String) {
     spawn_local(async move {
-        turns(TURNS_TO_COME, || is_there(&selector)).await;
+        turns(TURNS_TO_APPEAR, || is_there(&selector)).await;
         focus(&selector);
     });
 }
@@ -166,9 +166,9 @@ pub(crate) fn focus_in_place(element: Element) {
 }
 
 /// Focuses the first element that matches a selector, and scrolls it to the top so that what follows is visible too.
-pub(crate) fn focus_in_sight_later(selector: &'static str) {
+pub(crate) fn focus_and_scroll_later(selector: &'static str) {
     spawn_local(async move {
-        turns(TURNS_TO_COME, || is_there(selector)).await;
+        turns(TURNS_TO_APPEAR, || is_there(selector)).await;
         focus(selector);
         if let Some(element) = find(selector) {
             element.scroll_into_view();

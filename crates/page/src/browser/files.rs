@@ -11,7 +11,7 @@ use yew::{Callback, TargetCast};
 use crate::browser::dom;
 
 /// The largest accepted file.
-pub(crate) const MOST_BYTES: u64 = 4 * 1024 * 1024;
+pub(crate) const MAX_FILE_BYTES: u64 = 4 * 1024 * 1024;
 
 /// How a file can be shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -109,7 +109,7 @@ pub(crate) fn refusal(name: &str, bytes: f64) -> Option<String> {
     // Sizes of files are whole numbers far below 2^53.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
     let bytes = bytes as u64;
-    (bytes > MOST_BYTES).then(|| format!("{name} is {bytes} bytes. The limit is 4 MiB ({MOST_BYTES} bytes)."))
+    (bytes > MAX_FILE_BYTES).then(|| format!("{name} is {bytes} bytes. The limit is 4 MiB ({MAX_FILE_BYTES} bytes)."))
 }
 
 #[cfg(test)]
@@ -117,16 +117,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_limit_counts_in() {
+    fn the_size_limit_is_inclusive() {
         assert!(refusal("a.bin", 4_194_304.0).is_none());
         assert!(
             refusal("a.bin", 4_194_305.0)
-                .is_some_and(|told| told.contains("4194305 bytes") && told.contains("4194304 bytes"))
+                .is_some_and(|message| message.contains("4194305 bytes") && message.contains("4194304 bytes"))
         );
     }
 
     #[test]
-    fn a_look_comes_from_name_and_bytes() {
+    fn the_preview_kind_depends_on_name_and_content() {
         assert_eq!(look("a.png", &Content::new(b"x")), Look::Image);
         assert_eq!(look("notes", &Content::new(b"hello")), Look::Text);
         assert_eq!(look("notes.txt", &Content::new(&[0xff, 0xfe])), Look::Bytes);

@@ -24,7 +24,7 @@ pub(crate) fn replace(branch: BranchId) {
 }
 
 /// Sets the current entry's branch, and removes the link of a run that was not opened from the address.
-pub(crate) fn leave_link(branch: BranchId) {
+pub(crate) fn clear_link(branch: BranchId) {
     if let Some(window) = dom::window()
         && let Ok(history) = window.history()
     {

@@ -6,7 +6,7 @@ use web_sys::{CustomEvent, CustomEventInit};
 use crate::browser::dom;
 
 /// Dispatches a custom event on the window, with the text as its detail.
-pub(crate) fn tell(event: &str, text: &str) {
+pub(crate) fn emit(event: &str, text: &str) {
     let details = CustomEventInit::new();
     details.set_detail(&text.into());
     if let Some(window) = dom::window()

@@ -85,7 +85,7 @@ const DRAWN: [&str; 37] = [
     "stroke-dasharray",
 ];
 /// Image pixels per CSS pixel, so that the image is sharp on a slide.
-const SHARPNESS: f64 = 2.0;
+const PIXEL_RATIO: f64 = 2.0;
 /// The longest side of an image in pixels. Browsers refuse much larger canvases.
 const LONGEST_SIDE: f64 = 8_000.0;
 
@@ -105,11 +105,11 @@ pub(super) fn standalone(element: &Element) -> Option<String> {
     for at in 0..shown.length() {
         let (Some(shown), Some(copied)) = (shown.get(at), copied.get(at)) else { continue };
         let (Ok(shown), Ok(copied)) = (shown.dyn_into::<Element>(), copied.dyn_into::<Element>()) else { continue };
-        if !dress(&shown, &copied)? {
+        if !inline_style(&shown, &copied)? {
             gone.push(copied);
         }
     }
-    dress(element, &copy)?;
+    inline_style(element, &copy)?;
     gone.iter().for_each(Element::remove);
     XmlSerializer::new().ok()?.serialize_to_string(&copy).ok()
 }
@@ -119,7 +119,7 @@ pub(super) fn style_of(element: &Element) -> Option<CssStyleDeclaration> {
 }
 
 /// Inlines the computed style into a copied element and strips its other attributes; returns whether it is visible.
-fn dress(shown: &Element, copied: &Element) -> Option<bool> {
+fn inline_style(shown: &Element, copied: &Element) -> Option<bool> {
     let style = style_of(shown)?;
     let value = |name: &str| style.get_property_value(name).unwrap_or_default();
     if value("display") == "none" || value("visibility") == "hidden" {
@@ -127,11 +127,11 @@ fn dress(shown: &Element, copied: &Element) -> Option<bool> {
     }
     let is_text = matches!(shown.tag_name().as_str(), "text" | "tspan");
     let wanted = STYLES.iter().filter(|(name, _)| is_text || !OF_TEXT.contains(name));
-    let said = wanted.filter_map(|(name, usual)| {
+    let declarations = wanted.filter_map(|(name, usual)| {
         let value = value(name).replace('"', "'");
         (value != *usual).then(|| format!("{name}:{value}"))
     });
-    let said: Vec<String> = said.collect();
+    let declarations: Vec<String> = declarations.collect();
     for name in copied.get_attribute_names().iter().filter_map(|name| name.as_string()) {
         if !DRAWN.contains(&name.as_str()) {
             copied.remove_attribute(&name).ok();
@@ -144,7 +144,7 @@ fn dress(shown: &Element, copied: &Element) -> Option<bool> {
             copied.set_attribute("style", &format!("opacity:{opacity}")).ok();
         }
     } else {
-        copied.set_attribute("style", &said.join(";")).ok();
+        copied.set_attribute("style", &declarations.join(";")).ok();
     }
     Some(true)
 }
@@ -159,8 +159,8 @@ pub(super) fn with_ground(svg: &str, over: &str) -> Option<String> {
 /// Renders a drawing as a PNG and passes it to `done`, or `None` if the browser can't.
 pub(crate) fn png(drawing: &Drawing, done: impl FnOnce(Option<web_sys::Blob>) + 'static) {
     let Some(image) = HtmlImageElement::new().ok() else { return done(None) };
-    let sharpness = SHARPNESS.min(LONGEST_SIDE / drawing.width.max(drawing.height).max(1.0));
-    let (width, height) = ((drawing.width * sharpness).round(), (drawing.height * sharpness).round());
+    let pixel_ratio = PIXEL_RATIO.min(LONGEST_SIDE / drawing.width.max(drawing.height).max(1.0));
+    let (width, height) = ((drawing.width * pixel_ratio).round(), (drawing.height * pixel_ratio).round());
     let url = ObjectUrl::from(Blob::new_with_options(drawing.svg.as_str(), Some("image/svg+xml")));
     image.set_src(&url);
     let loaded = image.decode();

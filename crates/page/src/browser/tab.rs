@@ -55,7 +55,7 @@ pub(crate) fn look() -> Option<String> {
 }
 
 /// Stores the view settings.
-pub(crate) fn remember_look(look: &str) {
+pub(crate) fn remember_view_settings(look: &str) {
     keep(LOOK, look);
 }
 

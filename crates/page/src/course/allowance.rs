@@ -63,10 +63,10 @@ fn most(exercise: &Exercise) -> Vec<String> {
         ("setting", limits.settings),
         ("server", limits.servers),
     ];
-    let told = |(what, most): (&str, Option<u32>)| {
+    let describe = |(what, most): (&str, Option<u32>)| {
         most.map(|most| format!("{most} {what}{}", if most == 1 { "" } else { "s" }))
     };
-    most.into_iter().filter_map(told).collect()
+    most.into_iter().filter_map(describe).collect()
 }
 
 #[cfg(test)]

@@ -97,7 +97,7 @@ fn work(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callb
                     </ul>
                     { allowance::draw(opened, act) }
                     if opened.graded.is_none() {
-                        { button("Submit", "hand-in", "primary", || CourseAct::HandIn, act) }
+                        { button("Submit", "hand-in", "primary", || CourseAct::Submit, act) }
                     }
                     { button("Start over", "again", "", || CourseAct::Again, act) }
                 </div>

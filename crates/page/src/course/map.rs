@@ -21,10 +21,10 @@ const CHALLENGES: [(Kind, &str, &str); 4] = [
 
 pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
     let Some(course) = &state.map else {
-        let told = state.failed.as_ref().map_or("Loading the course…", |failed| failed.as_str());
+        let status = state.failed.as_ref().map_or("Loading the course…", |failed| failed.as_str());
         return html! {
             <main key="map" class="course">
-                <div class="loading" role="status" data-testid="course-waiting"><p class={state.failed.as_ref().map(|_| "alarm")}>{ told }</p>if state.failed.is_some() { { built_in(state, act) } }</div>
+                <div class="loading" role="status" data-testid="course-waiting"><p class={state.failed.as_ref().map(|_| "alarm")}>{ status }</p>if state.failed.is_some() { { built_in(state, act) } }</div>
             </main>
         };
     };
@@ -33,7 +33,7 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
             <div key="path" class="path">
                 <div key="head" class="path-head">
                     <div key="title"><h1 tabindex="-1">{ &course.title }</h1><p>{ about(course) }</p></div>
-                    { go_on(state, course) }
+                    { continue_link(state, course) }
                 </div>
                 if let Some(failed) = &state.failed {
                     <p key="failed" role="alert" class="alarm">{ failed }{ " " }{ built_in(state, act) }</p>
@@ -88,7 +88,7 @@ fn for_teachers(act: &Callback<Act>) -> Html {
 }
 
 /// An exercise's status: a symbol, a CSS class and a label.
-fn standing(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
+fn status_of(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
     match kept {
         Some(kept) if kept.done && kept.right < kept.asked => {
             ("•", "done partly", format!("finished, {} of {} correct", kept.right, kept.asked))
@@ -110,7 +110,7 @@ fn standing(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
 }
 
 fn lesson(index: usize, entry: &Entry, state: &CourseState) -> Html {
-    let (mark, class, word) = standing(state.progress.kept.get(&entry.id));
+    let (mark, class, word) = status_of(state.progress.kept.get(&entry.id));
     let word = if word.is_empty() { format!("{} min", entry.minutes) } else { word };
     html! {
         <li key={entry.id.clone()} class={class}>
@@ -135,7 +135,7 @@ fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &Cou
             <h3><b>{ title }</b>{ " " }<small>{ about }</small><span class="count">{ format!("{done} of {}", of_kind.len()) }</span></h3>
             <ul>
                 { for of_kind.into_iter().map(|entry| {
-                    let (mark, class, word) = standing(state.progress.kept.get(&entry.id));
+                    let (mark, class, word) = status_of(state.progress.kept.get(&entry.id));
                     html! {
                         <li key={entry.id.clone()} class={class}>
                             <a href={address(Some(&entry.id))} title={entry.summary.clone()} data-testid={format!("challenge-{}", entry.id)}>
@@ -152,7 +152,7 @@ fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &Cou
 }
 
 /// The link to the last unfinished exercise, or else to the next one.
-fn go_on(state: &CourseState, course: &Course) -> Html {
+fn continue_link(state: &CourseState, course: &Course) -> Html {
     let last = state.progress.last.as_ref().and_then(|id| course.entry(id));
     let is_open = |entry: &&Entry| state.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
     let has_lessons = course.lessons().next().is_some();
@@ -161,8 +161,8 @@ fn go_on(state: &CourseState, course: &Course) -> Html {
     let Some(entry) = stopped.or_else(next) else {
         return html! { <p key="all" class="go-on">{ if has_lessons { "You have completed every lesson." } else { "You have solved every challenge." } }</p> };
     };
-    let (_, _, word) = standing(state.progress.kept.get(&entry.id));
-    let (label, told) = if word.is_empty() {
+    let (_, _, word) = status_of(state.progress.kept.get(&entry.id));
+    let (label, status) = if word.is_empty() {
         ("Start", format!("{} min", entry.minutes))
     } else {
         (
@@ -172,7 +172,7 @@ fn go_on(state: &CourseState, course: &Course) -> Html {
     };
     html! {
         <div key="go-on" class="go-on">
-            <span key="what"><b>{ &entry.title }</b><small>{ told }</small></span>
+            <span key="what"><b>{ &entry.title }</b><small>{ status }</small></span>
             <a key="go" class="button primary" href={address(Some(&entry.id))} data-testid="course-go-on">{ label }</a>
         </div>
     }

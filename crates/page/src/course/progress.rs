@@ -180,7 +180,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_exported_comes_back() {
+    fn exported_progress_round_trips() {
         let kept = Kept {
             seed: 7,
             revision: Some(2),
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_done_stays_done() {
+    fn merging_keeps_completed_exercises() {
         let of = |done, tries| Kept { done, tries, step: "work".to_owned(), ..Kept::default() };
         let mut own = Progress { kept: BTreeMap::from([("a".to_owned(), of(true, 1))]), ..Progress::default() };
         let other = BTreeMap::from([("a".to_owned(), of(false, 9)), ("b".to_owned(), of(false, 3))]);

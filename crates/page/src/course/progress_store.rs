@@ -75,7 +75,7 @@ impl ProgressStore {
         } else if let Some(storage) = storage() {
             storage.set_item(key, &text).ok();
         }
-        outlet::tell("replicarium-progress", &text);
+        outlet::emit("replicarium-progress", &text);
         self.checked = Some(text);
     }
 

@@ -43,7 +43,7 @@ impl Source {
     }
 
     /// The storage key of the course's progress; `None` for a draft.
-    pub(crate) fn shelf(&self) -> Option<String> {
+    pub(crate) fn progress_key(&self) -> Option<String> {
         match self {
             Self::BuiltIn => Some(PROGRESS.to_owned()),
             Self::Address(address) => Some(format!("{PROGRESS}:{address}")),

@@ -83,9 +83,9 @@ pub(crate) struct Opened {
     /// Whether the exercise has been completed, in this attempt or an earlier one.
     pub(crate) done: bool,
     /// The last submission.
-    pub(crate) handed_in: Option<Shared<Submission>>,
+    pub(crate) last_submission: Option<Shared<Submission>>,
     /// Whether a resumed attempt is being graded again, which doesn't count as a new try.
-    pub(crate) is_seen_again: bool,
+    pub(crate) is_regrade: bool,
     /// The submission file being reviewed. It is never saved as the learner's progress.
     pub(crate) submitted: Option<Shared<Submission>>,
     /// The seeds of earlier tries whose answers were shown, and whether this variant is one of theirs.
@@ -125,8 +125,8 @@ impl Opened {
             tries: 0,
             right: (0, 0),
             done: false,
-            handed_in: None,
-            is_seen_again: false,
+            last_submission: None,
+            is_regrade: false,
             submitted: None,
             revealed: Vec::new(),
             is_revealed: false,
@@ -135,7 +135,7 @@ impl Opened {
     }
 
     /// Loads a submission for review.
-    pub(crate) fn look_at(&mut self, submission: Submission) {
+    pub(crate) fn review(&mut self, submission: Submission) {
         for (question, answer) in &submission.answers {
             self.picked.insert(question.clone(), answer.clone());
             self.lock(question);
@@ -178,7 +178,7 @@ impl Opened {
     }
 
     /// Resumes from saved progress. If the revision or the variant has changed, only the results remain.
-    pub(crate) fn take_up(&mut self, kept: &Kept) {
+    pub(crate) fn restore(&mut self, kept: &Kept) {
         if kept.seed != self.exercise.seed || !self.fits(kept) {
             return self.follow(kept);
         }
@@ -189,7 +189,7 @@ impl Opened {
             self.picked.insert(question.clone(), answer.clone());
             self.lock(question);
         }
-        self.is_seen_again = kept.graded;
+        self.is_regrade = kept.graded;
         let step = Step::of(&kept.step).filter(|step| (*step == Step::Work) == self.exercise.is_challenge());
         self.step = step.unwrap_or(self.step);
         // Go back to the first step with an unanswered question.
@@ -219,7 +219,7 @@ impl Opened {
             right: self.right.0,
             asked: self.right.1,
             // A lesson explains its answers one by one instead.
-            graded: self.exercise.is_challenge() && self.is_as_handed_in(session),
+            graded: self.exercise.is_challenge() && self.is_unchanged_since_submission(session),
             picked: open.map(|(question, answer)| (question.clone(), answer.clone())).collect(),
             answers: self.answers.clone(),
             attempt: attempt.unwrap_or_default(),
@@ -257,7 +257,7 @@ impl Opened {
     }
 
     /// Explains why the run stops at its bound.
-    pub(crate) fn why_it_stands(&self) -> &'static str {
+    pub(crate) fn pause_reason(&self) -> &'static str {
         if self.exercise.kind.is_of_questions() {
             "The run is paused here until you answer."
         } else {
@@ -322,7 +322,7 @@ impl Opened {
             submission.commands = session
                 .commands()
                 .iter()
-                .filter(|timed| !self.is_only_a_test(&timed.command))
+                .filter(|timed| !self.is_design_test(&timed.command))
                 .map(|timed| TimedCommand {
                     at: Time::ZERO + timed.at.since(start.min(timed.at)),
                     command: timed.command.clone(),
@@ -333,14 +333,15 @@ impl Opened {
     }
 
     /// Whether the attempt is unchanged since it was submitted.
-    fn is_as_handed_in(&self, session: &Session) -> bool {
-        let Some(handed_in) = &self.handed_in else { return false };
+    fn is_unchanged_since_submission(&self, session: &Session) -> bool {
+        let Some(last_submission) = &self.last_submission else { return false };
         let now = self.submission(session);
-        (&now.answers, &now.overrides, &now.commands) == (&handed_in.answers, &handed_in.overrides, &handed_in.commands)
+        (&now.answers, &now.overrides, &now.commands)
+            == (&last_submission.answers, &last_submission.overrides, &last_submission.commands)
     }
 
     /// Whether a command only tests the student's own design. It is allowed, but is not part of the submission.
-    pub(crate) fn is_only_a_test(&self, command: &Command) -> bool {
+    pub(crate) fn is_design_test(&self, command: &Command) -> bool {
         self.exercise.kind == Kind::Build
             && is_test(command)
             && !self.exercise.allowed.allows_command(&name_of(command))
@@ -349,7 +350,7 @@ impl Opened {
     /// Why a command is locked; `None` if it is allowed.
     pub(crate) fn lock_on(&self, command: &Command) -> Option<String> {
         let name = name_of(command);
-        if self.exercise.allowed.allows_command(&name) || self.is_only_a_test(command) {
+        if self.exercise.allowed.allows_command(&name) || self.is_design_test(command) {
             return None;
         }
         Some(self.locked_because(&format!("The {name} command")))
@@ -420,7 +421,7 @@ impl CourseState {
             Ok(source) => (source, None),
             Err(error) => (Source::BuiltIn, Some(format!("Showing the built-in course instead, because {error}."))),
         };
-        let (progress_store, progress) = ProgressStore::open(source.shelf());
+        let (progress_store, progress) = ProgressStore::open(source.progress_key());
         Self {
             progress,
             progress_store,

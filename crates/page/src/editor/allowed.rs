@@ -4,7 +4,7 @@ use replicarium_course::{Field, Kind};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::fields::{Sheet, change};
+use super::fields::{Form, change};
 
 /// The commands that exercises usually allow. A file may name any other.
 const COMMANDS: [&str; 18] = [
@@ -28,27 +28,27 @@ const COMMANDS: [&str; 18] = [
     "add_server",
 ];
 
-pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
-    let is_built = sheet.editor.draft.kind() == Kind::Build;
+pub(super) fn draw(form: &Form<'_>) -> Html {
+    let is_built = form.editor.draft.kind() == Kind::Build;
     html! {
         <section key="allowed" class="sheet" aria-labelledby="sheet-allowed">
             <h2 key="head" id="sheet-allowed">{ "What learners can do" }</h2>
             <p key="says">{ "Everything else is locked, with an explanation. Attempts that exceed a limit are not graded." }</p>
             <fieldset key="commands" class="allow-all">
                 <legend key="legend">{ "Commands" }</legend>
-                { for commands(sheet).into_iter().map(|name| chip(sheet, &name)) }
+                { for commands(form).into_iter().map(|name| chip(form, &name)) }
             </fieldset>
-            if is_built || sheet.manuscript().get("allow.settings").is_some() {
-                { sheet.list("allow.settings", "Settings", "One per line, such as policy.failover. Enter policy to allow every policy setting.", 3) }
+            if is_built || form.manuscript().get("allow.settings").is_some() {
+                { form.list("allow.settings", "Settings", "One per line, such as policy.failover. Enter policy to allow every policy setting.", 3) }
             }
-            { sheet.line("allow.because", "Why everything else is locked", "") }
+            { form.line("allow.because", "Why everything else is locked", "") }
             <div key="row" class="beside">
-                { sheet.number("limits.faults", "Maximum faults", "") }
-                { sheet.number("limits.commands", "Maximum commands", "") }
-                { sheet.number("limits.servers", "Maximum servers", "") }
-                { sheet.line("limits.time", "Time limit", "For example, 2 s.") }
+                { form.number("limits.faults", "Maximum faults", "") }
+                { form.number("limits.commands", "Maximum commands", "") }
+                { form.number("limits.servers", "Maximum servers", "") }
+                { form.line("limits.time", "Time limit", "For example, 2 s.") }
             </div>
-            if let Some(fault) = sheet.fault("allow") {
+            if let Some(fault) = form.fault("allow") {
                 <p key="fault" class="amiss">{ fault }</p>
             }
         </section>
@@ -56,18 +56,18 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
 }
 
 /// The usual commands, plus any others that the file names.
-fn commands(sheet: &Sheet<'_>) -> Vec<String> {
-    let own = sheet.manuscript().entries("allow.commands").iter().map(Field::said);
+fn commands(form: &Form<'_>) -> Vec<String> {
+    let own = form.manuscript().entries("allow.commands").iter().map(Field::said);
     let unusual = own.filter(|name| !COMMANDS.contains(name));
     COMMANDS.into_iter().chain(unusual).map(str::to_owned).collect()
 }
 
-fn chip(sheet: &Sheet<'_>, name: &str) -> Html {
-    let is_on = sheet.manuscript().entries("allow.commands").iter().any(|one| one.said() == name);
+fn chip(form: &Form<'_>, name: &str) -> Html {
+    let is_on = form.manuscript().entries("allow.commands").iter().any(|one| one.said() == name);
     let shown = name.replace('_', " ");
     let onchange = {
         let name = name.to_owned();
-        sheet.link.callback(move |event: Event| {
+        form.link.callback(move |event: Event| {
             let is_on = event.target_unchecked_into::<HtmlInputElement>().checked();
             let name = name.clone();
             change(move |manuscript| {

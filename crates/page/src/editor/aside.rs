@@ -2,26 +2,26 @@
 
 use yew::prelude::*;
 
-use super::fields::{Sheet, id_of, sentence};
+use super::fields::{Form, id_of, sentence};
 use super::{Msg, PREVIEW, place};
 use crate::browser::{dom, files};
 
-pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
-    let editor = sheet.editor;
-    let title = sheet.manuscript().said("title").trim();
-    let chosen = files::chosen(&sheet.link.callback(Msg::Chosen));
+pub(super) fn draw(form: &Form<'_>) -> Html {
+    let editor = form.editor;
+    let title = form.manuscript().said("title").trim();
+    let chosen = files::chosen(&form.link.callback(Msg::Chosen));
     html! {
         <aside key="aside" class="whole" aria-label="The whole exercise">
             <h2 key="title">{ if title.is_empty() { "Your exercise" } else { title } }</h2>
             <p key="file" class="quiet-note">{ format!("{}.toml", editor.draft.name) }</p>
             <div key="ways" class="whole-ways">
-                { sheet.button("Check", "check", "primary", || Msg::Check) }
+                { form.button("Check", "check", "primary", || Msg::Check) }
                 <a key="preview" class="button" href={format!("#{PREVIEW}")} data-testid="preview">{ "Try it as a learner" }</a>
-                { sheet.button("Save the file", "save-exercise", "", || Msg::Download) }
+                { form.button("Save the file", "save-exercise", "", || Msg::Download) }
             </div>
             <div key="told" role="status" data-testid="editor-told">
-                if let Some((told, is_complaint)) = &editor.told {
-                    <p class={if *is_complaint { "amiss" } else { "quiet-note" }}>{ told }</p>
+                if let Some((status, is_complaint)) = &editor.status {
+                    <p class={if *is_complaint { "amiss" } else { "quiet-note" }}>{ status }</p>
                 }
             </div>
             <div key="working" class="working">
@@ -29,13 +29,13 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
                     <label>{ "Running the check…" }<progress max={work.progress.map(|(_, total)| total.to_string())} value={work.progress.map(|(done, _)| done.to_string())}></progress></label>
                 }
             </div>
-            { findings(sheet) }
+            { findings(form) }
             <div key="others" class="others">
                 <label key="open" class="button">{ "Open a file…" }
                     <input class="hidden" type="file" accept=".toml" data-testid="editor-open" onchange={chosen} /></label>
-                { sheet.button("Start over", "editor-fresh", "", || Msg::Fresh) }
+                { form.button("Start over", "editor-fresh", "", || Msg::Fresh) }
                 if editor.before.is_some() {
-                    { sheet.button("Restore the previous draft", "editor-restore", "", || Msg::Restore) }
+                    { form.button("Restore the previous draft", "editor-restore", "", || Msg::Restore) }
                 }
             </div>
             <p key="after" class="quiet-note">{ "Then put the file on a web server and give learners this page’s address, followed by ?course= and the file’s address. Grade submissions with " }<code>{ format!("replicarium grade {}.toml", editor.draft.name) }</code>{ "." }</p>
@@ -44,8 +44,8 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
 }
 
 /// The results of a check: parse errors and lint findings.
-fn findings(sheet: &Sheet<'_>) -> Html {
-    let editor = sheet.editor;
+fn findings(form: &Form<'_>) -> Html {
+    let editor = form.editor;
     if !editor.is_checked {
         let does = if editor.draft.kind().is_of_questions() {
             "The check works out the correct answers for several variants and reports anything missing."
@@ -55,20 +55,20 @@ fn findings(sheet: &Sheet<'_>) -> Html {
         return html! { <p key="findings" class="quiet-note">{ does }</p> };
     }
     let faults = editor.reading.faults.iter().map(|(field, message)| {
-        let message = sheet.fault(field).unwrap_or_else(|| sentence(message));
+        let message = form.fault(field).unwrap_or_else(|| sentence(message));
         (field.clone(), message)
     });
     let complaints = editor.lint.iter().flat_map(|lint| &lint.complaints);
     // Lint would report the placeholders of missing fields a second time.
     let complaints = complaints.filter(|_| editor.reading.faults.is_empty());
     let all: Vec<(String, String)> = faults
-        .chain(complaints.map(|one| (place::field(sheet.manuscript(), &one.part), sentence(&one.message))))
+        .chain(complaints.map(|one| (place::field(form.manuscript(), &one.part), sentence(&one.message))))
         .collect();
-    let is_well = all.is_empty() && editor.work.is_none() && editor.lint.is_some();
-    let standing = if is_well { "well" } else { "open" };
+    let is_clean = all.is_empty() && editor.work.is_none() && editor.lint.is_some();
+    let standing = if is_clean { "well" } else { "open" };
     html! {
         <div key="findings" class="to-dos" tabindex="-1" data-testid="findings" data-standing={standing} data-old={editor.is_changed.to_string()}>
-            if is_well {
+            if is_clean {
                 <p key="well" class="well">{ "✓ No problems found." }{ if editor.is_changed { " You have made changes since this check." } else { "" } }</p>
             } else if !all.is_empty() {
                 <h3 key="head">{ if all.len() == 1 { "1 problem to fix".to_owned() } else { format!("{} problems to fix", all.len()) } }</h3>

@@ -4,7 +4,7 @@ use replicarium_course::{Fact, Field, Manuscript};
 use yew::prelude::*;
 
 use super::facts::conditions;
-use super::fields::{Sheet, change, sentence};
+use super::fields::{Form, change, sentence};
 use super::{Msg, facts};
 
 /// The most facts that are offered as buttons.
@@ -18,38 +18,38 @@ const AUDITED: [(&str, &str); 4] = [
     ("services", "No single fault stops a service"),
 ];
 
-pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
-    let count = sheet.manuscript().entries("criterion").len();
+pub(super) fn draw(form: &Form<'_>) -> Html {
+    let count = form.manuscript().entries("criterion").len();
     html! {
         <section key="criteria" class="sheet" aria-labelledby="sheet-criteria">
             <h2 key="head" id="sheet-criteria">{ "Grading criteria" }</h2>
             <p key="says">{ "Choose conditions that are true of your run but not of others. Every attempt is graded against them." }</p>
-            { offered(sheet) }
-            { audited(sheet) }
-            <div key="entries" class="entries">{ for (1..=count).map(|number| criterion(sheet, number)) }</div>
-            if let Some(fault) = sheet.fault("criterion") {
+            { offered(form) }
+            { audited(form) }
+            <div key="entries" class="entries">{ for (1..=count).map(|number| criterion(form, number)) }</div>
+            if let Some(fault) = form.fault("criterion") {
                 <p key="fault" class="amiss">{ fault }</p>
             }
-            { sheet.findings("criterion") }
+            { form.findings("criterion") }
         </section>
     }
 }
 
 /// A button for each fact that is true only because of the teacher's actions.
-fn offered(sheet: &Sheet<'_>) -> Html {
-    if !sheet.editor.draft.has_run() {
+fn offered(form: &Form<'_>) -> Html {
+    if !form.editor.draft.has_run() {
         return html! { <p key="offered" class="quiet-note">{ "Import a run first. You can then choose from the conditions that are true in it." }</p> };
     }
-    let asked: Vec<String> = (1..=sheet.manuscript().entries("criterion").len())
-        .flat_map(|number| sheet.manuscript().entries(&format!("criterion[{number}].expect")))
+    let asked: Vec<String> = (1..=form.manuscript().entries("criterion").len())
+        .flat_map(|number| form.manuscript().entries(&format!("criterion[{number}].expect")))
         .map(facts::says)
         .collect();
     let is_new = |fact: &&Fact| fact.is_so && !fact.is_so_anyway && !asked.contains(&fact.condition.says());
-    let rows = sheet.editor.known.facts.iter().filter(is_new).take(OFFERED).enumerate().map(|(index, fact)| {
+    let rows = form.editor.known.facts.iter().filter(is_new).take(OFFERED).enumerate().map(|(index, fact)| {
         let says = fact.condition.says();
         let (title, entry) = (title_of(&says), Field::entry(&fact.condition.text()));
         let label = title.clone();
-        let onclick = sheet.link.callback(move |_: MouseEvent| {
+        let onclick = form.link.callback(move |_: MouseEvent| {
             let (title, entry) = (title.clone(), entry.clone());
             change(move |manuscript| add(manuscript, &title, ("expect", Field::List(entry.into_iter().collect()))))
         });
@@ -60,30 +60,30 @@ fn offered(sheet: &Sheet<'_>) -> Html {
         <div key="offered" class="offered">
             <h3 key="head">{ "True only because of your actions" }</h3>
             if rows.is_empty() {
-                <p key="none" class="quiet-note">{ if sheet.editor.work.is_some() { "Running the simulation…" } else { "No more suggestions. Everything that is true in your run is already required, or would be true anyway." } }</p>
+                <p key="none" class="quiet-note">{ if form.editor.work.is_some() { "Running the simulation…" } else { "No more suggestions. Everything that is true in your run is already required, or would be true anyway." } }</p>
             } else {
                 <ul key="rows">{ for rows }</ul>
             }
             <div key="ways" class="ways">
-                { sheet.button("Something else…", "criterion-add", "", || change(|manuscript| add(manuscript, "", ("expect", Field::List(Vec::new()))))) }
-                { sheet.button("All guarantees hold", "criterion-invariants", "", || change(|manuscript| {
+                { form.button("Something else…", "criterion-add", "", || change(|manuscript| add(manuscript, "", ("expect", Field::List(Vec::new()))))) }
+                { form.button("All guarantees hold", "criterion-invariants", "", || change(|manuscript| {
                     add(manuscript, "The cluster breaks none of its guarantees", ("invariants", Field::Plain("true".to_owned())));
                 })) }
-                { sheet.button("Try every single fault", "audit-run", "", || Msg::Audit) }
+                { form.button("Try every single fault", "audit-run", "", || Msg::Audit) }
             </div>
         </div>
     }
 }
 
 /// The effect of single faults on the cluster at the end of the run.
-fn audited(sheet: &Sheet<'_>) -> Html {
-    if sheet.editor.kept.is_empty() {
+fn audited(form: &Form<'_>) -> Html {
+    if form.editor.kept.is_empty() {
         return Html::default();
     }
-    let rows = sheet.editor.kept.iter().filter_map(|(word, harm)| {
+    let rows = form.editor.kept.iter().filter_map(|(word, harm)| {
         let title = AUDITED.iter().find(|(known, _)| known == word).map(|(_, title)| *title)?;
         let word = (*word).to_owned();
-        let onclick = sheet.link.callback(move |_: MouseEvent| {
+        let onclick = form.link.callback(move |_: MouseEvent| {
             let audit = Field::table([
                 ("keeps", Field::List(vec![Field::text(&word)])),
                 ("faults", Field::Plain("1".to_owned())),
@@ -98,17 +98,17 @@ fn audited(sheet: &Sheet<'_>) -> Html {
     html! { <ul key="audited" class="audited" data-testid="audited">{ for rows }</ul> }
 }
 
-fn criterion(sheet: &Sheet<'_>, number: usize) -> Html {
+fn criterion(form: &Form<'_>, number: usize) -> Html {
     let path = format!("criterion[{number}]");
     let own = |field: &str| format!("{path}.{field}");
-    let manuscript = sheet.manuscript();
+    let manuscript = form.manuscript();
     let (id, audit) = (manuscript.said(&own("id")), manuscript.entries(&own("audit.keeps")));
     html! {
         <div key={path.clone()} class="entry" data-testid={format!("criterion-{number}")}>
-            <div key="head" class="entry-head"><h3>{ format!("Criterion {number}") }</h3>{ sheet.remover("Remove this criterion", &path) }</div>
-            { sheet.line(&own("title"), "Text shown to the learner", "") }
+            <div key="head" class="entry-head"><h3>{ format!("Criterion {number}") }</h3>{ form.remover("Remove this criterion", &path) }</div>
+            { form.line(&own("title"), "Text shown to the learner", "") }
             if manuscript.get(&own("expect")).is_some() {
-                { conditions(sheet, &own("expect"), "Met when") }
+                { conditions(form, &own("expect"), "Met when") }
             }
             if manuscript.said(&own("invariants")) == "true" {
                 <p key="invariants" class="quiet-note">{ "Met when no invariant is violated." }</p>
@@ -116,27 +116,27 @@ fn criterion(sheet: &Sheet<'_>, number: usize) -> Html {
             if !audit.is_empty() {
                 <p key="audit" class="quiet-note">{ format!("Met when no single fault affects {}. Cutting a client’s own link doesn’t count.", audit.iter().map(Field::said).collect::<Vec<_>>().join(", ")) }</p>
             }
-            { already(sheet, &own("already")) }
-            { sheet.line(&own("because"), "Feedback when it is not met", "Hint at the reason without giving away the solution.") }
+            { already(form, &own("already")) }
+            { form.line(&own("because"), "Feedback when it is not met", "Hint at the reason without giving away the solution.") }
             <div key="row" class="beside">
-                { sheet.number(&own("points"), "Points", "Usually 1.") }
-                { sheet.number(&own("seeds.from"), "From seed", "To require it across many seeds…") }
-                { sheet.number(&own("seeds.to"), "To seed", "…for example, 1 to 20.") }
+                { form.number(&own("points"), "Points", "Usually 1.") }
+                { form.number(&own("seeds.from"), "From seed", "To require it across many seeds…") }
+                { form.number(&own("seeds.to"), "To seed", "…for example, 1 to 20.") }
             </div>
-            if let Some(fault) = sheet.fault(&path) {
+            if let Some(fault) = form.fault(&path) {
                 <p key="fault" class="amiss">{ fault }</p>
             }
-            { sheet.findings(&format!("criterion {id}")) }
+            { form.findings(&format!("criterion {id}")) }
         </div>
     }
 }
 
 /// The checkbox for a criterion that holds even if nothing is done, and so only counts together with the others.
-fn already(sheet: &Sheet<'_>, path: &str) -> Html {
-    let (path, checked) = (path.to_owned(), sheet.manuscript().said(path) == "true");
+fn already(form: &Form<'_>, path: &str) -> Html {
+    let (path, checked) = (path.to_owned(), form.manuscript().said(path) == "true");
     let id = super::fields::id_of(&path);
     let onchange =
-        sheet.link.callback(move |_: Event| {
+        form.link.callback(move |_: Event| {
             let path = path.clone();
             change(move |manuscript| {
                 if checked { manuscript.remove(&path) } else { manuscript.set(&path, Field::Plain("true".to_owned())) }
@@ -184,7 +184,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_criterion_gets_a_name_of_its_own_and_the_examiners_commands() {
+    fn each_criterion_gets_a_unique_id_and_the_examiners_commands() {
         let mut manuscript = Manuscript::new([]);
         let safe = || ("expect", Field::List(Field::entry("verdict = \"safe\"").into_iter().collect()));
         add(&mut manuscript, "notes.txt is safe, at last", safe());

@@ -22,7 +22,7 @@ const FAULTS: usize = 60;
 
 /// The playground's current run.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Material {
+pub(crate) struct LabRun {
     pub(crate) scenario: Arc<Scenario>,
     pub(crate) seed: u64,
     /// The user's commands, with times relative to the run's start.
@@ -149,8 +149,8 @@ impl Draft {
 
     /// Imports a run's cluster and commands. Depending on the kind of exercise, the commands become the solution, the
     /// examiner's faults or the scenario's plan.
-    pub(super) fn take(&mut self, material: &Material) -> Result<(), String> {
-        let Material { scenario, seed, commands, now } = material;
+    pub(super) fn take(&mut self, lab_run: &LabRun) -> Result<(), String> {
+        let LabRun { scenario, seed, commands, now } = lab_run;
         let done = written(commands)
             .ok_or("This run contains manually started chaos or binary files, which an exercise can’t include.")?;
         let kind = self.kind();
@@ -199,24 +199,24 @@ impl Draft {
     }
 
     /// Whether importing this run again would leave the scenario and the seed unchanged.
-    pub(super) fn has_taken(&self, material: &Material) -> bool {
+    pub(super) fn has_taken(&self, lab_run: &LabRun) -> bool {
         let parts = |draft: &Self| ["scenario", "seed"].map(|part| draft.manuscript.get(part).cloned());
         let mut again = self.clone();
-        again.take(material).is_ok() && parts(&again) == parts(self)
+        again.take(lab_run).is_ok() && parts(&again) == parts(self)
     }
 
     /// Adds the sections that the draft's kind requires, and removes those that it can't have.
     pub(super) fn prepare(&mut self) {
         let manuscript = &mut self.manuscript;
         let kind = manuscript.said("kind").to_owned();
-        let (deeds, questions) = (["criterion", "allow", "limits", "solution", "wrong"], ["question"]);
+        let (action_parts, questions) = (["criterion", "allow", "limits", "solution", "wrong"], ["question"]);
         let lesson = ["part", "predict", "observe", "happened", "task", "hide", "challenge"];
         let is_lesson = kind == Kind::Lesson.word();
         if !is_lesson && manuscript.said("explain").is_empty() {
             manuscript.remove("explain");
         }
         let asks = is_lesson || [Kind::Diagnose, Kind::Order].iter().any(|one| one.word() == kind);
-        let has_no_use = deeds.iter().filter(|_| asks).chain(lesson.iter().filter(|_| !is_lesson));
+        let has_no_use = action_parts.iter().filter(|_| asks).chain(lesson.iter().filter(|_| !is_lesson));
         for part in has_no_use.chain(questions.iter().filter(|_| !asks || is_lesson)) {
             manuscript.remove(part);
         }
@@ -260,7 +260,7 @@ fn written(commands: &[TimedCommand]) -> Option<Vec<Field>> {
     commands.iter().map(one).collect()
 }
 
-impl Material {
+impl LabRun {
     /// The run as an attempt at an exercise; `None` if it uses another scenario or changes nothing.
     pub(super) fn tried(&self, exercise: &Exercise) -> Option<Trial> {
         let given = &exercise.scenario;

@@ -5,7 +5,7 @@ use replicarium_scenario::Condition;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use super::fields::{Sheet, change, id_of};
+use super::fields::{Form, change, id_of};
 
 /// A heading, and the filter for its facts.
 type Group = (&'static str, fn(&Fact) -> bool);
@@ -17,16 +17,16 @@ const GROUPS: [Group; 3] = [
 ];
 
 /// The conditions of a criterion or an answer, and a list to choose another one from.
-pub(super) fn conditions(sheet: &Sheet<'_>, path: &str, label: &str) -> Html {
-    let entries = sheet.manuscript().entries(path).iter().enumerate().map(|(index, entry)| {
+pub(super) fn conditions(form: &Form<'_>, path: &str, label: &str) -> Html {
+    let entries = form.manuscript().entries(path).iter().enumerate().map(|(index, entry)| {
         let own = format!("{path}[{}]", index + 1);
         html! {
-            <li key={index}><span key="says">{ says(entry) }</span>{ sheet.remover("Remove this condition", &own) }</li>
+            <li key={index}><span key="says">{ says(entry) }</span>{ form.remover("Remove this condition", &own) }</li>
         }
     });
     let chosen = {
-        let (path, facts) = (path.to_owned(), sheet.editor.known.facts.clone());
-        sheet.link.batch_callback(move |event: Event| {
+        let (path, facts) = (path.to_owned(), form.editor.known.facts.clone());
+        form.link.batch_callback(move |event: Event| {
             let field: HtmlSelectElement = event.target_unchecked_into();
             let fact = field.value().parse().ok().and_then(|index: usize| facts.get(index)).cloned();
             field.set_value("");
@@ -43,13 +43,13 @@ pub(super) fn conditions(sheet: &Sheet<'_>, path: &str, label: &str) -> Html {
                 <option value="" selected=true>{ "Choose a condition…" }</option>
                 { for GROUPS.iter().map(|(title, is_in)| html! {
                     <optgroup key={*title} label={*title}>
-                        { for sheet.editor.known.facts.iter().enumerate().filter(|(_, fact)| is_in(fact)).map(|(index, fact)| html! {
+                        { for form.editor.known.facts.iter().enumerate().filter(|(_, fact)| is_in(fact)).map(|(index, fact)| html! {
                             <option key={index} value={index.to_string()}>{ fact.condition.says() }</option>
                         }) }
                     </optgroup>
                 }) }
             </select>
-            if let Some(fault) = sheet.fault(path).filter(|_| sheet.editor.is_checked) {
+            if let Some(fault) = form.fault(path).filter(|_| form.editor.is_checked) {
                 <small key="fault" class="amiss">{ fault }</small>
             }
         </div>

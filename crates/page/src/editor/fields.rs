@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::{Editor, Msg, Props};
 
 /// The context for drawing any part of the editor.
-pub(super) struct Sheet<'a> {
+pub(super) struct Form<'a> {
     pub(super) editor: &'a Editor,
     pub(super) link: &'a Scope<Editor>,
     pub(super) props: &'a Props,
@@ -31,7 +31,7 @@ pub(super) fn id_of(path: &str) -> String {
     format!("edit-{}", path.chars().map(plain).collect::<String>().trim_end_matches('-'))
 }
 
-impl Sheet<'_> {
+impl Form<'_> {
     pub(super) fn manuscript(&self) -> &Manuscript {
         &self.editor.draft.manuscript
     }
@@ -74,9 +74,9 @@ impl Sheet<'_> {
             let path = path.to_owned();
             self.link.callback(move |event: InputEvent| {
                 let (path, text) = (path.clone(), event.target_unchecked_into::<HtmlInputElement>().value());
-                let may_go = kind == "number" || is_optional(&path);
+                let is_removable = kind == "number" || is_optional(&path);
                 change(move |manuscript| match text.trim() {
-                    "" if may_go => manuscript.remove(&path),
+                    "" if is_removable => manuscript.remove(&path),
                     _ => manuscript.set(&path, make(text)),
                 })
             })

@@ -23,10 +23,10 @@ use replicarium_course::{Exercise, Field, Kind, Lint, Manuscript};
 use replicarium_engine::sim::Content;
 use yew::prelude::*;
 
-pub(crate) use self::draft::Material;
+pub(crate) use self::draft::LabRun;
 use self::draft::{Draft, Reading};
-use self::fields::Sheet;
-use self::work::{Found, Kept, Known, Tried, Work};
+use self::fields::Form;
+use self::work::{AuditResults, Found, Known, Tried, Work};
 use crate::act::Act;
 use crate::browser::{dom, files, slice};
 
@@ -49,7 +49,7 @@ pub(crate) fn preview() -> Result<Exercise, String> {
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     /// The playground's current run.
-    pub(crate) material: Material,
+    pub(crate) lab_run: LabRun,
     /// The IDs of the exercises that links may refer to.
     pub(crate) known: Vec<String>,
     pub(crate) act: Callback<Act>,
@@ -85,10 +85,10 @@ pub(crate) struct Editor {
     /// The previous draft, so that replacing it can be undone.
     before: Option<Draft>,
     /// The imported run, if it is known.
-    taken: Option<Material>,
+    taken: Option<LabRun>,
     reading: Reading,
     known: Known,
-    kept: Kept,
+    kept: AuditResults,
     near: Vec<Tried>,
     lint: Option<Lint>,
     /// Whether the draft has changed since the last check.
@@ -96,7 +96,7 @@ pub(crate) struct Editor {
     is_checked: bool,
     work: Option<Work>,
     /// A status message, and whether it is an error.
-    told: Option<(String, bool)>,
+    status: Option<(String, bool)>,
     pause: Option<Timeout>,
     next: Option<slice::Next>,
 }
@@ -114,20 +114,20 @@ impl Component for Editor {
             taken: None,
             reading: Reading::default(),
             known: Known::default(),
-            kept: Kept::new(),
+            kept: AuditResults::new(),
             near: Vec::new(),
             lint: None,
             is_changed: false,
             is_checked: false,
             work: None,
-            told: None,
+            status: None,
             pause: None,
             next: None,
         };
-        if is_new && !ctx.props().material.commands.is_empty() {
+        if is_new && !ctx.props().lab_run.commands.is_empty() {
             editor.take(ctx);
-        } else if editor.draft.has_taken(&ctx.props().material) {
-            editor.taken = Some(ctx.props().material.clone());
+        } else if editor.draft.has_taken(&ctx.props().lab_run) {
+            editor.taken = Some(ctx.props().lab_run.clone());
         }
         editor.read(ctx);
         editor
@@ -147,9 +147,9 @@ impl Component for Editor {
                 let before = self.draft.clone();
                 self.draft.manuscript.set("kind", Field::text(kind.word()));
                 self.draft.prepare();
-                if let Some(material) = self.taken.clone() {
+                if let Some(lab_run) = self.taken.clone() {
                     // The import succeeded before, so it succeeds again.
-                    self.draft.take(&material).ok();
+                    self.draft.take(&lab_run).ok();
                 }
                 if before.kind().is_of_questions() != kind.is_of_questions() {
                     self.before = Some(before);
@@ -161,7 +161,7 @@ impl Component for Editor {
             Msg::Chosen(list) => self.open(ctx, list),
             Msg::Read(file, bytes) => match bytes.and_then(|bytes| Draft::open(&file, &bytes)) {
                 Ok(draft) => self.replace(ctx, draft, format!("Opened {file}.")),
-                Err(error) => self.told = Some((format!("{error}. Your draft has not changed."), true)),
+                Err(error) => self.status = Some((format!("{error}. Your draft has not changed."), true)),
             },
             Msg::Restore => {
                 if let Some(before) = self.before.take() {
@@ -172,9 +172,9 @@ impl Component for Editor {
             Msg::Slice => return self.slice(ctx),
             Msg::Audit => self.begin(ctx, |exercise, _| Work::audit(&exercise)),
             Msg::Near => {
-                let material = &ctx.props().material;
+                let lab_run = &ctx.props().lab_run;
                 self.begin(ctx, |exercise, _| {
-                    let run = material.tried(&exercise);
+                    let run = lab_run.tried(&exercise);
                     Work::near(exercise, run)
                 });
             }
@@ -192,15 +192,15 @@ impl Component for Editor {
             }
             Msg::Download => {
                 files::download(&self.draft.file(), &Content::new(self.draft.manuscript.text().as_bytes()));
-                self.told = Some((format!("Saved {}.", self.draft.file()), false));
+                self.status = Some((format!("Saved {}.", self.draft.file()), false));
             }
         }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let sheet = Sheet { editor: self, link: ctx.link(), props: ctx.props() };
-        let asks_for_deeds = !self.draft.kind().is_of_questions();
+        let form = Form { editor: self, link: ctx.link(), props: ctx.props() };
+        let has_actions = !self.draft.kind().is_of_questions();
         html! {
             <main class="editor" data-testid="editor" data-working={self.work.is_some().to_string()}>
                 <div key="sheets" class="sheets">
@@ -208,19 +208,19 @@ impl Component for Editor {
                         <h1>{ "Write an exercise" }</h1>
                         <p>{ "Set up a situation in the lab, then turn it into an automatically graded exercise here. The draft stays in this browser until you save it as a file." }</p>
                     </header>
-                    { run::draw(&sheet) }
-                    if asks_for_deeds {
-                        { criteria::draw(&sheet) }
-                        { allowed::draw(&sheet) }
+                    { run::draw(&form) }
+                    if has_actions {
+                        { criteria::draw(&form) }
+                        { allowed::draw(&form) }
                     } else {
-                        { questions::draw(&sheet) }
+                        { questions::draw(&form) }
                     }
-                    { texts::draw(&sheet) }
-                    if asks_for_deeds {
-                        { tries::draw(&sheet) }
+                    { texts::draw(&form) }
+                    if has_actions {
+                        { tries::draw(&form) }
                     }
                 </div>
-                { aside::draw(&sheet) }
+                { aside::draw(&form) }
             </main>
         }
     }
@@ -229,10 +229,10 @@ impl Component for Editor {
 impl Editor {
     /// Imports the current run, or reports why it can't.
     fn take(&mut self, ctx: &Context<Self>) {
-        let taken = self.draft.take(&ctx.props().material);
-        self.told = Some(match taken {
+        let taken = self.draft.take(&ctx.props().lab_run);
+        self.status = Some(match taken {
             Ok(()) => {
-                self.taken = Some(ctx.props().material.clone());
+                self.taken = Some(ctx.props().lab_run.clone());
                 ("Your run was imported into the exercise.".to_owned(), false)
             }
             Err(error) => (error, true),
@@ -240,20 +240,20 @@ impl Editor {
         self.changed(ctx);
     }
 
-    fn replace(&mut self, ctx: &Context<Self>, draft: Draft, told: String) {
+    fn replace(&mut self, ctx: &Context<Self>, draft: Draft, status: String) {
         self.before = Some(core::mem::replace(&mut self.draft, draft));
-        (self.taken, self.kept, self.near, self.lint) = (None, Kept::new(), Vec::new(), None);
+        (self.taken, self.kept, self.near, self.lint) = (None, AuditResults::new(), Vec::new(), None);
         self.is_checked = false;
         self.changed(ctx);
         self.read(ctx);
-        self.told = Some((told, false));
+        self.status = Some((status, false));
     }
 
     fn open(&mut self, ctx: &Context<Self>, list: Vec<web_sys::File>) {
         let Some(file) = list.into_iter().next() else { return };
         let name = file.name();
         if let Some(refusal) = files::refusal(&name, file.size()) {
-            self.told = Some((refusal, true));
+            self.status = Some((refusal, true));
             return;
         }
         let link = ctx.link().clone();
@@ -267,7 +267,7 @@ impl Editor {
     fn changed(&mut self, ctx: &Context<Self>) {
         self.is_changed = true;
         if !self.draft.store() {
-            self.told = Some(("This browser can’t store drafts. Save the file before you leave.".to_owned(), true));
+            self.status = Some(("This browser can’t store drafts. Save the file before you leave.".to_owned(), true));
         }
         let link = ctx.link().clone();
         self.pause = Some(Timeout::new(PAUSE_MS, move || link.send_message(Msg::Paused)));
@@ -313,7 +313,7 @@ impl Editor {
         self.work = None;
         match found {
             Found::Known(known) => self.known = known,
-            Found::Kept(kept) => self.kept = kept,
+            Found::AuditResults(kept) => self.kept = kept,
             Found::Near(near) => self.near = near,
             Found::Lint(lint) => {
                 self.lint = Some(lint);

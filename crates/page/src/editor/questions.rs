@@ -5,29 +5,29 @@ use yew::prelude::*;
 
 use super::draft::question as blank;
 use super::facts::conditions;
-use super::fields::{Sheet, change};
+use super::fields::{Form, change};
 
-pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
-    let is_lesson = sheet.editor.draft.kind() == Kind::Lesson;
+pub(super) fn draw(form: &Form<'_>) -> Html {
+    let is_lesson = form.editor.draft.kind() == Kind::Lesson;
     let list = if is_lesson { "happened" } else { "question" };
-    let count = sheet.manuscript().entries(list).len();
+    let count = form.manuscript().entries(list).len();
     html! {
         <section key="questions" class="sheet" aria-labelledby="sheet-questions">
             <h2 key="head" id="sheet-questions">{ "Questions" }</h2>
             <p key="says">{ "You don’t write an answer key. For each answer, give the condition that makes it correct, and the simulator checks it in every variant." }</p>
             if is_lesson {
-                { question(sheet, "predict", "Prediction, before the run continues", false) }
+                { question(form, "predict", "Prediction, before the run continues", false) }
                 <div key="observe" class="entry">
                     <div key="head" class="entry-head"><h3>{ "What to watch" }</h3></div>
-                    { sheet.area("observe.text", "What the learner should look at", "Markdown.", 3) }
-                    { sheet.line("observe.until", "Run until", "For example, 2 s. The run pauses before each fault, and the student causes it.") }
+                    { form.area("observe.text", "What the learner should look at", "Markdown.", 3) }
+                    { form.line("observe.until", "Run until", "For example, 2 s. The run pauses before each fault, and the student causes it.") }
                 </div>
             }
             <div key="entries" class="entries">{ for (1..=count).map(|number| {
                 let title = if is_lesson { format!("Follow-up question {number}") } else { format!("Question {number}") };
-                question(sheet, &format!("{list}[{number}]"), &title, count > 1)
+                question(form, &format!("{list}[{number}]"), &title, count > 1)
             }) }</div>
-            { sheet.button("Add a question", "question-add", "", move || change(move |manuscript| {
+            { form.button("Add a question", "question-add", "", move || change(move |manuscript| {
                 let id = format!("{list}-{}", manuscript.entries(list).len() + 1);
                 manuscript.push(list, blank(&id));
             })) }
@@ -35,55 +35,55 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
     }
 }
 
-fn question(sheet: &Sheet<'_>, path: &str, title: &str, may_go: bool) -> Html {
+fn question(form: &Form<'_>, path: &str, title: &str, is_removable: bool) -> Html {
     let own = |field: &str| format!("{path}.{field}");
-    let manuscript = sheet.manuscript();
+    let manuscript = form.manuscript();
     let id = manuscript.said(&own("id")).to_owned();
     let count = manuscript.entries(&own("answer")).len();
     let answers = own("answer");
     html! {
         <div key={path.to_owned()} class="entry">
-            <div key="head" class="entry-head"><h3>{ title }</h3>if may_go { { sheet.remover("Remove this question", path) } }</div>
-            { sheet.line(&own("ask"), "Question text", "") }
-            { sheet.line(&own("time"), "Pause the run at", "Measured from the start of the run. For example, 800 ms.") }
+            <div key="head" class="entry-head"><h3>{ title }</h3>if is_removable { { form.remover("Remove this question", path) } }</div>
+            { form.line(&own("ask"), "Question text", "") }
+            { form.line(&own("time"), "Pause the run at", "Measured from the start of the run. For example, 800 ms.") }
             if manuscript.get(&own("moment")).is_some() {
                 <p key="moment" class="quiet-note">{ "This question asks for a moment on the timeline. That moment can only be changed in the file." }</p>
             }
-            <ol key="answers" class="answers">{ for (1..=count).map(|number| answer(sheet, &format!("{answers}[{number}]"), &id, count > 2)) }</ol>
+            <ol key="answers" class="answers">{ for (1..=count).map(|number| answer(form, &format!("{answers}[{number}]"), &id, count > 2)) }</ol>
             if count > 0 {
-                { sheet.button("Add an answer", &format!("{}-add", super::fields::id_of(&answers)), "", move || {
+                { form.button("Add an answer", &format!("{}-add", super::fields::id_of(&answers)), "", move || {
                     let answers = answers.clone();
                     change(move |manuscript| add_answer(manuscript, &answers))
                 }) }
             }
-            if let Some(fault) = sheet.fault(path) {
+            if let Some(fault) = form.fault(path) {
                 <p key="fault" class="amiss">{ fault }</p>
             }
-            { sheet.findings(&format!("question {id}")) }
+            { form.findings(&format!("question {id}")) }
         </div>
     }
 }
 
-fn answer(sheet: &Sheet<'_>, path: &str, question: &str, may_go: bool) -> Html {
+fn answer(form: &Form<'_>, path: &str, question: &str, is_removable: bool) -> Html {
     let own = |field: &str| format!("{path}.{field}");
-    let id = sheet.manuscript().said(&own("id")).to_owned();
-    let is_asked = !sheet.manuscript().entries(&own("expect")).is_empty();
-    let right = sheet.editor.known.right.get(&(question.to_owned(), id)).filter(|_| is_asked);
-    let (class, told) = match right {
+    let id = form.manuscript().said(&own("id")).to_owned();
+    let is_asked = !form.manuscript().entries(&own("expect")).is_empty();
+    let right = form.editor.known.right.get(&(question.to_owned(), id)).filter(|_| is_asked);
+    let (class, verdict) = match right {
         Some(true) => ("right", "✓ correct in this run"),
         Some(false) => ("wrong", "✕ incorrect in this run"),
         None => ("", "not checked yet"),
     };
     html! {
         <li key={path.to_owned()} class={class}>
-            <div key="head" class="entry-head"><span class="standing" data-testid={format!("{}-standing", super::fields::id_of(path))}>{ told }</span>if may_go { { sheet.remover("Remove this answer", path) } }</div>
-            { sheet.line(&own("text"), "Answer", "") }
-            { conditions(sheet, &own("expect"), "Correct when") }
-            { sheet.area(&own("because"), "Explanation", "Shown to learners who choose this answer.", 2) }
+            <div key="head" class="entry-head"><span class="standing" data-testid={format!("{}-standing", super::fields::id_of(path))}>{ verdict }</span>if is_removable { { form.remover("Remove this answer", path) } }</div>
+            { form.line(&own("text"), "Answer", "") }
+            { conditions(form, &own("expect"), "Correct when") }
+            { form.area(&own("because"), "Explanation", "Shown to learners who choose this answer.", 2) }
             if right != Some(&true) {
-                { sheet.line(&own("belief"), "The misconception behind this answer, if it is wrong", "") }
+                { form.line(&own("belief"), "The misconception behind this answer, if it is wrong", "") }
             }
-            { sheet.line(&own("see"), "Deciding moment", "The page jumps to this time. For example, 345 ms.") }
+            { form.line(&own("see"), "Deciding moment", "The page jumps to this time. For example, 345 ms.") }
         </li>
     }
 }

@@ -6,7 +6,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::Msg;
-use super::fields::{Sheet, change};
+use super::fields::{Form, change};
 use crate::act::Act;
 use crate::act::course::CourseAct;
 
@@ -22,15 +22,15 @@ const KINDS: [(Kind, &str, &str); 5] = [
     (Kind::Lesson, "Lesson", "Learners predict, watch, explain what happened and then read why."),
 ];
 
-pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
-    let chosen = sheet.editor.draft.kind();
+pub(super) fn draw(form: &Form<'_>) -> Html {
+    let chosen = form.editor.draft.kind();
     html! {
         <section key="run" class="sheet" aria-labelledby="sheet-run">
             <h2 key="head" id="sheet-run">{ "The run" }</h2>
             <fieldset key="kinds" class="roles">
                 <legend key="legend">{ "Type of exercise" }</legend>
                 { for KINDS.into_iter().map(|(kind, title, says)| {
-                    let onchange = sheet.link.callback(move |_: Event| Msg::Kind(kind));
+                    let onchange = form.link.callback(move |_: Event| Msg::Kind(kind));
                     html! {
                         <label key={title} class={classes!("answer", (kind == chosen).then_some("picked"))}>
                             <input key="radio" type="radio" name="kind" checked={kind == chosen} data-testid={format!("kind-{}", kind.word())} {onchange} />
@@ -39,16 +39,16 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
                     }
                 }) }
             </fieldset>
-            { at_hand(sheet) }
-            if sheet.editor.draft.has_run() {
+            { current_run(form) }
+            if form.editor.draft.has_run() {
                 <div key="taken" class="beside">
-                    { until(sheet) }
-                    { sheet.number("seed", "Seed", "Used for the first variant.") }
-                    { sheet.number("minutes", "Minutes", "Estimated time to complete.") }
+                    { until(form) }
+                    { form.number("seed", "Seed", "Used for the first variant.") }
+                    { form.number("minutes", "Minutes", "Estimated time to complete.") }
                 </div>
             }
-            <div key="notes">{ for sheet.editor.known.notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="amiss">{ note }</p> }) }</div>
-            if let Some(fault) = sheet.fault("scenario") {
+            <div key="notes">{ for form.editor.known.notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="amiss">{ note }</p> }) }</div>
+            if let Some(fault) = form.fault("scenario") {
                 <p key="fault" class="amiss">{ fault }</p>
             }
         </section>
@@ -56,16 +56,16 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
 }
 
 /// The playground's current run, with the button that imports it.
-fn at_hand(sheet: &Sheet<'_>) -> Html {
-    let material = &sheet.props.material;
-    let act = sheet.props.act.clone();
+fn current_run(form: &Form<'_>) -> Html {
+    let lab_run = &form.props.lab_run;
+    let act = form.props.act.clone();
     let leave = Callback::from(move |_: MouseEvent| act.emit(Act::Course(CourseAct::Leave)));
-    let is_taken = sheet.editor.taken.as_ref() == Some(material);
-    let settings = material.scenario.overrides.iter().map(|one| format!("{} = {}", one.key, one.value));
-    let commands = &material.commands;
+    let is_taken = form.editor.taken.as_ref() == Some(lab_run);
+    let settings = lab_run.scenario.overrides.iter().map(|one| format!("{} = {}", one.key, one.value));
+    let commands = &lab_run.commands;
     html! {
         <div key="at-hand" class="at-hand" data-testid="at-hand">
-            <p key="what"><b>{ material.scenario.title() }</b>{ format!(", seed {}, until {}", material.seed, replicarium_engine::sim::Time::ZERO + material.now) }</p>
+            <p key="what"><b>{ lab_run.scenario.title() }</b>{ format!(", seed {}, until {}", lab_run.seed, replicarium_engine::sim::Time::ZERO + lab_run.now) }</p>
             <ol key="done">
                 { for settings.enumerate().map(|(index, line)| html! { <li key={format!("set-{index}")}><span>{ "set" }</span><code>{ line }</code></li> }) }
                 { for commands.iter().take(SHOWN).enumerate().map(|(index, timed)| html! {
@@ -75,14 +75,14 @@ fn at_hand(sheet: &Sheet<'_>) -> Html {
                     <li key="more"><span></span>{ format!("and {} more", commands.len() - SHOWN) }</li>
                 }
             </ol>
-            if commands.is_empty() && material.scenario.overrides.is_empty() {
+            if commands.is_empty() && lab_run.scenario.overrides.is_empty() {
                 <p key="nothing">{ "You haven’t done anything in this run yet. Set up a situation in the lab, then click Course to come back." }</p>
             }
             <div key="ways" class="ways">
                 if is_taken {
                     <span key="taken" class="taken">{ "✓ Imported" }</span>
                 } else {
-                    { sheet.button("Import this run", "take-run", if sheet.editor.draft.has_run() { "" } else { "primary" }, || Msg::Take) }
+                    { form.button("Import this run", "take-run", if form.editor.draft.has_run() { "" } else { "primary" }, || Msg::Take) }
                 }
                 <button key="leave" type="button" data-testid="to-playground" onclick={leave}>{ "Go to the lab" }</button>
             </div>
@@ -91,12 +91,12 @@ fn at_hand(sheet: &Sheet<'_>) -> Html {
 }
 
 /// The duration field, which edits the scenario's `until` override.
-fn until(sheet: &Sheet<'_>) -> Html {
-    let settings = sheet.manuscript().entries("scenario.set");
+fn until(form: &Form<'_>) -> Html {
+    let settings = form.manuscript().entries("scenario.set");
     let own = settings.iter().enumerate().find_map(|(index, one)| Some((index, one.said().strip_prefix("until = ")?)));
     let Some((index, value)) = own else { return Html::default() };
     let value = value.to_owned();
-    let oninput = sheet.link.callback(move |event: InputEvent| {
+    let oninput = form.link.callback(move |event: InputEvent| {
         let text = event.target_unchecked_into::<HtmlInputElement>().value();
         let path = format!("scenario.set[{}]", index + 1);
         change(move |manuscript| manuscript.set(&path, Field::Text(format!("until = {text}"))))

@@ -5,48 +5,48 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::Msg;
-use super::fields::Sheet;
+use super::fields::Form;
 use crate::markdown::markdown;
 
-pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
-    let is_lesson = sheet.editor.draft.kind() == Kind::Lesson;
-    let text = sheet.manuscript().said("text");
+pub(super) fn draw(form: &Form<'_>) -> Html {
+    let is_lesson = form.editor.draft.kind() == Kind::Lesson;
+    let text = form.manuscript().said("text");
     html! {
         <section key="texts" class="sheet" aria-labelledby="sheet-texts">
             <h2 key="head" id="sheet-texts">{ "Text" }</h2>
-            { sheet.line("title", "Title", "At most 60 characters.") }
-            { sheet.line("summary", "One-line summary", "") }
-            { sheet.line("goal", "Goal", "What the learner can do afterwards. For example, “You will be able to name…”") }
+            { form.line("title", "Title", "At most 60 characters.") }
+            { form.line("summary", "One-line summary", "") }
+            { form.line("goal", "Goal", "What the learner can do afterwards. For example, “You will be able to name…”") }
             if is_lesson {
-                { sheet.line("part", "Course section", "") }
+                { form.line("part", "Course section", "") }
             }
-            { sheet.area("text", "Task description", "Markdown. A link such as [primary](term:primary) shows a glossary definition.", 8) }
+            { form.area("text", "Task description", "Markdown. A link such as [primary](term:primary) shows a glossary definition.", 8) }
             if !text.trim().is_empty() {
                 <div key="shown" class="as-shown" aria-label="Preview" role="group">{ markdown(text) }</div>
             }
             if is_lesson {
-                { sheet.area("explain", "Explanation, shown after the answers", "Markdown.", 6) }
-                { sheet.line("challenge", "Closing challenge", "The challenge’s short name, such as lose-an-ok. Optional.") }
+                { form.area("explain", "Explanation, shown after the answers", "Markdown.", 6) }
+                { form.line("challenge", "Closing challenge", "The challenge’s short name, such as lose-an-ok. Optional.") }
             }
-            { sheet.list("hints", "Hints", "One per line, each more specific than the last.", 3) }
-            { sheet.findings("text") }
-            { sheet.findings("challenge") }
+            { form.list("hints", "Hints", "One per line, each more specific than the last.", 3) }
+            { form.findings("text") }
+            { form.findings("challenge") }
             <details key="teacher">
                 <summary key="head">{ "For other teachers" }</summary>
-                { sheet.area("teacher.teaches", "What it teaches", "", 2) }
-                { sheet.list("teacher.beliefs", "Misconceptions it addresses", "One per line, with sources.", 3) }
-                { sheet.area("teacher.simplified", "What is simplified", "", 2) }
+                { form.area("teacher.teaches", "What it teaches", "", 2) }
+                { form.list("teacher.beliefs", "Misconceptions it addresses", "One per line, with sources.", 3) }
+                { form.area("teacher.simplified", "What is simplified", "", 2) }
             </details>
-            { name(sheet) }
+            { name(form) }
         </section>
     }
 }
 
 /// The field for the short name, which is also the file's name.
-fn name(sheet: &Sheet<'_>) -> Html {
+fn name(form: &Form<'_>) -> Html {
     let oninput =
-        sheet.link.callback(|event: InputEvent| Msg::Name(event.target_unchecked_into::<HtmlInputElement>().value()));
-    let name = &sheet.editor.draft.name;
+        form.link.callback(|event: InputEvent| Msg::Name(event.target_unchecked_into::<HtmlInputElement>().value()));
+    let name = &form.editor.draft.name;
     let says = if replicarium_course::is_id(name) {
         "Used in links and submissions."
     } else {

@@ -4,35 +4,35 @@ use replicarium_course::Field;
 use yew::prelude::*;
 
 use super::Msg;
-use super::fields::Sheet;
+use super::fields::Form;
 
-pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
-    let count = |list: &str| sheet.manuscript().entries(list).len();
-    let is_ready = sheet.editor.draft.has_run() && count("criterion") > 0;
+pub(super) fn draw(form: &Form<'_>) -> Html {
+    let count = |list: &str| form.manuscript().entries(list).len();
+    let is_ready = form.editor.draft.has_run() && count("criterion") > 0;
     html! {
         <section key="tries" class="sheet" aria-labelledby="sheet-tries">
             <h2 key="head" id="sheet-tries">{ "Solution and wrong attempts" }</h2>
             <p key="says">{ "These prove that the exercise can tell right from wrong. Learners never see them." }</p>
-            <div key="solutions" class="entries">{ for (1..=count("solution")).map(|number| trial(sheet, "solution", number)) }</div>
-            { sheet.findings("solution") }
-            <div key="wrong" class="entries">{ for (1..=count("wrong")).map(|number| trial(sheet, "wrong", number)) }</div>
-            { sheet.findings("wrong") }
+            <div key="solutions" class="entries">{ for (1..=count("solution")).map(|number| trial(form, "solution", number)) }</div>
+            { form.findings("solution") }
+            <div key="wrong" class="entries">{ for (1..=count("wrong")).map(|number| trial(form, "wrong", number)) }</div>
+            { form.findings("wrong") }
             if is_ready {
                 <div key="near" class="offered">
                     <h3 key="head">{ "What learners might try" }</h3>
-                    if sheet.editor.near.is_empty() {
+                    if form.editor.near.is_empty() {
                         <p key="says" class="quiet-note">{ "The simulator searches for attempts that are close to your solution but fail. It also tries your current run in the lab." }</p>
                     } else {
-                        <ul key="rows">{ for sheet.editor.near.iter().enumerate().map(|(index, (trial, misses))| {
-                            let onclick = sheet.link.callback(move |_: MouseEvent| Msg::AddWrong(index));
+                        <ul key="rows">{ for form.editor.near.iter().enumerate().map(|(index, (trial, misses))| {
+                            let onclick = form.link.callback(move |_: MouseEvent| Msg::AddWrong(index));
                             html! {
                                 <li key={trial.title.clone()}><button type="button" class="fact" data-testid={format!("near-{index}")} {onclick}>
-                                    <span aria-hidden="true">{ "+" }</span><span>{ &trial.title }<small>{ format!("fails “{}”", titles(sheet, misses)) }</small></span>
+                                    <span aria-hidden="true">{ "+" }</span><span>{ &trial.title }<small>{ format!("fails “{}”", titles(form, misses)) }</small></span>
                                 </button></li>
                             }
                         }) }</ul>
                     }
-                    { sheet.button("Find wrong attempts", "near-run", "", || Msg::Near) }
+                    { form.button("Find wrong attempts", "near-run", "", || Msg::Near) }
                 </div>
             }
         </section>
@@ -40,8 +40,8 @@ pub(super) fn draw(sheet: &Sheet<'_>) -> Html {
 }
 
 /// The titles of the criteria with these IDs.
-fn titles(sheet: &Sheet<'_>, ids: &[String]) -> String {
-    let criteria = sheet.manuscript().entries("criterion");
+fn titles(form: &Form<'_>, ids: &[String]) -> String {
+    let criteria = form.manuscript().entries("criterion");
     let said = |one: &Field, field: &str| one.get(field).map(|field| field.said().to_owned());
     let title = |id: &String| {
         let found = criteria.iter().find(|one| said(one, "id").as_ref() == Some(id));
@@ -50,31 +50,31 @@ fn titles(sheet: &Sheet<'_>, ids: &[String]) -> String {
     ids.iter().map(title).collect::<Vec<_>>().join("”, “")
 }
 
-fn trial(sheet: &Sheet<'_>, list: &str, number: usize) -> Html {
+fn trial(form: &Form<'_>, list: &str, number: usize) -> Html {
     let path = format!("{list}[{number}]");
     let own = |field: &str| format!("{path}.{field}");
     let is_wrong = list == "wrong";
     let title = if is_wrong { format!("Wrong attempt {number}") } else { format!("Solution {number}") };
-    let done = ["set", "at"].into_iter().flat_map(|field| sheet.manuscript().entries(&own(field)).to_vec());
+    let done = ["set", "at"].into_iter().flat_map(|field| form.manuscript().entries(&own(field)).to_vec());
     let shown = done.enumerate().map(|(index, entry)| {
         let line = if entry.said().is_empty() { entry.between_braces() } else { entry.said().to_owned() };
         html! { <li key={index}><code>{ line }</code></li> }
     });
     let misses: Vec<String> =
-        sheet.manuscript().entries(&own("misses")).iter().map(|one| one.said().to_owned()).collect();
+        form.manuscript().entries(&own("misses")).iter().map(|one| one.said().to_owned()).collect();
     html! {
         <div key={path.clone()} class="entry" data-testid={format!("{list}-{number}")}>
-            <div key="head" class="entry-head"><h3>{ title }</h3>{ sheet.remover("Remove this attempt", &path) }</div>
-            { sheet.line(&own("title"), "Description", "") }
+            <div key="head" class="entry-head"><h3>{ title }</h3>{ form.remover("Remove this attempt", &path) }</div>
+            { form.line(&own("title"), "Description", "") }
             if is_wrong {
-                { sheet.line(&own("belief"), "The misconception behind it", "For example, “Killing the primary always loses its last write.”") }
-                { sheet.findings(&own("belief")) }
+                { form.line(&own("belief"), "The misconception behind it", "For example, “Killing the primary always loses its last write.”") }
+                { form.findings(&own("belief")) }
             }
             <ul key="done" class="deeds">{ for shown }</ul>
             if !misses.is_empty() {
-                <p key="misses" class="quiet-note">{ format!("It fails “{}”.", titles(sheet, &misses)) }</p>
+                <p key="misses" class="quiet-note">{ format!("It fails “{}”.", titles(form, &misses)) }</p>
             }
-            { sheet.findings(&format!("{list} {number}")) }
+            { form.findings(&format!("{list} {number}")) }
         </div>
     }
 }

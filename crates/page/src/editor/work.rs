@@ -21,7 +21,7 @@ pub(super) struct Known {
 }
 
 /// For each audited property, a single fault that breaks it, if there is one.
-pub(super) type Kept = Vec<(&'static str, Option<String>)>;
+pub(super) type AuditResults = Vec<(&'static str, Option<String>)>;
 
 /// An attempt and the criteria that it fails.
 pub(super) type Tried = (Trial, Vec<String>);
@@ -29,7 +29,7 @@ pub(super) type Tried = (Trial, Vec<String>);
 /// The result of a job.
 pub(super) enum Found {
     Known(Known),
-    Kept(Kept),
+    AuditResults(AuditResults),
     Lint(Lint),
     Near(Vec<Tried>),
 }
@@ -126,7 +126,7 @@ impl Work {
                 let audit = audit.as_mut()?;
                 let progress = audit.go_on(|| false);
                 self.progress = progress.map(|progress| (progress.done, progress.total));
-                progress.is_none().then(|| Found::Kept(kept(&audit.finish())))
+                progress.is_none().then(|| Found::AuditResults(kept(&audit.finish())))
             }
             Job::Lint(linting) => match linting.as_mut()?.step() {
                 Some(progress) => {

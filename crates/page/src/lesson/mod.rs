@@ -181,7 +181,7 @@ impl Lesson {
                     .iter()
                     .for_each(|question| act.emit(Act::Course(CourseAct::Lock(question.id.clone()))));
             }
-            Message::Proceed if playback.is_at_last_pause() => act.emit(Act::Course(CourseAct::GoOn)),
+            Message::Proceed if playback.is_at_last_pause() => act.emit(Act::Course(CourseAct::NextStep)),
             Message::Proceed => playback.proceed(),
             Message::Skip => playback.skip(),
             Message::Seek(at) => playback.review(exercise, at),

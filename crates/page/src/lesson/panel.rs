@@ -119,7 +119,7 @@ impl Panel<'_> {
                 <div class="explain" data-testid="explain">{ for opened.exercise.explain.as_deref().map(markdown) }</div>
                 <div class="lesson-way">
                     if self.has_task() {
-                        { self.course_button("Try it yourself", "go-on", "primary", || CourseAct::GoOn) }
+                        { self.course_button("Try it yourself", "go-on", "primary", || CourseAct::NextStep) }
                     } else {
                         { self.onward(true) }
                     }

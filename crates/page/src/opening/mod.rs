@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::browser::{dom, slice};
 
 /// The delay before the progress card appears.
-const SAID_AFTER_MS: f64 = 300.0;
+const CARD_DELAY_MS: f64 = 300.0;
 /// The interval between redraws of the progress.
 const DRAW_EVERY_MS: f64 = 100.0;
 
@@ -48,7 +48,7 @@ impl Pending {
         }
         self.timer = Some(slice::next(again));
         let now_ms = dom::now_ms();
-        if !self.is_said && now_ms - self.began_ms >= SAID_AFTER_MS {
+        if !self.is_said && now_ms - self.began_ms >= CARD_DELAY_MS {
             self.is_said = true;
             self.drawn_ms = now_ms;
             return Slice::Said;

@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_being_done_is_said_with_how_far_it_is() {
+    fn progress_is_described_in_words() {
         assert_eq!(words(Doing::Files { done: 3, total: 40 }), "Writing the initial files: 3 of 40.");
         assert!(words(Doing::Files { done: 40, total: 40 }).contains("Waiting for the initial files"));
         let replay = Doing::Replay { done: Span::from_millis(1_250), total: Span::from_millis(60_000) };

@@ -8,7 +8,7 @@ use replicarium_scenario::Scenario;
 use replicarium_session::{Begun, BranchError, Branches, Opening};
 use yew::{Callback, MouseEvent};
 
-use super::opening::Way;
+use super::opening::Trigger;
 use super::{Playground, Toast};
 use crate::act::{Act, Dialog, Draft, ServerAct};
 use crate::browser::crash;
@@ -45,12 +45,12 @@ impl Playground {
             Act::Slower => self.set_speed(self.speed + 1),
             Act::DismissToast => self.toast = None,
             Act::DismissEngineNotice => self.dismiss_engine_notice(),
-            Act::Keep => self.keep(),
+            Act::Keep => self.save_now(),
             Act::Announce => self.announce(),
             Act::Select(None) | Act::StopWriting if self.writing.is_some() => self.stop_writing(),
             // Handled earlier.
-            Act::Compare(_) | Act::Course(_) | Act::ReadOn | Act::WriteOn | Act::StopWriting => {}
-            Act::Select(None) if self.says_it_waits() => self.cancel_opening(),
+            Act::Compare(_) | Act::Course(_) | Act::IndexSlice | Act::WriteSlice | Act::StopWriting => {}
+            Act::Select(None) if self.shows_progress_card() => self.cancel_opening(),
             Act::Step | Act::StopAt(_) | Act::StepSlice | Act::StopStep => self.on_step(&act),
             Act::StepBack => {
                 let to = Timeline::before(self.session()).unwrap_or(self.session().start());
@@ -128,10 +128,10 @@ impl Playground {
             Act::Download(specimen) => {
                 files::download(&specimen.name, &specimen.content);
             }
-            Act::BadSeed => self.tell(format!("The seed must be a whole number from 0 to {}.", u64::MAX), true),
-            Act::Shelf(act) => self.on_shelf(act),
+            Act::BadSeed => self.notify(format!("The seed must be a whole number from 0 to {}.", u64::MAX), true),
+            Act::Shelf(act) => self.on_saved_runs(act),
             Act::Branch(act) => self.on_branches(act),
-            Act::Policy(act) => self.govern(act),
+            Act::Policy(act) => self.on_policy(act),
             Act::ShowAll(all) => {
                 self.show_all = all;
                 self.timeline.show_all(all, self.runs.session());
@@ -156,9 +156,9 @@ impl Playground {
     /// Closes the dialog, and resumes playback if the dialog paused it.
     fn close_dialog(&mut self) {
         let question = self.question.as_ref().filter(|_| self.dialog == Some(Dialog::Why));
-        let goes_on = question.is_some_and(|question| question.halted_time);
+        let should_continue = question.is_some_and(|question| question.halted_time);
         self.dialog = None;
-        if goes_on {
+        if should_continue {
             self.play(true);
         }
     }
@@ -179,8 +179,8 @@ impl Playground {
                 self.later(Act::AuditSlice);
             }
             Act::AuditSlice => {
-                let goes_on = self.inquiry.as_mut().is_some_and(|inquiry| inquiry.slice(slice::begin()));
-                if goes_on {
+                let should_continue = self.inquiry.as_mut().is_some_and(|inquiry| inquiry.slice(slice::begin()));
+                if should_continue {
                     self.later(Act::AuditSlice);
                 } else if self.inquiry.is_some() {
                     self.unspoken.push("The audit has finished.".to_owned());
@@ -208,8 +208,9 @@ impl Playground {
             }
             Act::RemedySlice => {
                 let open = self.dialog == Some(Dialog::Why);
-                let goes_on = self.question.as_mut().is_some_and(|question| open && question.slice(slice::begin()));
-                if goes_on {
+                let should_continue =
+                    self.question.as_mut().is_some_and(|question| open && question.slice(slice::begin()));
+                if should_continue {
                     self.later(Act::RemedySlice);
                 }
             }
@@ -239,7 +240,7 @@ impl Playground {
 
     pub(super) fn play(&mut self, playing: bool) {
         if self.playing && !playing {
-            self.keep_soon();
+            self.schedule_save();
         }
         self.playing = playing;
         self.pacer.pause();
@@ -256,7 +257,7 @@ impl Playground {
         self.toast = None;
         let to = to.clamp(self.session().start(), self.session().end());
         self.runs.session_mut().seek(to);
-        self.keep_soon();
+        self.schedule_save();
         self.refresh();
     }
 
@@ -265,11 +266,11 @@ impl Playground {
     pub(super) fn refresh(&mut self) -> bool {
         // During playback, text changes only a few times a second.
         let due = if self.playing { self.turns.at(dom::now_ms(), self.scene.is_crowded()) } else { Due::ALL };
-        self.refresh_what_is(due)
+        self.refresh_due(due)
     }
 
     /// Refreshes only the parts that are due.
-    pub(super) fn refresh_what_is(&mut self, due: Due) -> bool {
+    pub(super) fn refresh_due(&mut self, due: Due) -> bool {
         let Frame { view: before, scene: drawn } = self.scene.frame();
         self.due = due;
         if !self.playing {
@@ -302,16 +303,16 @@ impl Playground {
                 format!("{verb} {}: {}.", operation.name, outcome.trim_end_matches('.'))
             })
             .collect();
-        let is_told = !ended.is_empty();
+        let has_toast = !ended.is_empty();
         if let Some(last) = ended.last().cloned() {
             self.unspoken.extend(ended);
             // Don't replace an error that the user may not have seen yet.
             if !self.toast.as_ref().is_some_and(|toast| toast.error) {
-                self.tell(last, false);
+                self.notify(last, false);
             }
         }
         self.speak();
-        !(is_stage_alone && !is_told && self.stage.show(self.scene.frame()))
+        !(is_stage_alone && !has_toast && self.stage.show(self.scene.frame()))
     }
 
     /// Schedules a screen reader announcement: about one a second at most, with only the latest sentences.
@@ -328,9 +329,9 @@ impl Playground {
     /// Moves the queued sentences into the live region.
     fn announce(&mut self) {
         self.speaking = None;
-        let mut told = std::mem::take(&mut self.announced);
-        told.append(&mut self.unspoken);
-        self.spoken = told.join(" ");
+        let mut sentences = std::mem::take(&mut self.announced);
+        sentences.append(&mut self.unspoken);
+        self.spoken = sentences.join(" ");
     }
 
     pub(super) fn apply(&mut self, command: Command) {
@@ -363,10 +364,10 @@ impl Playground {
                 self.refresh();
                 self.changed();
                 if begun.iter().any(|one| one.operation.is_some()) && !self.playing {
-                    self.tell("The run is paused. Play or step to see what happens.".to_owned(), false);
+                    self.notify("The run is paused. Play or step to see what happens.".to_owned(), false);
                 }
             }
-            Err(error) => self.tell(labels::sentence(&error.to_string()), true),
+            Err(error) => self.notify(labels::sentence(&error.to_string()), true),
         }
     }
 
@@ -386,9 +387,9 @@ impl Playground {
         match Opening::of_link(&fragment) {
             Ok(opening) => {
                 self.open_session("the linked run", opening, Self::open_link);
-                self.came_by(Way::Link);
+                self.set_trigger(Trigger::Link);
             }
-            Err(error) => self.tell(format!("This link can't be opened: {error}."), true),
+            Err(error) => self.notify(format!("This link can't be opened: {error}."), true),
         }
         true
     }
@@ -425,19 +426,19 @@ impl Playground {
     }
 
     /// Shows a toast, replacing the previous one.
-    pub(super) fn tell(&mut self, text: String, error: bool) {
+    pub(super) fn notify(&mut self, text: String, error: bool) {
         self.show_toast(text, error, None, if error { 9_000 } else { 5_000 });
     }
 
     /// Shows a toast with a button. It stays longer, to leave time to decide.
-    pub(super) fn offer(&mut self, text: String, error: bool, label: &str, way: impl Fn() -> Act + 'static) {
-        let onclick = self.act.reform(move |_: MouseEvent| way());
+    pub(super) fn offer(&mut self, text: String, error: bool, label: &str, button: impl Fn() -> Act + 'static) {
+        let onclick = self.act.reform(move |_: MouseEvent| button());
         self.show_toast(text, error, Some((label.to_owned(), onclick)), 12_000);
     }
 
-    fn show_toast(&mut self, text: String, error: bool, way: Option<(String, Callback<MouseEvent>)>, stays_ms: u32) {
+    fn show_toast(&mut self, text: String, error: bool, button: Option<(String, Callback<MouseEvent>)>, stays_ms: u32) {
         let act = self.act.clone();
         let timer = Timeout::new(stays_ms, move || act.emit(Act::DismissToast));
-        self.toast = Some(Toast { text, error, way, _timer: timer });
+        self.toast = Some(Toast { text, error, button, _timer: timer });
     }
 }

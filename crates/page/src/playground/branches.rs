@@ -6,7 +6,7 @@ use replicarium_session::{Branch, BranchId, Fork, Opening, Session, Turn};
 use replicarium_stage::scene::Detail;
 
 use super::Playground;
-use super::opening::Way;
+use super::opening::Trigger;
 use super::survey::{Progress, Survey, Surveying};
 use crate::act::{Act, BranchAct};
 use crate::browser::crash;
@@ -37,22 +37,22 @@ impl Playground {
             BranchAct::Switch(branch) => self.turn(Turn::To(branch), true),
             BranchAct::Visit(branch) => {
                 self.turn(Turn::To(branch), false);
-                self.came_by(Way::History);
+                self.set_trigger(Trigger::History);
             }
             BranchAct::Rename(branch, name) => {
                 let renamed = self.runs.rename(branch, &name);
-                self.complain(renamed.err());
+                self.report_error(renamed.err());
                 self.changed();
             }
             BranchAct::Delete(branch) => {
                 let deleted = self.runs.delete(branch);
                 if deleted.is_ok() {
-                    self.tell("Branch deleted. Use Undo to restore it.".to_owned(), false);
+                    self.notify("Branch deleted. Use Undo to restore it.".to_owned(), false);
                     // The tree disappears when only one branch is left.
                     dom::focus_later(".twig.current [data-branch-menu]".to_owned());
                     dom::focus_if_lost("[data-testid=play]");
                 }
-                self.complain(deleted.err());
+                self.report_error(deleted.err());
                 self.changed();
             }
             BranchAct::Survey => self.survey(),
@@ -61,7 +61,7 @@ impl Playground {
 
     /// Switches to a run with another scenario, setting or seed. The current run remains as a branch.
     pub(super) fn start(&mut self, session: Session) {
-        if self.take_up(session) {
+        if self.switch_to(session) {
             self.enter_in_history(self.runs.current());
             // The button that started it may be gone.
             dom::focus_if_lost("[data-testid=play]");
@@ -70,22 +70,22 @@ impl Playground {
 
     /// Switches to the run of a link in the address.
     pub(super) fn open_link(&mut self, session: Session) {
-        if self.take_up(session) {
+        if self.switch_to(session) {
             history::replace(self.runs.current());
         }
     }
 
-    fn take_up(&mut self, session: Session) -> bool {
+    fn switch_to(&mut self, session: Session) -> bool {
         let name = self.name_of(&session);
-        self.keep_survey();
+        self.cache_survey();
         match self.runs.begin(session, &name) {
             Ok(_) => {
-                self.show_anew();
+                self.reset_views();
                 self.play(true);
                 true
             }
             Err(error) => {
-                self.complain(Some(error));
+                self.report_error(Some(error));
                 false
             }
         }
@@ -121,7 +121,7 @@ impl Playground {
         }
         let list = self.runs.list();
         let name = |id: BranchId| list.iter().find(|other| other.id == id).map_or("", |other| other.name.as_str());
-        self.tell(
+        self.notify(
             format!("Started a new branch, “{}”. The “{}” branch is unchanged.", name(branch), name(left)),
             false,
         );
@@ -141,7 +141,7 @@ impl Playground {
         }
         match self.runs.opening_for(turn) {
             Ok(None) => {
-                self.give_up_opening();
+                self.abandon_opening();
                 self.turned(turn, None, is_new_visit);
             }
             Ok(Some(opening)) => {
@@ -152,30 +152,30 @@ impl Playground {
                 };
                 self.open_session(&what, opening, move |page, session| page.turned(turn, Some(session), is_new_visit));
             }
-            Err(error) => self.complain(Some(error)),
+            Err(error) => self.report_error(Some(error)),
         }
     }
 
     fn turned(&mut self, turn: Turn, opened: Option<Session>, is_new_visit: bool) {
         if matches!(turn, Turn::To(_)) {
-            self.keep_survey();
+            self.cache_survey();
         }
         match (self.runs.turn(turn, opened), turn) {
             (Ok(_), Turn::To(branch)) => {
                 self.play(false);
-                self.show_anew();
+                self.reset_views();
                 if is_new_visit {
                     self.enter_in_history(branch);
                 }
             }
             (Ok(Some(label)), Turn::Undo | Turn::Redo) => {
                 self.play(false);
-                self.show_anew();
+                self.reset_views();
                 let verb = if turn == Turn::Undo { "Undone" } else { "Redone" };
-                self.tell(format!("{verb}: {label}."), false);
+                self.notify(format!("{verb}: {label}."), false);
             }
             (Ok(None), Turn::Undo | Turn::Redo) => {}
-            (Err(error), _) => self.complain(Some(error)),
+            (Err(error), _) => self.report_error(Some(error)),
         }
     }
 
@@ -184,14 +184,14 @@ impl Playground {
         found.map_or_else(|| "a branch".to_owned(), |found| found.name)
     }
 
-    fn complain(&mut self, error: Option<replicarium_session::BranchError>) {
+    fn report_error(&mut self, error: Option<replicarium_session::BranchError>) {
         if let Some(error) = error {
-            self.tell(labels::sentence(&error.to_string()), true);
+            self.notify(labels::sentence(&error.to_string()), true);
         }
     }
 
     /// Remembers the track of the current run, before it is left.
-    fn keep_survey(&mut self) {
+    fn cache_survey(&mut self) {
         let current = self.runs.current();
         let known = self.surveys.known.get(&current).zip(self.runs.run(current).ok());
         let is_known = known.is_some_and(|(survey, run)| survey.is_of(&run));
@@ -202,7 +202,7 @@ impl Playground {
     }
 
     /// Resets the views after the current run was replaced.
-    pub(super) fn show_anew(&mut self) {
+    pub(super) fn reset_views(&mut self) {
         self.scene = Snapshot::new(self.session(), Detail::FULL);
         self.attempts.begin(self.runs.session());
         self.timeline = Timeline::new(self.session());
@@ -228,15 +228,15 @@ impl Playground {
     /// Updates the crash link, the tree, the saved runs and the surveys after an action.
     pub(super) fn changed(&mut self) {
         crash::remember(self.session().to_link());
-        self.grow_tree();
-        self.keep_soon();
+        self.rebuild_tree();
+        self.schedule_save();
         if self.surveys.running.is_none() && self.unsurveyed().is_some() {
             self.later(Act::Branch(BranchAct::Survey));
         }
     }
 
     /// Rebuilds the branch tree, which is empty unless there are several branches.
-    pub(super) fn grow_tree(&mut self) {
+    pub(super) fn rebuild_tree(&mut self) {
         let family = self.runs.family();
         let twigs: Vec<Twig> =
             if family.len() < 2 { Vec::new() } else { family.iter().map(|branch| self.twig(branch)).collect() };
@@ -316,6 +316,6 @@ impl Playground {
             self.timeline.take_track(&survey.track);
         }
         self.surveys.known.insert(branch, survey);
-        self.grow_tree();
+        self.rebuild_tree();
     }
 }

@@ -51,7 +51,7 @@ impl Playground {
             Act::Select(None) => self.move_comparison(Move::Close),
             Act::CloseDialog if self.dialog.is_none() => {
                 let side = self.comparing.as_mut().and_then(|comparing| comparing.choosing.take());
-                focus_way(side);
+                focus_side_button(side);
             }
             Act::Open(Dialog::Write(_) | Dialog::Command | Dialog::Partition)
             | Act::Overwrite(_)
@@ -61,7 +61,7 @@ impl Playground {
             | Act::Store(..)
             | Act::Drop(_)
             | Act::Branch(BranchAct::Undo | BranchAct::Redo) => {
-                self.tell(READ_ONLY.to_owned(), true);
+                self.notify(READ_ONLY.to_owned(), true);
             }
             Act::Inspect(_) | Act::Select(Some(_)) | Act::Seek(_) | Act::Arrange(_) | Act::SpaceTime(_) => {}
             Act::NextTheme => {
@@ -120,7 +120,7 @@ impl Playground {
                     comparing.choosing = None;
                     comparing.choose(side, pick);
                 });
-                focus_way(Some(side));
+                focus_side_button(Some(side));
             }
             Move::Slice => self.slice_comparison(),
             Move::Stop => {
@@ -187,7 +187,7 @@ impl Playground {
             return;
         }
         let where_to = if forward { "after" } else { "before" };
-        self.tell(format!("There is no difference {where_to} this moment."), false);
+        self.notify(format!("There is no difference {where_to} this moment."), false);
     }
 
     pub(super) fn close_comparison(&mut self) {
@@ -307,7 +307,7 @@ fn situations(comparing: &Comparing) -> Option<[String; 2]> {
 }
 
 /// Returns the focus to the button that opened the dialog.
-fn focus_way(side: Option<Side>) {
+fn focus_side_button(side: Option<Side>) {
     match side {
         Some(Side::A) => dom::focus_later("[data-testid='change-a']".to_owned()),
         Some(Side::B) => dom::focus_later("[data-testid='change-b']".to_owned()),

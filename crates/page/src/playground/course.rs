@@ -17,9 +17,9 @@ use replicarium_engine::sim::Content;
 use replicarium_scenario::{Decoded, exact_span};
 use replicarium_session::BranchId;
 
-use self::begin::Beginning;
+use self::begin::InitialState;
 use super::Playground;
-use super::opening::Way;
+use super::opening::Trigger;
 use crate::act::{Act, BranchAct, Dialog, ShelfAct};
 use crate::browser::{dom, files, history};
 use crate::course::progress::{Kept, Progress};
@@ -66,7 +66,7 @@ impl Playground {
             };
         };
         if matches!(act, Act::TogglePlay | Act::Step) && !self.playing && self.is_at_bound() {
-            self.tell(opened.why_it_stands().to_owned(), false);
+            self.notify(opened.pause_reason().to_owned(), false);
             return Ok(true);
         }
         // A dropped submission is opened even if the exercise forbids writing files.
@@ -83,7 +83,7 @@ impl Playground {
         };
         match self.locked().on(&act) {
             Some(reason) => {
-                self.tell(reason, true);
+                self.notify(reason, true);
                 Ok(true)
             }
             // Browser navigation also changes the address, which is handled separately.
@@ -97,8 +97,8 @@ impl Playground {
         match act {
             CourseAct::Map => self.go_to_map(),
             CourseAct::Leave => self.leave(true),
-            CourseAct::MapCame(came) => self.map_came(*came),
-            CourseAct::TextCame(id, came) => self.text_came(&id, came),
+            CourseAct::MapLoaded(result) => self.map_loaded(*result),
+            CourseAct::TextLoaded(id, result) => self.text_loaded(&id, result),
             CourseAct::Erase(false) => {
                 let mut asks = false;
                 self.with_course(|course| {
@@ -114,7 +114,7 @@ impl Playground {
                     course.store();
                     course.erasing = false;
                 });
-                self.speak_of("Your progress has been erased.");
+                self.announce_text("Your progress has been erased.");
                 dom::focus_later("[data-testid='progress-erase']".to_owned());
             }
             CourseAct::Export => {
@@ -133,7 +133,7 @@ impl Playground {
                     course.progress_store.delete_unreadable(&course.progress);
                     course.downloaded_unreadable = 0;
                 });
-                self.speak_of("The unreadable progress has been deleted.");
+                self.announce_text("The unreadable progress has been deleted.");
                 dom::focus_later("main h1".to_owned());
             }
             CourseAct::Import(list) => self.take(list, |_, read| Act::Course(CourseAct::Imported(read))),
@@ -173,7 +173,7 @@ impl Playground {
                 });
             }
             CourseAct::Lock(question) => self.lock_in(&question),
-            CourseAct::GoOn => self.go_on(),
+            CourseAct::NextStep => self.next_step(),
             CourseAct::Back(step) => {
                 self.with_opened(|opened| {
                     if step <= opened.reached {
@@ -191,16 +191,16 @@ impl Playground {
                     session.advance(to);
                 }
                 self.seek(to);
-                self.speak_of("The stage now shows that moment.");
+                self.announce_text("The stage now shows that moment.");
                 show_stage();
             }
             CourseAct::Hint => self.with_opened(|opened| opened.hints += 1),
-            CourseAct::HandIn => self.hand_in(),
+            CourseAct::Submit => self.submit(),
             CourseAct::Again => {
                 let exercise = self.opened().map(|opened| (*opened.exercise).clone());
                 if let Some(exercise) = exercise {
-                    self.begin_exercise(exercise, Beginning::Anew);
-                    self.speak_of("The exercise has restarted.");
+                    self.begin_exercise(exercise, InitialState::Fresh);
+                    self.announce_text("The exercise has restarted.");
                 }
             }
             CourseAct::Download => self.download_submission(),
@@ -210,8 +210,8 @@ impl Playground {
             }),
             // Handled in `on_course`.
             CourseAct::Map
-            | CourseAct::MapCame(_)
-            | CourseAct::TextCame(..)
+            | CourseAct::MapLoaded(_)
+            | CourseAct::TextLoaded(..)
             | CourseAct::Leave
             | CourseAct::GradeSlice
             | CourseAct::DecideSlice
@@ -231,7 +231,7 @@ impl Playground {
             | CourseAct::FilesRead(..)
             | CourseAct::OpenBuiltIn => {}
         }
-        self.keep_course();
+        self.save_course();
     }
 
     fn opened(&self) -> Option<&Opened> {
@@ -250,8 +250,8 @@ impl Playground {
         }
     }
 
-    fn speak_of(&mut self, told: &str) {
-        self.unspoken.push(told.to_owned());
+    fn announce_text(&mut self, message: &str) {
+        self.unspoken.push(message.to_owned());
         self.speak();
     }
 
@@ -264,8 +264,8 @@ impl Playground {
             return false;
         };
         self.play(false);
-        self.came_by(Way::Page);
-        self.give_up_opening();
+        self.set_trigger(Trigger::Page);
+        self.abandon_opening();
         self.enter_course(place == Place::Preview);
         self.with_course(|course| {
             (course.erasing, course.asks_student, course.awaits_revision) = (false, false, false);
@@ -295,8 +295,8 @@ impl Playground {
     }
 
     /// Closes the policy editor and any dialog.
-    fn put_away(&mut self) {
-        self.rules.is_open = false;
+    fn close_overlays(&mut self) {
+        self.panels.is_open = false;
         self.dialog = None;
         self.question = None;
     }
@@ -306,10 +306,10 @@ impl Playground {
         let Some(opened) = self.opened() else { return };
         match opened.exercise.drawn(seed) {
             Ok(exercise) => {
-                self.begin_exercise(exercise, Beginning::Anew);
-                self.tell(format!("New variant, generated from seed {seed}."), false);
+                self.begin_exercise(exercise, InitialState::Fresh);
+                self.notify(format!("New variant, generated from seed {seed}."), false);
             }
-            Err(error) => self.tell(format!("This variant can't be generated: {error}."), true),
+            Err(error) => self.notify(format!("This variant can't be generated: {error}."), true),
         }
     }
 
@@ -326,14 +326,14 @@ impl Playground {
                     course.progress.merge(progress);
                     course.store();
                 });
-                self.tell("Your progress has been imported.".to_owned(), false);
+                self.notify("Your progress has been imported.".to_owned(), false);
             }
-            Err(error) => self.tell(format!("This progress can't be imported: {error}."), true),
+            Err(error) => self.notify(format!("This progress can't be imported: {error}."), true),
         }
     }
 
     /// Saves the progress of the open exercise.
-    pub(super) fn keep_course(&mut self) {
+    pub(super) fn save_course(&mut self) {
         let Some((id, kept)) = self.unsaved_attempt() else { return };
         self.with_course(|course| {
             course.progress.kept.insert(id, kept);
@@ -341,7 +341,7 @@ impl Playground {
         });
     }
 
-    /// Stores the same as [`Self::keep_course`], for a caller that can't change the page.
+    /// Stores the same as [`Self::save_course`], for a caller that can't change the page.
     pub(super) fn store_attempt(&self) {
         if let (Some(course), Some((id, kept))) = (&self.course, self.unsaved_attempt()) {
             let mut progress = course.progress.clone();
@@ -360,25 +360,25 @@ impl Playground {
 
     /// Closes the exercise and restores the playground's runs.
     fn close_exercise(&mut self) {
-        self.keep_course();
+        self.save_course();
         self.with_course(|course| {
             course.opened = None;
             course.grading = None;
             course.aside = None;
         });
         if let Some(runs) = self.parked.take() {
-            self.put_away();
+            self.close_overlays();
             self.runs = runs;
             self.surveys = super::Surveys::default();
             self.play(false);
-            self.show_anew();
+            self.reset_views();
         }
     }
 
     /// Returns to the playground.
     fn leave(&mut self, is_new_visit: bool) {
-        self.came_by(Way::Page);
-        self.give_up_opening();
+        self.set_trigger(Trigger::Page);
+        self.abandon_opening();
         self.close_exercise();
         self.course = None;
         if is_new_visit || addressed(&dom::fragment()).is_some() {

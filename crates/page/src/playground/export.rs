@@ -22,13 +22,13 @@ impl Playground {
         match what {
             Export::JsonLines => {
                 self.writing = Some(Writing::new(format!("{slug}.jsonl"), session));
-                self.write_on();
+                self.write_slice();
             }
             Export::Figures => self.save(&format!("{slug}-figures.csv"), report::figures_csv(session).as_bytes()),
             Export::Scenario => self.save(&format!("{slug}.toml"), session.scenario().to_toml().as_bytes()),
             Export::Svg(view) | Export::Png(view) if self.comparing.is_some() => {
                 let what = if view == View::Stage { "stage" } else { "diagram" };
-                self.tell(format!("Close the comparison before you export a picture of the {what}."), true);
+                self.notify(format!("Close the comparison before you export a picture of the {what}."), true);
             }
             Export::Svg(view) | Export::Png(view) if self.diagram.view != view => {
                 self.act(Act::SpaceTime(SpaceTimeAct::Show(view)));
@@ -53,20 +53,20 @@ impl Playground {
     pub(super) fn exported(&mut self, name: &str, blob: Option<web_sys::Blob>) {
         let saved = blob.and_then(|blob| files::download_blob(name, blob.into()));
         match saved {
-            Some(()) => self.tell(format!("Saved {name}."), false),
-            None => self.tell(format!("The browser can't create {name}."), true),
+            Some(()) => self.notify(format!("Saved {name}."), false),
+            None => self.notify(format!("The browser can't create {name}."), true),
         }
     }
 
     fn save(&mut self, name: &str, bytes: &[u8]) {
         match files::download(name, &Content::new(bytes)) {
-            Some(()) => self.tell(format!("Saved {name}."), false),
-            None => self.tell(format!("The browser can't save {name}."), true),
+            Some(()) => self.notify(format!("Saved {name}."), false),
+            None => self.notify(format!("The browser can't save {name}."), true),
         }
     }
 
     fn cannot(&mut self, view: View) {
-        self.tell(format!("The browser can't export the {}.", name(view)), true);
+        self.notify(format!("The browser can't export the {}.", name(view)), true);
     }
 
     fn picture_of(&self, view: View) -> Option<picture::Drawing> {

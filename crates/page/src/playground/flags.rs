@@ -21,8 +21,8 @@ impl Default for Flags {
 
 impl Playground {
     /// Rebuilds the flags if the losses or violations have changed.
-    pub(super) fn keep_flags(&mut self) {
-        let losses = self.told_losses();
+    pub(super) fn update_flags(&mut self) {
+        let losses = self.visible_losses();
         let broken = if self.hides_explanations() { 0 } else { self.broken.len() };
         if losses == self.flags.losses && broken == self.flags.broken {
             return;
@@ -36,7 +36,7 @@ impl Playground {
     }
 
     /// The losses to show. They are hidden while an exercise may ask about them.
-    pub(super) fn told_losses(&self) -> Vec<Loss> {
+    pub(super) fn visible_losses(&self) -> Vec<Loss> {
         if self.hides_explanations() { Vec::new() } else { self.diagram.causality.losses().to_vec() }
     }
 }

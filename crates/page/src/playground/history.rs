@@ -63,7 +63,7 @@ impl Playground {
                 self.play(false);
                 self.dialog = Some(Dialog::History(source));
             }
-            Err(refusal) => self.tell(refusal, true),
+            Err(refusal) => self.notify(refusal, true),
         }
     }
 

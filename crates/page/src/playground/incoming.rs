@@ -18,7 +18,7 @@ impl Playground {
         for file in list {
             let name = file.name();
             if let Some(refusal) = files::refusal(&name, file.size()) {
-                self.tell(refusal, true);
+                self.notify(refusal, true);
                 continue;
             }
             let act = self.act.clone();
@@ -67,12 +67,12 @@ impl Playground {
 
     fn run_with_note(&mut self, scenario: &Arc<Scenario>, note: Option<String>) {
         let advice = scenario.advice().map(|advice| format!(" It uses an older format: {advice}.")).unwrap_or_default();
-        let told = format!("Now running the scenario from {}.{advice}", scenario.file_name());
+        let message = format!("Now running the scenario from {}.{advice}", scenario.file_name());
         self.open_session(scenario.title(), Opening::new(scenario, scenario.seed), |page, session| {
             page.dialog = None;
             let chaos = session.chaos_notice(session.scenario().until);
             page.start(session);
-            page.tell([Some(told), note, chaos].into_iter().flatten().collect::<Vec<_>>().join(" "), false);
+            page.notify([Some(message), note, chaos].into_iter().flatten().collect::<Vec<_>>().join(" "), false);
         });
     }
 
@@ -83,13 +83,13 @@ impl Playground {
     fn present(&mut self, candidate: Candidate) {
         // Don't swap the file under a dialog that the user is still answering.
         if matches!(self.dialog, Some(Dialog::ScenarioFile(_))) {
-            self.tell(format!("{} was not opened. You can only open one scenario at a time.", candidate.name), true);
+            self.notify(format!("{} was not opened. You can only open one scenario at a time.", candidate.name), true);
             return;
         }
         self.dialog = Some(Dialog::ScenarioFile(candidate));
     }
 
     fn readable(&mut self, name: &str, read: Result<Vec<u8>, String>) -> Option<Vec<u8>> {
-        read.map_err(|error| self.tell(format!("{name} could not be read: {error}."), true)).ok()
+        read.map_err(|error| self.notify(format!("{name} could not be read: {error}."), true)).ok()
     }
 }

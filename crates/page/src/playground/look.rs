@@ -20,11 +20,11 @@ impl Playground {
         lines.extend(
             self.arrangements.iter().map(|(title, arranged)| format!("{}\t{title}", arrangement::to_words(arranged))),
         );
-        tab::remember_look(&lines.join("\n"));
+        tab::remember_view_settings(&lines.join("\n"));
     }
 
     /// Restores the view settings after a reload.
-    pub(super) fn look_again(&mut self) {
+    pub(super) fn restore_view_settings(&mut self) {
         let Some(kept) = tab::look() else { return };
         let mut lines = kept.lines();
         if let Some(speed) = lines.next().and_then(|speed| speed.parse().ok()).filter(|speed| *speed < SPEEDS.len()) {

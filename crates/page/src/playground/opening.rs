@@ -22,18 +22,18 @@ type Then = Box<dyn FnOnce(&mut Playground, Opened)>;
 type OnFailure = Box<dyn FnOnce(&mut Playground, &OpeningError)>;
 
 /// The run that is being opened, with its callbacks.
-pub(super) struct Awaited {
+pub(super) struct PendingOpen {
     pending: Pending,
     then: Then,
     on_failure: Option<OnFailure>,
     /// The dialog that the progress card replaced. It is restored if the opening fails or is cancelled.
     dialog: Option<Dialog>,
-    way: Way,
+    trigger: Trigger,
 }
 
 /// What triggered an opening. It determines how the address and the history are restored if the run doesn't open.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Way {
+pub(super) enum Trigger {
     /// A control on the page, so there is nothing to restore.
     #[default]
     Page,
@@ -48,7 +48,7 @@ pub(super) enum Way {
 impl Playground {
     /// Opens a run, replacing any opening in progress. A run that fits in one slice opens before this returns.
     pub(super) fn open_run(&mut self, what: &str, opening: Opening, then: impl FnOnce(&mut Self, Opened) + 'static) {
-        self.open_run_or(what, opening, then, |page, error| page.tell(complaint(error), true));
+        self.open_run_or(what, opening, then, |page, error| page.notify(complaint(error), true));
     }
 
     /// Like [`Self::open_run`], with a callback for failure.
@@ -60,10 +60,15 @@ impl Playground {
         on_failure: impl FnOnce(&mut Self, &OpeningError) + 'static,
     ) {
         // When openings replace each other, a failure restores the state from before the first.
-        let (dialog, way) = self.awaited.take().map_or_else(Default::default, |old| (old.dialog, old.way));
+        let (dialog, trigger) = self.pending_open.take().map_or_else(Default::default, |old| (old.dialog, old.trigger));
         let pending = Pending::new(what.to_owned(), opening);
-        self.awaited =
-            Some(Awaited { pending, then: Box::new(then), on_failure: Some(Box::new(on_failure)), dialog, way });
+        self.pending_open = Some(PendingOpen {
+            pending,
+            then: Box::new(then),
+            on_failure: Some(Box::new(on_failure)),
+            dialog,
+            trigger,
+        });
         self.slice_opening();
     }
 
@@ -82,7 +87,7 @@ impl Playground {
         let opening = Opening::new(scenario, self.session().seed());
         self.open_session(&format!("the scenario with {setting}"), opening, move |page, session| {
             page.start(session);
-            page.tell(format!("Restarted the scenario with {setting} and the same seed."), false);
+            page.notify(format!("Restarted the scenario with {setting} and the same seed."), false);
         });
     }
 
@@ -93,9 +98,9 @@ impl Playground {
     }
 
     /// Records what triggered the opening, if it is still in progress.
-    pub(super) fn came_by(&mut self, way: Way) {
-        if let Some(awaited) = &mut self.awaited {
-            awaited.way = way;
+    pub(super) fn set_trigger(&mut self, trigger: Trigger) {
+        if let Some(pending_open) = &mut self.pending_open {
+            pending_open.trigger = trigger;
         }
     }
 
@@ -110,44 +115,45 @@ impl Playground {
     }
 
     /// Whether the progress card is shown.
-    pub(super) fn says_it_waits(&self) -> bool {
-        self.awaited.as_ref().is_some_and(|awaited| awaited.pending.is_said())
+    pub(super) fn shows_progress_card(&self) -> bool {
+        self.pending_open.as_ref().is_some_and(|pending_open| pending_open.pending.is_said())
     }
 
     /// Works for one slice; returns whether to render.
     fn slice_opening(&mut self) -> bool {
-        let Some(mut awaited) = self.awaited.take() else { return false };
+        let Some(mut pending_open) = self.pending_open.take() else { return false };
         let act = self.act.clone();
-        match awaited.pending.slice(move || act.emit(Act::Opening(OpeningAct::Slice))) {
+        match pending_open.pending.slice(move || act.emit(Act::Opening(OpeningAct::Slice))) {
             Slice::More(is_drawn) => {
-                self.awaited = Some(awaited);
+                self.pending_open = Some(pending_open);
                 is_drawn
             }
             Slice::Said => {
                 // The dialog would cover the progress card.
                 if let Some(dialog) = self.dialog.take() {
-                    awaited.dialog = Some(dialog);
+                    pending_open.dialog = Some(dialog);
                 }
-                self.whisper(format!("Opening {}. Press Escape to cancel.", awaited.pending.what()));
-                self.awaited = Some(awaited);
+                self.announce_always(format!("Opening {}. Press Escape to cancel.", pending_open.pending.what()));
+                self.pending_open = Some(pending_open);
                 true
             }
             Slice::Opened(opened) => {
-                let told = awaited.pending.is_said().then(|| format!("Opened {}.", awaited.pending.what()));
-                if told.is_some() {
-                    Self::leave_card();
+                let message =
+                    pending_open.pending.is_said().then(|| format!("Opened {}.", pending_open.pending.what()));
+                if message.is_some() {
+                    Self::move_focus_off_card();
                 }
                 self.close_comparison();
-                (awaited.then)(self, *opened);
+                (pending_open.then)(self, *opened);
                 // Showing a new run resets the pending announcements, so this comes last.
-                if let Some(told) = told {
-                    self.whisper(told);
+                if let Some(message) = message {
+                    self.announce_always(message);
                 }
                 true
             }
             Slice::Failed(error) => {
-                let on_failure = awaited.on_failure.take();
-                self.put_back(awaited);
+                let on_failure = pending_open.on_failure.take();
+                self.roll_back(pending_open);
                 if let Some(on_failure) = on_failure {
                     on_failure(self, &error);
                 }
@@ -158,58 +164,58 @@ impl Playground {
 
     /// Cancels the opening at the user's request.
     pub(super) fn cancel_opening(&mut self) {
-        let Some(awaited) = self.awaited.take() else { return };
-        let what = awaited.pending.what().to_owned();
-        self.put_back(awaited);
-        self.whisper(format!("Cancelled opening {what}."));
-        self.tell("Cancelled. Nothing has changed.".to_owned(), false);
+        let Some(pending_open) = self.pending_open.take() else { return };
+        let what = pending_open.pending.what().to_owned();
+        self.roll_back(pending_open);
+        self.announce_always(format!("Cancelled opening {what}."));
+        self.notify("Cancelled. Nothing has changed.".to_owned(), false);
     }
 
     /// Drops the opening because another action supersedes it.
-    pub(super) fn give_up_opening(&mut self) {
-        if let Some(awaited) = self.awaited.take() {
-            let what = awaited.pending.what().to_owned();
-            if awaited.pending.is_said() {
-                self.whisper(format!("Stopped opening {what}."));
+    pub(super) fn abandon_opening(&mut self) {
+        if let Some(pending_open) = self.pending_open.take() {
+            let what = pending_open.pending.what().to_owned();
+            if pending_open.pending.is_said() {
+                self.announce_always(format!("Stopped opening {what}."));
             }
-            self.put_back(awaited);
+            self.roll_back(pending_open);
         }
     }
 
     /// Restores the dialog, the header's fields and the address.
-    fn put_back(&mut self, awaited: Awaited) {
+    fn roll_back(&mut self, pending_open: PendingOpen) {
         if self.dialog.is_none() {
-            self.dialog = awaited.dialog;
+            self.dialog = pending_open.dialog;
         }
-        Self::leave_card();
+        Self::move_focus_off_card();
         header::put_back(self.session().scenario(), self.session().seed());
-        match awaited.way {
-            Way::Page => {}
-            Way::Link => {
-                history::leave_link(self.runs.current());
-                self.keep_soon();
+        match pending_open.trigger {
+            Trigger::Page => {}
+            Trigger::Link => {
+                history::clear_link(self.runs.current());
+                self.schedule_save();
             }
-            Way::History => history::replace(self.runs.current()),
-            Way::Exercise => self.go_to_map(),
+            Trigger::History => history::replace(self.runs.current()),
+            Trigger::Exercise => self.go_to_map(),
         }
     }
 
     /// Moves the focus off the progress card before it disappears.
-    fn leave_card() {
+    fn move_focus_off_card() {
         if dom::is_there(".opening-card :focus") {
             dom::focus_later("[data-testid=stage]".to_owned());
         }
     }
 
     /// Queues a screen reader announcement that is never dropped.
-    fn whisper(&mut self, told: String) {
-        self.announced.push(told);
+    fn announce_always(&mut self, message: String) {
+        self.announced.push(message);
         self.speak();
     }
 
     /// The progress card, if it is shown.
     pub(super) fn waiting(&self) -> Html {
         let cancel = self.act.reform(|_: MouseEvent| Act::Opening(OpeningAct::Cancel));
-        self.awaited.as_ref().map(|awaited| awaited.pending.draw(cancel)).unwrap_or_default()
+        self.pending_open.as_ref().map(|pending_open| pending_open.pending.draw(cancel)).unwrap_or_default()
     }
 }

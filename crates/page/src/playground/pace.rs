@@ -12,7 +12,7 @@ const BUDGET_MS: f64 = 6.0;
 
 /// The virtual time simulated before the first budget check. It doubles while steps take negligible time.
 const STEP: Span = Span::from_micros(500);
-const NEXT_TO_NOTHING_MS: f64 = 0.5;
+const NEGLIGIBLE_MS: f64 = 0.5;
 
 /// State carried between frames. In a large cluster, a frame either draws or simulates.
 #[derive(Default)]
@@ -28,7 +28,7 @@ pub(super) struct Frames {
 impl Playground {
     /// Whether this frame only draws and defers its simulation, because doing both is too slow in a large cluster. The
     /// messages keep moving meanwhile.
-    fn draws_in_place_of_time(&self, due: Due) -> bool {
+    fn is_draw_only(&self, due: Due) -> bool {
         self.frames.ran_ms * 2.0 < BUDGET_MS
             && self.scene.is_crowded()
             && (!due.is_none() || self.scene.is_due(self.runs.session(), due))
@@ -53,8 +53,8 @@ impl Playground {
         }
         let is_owing = self.frames.owed > Span::ZERO;
         let due = if is_owing { Due::default() } else { self.turns.at(dom::now_ms(), self.scene.is_crowded()) };
-        if !is_owing && self.draws_in_place_of_time(due) {
-            let has_more = self.refresh_what_is(due);
+        if !is_owing && self.is_draw_only(due) {
+            let has_more = self.refresh_due(due);
             self.frames.owed = span;
             self.scene.look_ahead(span);
             // At this speed a message arrives within a frame or two, so its motion is invisible.
@@ -71,7 +71,7 @@ impl Playground {
             session.advance((session.now() + step).min(until));
             let took_ms = dom::now_ms() - began_ms - passed_ms;
             passed_ms += took_ms;
-            if took_ms < NEXT_TO_NOTHING_MS {
+            if took_ms < NEGLIGIBLE_MS {
                 step = Span::from_micros(step.as_micros() * 2);
             }
         }
@@ -88,9 +88,9 @@ impl Playground {
             self.scene.look_ahead(self.frames.owed);
             false
         } else {
-            self.refresh_what_is(due)
+            self.refresh_due(due)
         };
-        self.mind_bound(from);
+        self.pause_at_bound(from);
         // If playback stopped, the whole page needs rendering.
         has_more || !self.playing
     }

@@ -22,7 +22,7 @@ const TALLY_EVERY_MS: f64 = 250.0;
 
 /// The state of the policy editor and the chaos panel.
 #[derive(Default)]
-pub(super) struct Rules {
+pub(super) struct PolicyPanels {
     pub(super) is_open: bool,
     pub(super) chaos_is_open: bool,
     settings: Option<Shared<WorldSettings>>,
@@ -33,7 +33,7 @@ pub(super) struct Rules {
     pending: Vec<(String, String)>,
 }
 
-impl Rules {
+impl PolicyPanels {
     /// The changes that the open editor shows, and that are not yet applied.
     pub(super) fn unapplied(&self) -> &[(String, String)] {
         if self.is_open { &self.pending } else { &[] }
@@ -41,7 +41,7 @@ impl Rules {
 }
 
 impl Playground {
-    pub(super) fn govern(&mut self, act: PolicyAct) {
+    pub(super) fn on_policy(&mut self, act: PolicyAct) {
         match act {
             PolicyAct::Open => self.show_editor(true),
             PolicyAct::Close => self.show_editor(false),
@@ -50,42 +50,42 @@ impl Playground {
                 control::show_later(&key);
             }
             PolicyAct::ToggleChaos => {
-                self.rules.chaos_is_open = !self.rules.chaos_is_open;
-                if self.rules.chaos_is_open {
-                    self.rules.had_focus = dom::focused();
+                self.panels.chaos_is_open = !self.panels.chaos_is_open;
+                if self.panels.chaos_is_open {
+                    self.panels.had_focus = dom::focused();
                     dom::focus_later("[data-testid=chaos-close]".to_owned());
                 } else {
-                    dom::focus_back_later(self.rules.had_focus.take(), "[data-testid=chaos-open]");
+                    dom::focus_back_later(self.panels.had_focus.take(), "[data-testid=chaos-open]");
                 }
             }
             PolicyAct::Now(changes) => {
                 for command in commands(&changes) {
                     match command {
                         Ok(command) => self.apply(command),
-                        Err(complaint) => self.tell(labels::sentence(&complaint), true),
+                        Err(complaint) => self.notify(labels::sentence(&complaint), true),
                     }
                 }
                 let is_change = |event: &&Event| {
                     matches!(event.kind, EventKind::PolicyChanged { .. } | EventKind::WorkloadChanged { .. })
                 };
                 let last = self.session().events().incidents().iter().rfind(is_change);
-                if let Some(said) = last.map(|event| self.session().sentence(event)) {
-                    self.tell(said, false);
+                if let Some(description) = last.map(|event| self.session().sentence(event)) {
+                    self.notify(description, false);
                 }
             }
-            PolicyAct::Pending(changes) => self.rules.pending = changes,
+            PolicyAct::Pending(changes) => self.panels.pending = changes,
             PolicyAct::Again(changes) => self.rerun(&changes, |_| {}),
         }
     }
 
     fn show_editor(&mut self, is_open: bool) {
         if !is_open {
-            dom::focus_back_later(self.rules.had_focus.take(), "[data-testid=policy-open]");
-        } else if !self.rules.is_open {
-            self.rules.had_focus = dom::focused();
-            self.rules.pending.clear();
+            dom::focus_back_later(self.panels.had_focus.take(), "[data-testid=policy-open]");
+        } else if !self.panels.is_open {
+            self.panels.had_focus = dom::focused();
+            self.panels.pending.clear();
         }
-        self.rules.is_open = is_open;
+        self.panels.is_open = is_open;
         self.measure_soon();
     }
 
@@ -101,23 +101,23 @@ impl Playground {
         let may_set = |key: &str| allowed.as_ref().is_none_or(|allowed| allowed.allows_setting(key));
         let Fitted { scenario, added_servers, .. } = match fit(self.session().scenario(), changes, &may_set) {
             Ok(fitted) => fitted,
-            Err(conflict) => return self.tell(conflict, true),
+            Err(conflict) => return self.notify(conflict, true),
         };
-        let mut said: Vec<String> = changes.iter().map(|(key, value)| format!("{key} = {value}")).collect();
-        said.extend((added_servers > 0).then(|| counted(added_servers as u64, "more server")));
+        let mut description: Vec<String> = changes.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+        description.extend((added_servers > 0).then(|| counted(added_servers as u64, "more server")));
         let scenario = Arc::new(scenario);
         // Switching the protocol can move other settings, which an exercise may have locked.
         if let Some(reason) = self.locked().on(&Act::Redesign(Arc::clone(&scenario), String::new())) {
-            return self.tell(reason, true);
+            return self.notify(reason, true);
         }
         let opening = Opening::like(
             &scenario,
             self.session().seed(),
-            still_to_do(self.session(), self.session().commands(), changes),
+            commands_to_replay(self.session(), self.session().commands(), changes),
         );
-        let said = said.join(" and ");
-        self.open_run(&format!("the scenario with {said}"), opening, move |page, opened| {
-            page.rules.is_open = false;
+        let description = description.join(" and ");
+        self.open_run(&format!("the scenario with {description}"), opening, move |page, opened| {
+            page.panels.is_open = false;
             let yours = match (opened.given, opened.refused) {
                 (0, 0) => String::new(),
                 (1, 0) => " Your action will be replayed at the same time.".to_owned(),
@@ -125,29 +125,29 @@ impl Playground {
                 (given, refused) => format!(" {refused} of your {} actions can't be replayed.", given + refused),
             };
             page.start(opened.session);
-            page.tell(format!("Restarted the run with {said} and the same seed.{yours}"), false);
+            page.notify(format!("Restarted the run with {description} and the same seed.{yours}"), false);
             then(page);
         });
     }
 
     /// The cluster's current settings.
     pub(super) fn settings_now(&self) -> Shared<WorldSettings> {
-        let known = self.rules.settings.as_ref().filter(|known| ***known == *self.session().settings());
+        let known = self.panels.settings.as_ref().filter(|known| ***known == *self.session().settings());
         known.cloned().unwrap_or_else(|| Shared::new(self.session().settings().clone()))
     }
 
     /// Syncs the editor and the panel with the run. The tally is throttled during playback.
-    pub(super) fn keep_rules(&mut self) {
-        self.rules.settings = Some(self.settings_now());
+    pub(super) fn update_panels(&mut self) {
+        self.panels.settings = Some(self.settings_now());
         let now_ms = dom::now_ms();
-        if now_ms - self.rules.tallied_at_ms >= TALLY_EVERY_MS || self.rules.tally.is_none() || !self.playing {
-            self.rules.tallied_at_ms = now_ms;
+        if now_ms - self.panels.tallied_at_ms >= TALLY_EVERY_MS || self.panels.tally.is_none() || !self.playing {
+            self.panels.tallied_at_ms = now_ms;
             let tally = self.session().chaos();
-            if self.rules.tally.as_ref().is_none_or(|known| **known != tally) {
-                if self.rules.tally.as_ref().is_some_and(|known| known.began.is_some() != tally.began.is_some()) {
+            if self.panels.tally.as_ref().is_none_or(|known| **known != tally) {
+                if self.panels.tally.as_ref().is_some_and(|known| known.began.is_some() != tally.began.is_some()) {
                     self.measure_soon();
                 }
-                self.rules.tally = Some(Shared::new(tally));
+                self.panels.tally = Some(Shared::new(tally));
             }
         }
     }
@@ -158,7 +158,7 @@ impl Playground {
     }
 
     pub(super) fn tally(&self) -> Shared<ChaosTally> {
-        self.rules.tally.clone().unwrap_or_else(|| Shared::new(ChaosTally::default()))
+        self.panels.tally.clone().unwrap_or_else(|| Shared::new(ChaosTally::default()))
     }
 }
 
@@ -189,7 +189,11 @@ fn commands(changes: &[(String, String)]) -> Vec<Result<Command, String>> {
 
 /// The commands to replay under other settings, with times relative to the run's start. Policy changes to the keys in
 /// `changes` are dropped, because the new values apply from the start.
-pub(super) fn still_to_do(old: &Session, given: &[TimedCommand], changes: &[(String, String)]) -> Vec<TimedCommand> {
+pub(super) fn commands_to_replay(
+    old: &Session,
+    given: &[TimedCommand],
+    changes: &[(String, String)],
+) -> Vec<TimedCommand> {
     let is_new = |rule: &PolicyChange| changes.iter().any(|(key, _)| *key == rule.key());
     let again = |timed: &TimedCommand| {
         let command = match timed.command.clone() {
@@ -220,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_done_is_done_again_under_other_settings() {
+    fn commands_are_replayed_under_other_settings() {
         let mut old = Session::new(&Scenario::all()[0], 61);
         old.advance(old.start() + replicarium_engine::sim::Span::from_millis(500));
         old.apply(Command::Kill { server: replicarium_engine::sim::ServerId(1) }).unwrap();
@@ -228,7 +232,7 @@ mod tests {
         let rule = command_from_text("policy = { acks = 2, fencing = false }", 0).unwrap();
         old.apply(rule).unwrap();
         let scenario = Arc::new(old.scenario().set("protocol.acks", "1").unwrap());
-        let commands = still_to_do(&old, old.commands(), &[pair("protocol.acks", "1")]);
+        let commands = commands_to_replay(&old, old.commands(), &[pair("protocol.acks", "1")]);
         assert_eq!(commands.len(), 2);
         assert!(matches!(&commands[1].command, Command::SetPolicy { changes } if changes.len() == 1));
         let opened = Opening::like(&scenario, old.seed(), commands).go_on(|| true).unwrap().unwrap();
@@ -237,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn every_value_of_every_row_can_be_set_and_what_can_be_applied_now_is_a_command() {
+    fn every_choice_can_be_set_and_every_live_setting_has_a_command() {
         for scenario in Scenario::all() {
             for setting in rows::sections(&scenario.settings, scenario).into_iter().flat_map(|one| one.settings) {
                 assert!(!setting.says.is_empty() && !setting.label.is_empty(), "{}", setting.key);

@@ -8,15 +8,15 @@ use crate::time::turns::Due;
 
 impl Playground {
     /// Schedules a slice if some events are not indexed yet.
-    pub(super) fn read_later(&mut self) {
+    pub(super) fn schedule_indexing(&mut self) {
         if self.reading.is_none() && self.is_behind() {
             let act = self.act.clone();
-            self.reading = Some(slice::next(move || act.emit(Act::ReadOn)));
+            self.reading = Some(slice::next(move || act.emit(Act::IndexSlice)));
         }
     }
 
     /// Indexes events for one slice; returns whether to render.
-    pub(super) fn read_on(&mut self) -> bool {
+    pub(super) fn index_slice(&mut self) -> bool {
         self.reading = None;
         let mut has_time = slice::begin();
         while self.is_behind() && has_time() {

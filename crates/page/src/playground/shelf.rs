@@ -13,51 +13,51 @@ use crate::browser::{crash, dom, history, tab};
 use crate::opening::reason;
 
 /// The delay between the last action and the save.
-const KEEP_AFTER_MS: u32 = 150;
+const SAVE_DELAY_MS: u32 = 150;
 
 /// The save state of the current runs.
-pub(super) struct Shelf {
+pub(super) struct SaveState {
     /// Their ID in the browser's storage.
     id: String,
     /// The timer of the pending save.
-    keeping: Option<Timeout>,
+    save_timer: Option<Timeout>,
     /// Whether a save has failed, so that the error is reported only once.
-    is_missing: bool,
+    has_failed: bool,
 }
 
-impl Shelf {
+impl SaveState {
     pub(super) fn new(id: String) -> Self {
-        Self { id, keeping: None, is_missing: false }
+        Self { id, save_timer: None, has_failed: false }
     }
 }
 
 /// Saves the work when the page is hidden, since the visitor may not come back.
 ///
 /// This sends no message: after a slow frame Yew defers messages to a timer, which never fires in a page that is unloading.
-pub(super) fn keep_when_hidden(page: &Scope<Playground>) -> Option<EventListener> {
+pub(super) fn save_when_hidden(page: &Scope<Playground>) -> Option<EventListener> {
     let (page, document) = (page.clone(), dom::document()?);
     Some(EventListener::new(&document, "visibilitychange", move |_| {
         match page.get_component().filter(|_| !crash::stopped()) {
             Some(page) if page.parked.is_some() => page.store_attempt(),
-            Some(page) => page.keep_runs(),
+            Some(page) => page.save_runs(),
             None => {}
         }
     }))
 }
 
 impl Playground {
-    pub(super) fn on_shelf(&mut self, act: ShelfAct) {
+    pub(super) fn on_saved_runs(&mut self, act: ShelfAct) {
         match act {
             ShelfAct::Failed(reason) => {
-                let is_known = std::mem::replace(&mut self.shelf.is_missing, true);
+                let is_known = std::mem::replace(&mut self.save_state.has_failed, true);
                 if !is_known {
-                    self.tell(format!("This browser can't save runs, so a reload will start over: {reason}."), true);
+                    self.notify(format!("This browser can't save runs, so a reload will start over: {reason}."), true);
                 }
             }
             ShelfAct::Show => {
-                self.keep();
+                self.save_now();
                 self.dialog = Some(Dialog::Runs(Kept::Asked));
-                let (act, own) = (self.act.clone(), self.shelf.id.clone());
+                let (act, own) = (self.act.clone(), self.save_state.id.clone());
                 wasm_bindgen_futures::spawn_local(async move {
                     let kept = shelf::list().await;
                     act.emit(Act::Shelf(ShelfAct::Are(
@@ -77,7 +77,7 @@ impl Playground {
                     act.emit(Act::Shelf(ShelfAct::Read(id, read.map(Option::unwrap_or_default))));
                 });
             }
-            ShelfAct::Read(id, read) => self.open_kept(id, read),
+            ShelfAct::Read(id, read) => self.open_saved(id, read),
             ShelfAct::Forget(id) => {
                 let act = self.act.clone();
                 wasm_bindgen_futures::spawn_local(async move {
@@ -97,7 +97,7 @@ impl Playground {
             }
             ShelfAct::Fresh => {
                 self.open_session("a new run", super::opening_run(), |page, session| {
-                    page.bring(tab::new_id(), Branches::new(session, super::AS_IT_WAS));
+                    page.replace_runs(tab::new_id(), Branches::new(session, super::AS_IT_WAS));
                     page.play(true);
                 });
             }
@@ -105,29 +105,29 @@ impl Playground {
     }
 
     /// Schedules a save, replacing any pending one.
-    pub(super) fn keep_soon(&mut self) {
+    pub(super) fn schedule_save(&mut self) {
         let act = self.act.clone();
-        self.shelf.keeping = Some(Timeout::new(KEEP_AFTER_MS, move || act.emit(Act::Keep)));
+        self.save_state.save_timer = Some(Timeout::new(SAVE_DELAY_MS, move || act.emit(Act::Keep)));
     }
 
-    pub(super) fn keep(&mut self) {
-        self.shelf.keeping = None;
+    pub(super) fn save_now(&mut self) {
+        self.save_state.save_timer = None;
         if self.parked.is_some() {
             // The current runs belong to an exercise, which is saved with the course progress.
-            self.keep_course();
+            self.save_course();
         } else {
-            self.keep_runs();
+            self.save_runs();
         }
     }
 
-    fn keep_runs(&self) {
+    fn save_runs(&self) {
         if self.runs.is_untouched() {
             // The address and the clock are enough to reproduce it.
             return tab::remember_watched(self.session().now().since(self.session().start()));
         }
         let branches = u32::try_from(self.runs.list().len()).unwrap_or(u32::MAX);
         let entry = Entry {
-            id: self.shelf.id.clone(),
+            id: self.save_state.id.clone(),
             title: self.session().scenario().title.clone(),
             branches,
             at_ms: js_sys::Date::now(),
@@ -144,10 +144,10 @@ impl Playground {
         });
     }
 
-    fn open_kept(&mut self, id: String, read: Result<Vec<u8>, String>) {
+    fn open_saved(&mut self, id: String, read: Result<Vec<u8>, String>) {
         let bytes = match read {
             Ok(bytes) => bytes,
-            Err(error) => return self.tell(format!("This run can't be opened: {error}."), true),
+            Err(error) => return self.notify(format!("This run can't be opened: {error}."), true),
         };
         match StoredBranches::read(&bytes) {
             Ok(stored) => {
@@ -155,7 +155,7 @@ impl Playground {
                 self.open_run_or(
                     "a saved run",
                     stored.opening(),
-                    |page, opened| page.bring(own_id, stored.with(opened.session)),
+                    |page, opened| page.replace_runs(own_id, stored.with(opened.session)),
                     |page, error| page.keep_unreadable(UnreadableRun { id, bytes, reason: reason(error) }),
                 );
             }
@@ -181,14 +181,14 @@ impl Playground {
     }
 
     /// Saves the current runs and replaces them with `runs`.
-    fn bring(&mut self, id: String, runs: Branches) {
-        self.keep();
+    fn replace_runs(&mut self, id: String, runs: Branches) {
+        self.save_now();
         self.dialog = None;
         self.runs = runs;
-        self.shelf.id = id;
+        self.save_state.id = id;
         self.surveys = super::Surveys::default();
         self.play(false);
-        self.show_anew();
+        self.reset_views();
         history::push(self.runs.current());
     }
 }

@@ -39,7 +39,7 @@ impl Playground {
             }
             SpaceTimeAct::Pin(event) => {
                 diagram.pin(event);
-                self.tell_pinned();
+                self.reveal_pinned();
             }
             SpaceTimeAct::Release => {
                 diagram.release(self.runs.session());
@@ -67,7 +67,7 @@ impl Playground {
             SpaceTimeAct::Heartbeats => diagram.options.heartbeats = !diagram.options.heartbeats,
             SpaceTimeAct::Fold => diagram.options.fold = !diagram.options.fold,
             SpaceTimeAct::Go => {
-                if let Some(at) = diagram.told.as_ref().map(|told| told.at) {
+                if let Some(at) = diagram.told.as_ref().map(|details| details.at) {
                     return self.act(Act::Seek(at));
                 }
             }
@@ -108,8 +108,8 @@ impl Playground {
             let act = self.act.clone();
             Timeout::new(0, move || act.emit(Act::SpaceTime(SpaceTimeAct::Look))).forget();
         }
-        if let Some(told) = self.diagram.told.as_ref().filter(|_| self.diagram.pinned != before) {
-            self.unspoken.push(told.in_short());
+        if let Some(details) = self.diagram.told.as_ref().filter(|_| self.diagram.pinned != before) {
+            self.unspoken.push(details.in_short());
             self.speak();
         }
         self.take_moment();
@@ -121,8 +121,8 @@ impl Playground {
             self.moments.clear();
             return;
         }
-        let told = self.diagram.told.as_deref();
-        self.moments.show(self.runs.session(), told, self.scene.frame());
+        let details = self.diagram.told.as_deref();
+        self.moments.show(self.runs.session(), details, self.scene.frame());
     }
 
     fn show(&mut self, view: View) {
@@ -154,7 +154,7 @@ impl Playground {
 
     fn follow_pinned(&mut self, moved: Result<(), &'static str>) {
         match moved {
-            Ok(()) => self.tell_pinned(),
+            Ok(()) => self.reveal_pinned(),
             Err(reason) => {
                 self.unspoken.push(reason.to_owned());
                 self.speak();
@@ -163,7 +163,7 @@ impl Playground {
     }
 
     /// Reveals the pinned event in the diagram and the inspector, and announces it.
-    fn tell_pinned(&mut self) {
+    fn reveal_pinned(&mut self) {
         let diagram = &mut self.diagram;
         if let Some(found) = diagram.pinned.and_then(|event| diagram.causality.event(self.runs.session(), event)) {
             diagram.reveal(self.runs.session(), found.at);
@@ -196,7 +196,7 @@ impl Playground {
             let Some(picture) = diagram.picture.clone() else { return html! { <p class="pane-note">{ "Drawing…" }</p> } };
             html! {
                 <SpaceTime key="spacetime" {picture} pinned={diagram.pinned_trace.clone()} hovered={diagram.hovered_trace.clone()}
-                    filter={diagram.options.filter} roles={self.roles()} losses={self.told_losses()}
+                    filter={diagram.options.filter} roles={self.roles()} losses={self.visible_losses()}
                     now={self.session().now()} act={self.act.clone()} />
             }
         })
@@ -213,16 +213,17 @@ impl Playground {
             View::SpaceTime => {
                 let left_out = self.diagram.picture.as_ref().and_then(|picture| picture.left_out.as_ref());
                 // On layouts where the pane is far below, the summary appears under the diagram.
-                let told = self.told().map(
-                    |told| html! { <p key="found" class="found" data-testid="spacetime-found">{ told.in_short() }</p> },
-                );
-                html! { <div key="foot" class="spacetime-foot">{ for told }{ legend::draw(left_out, self.session().description()) }</div> }
+                let summary = self.pinned_details().map(|details| {
+                    html! { <p key="found" class="found" data-testid="spacetime-found">{ details.in_short() }</p> }
+                });
+                let legend = legend::draw(left_out, self.session().description());
+                html! { <div key="foot" class="spacetime-foot">{ for summary }{ legend }</div> }
             }
         }
     }
 
     /// The details of the pinned event, while the diagram is shown.
-    pub(super) fn told(&self) -> Option<Shared<Told>> {
+    pub(super) fn pinned_details(&self) -> Option<Shared<Told>> {
         self.diagram.told.clone().filter(|_| self.diagram.is_shown())
     }
 

@@ -65,17 +65,17 @@ impl Playground {
         while !is_found && session.now() < until && session.check_room().is_ok() && has_time() {
             is_found = session.step_to(stop, (session.now() + SLICE_STEP).min(until));
         }
-        let goes_on = !is_found && session.now() < until && session.check_room().is_ok();
-        let is_in_vain = !goes_on && !is_found && stop != Stop::Event;
+        let should_continue = !is_found && session.now() < until && session.check_room().is_ok();
+        let has_failed = !should_continue && !is_found && stop != Stop::Event;
         let is_full = session.check_room().is_err();
-        if is_in_vain {
+        if has_failed {
             // Nothing was found, so return to where the search began.
             let session = self.runs.session_mut();
             session.forget_after(end);
             session.seek(from);
         }
         self.refresh();
-        if goes_on {
+        if should_continue {
             self.later(Act::StepSlice);
             return;
         }
@@ -85,13 +85,13 @@ impl Playground {
             self.unspoken.extend(last);
             self.speak();
         }
-        match (is_found, is_in_vain, is_full) {
+        match (is_found, has_failed, is_full) {
             // Reaching the size limit is reported elsewhere.
             (true, ..) | (false, false, true) => {}
-            (false, false, false) => self.tell(format!("{} within 1 s.", nothing(stop)), false),
-            (false, true, false) => self.tell(format!("{} in the next 60 s.", nothing(stop)), false),
+            (false, false, false) => self.notify(format!("{} within 1 s.", nothing(stop)), false),
+            (false, true, false) => self.notify(format!("{} in the next 60 s.", nothing(stop)), false),
             (false, true, true) => {
-                self.tell(format!("{} before the run reaches its size limit.", nothing(stop)), false);
+                self.notify(format!("{} before the run reaches its size limit.", nothing(stop)), false);
             }
         }
     }

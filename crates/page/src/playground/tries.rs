@@ -9,7 +9,7 @@ use replicarium_session::analysis::Fault;
 use replicarium_session::{Branches, Opening};
 
 use super::Playground;
-use super::policy::still_to_do;
+use super::policy::commands_to_replay;
 use crate::browser::dom;
 use crate::card::attempts::Attempts;
 use crate::labels;
@@ -24,7 +24,7 @@ impl Playground {
         match self.session().scenario().varied(number) {
             Ok(scenario) => {
                 let seed = scenario.tried().and_then(|one| one.seed).unwrap_or(self.attempts.seed());
-                let told = scenario.tried().map_or_else(
+                let message = scenario.tried().map_or_else(
                     || "Restarted the original scenario.".to_owned(),
                     |one| format!("Restarted the scenario. {}. {}", one.title, one.note),
                 );
@@ -36,10 +36,10 @@ impl Playground {
                         Some(left) => page.speed.min(slowest_within(left, ANSWER_WITHIN_SECONDS)),
                         None => DEFAULT_SPEED,
                     };
-                    page.say(told);
+                    page.say(message);
                 });
             }
-            Err(error) => self.tell(format!("This can't be tried here: {}.", error.message), true),
+            Err(error) => self.notify(format!("This can't be tried here: {}.", error.message), true),
         }
     }
 
@@ -55,7 +55,7 @@ impl Playground {
                 let opening = Opening::like(
                     &Arc::new(changed),
                     old.seed(),
-                    still_to_do(old, &old.commands()[..old.given()], &changes),
+                    commands_to_replay(old, &old.commands()[..old.given()], &changes),
                 );
                 let lines: Vec<String> = settings.iter().map(|set| labels::setting(scenario, set)).collect();
                 let lines = lines.join(" and ");
@@ -70,10 +70,10 @@ impl Playground {
                     page.start(opened.session);
                     // The button that had the focus is about to disappear, because the file is no longer lost.
                     dom::focus_later("[data-testid=play]".to_owned());
-                    page.tell(format!("Restarted the scenario with {lines}.{missing}"), false);
+                    page.notify(format!("Restarted the scenario with {lines}.{missing}"), false);
                 });
             }
-            Err(error) => self.tell(format!("This can't be run here: {}.", error.message), true),
+            Err(error) => self.notify(format!("This can't be run here: {}.", error.message), true),
         }
     }
 
@@ -94,14 +94,14 @@ impl Playground {
 
     /// Announces the running variation's result once it is known.
     pub(super) fn answer(&mut self) {
-        if let Some(told) = self.attempts.look(self.runs.session()) {
-            self.say(told);
+        if let Some(message) = self.attempts.look(self.runs.session()) {
+            self.say(message);
         }
     }
 
     /// Queues a screen reader announcement.
-    fn say(&mut self, told: String) {
-        self.unspoken.push(told);
+    fn say(&mut self, message: String) {
+        self.unspoken.push(message);
         self.speak();
     }
 }

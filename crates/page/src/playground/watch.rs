@@ -14,7 +14,7 @@ use crate::pieces;
 use crate::time::turns::Topic;
 
 /// The longest interval between updates of the metrics during playback.
-const LOOK_EVERY_MS: f64 = 250.0;
+const METRICS_EVERY_MS: f64 = 250.0;
 
 impl Playground {
     /// Recomputes the metrics if they are visible. During playback this is throttled.
@@ -23,7 +23,7 @@ impl Playground {
             return;
         }
         let now_ms = dom::now_ms();
-        if self.playing && !self.due.has(Topic::Panes) && now_ms - self.figures_at_ms < LOOK_EVERY_MS {
+        if self.playing && !self.due.has(Topic::Panes) && now_ms - self.figures_at_ms < METRICS_EVERY_MS {
             return;
         }
         self.figures_at_ms = now_ms;
@@ -52,16 +52,16 @@ impl Playground {
     /// Records the invariant violations so far, and reports the new ones.
     pub(super) fn judge(&mut self) {
         let Some(broken) = Broken::news(self.session(), &self.broken) else { return };
-        let told: Vec<String> = broken
+        let sentences: Vec<String> = broken
             .iter()
             .skip(self.broken.len())
             .map(|one| format!("An invariant was violated: {}", one.sentence))
             .collect();
         self.broken = Shared::new(broken);
-        if let Some(last) = told.last() {
-            self.tell(last.clone(), true);
+        if let Some(last) = sentences.last() {
+            self.notify(last.clone(), true);
         }
-        self.unspoken.extend(told);
+        self.unspoken.extend(sentences);
         self.speak();
     }
 }

@@ -17,7 +17,7 @@ const EVENTS_AT_ONCE: usize = 64;
 /// The size at which a chunk is handed to the browser.
 const PIECE_BYTES: usize = 1_048_576;
 /// The delay before the progress card appears.
-const SAID_AFTER_MS: f64 = 300.0;
+const CARD_DELAY_MS: f64 = 300.0;
 /// The interval between redraws of the progress.
 const DRAW_EVERY_MS: f64 = 100.0;
 
@@ -42,7 +42,7 @@ impl Writing {
     }
 
     /// Writes while there is time; returns whether it is done.
-    fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
+    fn write_while(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
         let events = self.session.events();
         while self.written < events.len() {
             let next = events.skip(self.written).first(EVENTS_AT_ONCE);
@@ -68,36 +68,36 @@ impl Writing {
 
 impl Playground {
     /// Writes for one slice; returns whether to render.
-    pub(super) fn write_on(&mut self) -> bool {
+    pub(super) fn write_slice(&mut self) -> bool {
         let Some(writing) = &mut self.writing else { return false };
-        if !writing.go_on(slice::begin()) {
+        if !writing.write_while(slice::begin()) {
             let now_ms = dom::now_ms();
             let is_drawn = now_ms - writing.drawn_ms >= DRAW_EVERY_MS;
             if is_drawn {
                 writing.drawn_ms = now_ms;
             }
-            self.later(Act::WriteOn);
+            self.later(Act::WriteSlice);
             return is_drawn;
         }
         let (name, file) = (writing.name.clone(), writing.file());
         self.writing = None;
         match file.and_then(|file| files::download_blob(&name, file)) {
-            Some(()) => self.tell(format!("Saved {name}."), false),
-            None => self.tell(format!("The browser can't save {name}."), true),
+            Some(()) => self.notify(format!("Saved {name}."), false),
+            None => self.notify(format!("The browser can't save {name}."), true),
         }
         true
     }
 
     pub(super) fn stop_writing(&mut self) {
         if let Some(writing) = self.writing.take() {
-            self.tell(format!("Cancelled. {} was not saved.", writing.name), false);
+            self.notify(format!("Cancelled. {} was not saved.", writing.name), false);
         }
     }
 
     /// The progress card of a slow export.
     pub(super) fn writing(&self) -> Html {
-        let is_said = |writing: &&Writing| dom::now_ms() - writing.began_ms >= SAID_AFTER_MS;
-        let Some(writing) = self.writing.as_ref().filter(is_said) else { return Html::default() };
+        let is_slow = |writing: &&Writing| dom::now_ms() - writing.began_ms >= CARD_DELAY_MS;
+        let Some(writing) = self.writing.as_ref().filter(is_slow) else { return Html::default() };
         let (written, all) = (writing.written as u64, writing.session.events().len() as u64);
         let words = format!("{} % of the events written.", 100 * written / all.max(1));
         let stop = self.act.reform(|_: MouseEvent| Act::StopWriting);

@@ -13,23 +13,23 @@ use crate::act::{Act, Tab};
 use crate::browser::{dom, outlet};
 use crate::course::state::Opened;
 use crate::labels::Shared;
-use crate::playground::opening::Way;
+use crate::playground::opening::Trigger;
 use crate::playground::{Playground, history};
 use crate::time::speed::DEFAULT_SPEED;
 
 /// The initial state of an exercise.
-pub(super) enum Beginning {
+pub(super) enum InitialState {
     /// A new attempt.
-    Anew,
+    Fresh,
     /// The saved progress.
-    GoesOn,
+    Saved,
     /// A submission from a file.
     Submitted(Submission),
 }
 
 impl Playground {
     /// Opens an exercise.
-    pub(super) fn begin_exercise(&mut self, exercise: Exercise, beginning: Beginning) {
+    pub(super) fn begin_exercise(&mut self, exercise: Exercise, initial: InitialState) {
         let Some(course) = &self.course else { return };
         let mut opened = Opened::new(exercise);
         if opened.exercise.is_challenge() {
@@ -37,22 +37,22 @@ impl Playground {
         }
         let kept = course.progress.kept.get(&opened.exercise.id);
         let mut attempt = None;
-        match (beginning, kept) {
-            (Beginning::Submitted(submission), _) => {
+        match (initial, kept) {
+            (InitialState::Submitted(submission), _) => {
                 attempt = Some(submission.clone());
-                opened.look_at(submission);
+                opened.review(submission);
             }
-            (Beginning::GoesOn, Some(kept)) => {
-                opened.take_up(kept);
+            (InitialState::Saved, Some(kept)) => {
+                opened.restore(kept);
                 attempt = Submission::read("attempt.toml", &kept.attempt).ok();
             }
-            (Beginning::Anew, Some(kept)) => opened.follow(kept),
-            (Beginning::GoesOn | Beginning::Anew, None) => {}
+            (InitialState::Fresh, Some(kept)) => opened.follow(kept),
+            (InitialState::Saved | InitialState::Fresh, None) => {}
         }
         let (opening, last) = resume(&opened, attempt);
         let title = opened.exercise.title.clone();
         self.open_session(&title, opening, move |page, session| page.show_exercise(opened, session, last));
-        self.came_by(Way::Exercise);
+        self.set_trigger(Trigger::Exercise);
     }
 
     fn show_exercise(&mut self, opened: Opened, session: Session, last: Option<Command>) {
@@ -67,7 +67,7 @@ impl Playground {
         course.aside = None;
         course.opened = Some(opened);
         if self.parked.is_none() {
-            self.keep();
+            self.save_now();
             self.parked = Some(std::mem::replace(&mut self.runs, Branches::new(session, "your attempt")));
         } else {
             self.runs = Branches::new(session, "your attempt");
@@ -77,17 +77,17 @@ impl Playground {
             self.runs.apply(command).ok();
         }
         self.surveys = crate::playground::Surveys::default();
-        self.put_away();
+        self.close_overlays();
         self.tab = Tab::Ledger;
-        self.show_anew();
+        self.reset_views();
         self.speed = DEFAULT_SPEED;
         self.play(false);
         self.later(Act::Measure);
-        self.keep_course();
+        self.save_course();
         self.decide_further();
         self.grade_again();
-        outlet::tell("replicarium-opened", &id);
-        self.speak_of(&format!("{title}."));
+        outlet::emit("replicarium-opened", &id);
+        self.announce_text(&format!("{title}."));
         dom::focus_later("[data-testid='exercise'] h1".to_owned());
         show_from_the_top();
     }
@@ -97,9 +97,9 @@ impl Playground {
 /// command is returned separately, so that the caller can apply it as an action that can be undone.
 fn resume(opened: &Opened, attempt: Option<Submission>) -> (Opening, Option<Command>) {
     let exercise = &opened.exercise;
-    let stands_at = opened.asks_at();
+    let starts_at = opened.asks_at();
     let Some(mut submission) = attempt.filter(|one| one.seed == exercise.seed) else {
-        let opening = stands_at.map_or_else(
+        let opening = starts_at.map_or_else(
             || Opening::new(&exercise.scenario, exercise.seed),
             |until| Opening::like_until(&exercise.scenario, exercise.seed, Vec::new(), until),
         );
@@ -112,7 +112,7 @@ fn resume(opened: &Opened, attempt: Option<Submission>) -> (Opening, Option<Comm
     submission.commands.retain(|timed| timed.at.since(Time::ZERO) <= own.until);
     submission.commands.sort_by_key(|timed| timed.at);
     let last = submission.commands.pop();
-    let until = last.as_ref().map(|timed| timed.at.since(Time::ZERO)).max(stands_at).unwrap_or(Span::ZERO);
+    let until = last.as_ref().map(|timed| timed.at.since(Time::ZERO)).max(starts_at).unwrap_or(Span::ZERO);
     let opening = Opening::like_until(&scenario, exercise.seed, submission.commands, until);
     (opening, last.map(|timed| timed.command))
 }

@@ -27,7 +27,7 @@ impl Playground {
         course.aside.get_or_insert(own);
         self.show_run();
         self.play(true);
-        self.speak_of("Showing a run in which your attempt fails.");
+        self.announce_text("Showing a run in which your attempt fails.");
         dom::focus_later("[data-testid='play']".to_owned());
         show_from_the_top();
     }
@@ -37,13 +37,13 @@ impl Playground {
         self.runs = own;
         self.show_run();
         self.play(false);
-        self.speak_of("Your run.");
+        self.announce_text("Your run.");
         dom::focus_later(":is([data-testid='grade'] h2, .step-body)".to_owned());
     }
 
     fn show_run(&mut self) {
         self.surveys = Surveys::default();
-        self.put_away();
-        self.show_anew();
+        self.close_overlays();
+        self.reset_views();
     }
 }

@@ -17,7 +17,7 @@ const SLICE_MS: f64 = 8.0;
 
 /// The result sent to an embedding page: the grade, and the submission that reproduces it.
 #[derive(Serialize)]
-struct Handed {
+struct SubmissionResult {
     grade: GradeReport,
     submission: Option<String>,
     /// Whether the answers of this variant had been shown, although the student could have taken another one.
@@ -26,9 +26,9 @@ struct Handed {
 
 impl Playground {
     /// Grades what the student sees, including changes that are chosen in the editor and not yet applied.
-    pub(super) fn hand_in(&mut self) {
+    pub(super) fn submit(&mut self) {
         self.end_counterexample();
-        let changes = self.rules.unapplied().to_vec();
+        let changes = self.panels.unapplied().to_vec();
         if changes.is_empty() {
             self.grade_attempt();
         } else {
@@ -55,7 +55,7 @@ impl Playground {
         let Some(opened) = self.opened() else { return };
         if let Some(submission) = opened.submitted.clone() {
             self.grade(&submission);
-        } else if opened.is_seen_again
+        } else if opened.is_regrade
             && let Some(submission) = self.submission()
         {
             self.grade(&submission);
@@ -79,12 +79,12 @@ impl Playground {
                 self.with_course(|course| course.grading = Some(grading));
                 self.with_opened(|opened| {
                     opened.graded = Some((0, total));
-                    opened.handed_in = Some(Shared::new(submission.clone()));
+                    opened.last_submission = Some(Shared::new(submission.clone()));
                     opened.grade = None;
                 });
                 self.later(Act::Course(CourseAct::GradeSlice));
             }
-            Err(error) => self.tell(format!("This attempt can't be graded: {error}."), true),
+            Err(error) => self.notify(format!("This attempt can't be graded: {error}."), true),
         }
     }
 
@@ -106,7 +106,7 @@ impl Playground {
                 Err(error) => {
                     course.grading = None;
                     self.with_opened(|opened| opened.graded = None);
-                    break self.tell(format!("This attempt can't be graded: {error}."), true);
+                    break self.notify(format!("This attempt can't be graded: {error}."), true);
                 }
             }
         }
@@ -118,16 +118,16 @@ impl Playground {
         let submission = grading.submission().text_with_provenance(&self.provenance());
         let grade = grading.finish();
         let revealed = self.opened().is_some_and(|opened| opened.is_revealed && opened.exercise.another(0).is_some());
-        let handed = Handed { grade: GradeReport::from(&grade), submission, revealed };
+        let result = SubmissionResult { grade: GradeReport::from(&grade), submission, revealed };
         let is_lesson = self.opened().is_some_and(|opened| !opened.exercise.is_challenge());
         let is_own = self.opened().is_some_and(|opened| opened.submitted.is_none());
-        let is_seen_again = self.opened().is_some_and(|opened| opened.is_seen_again);
-        let told = if grade.passed { "Solved" } else { "Not solved yet" };
-        let told = format!("{told}: {} of {} points.", grade.score, grade.maximum);
+        let is_regrade = self.opened().is_some_and(|opened| opened.is_regrade);
+        let message = if grade.passed { "Solved" } else { "Not solved yet" };
+        let message = format!("{message}: {} of {} points.", grade.score, grade.maximum);
         self.with_opened(|opened| {
             opened.graded = None;
-            opened.tries += u32::from(!is_seen_again);
-            opened.is_seen_again = false;
+            opened.tries += u32::from(!is_regrade);
+            opened.is_regrade = false;
             opened.done |= grade.passed;
             if is_lesson && !opened.is_revealed {
                 opened.right = (grade.score, grade.maximum);
@@ -135,14 +135,14 @@ impl Playground {
             opened.grade = Some(Shared::new(grade));
             opened.counterexamples = Shared::new(counterexamples);
         });
-        self.keep_course();
-        if let (true, Ok(text)) = (is_own && !is_seen_again, serde_json::to_string(&handed)) {
-            outlet::tell("replicarium-result", &text);
+        self.save_course();
+        if let (true, Ok(text)) = (is_own && !is_regrade, serde_json::to_string(&result)) {
+            outlet::emit("replicarium-result", &text);
         }
         // A lesson explains its answers one by one instead.
-        if !is_lesson && !is_seen_again {
-            self.speak_of(&told);
-            dom::focus_in_sight_later("[data-testid='grade'] h2");
+        if !is_lesson && !is_regrade {
+            self.announce_text(&message);
+            dom::focus_and_scroll_later("[data-testid='grade'] h2");
         }
     }
 
@@ -159,14 +159,14 @@ impl Playground {
 
     pub(super) fn download_submission(&mut self) {
         // The file holds what was graded, even if the student has tried something else since.
-        let handed_in = self.opened().and_then(|opened| opened.handed_in.as_deref().cloned());
-        let Some(mut submission) = handed_in.or_else(|| self.submission()) else { return };
+        let last_submission = self.opened().and_then(|opened| opened.last_submission.as_deref().cloned());
+        let Some(mut submission) = last_submission.or_else(|| self.submission()) else { return };
         submission.name = self.course.as_ref().and_then(|course| course.progress.name.clone());
         match submission.text_with_provenance(&self.provenance()) {
             Some(text) => {
                 files::download(&file_name(&submission), &Content::new(text.as_bytes()));
             }
-            None => self.tell("A submission can't contain manually started chaos or binary files.".to_owned(), true),
+            None => self.notify("A submission can't contain manually started chaos or binary files.".to_owned(), true),
         }
     }
 }
@@ -185,7 +185,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_that_was_typed_is_part_of_the_file_name() {
+    fn the_file_name_includes_the_students_name() {
         let text = "submission = 1\nexercise = \"a-b\"\nrevision = 1\nengine = \"1\"\nseed = 61\n";
         let mut submission = Submission::read("a.toml", text).unwrap();
         assert_eq!(file_name(&submission), "a-b-61.toml");

@@ -38,19 +38,19 @@ impl Playground {
     }
 
     /// Pauses at the run's bound and at the deadline for commands.
-    pub(in crate::playground) fn mind_bound(&mut self, from: Time) {
+    pub(in crate::playground) fn pause_at_bound(&mut self, from: Time) {
         let now = self.session().now();
         if !self.playing {
             return;
         }
         if self.is_at_bound() {
             self.play(false);
-            if let Some(why) = self.opened().map(Opened::why_it_stands) {
-                self.offer_way_back(why.to_owned(), false);
+            if let Some(why) = self.opened().map(Opened::pause_reason) {
+                self.offer_rewind(why.to_owned(), false);
             }
         } else if self.last_command_at().is_some_and(|at| from < at && now >= at) {
             self.play(false);
-            self.tell("This is your last chance to run a command. Press Play to see the result.".to_owned(), false);
+            self.notify("This is your last chance to run a command. Press Play to see the result.".to_owned(), false);
         }
     }
 
@@ -60,13 +60,13 @@ impl Playground {
         let is_work = self.opened().is_some_and(|opened| opened.step == Step::Work);
         if let Some(last) = self.last_command_at().filter(|last| now > *last) {
             let at = labels::clock(last, self.session().start());
-            let told = format!("Too late. Commands are only allowed until {at}, so rewind first.");
-            self.offer(told, true, &format!("Back to {at}"), move || Act::Seek(last));
+            let message = format!("Too late. Commands are only allowed until {at}, so rewind first.");
+            self.offer(message, true, &format!("Back to {at}"), move || Act::Seek(last));
             return true;
         }
         let is_over = is_work && self.is_at_bound();
         if is_over {
-            self.offer_way_back(
+            self.offer_rewind(
                 "Too late. The run ends here, so a command would have no effect. Rewind first.".to_owned(),
                 true,
             );
@@ -75,8 +75,8 @@ impl Playground {
     }
 
     /// Shows a toast that offers to rewind to the start.
-    fn offer_way_back(&mut self, told: String, error: bool) {
-        self.offer(told, error, "Back to the start", || Act::ToStart);
+    fn offer_rewind(&mut self, message: String, error: bool) {
+        self.offer(message, error, "Back to the start", || Act::ToStart);
     }
 
     pub(super) fn lock_in(&mut self, question: &str) {
@@ -89,9 +89,9 @@ impl Playground {
             Step::Predict => self.reach(Step::Observe),
             Step::Happened if is_answered => {
                 self.reach(Step::Why);
-                self.hand_in();
+                self.submit();
             }
-            Step::Work if is_answered => self.hand_in(),
+            Step::Work if is_answered => self.submit(),
             // The pressed button is gone, so focus the next question.
             Step::Happened | Step::Work => dom::focus_later("form.ask fieldset:enabled :is(input, button)".to_owned()),
             Step::Observe | Step::Why | Step::Challenge => {}
@@ -108,7 +108,7 @@ impl Playground {
         dom::focus_later(target.to_owned());
     }
 
-    pub(super) fn go_on(&mut self) {
+    pub(super) fn next_step(&mut self) {
         match self.opened().map(|opened| opened.step) {
             Some(Step::Observe) => self.reach(Step::Happened),
             Some(Step::Why) => self.reach(Step::Challenge),

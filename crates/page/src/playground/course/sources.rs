@@ -2,7 +2,7 @@
 
 use replicarium_course::Course;
 
-use super::begin::Beginning;
+use super::begin::InitialState;
 use crate::act::Act;
 use crate::browser::{dom, files};
 use crate::course::source::Source;
@@ -27,8 +27,8 @@ impl Playground {
         let Some(course) = self.course.as_ref().filter(|course| course.map.is_none()) else { return };
         let (source, act) = (course.source.clone(), self.act.clone());
         wasm_bindgen_futures::spawn_local(async move {
-            let came = source.map().await;
-            act.emit(Act::Course(CourseAct::MapCame(Box::new((source, came)))));
+            let result = source.map().await;
+            act.emit(Act::Course(CourseAct::MapLoaded(Box::new((source, result)))));
         });
     }
 
@@ -37,13 +37,13 @@ impl Playground {
         let Some(course) = &self.course else { return };
         let (source, act) = (course.source.clone(), self.act.clone());
         wasm_bindgen_futures::spawn_local(async move {
-            let came = source.text(&name).await;
-            act.emit(Act::Course(CourseAct::TextCame(id, came)));
+            let result = source.text(&name).await;
+            act.emit(Act::Course(CourseAct::TextLoaded(id, result)));
         });
     }
 
-    pub(super) fn map_came(&mut self, (source, came): (Source, Result<Course, String>)) {
-        self.with_course(|course| match came {
+    pub(super) fn map_loaded(&mut self, (source, result): (Source, Result<Course, String>)) {
+        self.with_course(|course| match result {
             _ if course.source != source => {}
             Ok(map) => course.map = Some(Shared::new(map)),
             Err(error) => course.failed = Some(format!("The course can't be opened: {error}.")),
@@ -56,9 +56,9 @@ impl Playground {
     /// Opens the draft of the editor as a learner would see it.
     pub(super) fn preview(&mut self) {
         match editor::preview() {
-            Ok(exercise) => self.begin_exercise(exercise, Beginning::Anew),
+            Ok(exercise) => self.begin_exercise(exercise, InitialState::Fresh),
             Err(error) => {
-                self.tell(format!("The draft can't be tried yet: {error}."), true);
+                self.notify(format!("The draft can't be tried yet: {error}."), true);
                 self.go_to_map();
             }
         }
@@ -73,7 +73,7 @@ impl Playground {
             _ => "your files".to_owned(),
         });
         if let Some(refusal) = list.iter().find_map(|file| files::refusal(&file.name(), file.size())) {
-            self.tell(refusal, true);
+            self.notify(refusal, true);
             return;
         }
         let act = self.act.clone();
@@ -109,7 +109,7 @@ impl Playground {
         });
         match gathered {
             Ok(texts) => self.change_course(Source::Files(folder, texts)),
-            Err(error) => self.tell(format!("This course can't be opened: {error}."), true),
+            Err(error) => self.notify(format!("This course can't be opened: {error}."), true),
         }
     }
 

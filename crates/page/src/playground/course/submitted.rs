@@ -24,7 +24,7 @@ impl Playground {
                     window.location().set_hash(&to).ok();
                 }
             }
-            Err(error) => self.tell(format!("This submission can't be opened: {error}."), true),
+            Err(error) => self.notify(format!("This submission can't be opened: {error}."), true),
         }
         true
     }
@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_submission_says_so_in_the_beginning() {
+    fn a_submission_is_detected_by_its_top_level_field() {
         assert!(is_submission("# Mine\nsubmission = 1\nexercise = \"a\"\n"));
         assert!(is_submission("exercise = \"a\"\nsubmission=1"));
         assert!(!is_submission("version = 1\nsubmissions = 3\n\n[a]\nsubmission = 1\n"));

@@ -2,24 +2,24 @@
 
 use replicarium_course::{Exercise, revision_name};
 
-use super::begin::Beginning;
+use super::begin::InitialState;
 use crate::browser::{dom, outlet};
 use crate::course::assignment;
 use crate::playground::Playground;
 
 impl Playground {
-    pub(super) fn text_came(&mut self, id: &str, came: Result<String, String>) {
+    pub(super) fn text_loaded(&mut self, id: &str, result: Result<String, String>) {
         let Some(course) = self.course.as_mut().filter(|course| course.awaited.as_deref() == Some(id)) else { return };
         let submitted = course.submitted.take().filter(|submission| submission.exercise == id);
         let is_revision = std::mem::take(&mut course.awaits_revision);
-        let came = came.map_err(|error| match &submitted {
+        let result = result.map_err(|error| match &submitted {
             Some(submission) if is_revision => {
                 format!("the submission was made for revision {}, and {error}", submission.revision)
             }
             _ => error,
         });
         let read =
-            came.and_then(|text| Exercise::parse(&format!("{id}.toml"), &text).map_err(|error| error.to_string()));
+            result.and_then(|text| Exercise::parse(&format!("{id}.toml"), &text).map_err(|error| error.to_string()));
         let typed = course.progress.student.as_deref();
         match (&read, &submitted) {
             (Ok(exercise), Some(submission)) if submission.revision < exercise.revision && !is_revision => {
@@ -43,12 +43,12 @@ impl Playground {
         match drawn {
             Ok(exercise) => {
                 course.failed = None;
-                self.begin_exercise(exercise, submitted.map_or(Beginning::GoesOn, Beginning::Submitted));
+                self.begin_exercise(exercise, submitted.map_or(InitialState::Saved, InitialState::Submitted));
             }
             Err(error) => {
-                let told = format!("This exercise can't be opened: {error}.");
-                outlet::tell("replicarium-failed", &told);
-                course.failed = Some(told);
+                let message = format!("This exercise can't be opened: {error}.");
+                outlet::emit("replicarium-failed", &message);
+                course.failed = Some(message);
                 self.close_exercise();
             }
         }
@@ -62,7 +62,7 @@ impl Playground {
 
     pub(super) fn take_student(&mut self, typed: &str) {
         let Some(student) = assignment::student_id(typed) else {
-            return self.tell("Enter your student ID first.".to_owned(), true);
+            return self.notify("Enter your student ID first.".to_owned(), true);
         };
         self.with_course(|course| {
             course.progress.student = Some(student);

@@ -12,7 +12,7 @@ use crate::course::source::Source;
 use crate::course::state::CourseState;
 use crate::course::{assignment, map, steps, unreadable};
 use crate::dialogs;
-use crate::editor::{Editor, Material};
+use crate::editor::{Editor, LabRun};
 use crate::header::Header;
 use crate::lesson::Lesson;
 use crate::playground::Playground;
@@ -31,7 +31,7 @@ impl Playground {
                 if course.asks_student {
                     { assignment::form(course.progress.student.as_deref(), act) }
                 } else if course.is_writing {
-                    <Editor key="editor" material={self.material()} known={known(course)} act={act.clone()} />
+                    <Editor key="editor" lab_run={self.lab_run()} known={known(course)} act={act.clone()} />
                 } else {
                     { map::draw(course, act) }
                 }
@@ -90,11 +90,11 @@ impl Playground {
     }
 
     /// The current run, as input for the editor.
-    fn material(&self) -> Material {
+    fn lab_run(&self) -> LabRun {
         let session = self.session();
         let start = session.start();
         let commands = session.commands().iter().filter(|timed| timed.at <= session.now());
-        Material {
+        LabRun {
             scenario: session.scenario().clone(),
             seed: session.seed(),
             commands: commands
