@@ -184,7 +184,7 @@ impl Entrance {
                     }
                 };
                 let (runs, unreadable) = (Rc::new(RefCell::new(Some(runs))), self.unreadable.take());
-                self.entered = Some(Entered { id, runs, notice, is_restored, unreadable });
+                self.entered = Some(Entered { id, runs, told: notice, is_restored, unreadable });
                 true
             }
             Slice::Failed(error) => {

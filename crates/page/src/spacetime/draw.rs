@@ -8,7 +8,7 @@ use replicarium_session::analysis::{Absence, Fate, Loss};
 use yew::prelude::*;
 
 use super::LaneRole;
-use super::frame::{Frame, TimeDirection};
+use super::frame::{Frame, Way};
 use super::labels::Anchor;
 use super::picture::{DrawnArrow, Label, Picture};
 use super::shapes;
@@ -157,15 +157,15 @@ fn epochs(picture: &Picture) -> Html {
     let (diagram, frame) = (&picture.diagram, &picture.frame);
     let begins: Vec<_> = diagram.epochs();
     let band = match frame.way {
-        TimeDirection::Right => (18.0, 40.0),
-        TimeDirection::Down => (frame.across.0 - 12.0, frame.across.0 - 3.0),
+        Way::Right => (18.0, 40.0),
+        Way::Down => (frame.across.0 - 12.0, frame.across.0 - 3.0),
     };
     let bands = begins.iter().enumerate().filter_map(|(index, (at, epoch))| {
         let from = frame.scale.place((*at).max(diagram.from)).max(frame.time.0);
         let until = begins.get(index + 1).map_or(frame.time.1, |(next, _)| frame.scale.place((*next).max(diagram.from)));
         let ends_before = begins.get(index + 1).is_some_and(|(next, _)| *next <= diagram.from);
         let class = if index % 2 == 0 { "epoch" } else { "epoch later" };
-        let wide = until - from > 70.0 && frame.way == TimeDirection::Right;
+        let wide = until - from > 70.0 && frame.way == Way::Right;
         (!ends_before && until > from).then(|| {
             html! {
                 <g key={epoch.0}>
@@ -191,7 +191,7 @@ fn epochs(picture: &Picture) -> Html {
 
 fn axis(picture: &Picture) -> Html {
     let frame = &picture.frame;
-    let apart = if frame.way == TimeDirection::Right { 56.0 } else { 44.0 };
+    let apart = if frame.way == Way::Right { 56.0 } else { 44.0 };
     let ticks = frame.scale.ticks(picture.zero, apart);
     // Use just enough decimals to distinguish adjacent ticks.
     let decimals = match frame.scale.micros_per_pixel() * apart {
@@ -206,8 +206,8 @@ fn axis(picture: &Picture) -> Html {
         let fraction = passed % 1_000_000 / 10_u64.pow(6 - decimals);
         let words = format!("{}.{fraction:0width$}", passed / 1_000_000, width = decimals as usize);
         let (x, y, anchor) = match frame.way {
-            TimeDirection::Right => (along.min(frame.width - 24.0), frame.height - 14.0, Anchor::Middle),
-            TimeDirection::Down => (4.0, along + 4.0, Anchor::Start),
+            Way::Right => (along.min(frame.width - 24.0), frame.height - 14.0, Anchor::Middle),
+            Way::Down => (4.0, along + 4.0, Anchor::Start),
         };
         html! {
             <g key={at.as_micros().to_string()}>
@@ -220,7 +220,7 @@ fn axis(picture: &Picture) -> Html {
 }
 
 fn unit(frame: &Frame) -> Html {
-    let (x, y) = if frame.way == TimeDirection::Right { (10.0, frame.height - 14.0) } else { (4.0, 14.0) };
+    let (x, y) = if frame.way == Way::Right { (10.0, frame.height - 14.0) } else { (4.0, 14.0) };
     text("unit", classes!("tick-word"), "seconds", x, y, Anchor::Start)
 }
 
@@ -269,7 +269,7 @@ fn names(picture: &Picture, roles: &[LaneRole]) -> Html {
     let drawn = roles.iter().filter_map(|LaneRole { node, name, role, change }| {
         let lane = frame.lane(*node)?;
         Some(match frame.way {
-            TimeDirection::Right => html! {
+            Way::Right => html! {
                 <g key={node.to_string()}>
                     { text("name", classes!("lane-name"), name, 10.0, lane - 1.0, Anchor::Start) }
                     { text("role", classes!("lane-role"), role, 10.0, lane + 14.0, Anchor::Start) }
@@ -278,7 +278,7 @@ fn names(picture: &Picture, roles: &[LaneRole]) -> Html {
                     }
                 </g>
             },
-            TimeDirection::Down => html! {
+            Way::Down => html! {
                 <g key={node.to_string()}>
                     if let Some(change) = change { <title>{ change.clone() }</title> }
                     { text("name", classes!("lane-name"), name, lane, 32.0, Anchor::Middle) }
@@ -329,7 +329,7 @@ fn folds(picture: &Picture) -> Html {
     let frame = &picture.frame;
     let drawn = frame.scale.folds().enumerate().map(|(index, (from, to, hidden))| {
         let middle = frame.xy(f64::midpoint(from, to), f64::midpoint(frame.across.0, frame.across.1));
-        let turn = if frame.way == TimeDirection::Right {
+        let turn = if frame.way == Way::Right {
             format!("rotate(-90 {:.1} {:.1})", middle.0, middle.1)
         } else {
             String::new()

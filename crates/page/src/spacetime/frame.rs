@@ -9,7 +9,7 @@ use super::scale::Scale;
 
 /// The direction of the time axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum TimeDirection {
+pub(crate) enum Way {
     Right,
     Down,
 }
@@ -32,7 +32,7 @@ const EDGE: f64 = 12.0;
 /// The diagram's dimensions and coordinates.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Frame {
-    pub(crate) way: TimeDirection,
+    pub(crate) way: Way,
     pub(crate) width: f64,
     pub(crate) height: f64,
     pub(crate) scale: Scale,
@@ -47,14 +47,14 @@ impl Frame {
     pub(crate) fn new(diagram: &Diagram, room: (f64, f64), folds: &[Quiet]) -> Self {
         #[allow(clippy::cast_precision_loss)]
         let count = diagram.lanes.len().max(1) as f64;
-        let way = if room.0 < NARROW { TimeDirection::Down } else { TimeDirection::Right };
+        let way = if room.0 < NARROW { Way::Down } else { Way::Right };
         let (width, height, time, across, step) = match way {
-            TimeDirection::Right => {
+            Way::Right => {
                 let height = room.1.max(TOP + AXIS + count * ROW);
                 let step = (height - TOP - AXIS) / count;
                 (room.0, height, (NAMES, room.0 - EDGE), (TOP, height - AXIS), step)
             }
-            TimeDirection::Down => {
+            Way::Down => {
                 let width = room.0.max(TIMES + EDGE + count * COLUMN);
                 let height = room.1.max(720.0);
                 (width, height, (HEADS, height - EDGE), (TIMES, width - EDGE), (width - TIMES - EDGE) / count)
@@ -76,16 +76,16 @@ impl Frame {
     /// Converts positions along and across the time axis to x and y.
     pub(crate) fn xy(&self, along: f64, across: f64) -> (f64, f64) {
         match self.way {
-            TimeDirection::Right => (along, across),
-            TimeDirection::Down => (across, along),
+            Way::Right => (along, across),
+            Way::Down => (across, along),
         }
     }
 
     /// A point's position along the time axis.
     pub(crate) fn along(&self, x: f64, y: f64) -> f64 {
         match self.way {
-            TimeDirection::Right => x,
-            TimeDirection::Down => y,
+            Way::Right => x,
+            Way::Down => y,
         }
     }
 

@@ -20,7 +20,7 @@ use replicarium_session::analysis::Loss;
 use web_sys::Element;
 use yew::prelude::*;
 
-use self::frame::TimeDirection;
+use self::frame::Way;
 use self::picture::Picture;
 use self::trace::Trace;
 use crate::act::Act;
@@ -187,7 +187,7 @@ impl Component for SpaceTime {
         html! {
             <div class="spacetime" ref={self.room.clone()} tabindex="0" role="group" data-testid="spacetime" {onkeydown}
                 aria-label="Space-time diagram. Left and right arrows follow cause and effect, up and down arrows change lines, Enter jumps to the moment, Escape clears the selection, and plus and minus zoom.">
-                if frame.way == TimeDirection::Down {
+                if frame.way == Way::Down {
                     <svg key="heads" class="dia heads" width={width.clone()} height={frame::HEADS.to_string()} aria-hidden="true" data-testid="spacetime-heads">
                         { draw::heads(picture, roles) }
                     </svg>

@@ -8,7 +8,7 @@ use replicarium_engine::world::{Importance, LossReason, MessageKind};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Arrow, Diagram, Fate, Quiet, Sort};
 
-use super::frame::{Frame, TimeDirection};
+use super::frame::{Frame, Way};
 use super::labels::{Anchor, Box, Places, Spot};
 use super::options::{Filter, Options};
 
@@ -279,10 +279,10 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
 }
 
 /// The candidate positions for a mark's label, best first.
-fn around(way: TimeDirection, x: f64, y: f64) -> Vec<Spot> {
+fn around(way: Way, x: f64, y: f64) -> Vec<Spot> {
     let spot = |dx: f64, dy: f64, anchor| Spot { x: x + dx, y: y + dy, anchor };
     match way {
-        TimeDirection::Right => vec![
+        Way::Right => vec![
             spot(-2.0, -12.0, Anchor::Start),
             spot(0.0, -12.0, Anchor::Middle),
             spot(2.0, -12.0, Anchor::End),
@@ -291,7 +291,7 @@ fn around(way: TimeDirection, x: f64, y: f64) -> Vec<Spot> {
             spot(-2.0, -27.0, Anchor::Start),
             spot(-2.0, 37.0, Anchor::Start),
         ],
-        TimeDirection::Down => vec![
+        Way::Down => vec![
             spot(10.0, 4.0, Anchor::Start),
             spot(-10.0, 4.0, Anchor::End),
             spot(0.0, -12.0, Anchor::Middle),
