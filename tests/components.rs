@@ -28,7 +28,7 @@ async fn eventually<T>(probe: impl Fn() -> Result<T, String>) -> T {
     let began_ms = js_sys::Date::now();
     loop {
         match probe() {
-            Ok(find) => return find,
+            Ok(value) => return value,
             Err(error) => assert!(js_sys::Date::now() - began_ms < TIMEOUT_MS, "{error}"),
         }
         TimeoutFuture::new(10).await;
