@@ -1,4 +1,4 @@
-//! The root of the page: it owns the session, and every message comes here.
+//! The root component. It owns the session and receives every message.
 
 mod acts;
 mod branches;
@@ -40,10 +40,10 @@ use yew::prelude::*;
 
 use self::branches::Surveys;
 use self::engine_notice::EngineNotice;
-use self::opening::Awaited;
+use self::opening::PendingOpen;
 use self::pace::Frames;
-use self::policy::Rules;
-use self::shelf::Shelf;
+use self::policy::PolicyPanels;
+use self::shelf::SaveState;
 use self::steps::Search;
 use self::writing::Writing;
 use crate::act::{Act, Dialog, Tab, UnreadableRun};
@@ -88,29 +88,29 @@ use crate::time::turns::{Due, Turns};
 
 /// The scenario and the seed with which the page opens.
 const OPENING: (&str, u64) = ("at-work", 61);
-/// The name of a run that hangs on no other.
+/// The name of a root branch.
 pub(crate) const AS_IT_WAS: &str = "original";
 
-/// A line that appears over the stage for a while.
+/// A temporary message over the stage.
 struct Toast {
     text: String,
     error: bool,
-    /// A button that leads on, by its label.
-    way: Option<(String, Callback<MouseEvent>)>,
-    /// Takes it away again.
+    /// An optional button, with its label.
+    button: Option<(String, Callback<MouseEvent>)>,
+    /// Dismisses the toast.
     _timer: Timeout,
 }
 
-/// The runs with which the page begins.
+/// The page's initial runs.
 #[derive(Clone)]
 pub(crate) struct Entered {
-    /// Under which name the browser keeps them.
+    /// Their ID in the browser's storage.
     pub(crate) id: String,
-    /// The page takes them out.
+    /// Taken by the page when it is created.
     pub(crate) runs: Rc<RefCell<Option<Branches>>>,
-    /// What is to be told of them, and whether that is an error.
+    /// A message to show about them, and whether it is an error.
     pub(crate) told: Option<(String, bool)>,
-    /// Whether they are those from before a reload.
+    /// Whether they were restored after a reload.
     pub(crate) is_restored: bool,
     /// The run from before a reload, if it could not be opened.
     pub(crate) unreadable: Option<UnreadableRun>,
@@ -127,79 +127,78 @@ pub(crate) struct Props {
     pub(crate) entered: Entered,
 }
 
-/// The page.
 pub(crate) struct Playground {
     runs: Branches,
-    shelf: Shelf,
+    save_state: SaveState,
     /// The run that is being opened, if one is.
-    awaited: Option<Awaited>,
+    pending_open: Option<PendingOpen>,
     attempts: Attempts,
     scene: Snapshot,
     timeline: Timeline,
     stage: Handle,
-    /// What is read follows in turns while time runs; what of it does in this frame.
+    /// During playback, the text panes refresh in turn. `due` lists those that refresh in this frame.
     turns: Turns,
     due: Due,
-    /// What is known of the branches that are not at hand, and who finds it out.
+    /// The tracks and outcomes of the other branches.
     surveys: Surveys,
     /// The branches as the tree shows them, if there are several.
     tree: Shared<Vec<Twig>>,
     /// The space-time diagram.
     diagram: Diagrammer,
-    /// The small stage beside it, and the tab that was shown before it.
+    /// The small stage beside the diagram.
     moments: Moments,
     tab_before: Option<Tab>,
     figures: Shared<Figures>,
-    /// When they were taken last, in milliseconds since the page was opened.
+    /// When the metrics were last computed, in milliseconds since the page loaded.
     figures_at_ms: f64,
-    /// The invariants that did not hold up to now.
+    /// The invariants violated so far.
     broken: Shared<Vec<Broken>>,
     flags: flags::Flags,
-    /// The run that is being written as a file, if one is.
+    /// The export in progress.
     writing: Option<Writing>,
-    /// The next slice in which the page reads on in what has happened.
+    /// The next slice of event indexing.
     reading: Option<Next>,
-    /// How the stages of scenarios were arranged by hand, by their titles.
+    /// The user's stage layouts, by scenario title.
     arrangements: BTreeMap<String, Adjustments>,
     playing: bool,
     speed: usize,
-    /// What a step goes to, and until when it is looked for, if it is.
+    /// The kind of event that a step stops at.
     stop: Stop,
     stepping: Option<Search>,
     pacer: Pacer,
     frames: Frames,
     frame: Option<AnimationFrame>,
     tab: Tab,
-    /// The server whose actions are open, and the one that was last looked at.
+    /// The server whose menu is open.
     open: Option<ServerId>,
     inspected: Option<ServerId>,
-    /// What the protocol of an inspected server tells of it.
+    /// The inspected server, and its protocol's description of it.
     lines: (Option<ServerId>, Vec<(&'static str, String)>),
     dialog: Option<Dialog>,
-    /// Two worlds side by side, while they are compared.
+    /// The open comparison.
     comparing: Option<Comparing>,
-    /// Selects what had the focus when the comparison began.
+    /// A selector for the element that had the focus before the comparison.
     compared_from: Option<String>,
-    /// The course, while it is open, and the runs of the playground meanwhile.
+    /// The open course. During an exercise, the playground's own runs are in `parked`.
     course: Option<CourseState>,
     parked: Option<Branches>,
     inquiry: Option<Inquiry>,
     question: Option<Question>,
-    /// The operations that the person asked for: their outcomes are told, those of workloads stand in the log.
+    /// The operations that the user started. Their outcomes get a toast; those of workloads only appear in the log.
     asked: BTreeSet<OperationId>,
     toast: Option<Toast>,
     engine_notice: EngineNotice,
     show_all: bool,
     dragging: bool,
-    /// What a screen reader was told last, what it is to be told next, and the timer that keeps the two apart.
+    /// The last screen reader announcement. `unspoken` queues the next one, and `speaking` spaces them out.
     spoken: String,
     unspoken: Vec<String>,
-    /// What it is to be told in any case, however much else there is.
+    /// Announcements that are never dropped, however long the queue is.
     announced: Vec<String>,
     speaking: Option<Timeout>,
-    rules: Rules,
+    panels: PolicyPanels,
     room: NodeRef,
-    /// The same, once it is there: it grows and shrinks with the footer, the tools and the panes.
+    /// Observes the size of `room`, which depends on the footer, the tools and the panes.
     watched: Option<Watched>,
     act: Callback<Act>,
     _listeners: Vec<EventListener>,
@@ -234,8 +233,8 @@ impl Component for Playground {
             scene,
             attempts: Attempts::new(runs.session()),
             runs,
-            shelf: Shelf::new(id),
-            awaited: None,
+            save_state: SaveState::new(id),
+            pending_open: None,
             diagram: Diagrammer::default(),
             moments: Moments::default(),
             tab_before: None,
@@ -266,24 +265,24 @@ impl Component for Playground {
             unspoken: Vec::new(),
             announced: Vec::new(),
             speaking: None,
-            rules: Rules::default(),
+            panels: PolicyPanels::default(),
             room: NodeRef::default(),
             watched: None,
-            _listeners: outside::listen(&act).into_iter().chain(shelf::keep_when_hidden(ctx.link())).collect(),
+            _listeners: outside::listen(&act).into_iter().chain(shelf::save_when_hidden(ctx.link())).collect(),
             act,
         };
         if let Some((text, is_error)) = told {
-            page.tell(text, is_error);
+            page.notify(text, is_error);
         }
         if let Some(run) = unreadable {
             page.keep_unreadable(run);
         }
         crate::browser::history::replace(page.runs.current());
-        page.look_again();
+        page.restore_view_settings();
         page.refresh_engine_notice();
         if is_restored {
             page.changed();
-            page.tell("Your run was restored after the reload.".to_owned(), false);
+            page.notify("Your run was restored after the reload.".to_owned(), false);
         }
         let fragment = crate::browser::dom::fragment();
         if addressed(&fragment).is_some() {
@@ -303,9 +302,9 @@ impl Component for Playground {
         self.frames.is_resting = false;
         let is_frame = matches!(act, Act::Frame(_));
         let render = match act {
-            // What was begun goes on wherever one is.
-            Act::ReadOn => self.read_on(),
-            Act::WriteOn => self.write_on(),
+            // Background work continues in every mode.
+            Act::IndexSlice => self.index_slice(),
+            Act::WriteSlice => self.write_slice(),
             act => self.act(act),
         };
         if is_frame && !render {
@@ -318,9 +317,9 @@ impl Component for Playground {
         self.inspect();
         self.judge();
         self.draw_space_time();
-        self.keep_flags();
-        self.keep_rules();
-        self.read_later();
+        self.update_flags();
+        self.update_panels();
+        self.schedule_indexing();
         self.arm();
         render
     }
@@ -375,7 +374,7 @@ impl Component for Playground {
                         </div>
                         <div key="tools" class={"tools-row"}>
                             <ChaosPanel key="chaos" tally={self.tally()} settings={self.settings_now()} runs={self.is_in_chaos()}
-                                start={self.session().start()} is_open={self.rules.chaos_is_open} speed={self.speed} act={act.clone()} />
+                                start={self.session().start()} is_open={self.panels.chaos_is_open} speed={self.speed} act={act.clone()} />
                             { self.foot() }
                             if let Some(note) = self.lock_note() {
                                 <p key="locks" class="lock-note" data-testid="locks">{ note }</p>
@@ -384,11 +383,11 @@ impl Component for Playground {
                         <div key="waiting" class="waiting">{ self.waiting() }{ self.writing() }</div>
                         <div key="toasts" class="toasts">{ self.toast() }</div>
                     </section>
-                    if self.rules.is_open {
+                    if self.panels.is_open {
                         <Drawer key="policy" scenario={scenario.clone()} settings={self.settings_now()} allowed={self.allowed()} act={act.clone()} />
                     } else {
                     <Panes key="panes" tab={self.tab} view={calm.clone()} start={self.session().start()} figures={self.figures.clone()} broken={self.broken.clone()} selected={self.inspected} lines={self.lines.1.clone()} failures={self.failures(calm)}
-                        audit={self.inquiry.as_ref().map(|inquiry| inquiry.shown.clone())} event={self.told()}
+                        audit={self.inquiry.as_ref().map(|inquiry| inquiry.shown.clone())} event={self.pinned_details()}
                         moment={self.moments.shown.clone()} {locks} act={act.clone()} />
                     }
                 </main>
@@ -406,18 +405,18 @@ impl Component for Playground {
     }
 }
 
-/// What opens the scenario with which the page begins, where nothing else is asked for.
+/// Starts opening the default scenario.
 pub(crate) fn opening_run() -> Opening {
     Opening::new(Scenario::by_slug(OPENING.0).unwrap_or_else(|| &Scenario::all()[0]), OPENING.1)
 }
 
 impl Playground {
-    /// The run at hand.
+    /// The current run.
     fn session(&self) -> &Session {
         self.runs.session()
     }
 
-    /// Measures again whenever the room of the stage and the diagram changes its size.
+    /// Measures again whenever the container of the stage and the diagram is resized.
     fn watch_room(&mut self) {
         let room = self.room.cast::<Element>();
         if self.watched.as_ref().is_some_and(|watched| room.as_ref().is_some_and(|room| watched.is(room))) {
@@ -433,7 +432,7 @@ impl Playground {
         });
     }
 
-    /// Draws the messages that are under way.
+    /// Draws the messages in flight.
     fn paint(&mut self) {
         if self.frames.is_resting {
             return;
@@ -453,7 +452,7 @@ impl Playground {
         html! {
             <div class={classes!("toast", toast.error.then_some("error"))} role={if toast.error { "alert" } else { "status" }} data-testid="toast">
                 <span>{ &toast.text }</span>
-                if let Some((label, onclick)) = &toast.way {
+                if let Some((label, onclick)) = &toast.button {
                     <button class="way" data-testid="toast-way" {onclick}>{ label }</button>
                 }
                 <button class="icon quiet" aria-label="Dismiss" onclick={Callback::from(move |_: MouseEvent| act.emit(Act::DismissToast))}>{ "✕" }</button>

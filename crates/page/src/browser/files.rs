@@ -1,4 +1,4 @@
-//! Real files in and out of the page: read what was dropped, open it, and save it byte for byte.
+//! Reads, previews and downloads real files, byte for byte.
 
 use std::fmt::Write as _;
 
@@ -10,8 +10,8 @@ use yew::{Callback, TargetCast};
 
 use crate::browser::dom;
 
-/// A file larger than this is not taken.
-pub(crate) const MOST_BYTES: u64 = 4 * 1024 * 1024;
+/// The largest accepted file.
+pub(crate) const MAX_FILE_BYTES: u64 = 4 * 1024 * 1024;
 
 /// How a file can be shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub(crate) enum Look {
     Bytes,
 }
 
-/// The media type that a file's name speaks of.
+/// The media type for a file's extension.
 pub(crate) fn media_type(name: &str) -> &'static str {
     let ending = name.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
     match ending.as_str() {
@@ -61,13 +61,13 @@ pub(crate) fn hex(content: &Content) -> String {
     lines
 }
 
-/// What a field for files does when files were chosen in it: it makes a message of them, and forgets them, so that
-/// choosing the same file again is a change again.
+/// The change handler of a file input. It sends the files as a message and clears the input, so that choosing the same
+/// file again fires another event.
 pub(crate) fn on_chosen<M: 'static>(act: &Callback<M>, make: fn(Vec<web_sys::File>) -> M) -> Callback<Event> {
     chosen(&act.reform(make))
 }
 
-/// The same for whoever takes the files themselves.
+/// Like [`on_chosen`], with a callback that takes the files directly.
 pub(crate) fn chosen(take: &Callback<Vec<web_sys::File>>) -> Callback<Event> {
     let take = take.clone();
     Callback::from(move |event: Event| {
@@ -79,17 +79,17 @@ pub(crate) fn chosen(take: &Callback<Vec<web_sys::File>>) -> Callback<Event> {
     })
 }
 
-/// An address under which the browser can show a content, for as long as the value lives.
+/// An object URL for the content, valid until the value is dropped.
 pub(crate) fn object_url(name: &str, content: &Content) -> ObjectUrl {
     ObjectUrl::from(Blob::new_with_options(content.bytes(), Some(media_type(name))))
 }
 
-/// Has the browser save a content under a name.
+/// Downloads the content under this file name.
 pub(crate) fn download(name: &str, content: &Content) -> Option<()> {
     download_blob(name, Blob::new_with_options(content.bytes(), Some("application/octet-stream")))
 }
 
-/// Has the browser save under a name what it holds itself.
+/// Downloads a blob under this file name.
 pub(crate) fn download_blob(name: &str, blob: Blob) -> Option<()> {
     let url = ObjectUrl::from(blob);
     let document = dom::document()?;
@@ -99,17 +99,17 @@ pub(crate) fn download_blob(name: &str, blob: Blob) -> Option<()> {
     document.body()?.append_child(&anchor).ok()?;
     anchor.click();
     anchor.remove();
-    // The browser reads the address after this call returns, so it stays valid for a while.
+    // The browser reads the URL after this call returns, so keep it valid for a while.
     gloo::timers::callback::Timeout::new(20_000, move || drop(url)).forget();
     Some(())
 }
 
-/// Why a file can't be taken, in one sentence.
+/// The error message for a file that is too large.
 pub(crate) fn refusal(name: &str, bytes: f64) -> Option<String> {
     // Sizes of files are whole numbers far below 2^53.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
     let bytes = bytes as u64;
-    (bytes > MOST_BYTES).then(|| format!("{name} is {bytes} bytes. The limit is 4 MiB ({MOST_BYTES} bytes)."))
+    (bytes > MAX_FILE_BYTES).then(|| format!("{name} is {bytes} bytes. The limit is 4 MiB ({MAX_FILE_BYTES} bytes)."))
 }
 
 #[cfg(test)]
@@ -117,16 +117,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_limit_counts_in() {
+    fn the_size_limit_is_inclusive() {
         assert!(refusal("a.bin", 4_194_304.0).is_none());
         assert!(
             refusal("a.bin", 4_194_305.0)
-                .is_some_and(|told| told.contains("4194305 bytes") && told.contains("4194304 bytes"))
+                .is_some_and(|message| message.contains("4194305 bytes") && message.contains("4194304 bytes"))
         );
     }
 
     #[test]
-    fn a_look_comes_from_name_and_bytes() {
+    fn the_preview_kind_depends_on_name_and_content() {
         assert_eq!(look("a.png", &Content::new(b"x")), Look::Image);
         assert_eq!(look("notes", &Content::new(b"hello")), Look::Text);
         assert_eq!(look("notes.txt", &Content::new(&[0xff, 0xfe])), Look::Bytes);

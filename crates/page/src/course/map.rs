@@ -1,4 +1,4 @@
-//! The map of the course: its lessons as a path in parts, its challenges by kind, and where one stands.
+//! The course map: the lessons by part, the challenges by kind, and the learner's progress.
 
 use replicarium_course::{Course, Entry, Kind};
 use yew::prelude::*;
@@ -19,13 +19,12 @@ const CHALLENGES: [(Kind, &str, &str); 4] = [
     (Kind::Order, "Order it", "predict what comes next"),
 ];
 
-/// The map.
 pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
     let Some(course) = &state.map else {
-        let told = state.failed.as_ref().map_or("Loading the course…", |failed| failed.as_str());
+        let status = state.failed.as_ref().map_or("Loading the course…", |failed| failed.as_str());
         return html! {
             <main key="map" class="course">
-                <div class="loading" role="status" data-testid="course-waiting"><p class={state.failed.as_ref().map(|_| "alarm")}>{ told }</p>if state.failed.is_some() { { built_in(state, act) } }</div>
+                <div class="loading" role="status" data-testid="course-waiting"><p class={state.failed.as_ref().map(|_| "alarm")}>{ status }</p>if state.failed.is_some() { { built_in(state, act) } }</div>
             </main>
         };
     };
@@ -34,7 +33,7 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
             <div key="path" class="path">
                 <div key="head" class="path-head">
                     <div key="title"><h1 tabindex="-1">{ &course.title }</h1><p>{ about(course) }</p></div>
-                    { go_on(state, course) }
+                    { continue_link(state, course) }
                 </div>
                 if let Some(failed) = &state.failed {
                     <p key="failed" role="alert" class="alarm">{ failed }{ " " }{ built_in(state, act) }</p>
@@ -62,7 +61,7 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
     }
 }
 
-/// The way back to the course that comes with the page.
+/// The link back to the built-in course.
 fn built_in(state: &CourseState, act: &Callback<Act>) -> Html {
     if source::asked().is_some() {
         return html! { <a key="built-in" data-testid="built-in" href={source::without_course()}>{ "Open the built-in course" }</a> };
@@ -75,7 +74,7 @@ fn built_in(state: &CourseState, act: &Callback<Act>) -> Html {
     html! { <button key="built-in" class="quiet" data-testid="built-in" {onclick}>{ "Open the built-in course" }</button> }
 }
 
-/// Exercises of one's own.
+/// The links for writing an exercise and opening a custom course.
 fn for_teachers(act: &Callback<Act>) -> Html {
     let taken = |list: Vec<web_sys::File>| Act::Course(CourseAct::OpenFiles(None, list));
     html! {
@@ -88,8 +87,8 @@ fn for_teachers(act: &Callback<Act>) -> Html {
     }
 }
 
-/// How an exercise stands: a mark, a class and a word.
-fn standing(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
+/// An exercise's status: a symbol, a CSS class and a label.
+fn status_of(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
     match kept {
         Some(kept) if kept.done && kept.right < kept.asked => {
             ("•", "done partly", format!("finished, {} of {} correct", kept.right, kept.asked))
@@ -111,7 +110,7 @@ fn standing(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
 }
 
 fn lesson(index: usize, entry: &Entry, state: &CourseState) -> Html {
-    let (mark, class, word) = standing(state.progress.kept.get(&entry.id));
+    let (mark, class, word) = status_of(state.progress.kept.get(&entry.id));
     let word = if word.is_empty() { format!("{} min", entry.minutes) } else { word };
     html! {
         <li key={entry.id.clone()} class={class}>
@@ -136,7 +135,7 @@ fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &Cou
             <h3><b>{ title }</b>{ " " }<small>{ about }</small><span class="count">{ format!("{done} of {}", of_kind.len()) }</span></h3>
             <ul>
                 { for of_kind.into_iter().map(|entry| {
-                    let (mark, class, word) = standing(state.progress.kept.get(&entry.id));
+                    let (mark, class, word) = status_of(state.progress.kept.get(&entry.id));
                     html! {
                         <li key={entry.id.clone()} class={class}>
                             <a href={address(Some(&entry.id))} title={entry.summary.clone()} data-testid={format!("challenge-{}", entry.id)}>
@@ -152,8 +151,8 @@ fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &Cou
     }
 }
 
-/// The way to where one stopped, or to the beginning.
-fn go_on(state: &CourseState, course: &Course) -> Html {
+/// The link to the last unfinished exercise, or else to the next one.
+fn continue_link(state: &CourseState, course: &Course) -> Html {
     let last = state.progress.last.as_ref().and_then(|id| course.entry(id));
     let is_open = |entry: &&Entry| state.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
     let has_lessons = course.lessons().next().is_some();
@@ -162,8 +161,8 @@ fn go_on(state: &CourseState, course: &Course) -> Html {
     let Some(entry) = stopped.or_else(next) else {
         return html! { <p key="all" class="go-on">{ if has_lessons { "You have completed every lesson." } else { "You have solved every challenge." } }</p> };
     };
-    let (_, _, word) = standing(state.progress.kept.get(&entry.id));
-    let (label, told) = if word.is_empty() {
+    let (_, _, word) = status_of(state.progress.kept.get(&entry.id));
+    let (label, status) = if word.is_empty() {
         ("Start", format!("{} min", entry.minutes))
     } else {
         (
@@ -173,7 +172,7 @@ fn go_on(state: &CourseState, course: &Course) -> Html {
     };
     html! {
         <div key="go-on" class="go-on">
-            <span key="what"><b>{ &entry.title }</b><small>{ told }</small></span>
+            <span key="what"><b>{ &entry.title }</b><small>{ status }</small></span>
             <a key="go" class="button primary" href={address(Some(&entry.id))} data-testid="course-go-on">{ label }</a>
         </div>
     }
@@ -200,7 +199,7 @@ fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
                 <input class="hidden" type="file" accept=".toml" data-testid="progress-import" onchange={files::on_chosen(act, taken)} /></label>
             if state.erasing {
                 <button key="sure" class="danger" data-testid="progress-erase-sure" onclick={emit(|| CourseAct::Erase(true))}>{ "Erase everything" }</button>
-                // It stands where one has just clicked, so that a second click does no harm.
+                // It takes the place of the button just clicked, so that a double click does no harm.
                 <button key="keep" data-testid="progress-keep" onclick={emit(|| CourseAct::Erase(false))}>{ "Cancel" }</button>
             } else {
                 <button key="erase" data-testid="progress-erase" onclick={emit(|| CourseAct::Erase(false))}>{ "Erase…" }</button>

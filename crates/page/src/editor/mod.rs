@@ -1,9 +1,9 @@
-//! The editor for teachers: an exercise made out of a run, without a compiler.
+//! The editor in which teachers turn a run into an exercise, without a compiler.
 //!
-//! The rest of the page knows its address, the component, and the draft as a learner would see it.
+//! It exposes only its address, the component, and the preview of the draft.
 //!
-//! It changes a `Manuscript`, the fields of the file as a tree, and keeps the fields that it has no control for. To
-//! find all faults at once, and to try an incomplete draft, it puts a placeholder into each field that can't be read.
+//! It edits a `Manuscript`, the file's fields as a tree, and preserves the fields that it has no control for. To report
+//! all errors at once, and to preview an incomplete draft, it puts a placeholder into each field that can't be parsed.
 
 mod allowed;
 mod aside;
@@ -23,81 +23,80 @@ use replicarium_course::{Exercise, Field, Kind, Lint, Manuscript};
 use replicarium_engine::sim::Content;
 use yew::prelude::*;
 
-pub(crate) use self::draft::Material;
+pub(crate) use self::draft::LabRun;
 use self::draft::{Draft, Reading};
-use self::fields::Sheet;
-use self::work::{Found, Kept, Known, Tried, Work};
+use self::fields::Form;
+use self::work::{AuditResults, Found, Known, Tried, Work};
 use crate::act::Act;
 use crate::browser::{dom, files, slice};
 
 /// The address of the editor.
 pub(crate) const ADDRESS: &str = "/editor";
-/// The address under which the draft is tried as a learner would.
+/// The address of the draft's preview.
 pub(crate) const PREVIEW: &str = "/editor/preview";
 
-/// How long nothing is typed before the draft is read again, in milliseconds.
+/// How long typing must pause before the draft is parsed again.
 const PAUSE_MS: u32 = 350;
 
-/// The draft as a learner would see it, with something in the place of what is still missing.
+/// The draft as a learner would see it, with placeholders for what is missing.
 ///
 /// # Errors
-/// If there is none, or too much is missing.
+/// If there is no draft, or too much is missing.
 pub(crate) fn preview() -> Result<Exercise, String> {
     draft::preview()
 }
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    /// The run at hand in the playground.
-    pub(crate) material: Material,
-    /// The short names of the exercises that links may lead to.
+    /// The playground's current run.
+    pub(crate) lab_run: LabRun,
+    /// The IDs of the exercises that links may refer to.
     pub(crate) known: Vec<String>,
     pub(crate) act: Callback<Act>,
 }
 
-/// A change of the file.
+/// An edit of the file.
 type Change = Box<dyn FnOnce(&mut Manuscript)>;
 
 pub(crate) enum Msg {
     Change(Change),
     Name(String),
     Kind(Kind),
-    /// Takes the run at hand, as what it is to an exercise of this kind.
+    /// Imports the playground's current run.
     Take,
-    /// Begins anew, opens a file, or goes back to the draft before.
+    /// Starts a new draft.
     Fresh,
     Chosen(Vec<web_sys::File>),
     Read(String, Result<Vec<u8>, String>),
     Restore,
-    /// Nothing was typed for a while.
+    /// Typing has paused.
     Paused,
     Slice,
     Audit,
-    /// Looks for wrong tries, and adds one of those that were found.
+    /// Searches for wrong attempts near the solution.
     Near,
     AddWrong(usize),
     Check,
     Download,
 }
 
-/// The editor.
 pub(crate) struct Editor {
     draft: Draft,
-    /// The draft that a new one or a file has replaced.
+    /// The previous draft, so that replacing it can be undone.
     before: Option<Draft>,
-    /// The run that is in it, if it was taken since the editor was opened.
-    taken: Option<Material>,
+    /// The imported run, if it is known.
+    taken: Option<LabRun>,
     reading: Reading,
     known: Known,
-    kept: Kept,
+    kept: AuditResults,
     near: Vec<Tried>,
     lint: Option<Lint>,
-    /// Whether something was changed since the last check, and whether there was one.
+    /// Whether the draft has changed since the last check.
     is_changed: bool,
     is_checked: bool,
     work: Option<Work>,
-    /// What is to be said, and whether it is a complaint.
-    told: Option<(String, bool)>,
+    /// A status message, and whether it is an error.
+    status: Option<(String, bool)>,
     pause: Option<Timeout>,
     next: Option<slice::Next>,
 }
@@ -115,20 +114,20 @@ impl Component for Editor {
             taken: None,
             reading: Reading::default(),
             known: Known::default(),
-            kept: Kept::new(),
+            kept: AuditResults::new(),
             near: Vec::new(),
             lint: None,
             is_changed: false,
             is_checked: false,
             work: None,
-            told: None,
+            status: None,
             pause: None,
             next: None,
         };
-        if is_new && !ctx.props().material.commands.is_empty() {
+        if is_new && !ctx.props().lab_run.commands.is_empty() {
             editor.take(ctx);
-        } else if editor.draft.has_taken(&ctx.props().material) {
-            editor.taken = Some(ctx.props().material.clone());
+        } else if editor.draft.has_taken(&ctx.props().lab_run) {
+            editor.taken = Some(ctx.props().lab_run.clone());
         }
         editor.read(ctx);
         editor
@@ -148,9 +147,9 @@ impl Component for Editor {
                 let before = self.draft.clone();
                 self.draft.manuscript.set("kind", Field::text(kind.word()));
                 self.draft.prepare();
-                if let Some(material) = self.taken.clone() {
-                    // It was taken before, so it can be taken again.
-                    self.draft.take(&material).ok();
+                if let Some(lab_run) = self.taken.clone() {
+                    // The import succeeded before, so it succeeds again.
+                    self.draft.take(&lab_run).ok();
                 }
                 if before.kind().is_of_questions() != kind.is_of_questions() {
                     self.before = Some(before);
@@ -162,7 +161,7 @@ impl Component for Editor {
             Msg::Chosen(list) => self.open(ctx, list),
             Msg::Read(file, bytes) => match bytes.and_then(|bytes| Draft::open(&file, &bytes)) {
                 Ok(draft) => self.replace(ctx, draft, format!("Opened {file}.")),
-                Err(error) => self.told = Some((format!("{error}. Your draft has not changed."), true)),
+                Err(error) => self.status = Some((format!("{error}. Your draft has not changed."), true)),
             },
             Msg::Restore => {
                 if let Some(before) = self.before.take() {
@@ -173,9 +172,9 @@ impl Component for Editor {
             Msg::Slice => return self.slice(ctx),
             Msg::Audit => self.begin(ctx, |exercise, _| Work::audit(&exercise)),
             Msg::Near => {
-                let material = &ctx.props().material;
+                let lab_run = &ctx.props().lab_run;
                 self.begin(ctx, |exercise, _| {
-                    let run = material.tried(&exercise);
+                    let run = lab_run.tried(&exercise);
                     Work::near(exercise, run)
                 });
             }
@@ -193,15 +192,15 @@ impl Component for Editor {
             }
             Msg::Download => {
                 files::download(&self.draft.file(), &Content::new(self.draft.manuscript.text().as_bytes()));
-                self.told = Some((format!("Saved {}.", self.draft.file()), false));
+                self.status = Some((format!("Saved {}.", self.draft.file()), false));
             }
         }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let sheet = Sheet { editor: self, link: ctx.link(), props: ctx.props() };
-        let asks_for_deeds = !self.draft.kind().is_of_questions();
+        let form = Form { editor: self, link: ctx.link(), props: ctx.props() };
+        let has_actions = !self.draft.kind().is_of_questions();
         html! {
             <main class="editor" data-testid="editor" data-working={self.work.is_some().to_string()}>
                 <div key="sheets" class="sheets">
@@ -209,31 +208,31 @@ impl Component for Editor {
                         <h1>{ "Write an exercise" }</h1>
                         <p>{ "Set up a situation in the lab, then turn it into an automatically graded exercise here. The draft stays in this browser until you save it as a file." }</p>
                     </header>
-                    { run::draw(&sheet) }
-                    if asks_for_deeds {
-                        { criteria::draw(&sheet) }
-                        { allowed::draw(&sheet) }
+                    { run::draw(&form) }
+                    if has_actions {
+                        { criteria::draw(&form) }
+                        { allowed::draw(&form) }
                     } else {
-                        { questions::draw(&sheet) }
+                        { questions::draw(&form) }
                     }
-                    { texts::draw(&sheet) }
-                    if asks_for_deeds {
-                        { tries::draw(&sheet) }
+                    { texts::draw(&form) }
+                    if has_actions {
+                        { tries::draw(&form) }
                     }
                 </div>
-                { aside::draw(&sheet) }
+                { aside::draw(&form) }
             </main>
         }
     }
 }
 
 impl Editor {
-    /// Takes the run at hand, and says why if it can't.
+    /// Imports the current run, or reports why it can't.
     fn take(&mut self, ctx: &Context<Self>) {
-        let taken = self.draft.take(&ctx.props().material);
-        self.told = Some(match taken {
+        let taken = self.draft.take(&ctx.props().lab_run);
+        self.status = Some(match taken {
             Ok(()) => {
-                self.taken = Some(ctx.props().material.clone());
+                self.taken = Some(ctx.props().lab_run.clone());
                 ("Your run was imported into the exercise.".to_owned(), false)
             }
             Err(error) => (error, true),
@@ -241,20 +240,20 @@ impl Editor {
         self.changed(ctx);
     }
 
-    fn replace(&mut self, ctx: &Context<Self>, draft: Draft, told: String) {
+    fn replace(&mut self, ctx: &Context<Self>, draft: Draft, status: String) {
         self.before = Some(core::mem::replace(&mut self.draft, draft));
-        (self.taken, self.kept, self.near, self.lint) = (None, Kept::new(), Vec::new(), None);
+        (self.taken, self.kept, self.near, self.lint) = (None, AuditResults::new(), Vec::new(), None);
         self.is_checked = false;
         self.changed(ctx);
         self.read(ctx);
-        self.told = Some((told, false));
+        self.status = Some((status, false));
     }
 
     fn open(&mut self, ctx: &Context<Self>, list: Vec<web_sys::File>) {
         let Some(file) = list.into_iter().next() else { return };
         let name = file.name();
         if let Some(refusal) = files::refusal(&name, file.size()) {
-            self.told = Some((refusal, true));
+            self.status = Some((refusal, true));
             return;
         }
         let link = ctx.link().clone();
@@ -264,17 +263,17 @@ impl Editor {
         });
     }
 
-    /// Has the browser keep the draft, and reads it as soon as nobody types.
+    /// Stores the draft, and parses it once typing pauses.
     fn changed(&mut self, ctx: &Context<Self>) {
         self.is_changed = true;
         if !self.draft.store() {
-            self.told = Some(("This browser can’t store drafts. Save the file before you leave.".to_owned(), true));
+            self.status = Some(("This browser can’t store drafts. Save the file before you leave.".to_owned(), true));
         }
         let link = ctx.link().clone();
         self.pause = Some(Timeout::new(PAUSE_MS, move || link.send_message(Msg::Paused)));
     }
 
-    /// Reads the draft; what is true of its run is found out anew if that is another one now.
+    /// Parses the draft, and recomputes the facts if its run has changed.
     fn read(&mut self, ctx: &Context<Self>) {
         let before = core::mem::replace(&mut self.reading, self.draft.read()).exercise;
         let Some(exercise) = &self.reading.exercise else { return };
@@ -285,7 +284,7 @@ impl Editor {
         }
     }
 
-    /// Begins some work on the draft in the place of what is under way.
+    /// Starts a job on the draft, replacing any job in progress.
     fn begin(&mut self, ctx: &Context<Self>, make: impl FnOnce(Exercise, &[String]) -> Work) {
         if let Some(exercise) = self.reading.exercise.clone() {
             self.work = Some(make(exercise, &ctx.props().known));
@@ -314,7 +313,7 @@ impl Editor {
         self.work = None;
         match found {
             Found::Known(known) => self.known = known,
-            Found::Kept(kept) => self.kept = kept,
+            Found::AuditResults(kept) => self.kept = kept,
             Found::Near(near) => self.near = near,
             Found::Lint(lint) => {
                 self.lint = Some(lint);
@@ -326,7 +325,7 @@ impl Editor {
     }
 }
 
-/// Whether what was found out about one exercise's run holds for the other's.
+/// Whether the results of one exercise's run also hold for the other's.
 fn has_same_run(one: &Exercise, other: &Exercise) -> bool {
     let commands = |exercise: &Exercise| exercise.criteria.first().map(|criterion| criterion.commands.clone());
     let tried =

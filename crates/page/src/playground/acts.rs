@@ -1,4 +1,4 @@
-//! What each message does to the page.
+//! The playground's message handler.
 
 use gloo::render::request_animation_frame;
 use gloo::timers::callback::Timeout;
@@ -8,7 +8,7 @@ use replicarium_scenario::Scenario;
 use replicarium_session::{Begun, BranchError, Branches, Opening};
 use yew::{Callback, MouseEvent};
 
-use super::opening::Way;
+use super::opening::Trigger;
 use super::{Playground, Toast};
 use crate::act::{Act, Dialog, Draft, ServerAct};
 use crate::browser::crash;
@@ -30,7 +30,7 @@ impl Playground {
     #[allow(clippy::too_many_lines)]
     pub(super) fn act(&mut self, act: Act) -> bool {
         let act = self.meant(act);
-        // What an exercise has locked is locked before anything else is done with it.
+        // The course goes first, so that an exercise's locks apply to everything else.
         let act = match self.in_course(act).or_else(|act| self.in_comparison(act)) {
             Ok(render) => return render,
             Err(act) => act,
@@ -45,12 +45,12 @@ impl Playground {
             Act::Slower => self.set_speed(self.speed + 1),
             Act::DismissToast => self.toast = None,
             Act::DismissEngineNotice => self.dismiss_engine_notice(),
-            Act::Keep => self.keep(),
+            Act::Keep => self.save_now(),
             Act::Announce => self.announce(),
             Act::Select(None) | Act::StopWriting if self.writing.is_some() => self.stop_writing(),
-            // Taken above.
-            Act::Compare(_) | Act::Course(_) | Act::ReadOn | Act::WriteOn | Act::StopWriting => {}
-            Act::Select(None) if self.says_it_waits() => self.cancel_opening(),
+            // Handled earlier.
+            Act::Compare(_) | Act::Course(_) | Act::IndexSlice | Act::WriteSlice | Act::StopWriting => {}
+            Act::Select(None) if self.shows_progress_card() => self.cancel_opening(),
             Act::Step | Act::StopAt(_) | Act::StepSlice | Act::StopStep => self.on_step(&act),
             Act::StepBack => {
                 let to = Timeline::before(self.session()).unwrap_or(self.session().start());
@@ -128,10 +128,10 @@ impl Playground {
             Act::Download(specimen) => {
                 files::download(&specimen.name, &specimen.content);
             }
-            Act::BadSeed => self.tell(format!("The seed must be a whole number from 0 to {}.", u64::MAX), true),
-            Act::Shelf(act) => self.on_shelf(act),
+            Act::BadSeed => self.notify(format!("The seed must be a whole number from 0 to {}.", u64::MAX), true),
+            Act::Shelf(act) => self.on_saved_runs(act),
             Act::Branch(act) => self.on_branches(act),
-            Act::Policy(act) => self.govern(act),
+            Act::Policy(act) => self.on_policy(act),
             Act::ShowAll(all) => {
                 self.show_all = all;
                 self.timeline.show_all(all, self.runs.session());
@@ -142,7 +142,7 @@ impl Playground {
         true
     }
 
-    /// Where there are no files, who wants to write one calls the service.
+    /// In a scenario without files, turns the write action into a call of the service.
     fn meant(&self, act: Act) -> Act {
         match act {
             Act::Open(Dialog::Write(draft)) if draft == Draft::default() => match service::only(&self.scene.live) {
@@ -153,24 +153,24 @@ impl Playground {
         }
     }
 
-    /// Time goes on if it was the dialog that halted it.
+    /// Closes the dialog, and resumes playback if the dialog paused it.
     fn close_dialog(&mut self) {
         let question = self.question.as_ref().filter(|_| self.dialog == Some(Dialog::Why));
-        let goes_on = question.is_some_and(|question| question.halted_time);
+        let should_continue = question.is_some_and(|question| question.halted_time);
         self.dialog = None;
-        if goes_on {
+        if should_continue {
             self.play(true);
         }
     }
 
-    /// The key that pauses a server lets a paused one go on.
+    /// The pause key resumes a server that is already paused.
     pub(super) fn act_for(&self, server: ServerId, act: ServerAct) -> ServerAct {
         let found = self.scene.live.servers.iter().find(|found| found.id == server);
         let is_paused = found.is_some_and(|found| found.status == ServerStatus::Paused);
         if act == ServerAct::Pause && is_paused { ServerAct::Resume } else { act }
     }
 
-    /// What is tried on copies of the world, a slice between two frames.
+    /// Handles audits and *Why* questions, which run on copies of the world in slices.
     fn inquire(&mut self, act: Act) {
         match act {
             Act::Audit => {
@@ -179,8 +179,8 @@ impl Playground {
                 self.later(Act::AuditSlice);
             }
             Act::AuditSlice => {
-                let goes_on = self.inquiry.as_mut().is_some_and(|inquiry| inquiry.slice(slice::begin()));
-                if goes_on {
+                let should_continue = self.inquiry.as_mut().is_some_and(|inquiry| inquiry.slice(slice::begin()));
+                if should_continue {
                     self.later(Act::AuditSlice);
                 } else if self.inquiry.is_some() {
                     self.unspoken.push("The audit has finished.".to_owned());
@@ -202,14 +202,15 @@ impl Playground {
                 if let Some(question) = &mut self.question {
                     question.seek_remedy(self.runs.session());
                 }
-                // The button goes, and the focus is to stay in the dialog.
+                // The button disappears, and the focus must stay in the dialog.
                 dom::focus_later("[data-testid='remedies']".to_owned());
                 self.later(Act::RemedySlice);
             }
             Act::RemedySlice => {
                 let open = self.dialog == Some(Dialog::Why);
-                let goes_on = self.question.as_mut().is_some_and(|question| open && question.slice(slice::begin()));
-                if goes_on {
+                let should_continue =
+                    self.question.as_mut().is_some_and(|question| open && question.slice(slice::begin()));
+                if should_continue {
                     self.later(Act::RemedySlice);
                 }
             }
@@ -222,7 +223,7 @@ impl Playground {
         }
     }
 
-    /// Asks for the next frame, if time runs and none is asked for yet.
+    /// Requests the next animation frame during playback, unless one is pending.
     pub(super) fn arm(&mut self) {
         let playing = self.comparing.as_ref().map_or(self.playing, |comparing| comparing.playing);
         if playing && self.frame.is_none() && !crash::stopped() {
@@ -231,7 +232,7 @@ impl Playground {
         }
     }
 
-    /// The browser gets its turn between two slices.
+    /// Sends a message after yielding to the browser.
     pub(super) fn later(&self, what: Act) {
         let act = self.act.clone();
         slice::next(move || act.emit(what)).forget();
@@ -239,7 +240,7 @@ impl Playground {
 
     pub(super) fn play(&mut self, playing: bool) {
         if self.playing && !playing {
-            self.keep_soon();
+            self.schedule_save();
         }
         self.playing = playing;
         self.pacer.pause();
@@ -252,24 +253,24 @@ impl Playground {
 
     pub(super) fn seek(&mut self, to: Time) {
         self.play(false);
-        // What was told was true of another moment.
+        // The toast was about another point in time.
         self.toast = None;
         let to = to.clamp(self.session().start(), self.session().end());
         self.runs.session_mut().seek(to);
-        self.keep_soon();
+        self.schedule_save();
         self.refresh();
     }
 
-    /// Takes the view and the events anew, and tells what is worth telling. In most frames only messages move while time
-    /// runs; tells whether there is more to draw.
+    /// Refreshes the view and the events, and announces any news. Returns whether to render; during playback, most
+    /// frames only move the messages.
     pub(super) fn refresh(&mut self) -> bool {
-        // While time runs, what is read changes a few times a second.
+        // During playback, text changes only a few times a second.
         let due = if self.playing { self.turns.at(dom::now_ms(), self.scene.is_crowded()) } else { Due::ALL };
-        self.refresh_what_is(due)
+        self.refresh_due(due)
     }
 
-    /// The same for what is due.
-    pub(super) fn refresh_what_is(&mut self, due: Due) -> bool {
+    /// Refreshes only the parts that are due.
+    pub(super) fn refresh_due(&mut self, due: Due) -> bool {
         let Frame { view: before, scene: drawn } = self.scene.frame();
         self.due = due;
         if !self.playing {
@@ -278,7 +279,7 @@ impl Playground {
             return false;
         }
         let news = self.timeline.refresh(self.runs.session(), self.due);
-        // A quiet cluster has answers too.
+        // A variation's result can be due even if nothing has changed.
         self.answer();
         self.unspoken.extend(news.iter().map(|line| line.sentence.clone()));
         let is_stage_alone = self.playing && self.due.is_none();
@@ -302,19 +303,19 @@ impl Playground {
                 format!("{verb} {}: {}.", operation.name, outcome.trim_end_matches('.'))
             })
             .collect();
-        let is_told = !ended.is_empty();
+        let has_toast = !ended.is_empty();
         if let Some(last) = ended.last().cloned() {
             self.unspoken.extend(ended);
-            // What went wrong since it was asked for is not to be missed.
+            // Don't replace an error that the user may not have seen yet.
             if !self.toast.as_ref().is_some_and(|toast| toast.error) {
-                self.tell(last, false);
+                self.notify(last, false);
             }
         }
         self.speak();
-        !(is_stage_alone && !is_told && self.stage.show(self.scene.frame()))
+        !(is_stage_alone && !has_toast && self.stage.show(self.scene.frame()))
     }
 
-    /// A screen reader gets what happened at most about once a second, and only the latest of it.
+    /// Schedules a screen reader announcement: about one a second at most, with only the latest sentences.
     pub(super) fn speak(&mut self) {
         let extra = self.unspoken.len().saturating_sub(3);
         self.unspoken.drain(..extra);
@@ -325,19 +326,19 @@ impl Playground {
         }
     }
 
-    /// Has a screen reader told what waits to be told.
+    /// Moves the queued sentences into the live region.
     fn announce(&mut self) {
         self.speaking = None;
-        let mut told = std::mem::take(&mut self.announced);
-        told.append(&mut self.unspoken);
-        self.spoken = told.join(" ");
+        let mut sentences = std::mem::take(&mut self.announced);
+        sentences.append(&mut self.unspoken);
+        self.spoken = sentences.join(" ");
     }
 
     pub(super) fn apply(&mut self, command: Command) {
         self.give(command, Branches::apply);
     }
 
-    /// Has a command carried out in one of the two ways that the runs have for it, and shows what came of it.
+    /// Applies a command with the given method of `Branches`, and shows the result.
     pub(super) fn give(
         &mut self,
         command: Command,
@@ -350,7 +351,7 @@ impl Playground {
         let before = self.track_of_current();
         match carry_out(&mut self.runs) {
             Ok(begun) => {
-                // What went wrong before is no longer what was done last.
+                // The error was about an earlier action.
                 if self.toast.as_ref().is_some_and(|toast| toast.error) {
                     self.toast = None;
                 }
@@ -363,10 +364,10 @@ impl Playground {
                 self.refresh();
                 self.changed();
                 if begun.iter().any(|one| one.operation.is_some()) && !self.playing {
-                    self.tell("The run is paused. Play or step to see what happens.".to_owned(), false);
+                    self.notify("The run is paused. Play or step to see what happens.".to_owned(), false);
                 }
             }
-            Err(error) => self.tell(labels::sentence(&error.to_string()), true),
+            Err(error) => self.notify(labels::sentence(&error.to_string()), true),
         }
     }
 
@@ -386,9 +387,9 @@ impl Playground {
         match Opening::of_link(&fragment) {
             Ok(opening) => {
                 self.open_session("the linked run", opening, Self::open_link);
-                self.came_by(Way::Link);
+                self.set_trigger(Trigger::Link);
             }
-            Err(error) => self.tell(format!("This link can't be opened: {error}."), true),
+            Err(error) => self.notify(format!("This link can't be opened: {error}."), true),
         }
         true
     }
@@ -424,20 +425,20 @@ impl Playground {
         });
     }
 
-    /// Tells something for a while; it takes the place of what was told before.
-    pub(super) fn tell(&mut self, text: String, error: bool) {
+    /// Shows a toast, replacing the previous one.
+    pub(super) fn notify(&mut self, text: String, error: bool) {
         self.show_toast(text, error, None, if error { 9_000 } else { 5_000 });
     }
 
-    /// Tells something with a button that leads on; there is more time to choose than to read.
-    pub(super) fn offer(&mut self, text: String, error: bool, label: &str, way: impl Fn() -> Act + 'static) {
-        let onclick = self.act.reform(move |_: MouseEvent| way());
+    /// Shows a toast with a button. It stays longer, to leave time to decide.
+    pub(super) fn offer(&mut self, text: String, error: bool, label: &str, button: impl Fn() -> Act + 'static) {
+        let onclick = self.act.reform(move |_: MouseEvent| button());
         self.show_toast(text, error, Some((label.to_owned(), onclick)), 12_000);
     }
 
-    fn show_toast(&mut self, text: String, error: bool, way: Option<(String, Callback<MouseEvent>)>, stays_ms: u32) {
+    fn show_toast(&mut self, text: String, error: bool, button: Option<(String, Callback<MouseEvent>)>, stays_ms: u32) {
         let act = self.act.clone();
         let timer = Timeout::new(stays_ms, move || act.emit(Act::DismissToast));
-        self.toast = Some(Toast { text, error, way, _timer: timer });
+        self.toast = Some(Toast { text, error, button, _timer: timer });
     }
 }

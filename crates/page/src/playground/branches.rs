@@ -1,4 +1,4 @@
-//! The branches: what begins one, undo and redo, and what came of those that are not at hand.
+//! Branches: creating and switching them, undo and redo, and finding their outcomes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +6,7 @@ use replicarium_session::{Branch, BranchId, Fork, Opening, Session, Turn};
 use replicarium_stage::scene::Detail;
 
 use super::Playground;
-use super::opening::Way;
+use super::opening::Trigger;
 use super::survey::{Progress, Survey, Surveying};
 use crate::act::{Act, BranchAct};
 use crate::browser::crash;
@@ -19,13 +19,13 @@ use crate::time::outcome::BranchOutcome;
 use crate::time::timeline::{Timeline, Track};
 use crate::time::tree::Twig;
 
-/// What came of the branches that are not at hand: found out bit by bit.
+/// The tracks and outcomes of the branches, computed in the background.
 #[derive(Default)]
 pub(super) struct Surveys {
     known: BTreeMap<BranchId, Survey>,
-    /// The branch that is being run or read.
+    /// The survey in progress.
     running: Option<(BranchId, Surveying)>,
-    /// The branches that can't be run: what was stored of them may be from another version.
+    /// The branches that can't be run, perhaps because another version stored them.
     failed: BTreeSet<BranchId>,
 }
 
@@ -37,61 +37,61 @@ impl Playground {
             BranchAct::Switch(branch) => self.turn(Turn::To(branch), true),
             BranchAct::Visit(branch) => {
                 self.turn(Turn::To(branch), false);
-                self.came_by(Way::History);
+                self.set_trigger(Trigger::History);
             }
             BranchAct::Rename(branch, name) => {
                 let renamed = self.runs.rename(branch, &name);
-                self.complain(renamed.err());
+                self.report_error(renamed.err());
                 self.changed();
             }
             BranchAct::Delete(branch) => {
                 let deleted = self.runs.delete(branch);
                 if deleted.is_ok() {
-                    self.tell("Branch deleted. Use Undo to restore it.".to_owned(), false);
-                    // The tree goes with its last but one branch.
+                    self.notify("Branch deleted. Use Undo to restore it.".to_owned(), false);
+                    // The tree disappears when only one branch is left.
                     dom::focus_later(".twig.current [data-branch-menu]".to_owned());
                     dom::focus_if_lost("[data-testid=play]");
                 }
-                self.complain(deleted.err());
+                self.report_error(deleted.err());
                 self.changed();
             }
             BranchAct::Survey => self.survey(),
         }
     }
 
-    /// Goes on with another run: another scenario, setting or seed. What was at hand stays as a branch.
+    /// Switches to a run with another scenario, setting or seed. The current run remains as a branch.
     pub(super) fn start(&mut self, session: Session) {
-        if self.take_up(session) {
+        if self.switch_to(session) {
             self.enter_in_history(self.runs.current());
-            // The button that began it may be gone.
+            // The button that started it may be gone.
             dom::focus_if_lost("[data-testid=play]");
         }
     }
 
-    /// Goes on with the run of a link that was put into the address.
+    /// Switches to the run of a link in the address.
     pub(super) fn open_link(&mut self, session: Session) {
-        if self.take_up(session) {
+        if self.switch_to(session) {
             history::replace(self.runs.current());
         }
     }
 
-    fn take_up(&mut self, session: Session) -> bool {
+    fn switch_to(&mut self, session: Session) -> bool {
         let name = self.name_of(&session);
-        self.keep_survey();
+        self.cache_survey();
         match self.runs.begin(session, &name) {
             Ok(_) => {
-                self.show_anew();
+                self.reset_views();
                 self.play(true);
                 true
             }
             Err(error) => {
-                self.complain(Some(error));
+                self.report_error(Some(error));
                 false
             }
         }
     }
 
-    /// What tells a new run from the one at hand.
+    /// Names a new run after how it differs from the current one.
     fn name_of(&self, session: &Session) -> String {
         let (old, new) = (self.session().scenario(), session.scenario());
         if old.slug != new.slug {
@@ -110,7 +110,7 @@ impl Playground {
         }
     }
 
-    /// A branch began with a command that was given in the past; `before` is what was known of the one that it left.
+    /// Handles a fork caused by a command in the past. `before` is the previous branch and its track.
     pub(super) fn forked(&mut self, branch: BranchId, before: (BranchId, Shared<Track>)) {
         let (left, track) = before;
         if let (Ok(run), start) = (self.runs.run(left), self.session().start()) {
@@ -121,7 +121,7 @@ impl Playground {
         }
         let list = self.runs.list();
         let name = |id: BranchId| list.iter().find(|other| other.id == id).map_or("", |other| other.name.as_str());
-        self.tell(
+        self.notify(
             format!("Started a new branch, “{}”. The “{}” branch is unchanged.", name(branch), name(left)),
             false,
         );
@@ -129,19 +129,19 @@ impl Playground {
         self.timeline.show_all(self.show_all, self.runs.session());
     }
 
-    /// The branch at hand, and its track as it is now.
+    /// The current branch and its track.
     pub(super) fn track_of_current(&self) -> (BranchId, Shared<Track>) {
         (self.runs.current(), self.timeline.track.clone())
     }
 
-    /// Turns to another run: at once if that is near, else when it is open.
+    /// Switches to another run, immediately if it needs no opening.
     fn turn(&mut self, turn: Turn, is_new_visit: bool) {
         if turn == Turn::To(self.runs.current()) {
             return;
         }
         match self.runs.opening_for(turn) {
             Ok(None) => {
-                self.give_up_opening();
+                self.abandon_opening();
                 self.turned(turn, None, is_new_visit);
             }
             Ok(Some(opening)) => {
@@ -152,30 +152,30 @@ impl Playground {
                 };
                 self.open_session(&what, opening, move |page, session| page.turned(turn, Some(session), is_new_visit));
             }
-            Err(error) => self.complain(Some(error)),
+            Err(error) => self.report_error(Some(error)),
         }
     }
 
     fn turned(&mut self, turn: Turn, opened: Option<Session>, is_new_visit: bool) {
         if matches!(turn, Turn::To(_)) {
-            self.keep_survey();
+            self.cache_survey();
         }
         match (self.runs.turn(turn, opened), turn) {
             (Ok(_), Turn::To(branch)) => {
                 self.play(false);
-                self.show_anew();
+                self.reset_views();
                 if is_new_visit {
                     self.enter_in_history(branch);
                 }
             }
             (Ok(Some(label)), Turn::Undo | Turn::Redo) => {
                 self.play(false);
-                self.show_anew();
+                self.reset_views();
                 let verb = if turn == Turn::Undo { "Undone" } else { "Redone" };
-                self.tell(format!("{verb}: {label}."), false);
+                self.notify(format!("{verb}: {label}."), false);
             }
             (Ok(None), Turn::Undo | Turn::Redo) => {}
-            (Err(error), _) => self.complain(Some(error)),
+            (Err(error), _) => self.report_error(Some(error)),
         }
     }
 
@@ -184,14 +184,14 @@ impl Playground {
         found.map_or_else(|| "a branch".to_owned(), |found| found.name)
     }
 
-    fn complain(&mut self, error: Option<replicarium_session::BranchError>) {
+    fn report_error(&mut self, error: Option<replicarium_session::BranchError>) {
         if let Some(error) = error {
-            self.tell(labels::sentence(&error.to_string()), true);
+            self.notify(labels::sentence(&error.to_string()), true);
         }
     }
 
     /// Remembers the track of the current run, before it is left.
-    fn keep_survey(&mut self) {
+    fn cache_survey(&mut self) {
         let current = self.runs.current();
         let known = self.surveys.known.get(&current).zip(self.runs.run(current).ok());
         let is_known = known.is_some_and(|(survey, run)| survey.is_of(&run));
@@ -201,8 +201,8 @@ impl Playground {
         }
     }
 
-    /// Another run is at hand: everything is drawn anew.
-    pub(super) fn show_anew(&mut self) {
+    /// Resets the views after the current run was replaced.
+    pub(super) fn reset_views(&mut self) {
         self.scene = Snapshot::new(self.session(), Detail::FULL);
         self.attempts.begin(self.runs.session());
         self.timeline = Timeline::new(self.session());
@@ -225,18 +225,18 @@ impl Playground {
         self.changed();
     }
 
-    /// Something was done: what depends on all that was done is brought up to date.
+    /// Updates the crash link, the tree, the saved runs and the surveys after an action.
     pub(super) fn changed(&mut self) {
         crash::remember(self.session().to_link());
-        self.grow_tree();
-        self.keep_soon();
+        self.rebuild_tree();
+        self.schedule_save();
         if self.surveys.running.is_none() && self.unsurveyed().is_some() {
             self.later(Act::Branch(BranchAct::Survey));
         }
     }
 
-    /// Draws the tree anew, if there are several branches.
-    pub(super) fn grow_tree(&mut self) {
+    /// Rebuilds the branch tree, which is empty unless there are several branches.
+    pub(super) fn rebuild_tree(&mut self) {
         let family = self.runs.family();
         let twigs: Vec<Twig> =
             if family.len() < 2 { Vec::new() } else { family.iter().map(|branch| self.twig(branch)).collect() };
@@ -245,7 +245,7 @@ impl Playground {
         }
     }
 
-    /// What came of the run at hand: as far as it was run, or, seen from its past, as it is known.
+    /// The outcome of the current run: live at its end, and from its survey when rewound.
     pub(super) fn outcome(&self) -> BranchOutcome {
         if self.session().now() == self.session().end() {
             return BranchOutcome::of(&self.scene.live);
@@ -275,7 +275,7 @@ impl Playground {
         }
     }
 
-    /// A branch of the family of which it is not known what came of it.
+    /// A related branch whose outcome is still unknown.
     fn unsurveyed(&self) -> Option<Branch> {
         let is_known = |branch: &Branch| {
             self.surveys
@@ -289,7 +289,7 @@ impl Playground {
         self.runs.family().into_iter().find(|branch| is_open(branch) && can_be_run(branch) && !is_known(branch))
     }
 
-    /// Runs a branch that is not at hand a little further, and keeps what came of it once it is at its end.
+    /// Runs one slice of a survey, starting the next survey if none is in progress.
     fn survey(&mut self) {
         if self.surveys.running.is_none() {
             let Some(branch) = self.unsurveyed() else { return };
@@ -309,13 +309,13 @@ impl Playground {
         }
     }
 
-    /// It is known what came of a branch.
+    /// Records a finished survey.
     fn take_survey(&mut self, branch: BranchId, survey: Survey) {
         let current = self.runs.run(branch).is_ok_and(|run| survey.is_of(&run));
         if current && branch == self.runs.current() {
             self.timeline.take_track(&survey.track);
         }
         self.surveys.known.insert(branch, survey);
-        self.grow_tree();
+        self.rebuild_tree();
     }
 }

@@ -1,7 +1,7 @@
-//! The course on the page: what opens and closes an exercise, and what is kept of it.
+//! Opens and closes exercises, and saves their progress.
 //!
 //! While an exercise is open, the playground's runs are set aside. A counterexample from grading sets the learner's run
-//! aside in turn, so nothing done in it can be handed in. Progress is kept under the name of the course's source.
+//! aside in turn, so nothing done in it can be submitted. Progress is stored under the name of the course's source.
 
 mod begin;
 mod counterexample;
@@ -17,9 +17,9 @@ use replicarium_engine::sim::Content;
 use replicarium_scenario::{Decoded, exact_span};
 use replicarium_session::BranchId;
 
-use self::begin::Beginning;
+use self::begin::InitialState;
 use super::Playground;
-use super::opening::Way;
+use super::opening::Trigger;
 use crate::act::{Act, BranchAct, Dialog, ShelfAct};
 use crate::browser::{dom, files, history};
 use crate::course::progress::{Kept, Progress};
@@ -28,11 +28,11 @@ use crate::course::state::{CourseState, JUST_AFTER, Opened};
 use crate::course::{CourseAct, Place, addressed, assignment};
 use crate::locks::is_command;
 
-/// Where one is once the map is there.
+/// The element that gets the focus once the map is shown.
 const MAP_HEADING: &str = "[data-testid='course'] h1";
 
 impl Playground {
-    /// Takes what is meant for the course, and what the exercise that is open has locked; gives back all else.
+    /// Handles course actions and those that the open exercise locks. Returns any other action as `Err`.
     pub(super) fn in_course(&mut self, act: Act) -> Result<bool, Act> {
         let act = match act {
             Act::Course(act) => {
@@ -50,7 +50,7 @@ impl Playground {
             self.leave(false);
             return Err(act);
         }
-        // A lesson plays its own run, so like the map it takes nothing that is meant for the lab.
+        // A lesson plays its own run, so like the map it ignores the lab's actions.
         let Some(opened) = course.opened.as_ref().filter(|opened| opened.exercise.is_challenge()) else {
             return match act {
                 Act::Measure => {
@@ -66,10 +66,10 @@ impl Playground {
             };
         };
         if matches!(act, Act::TogglePlay | Act::Step) && !self.playing && self.is_at_bound() {
-            self.tell(opened.why_it_stands().to_owned(), false);
+            self.notify(opened.pause_reason().to_owned(), false);
             return Ok(true);
         }
-        // A submission is opened wherever it is dropped, also where no file may be stored.
+        // A dropped submission is opened even if the exercise forbids writing files.
         let act = match act {
             Act::Drop(list) if !opened.exercise.allowed.allows_command("write") && is_one_text(&list) => {
                 self.open_files(None, list);
@@ -83,10 +83,10 @@ impl Playground {
         };
         match self.locked().on(&act) {
             Some(reason) => {
-                self.tell(reason, true);
+                self.notify(reason, true);
                 Ok(true)
             }
-            // Where the browser went back to another run, the address says so too.
+            // Browser navigation also changes the address, which is handled separately.
             None if matches!(act, Act::Branch(BranchAct::Visit(_))) => Ok(false),
             None if is_command(&act) && self.is_too_late() => Ok(true),
             None => Err(act),
@@ -97,8 +97,8 @@ impl Playground {
         match act {
             CourseAct::Map => self.go_to_map(),
             CourseAct::Leave => self.leave(true),
-            CourseAct::MapCame(came) => self.map_came(*came),
-            CourseAct::TextCame(id, came) => self.text_came(&id, came),
+            CourseAct::MapLoaded(result) => self.map_loaded(*result),
+            CourseAct::TextLoaded(id, result) => self.text_loaded(&id, result),
             CourseAct::Erase(false) => {
                 let mut asks = false;
                 self.with_course(|course| {
@@ -114,7 +114,7 @@ impl Playground {
                     course.store();
                     course.erasing = false;
                 });
-                self.speak_of("Your progress has been erased.");
+                self.announce_text("Your progress has been erased.");
                 dom::focus_later("[data-testid='progress-erase']".to_owned());
             }
             CourseAct::Export => {
@@ -133,7 +133,7 @@ impl Playground {
                     course.progress_store.delete_unreadable(&course.progress);
                     course.downloaded_unreadable = 0;
                 });
-                self.speak_of("The unreadable progress has been deleted.");
+                self.announce_text("The unreadable progress has been deleted.");
                 dom::focus_later("main h1".to_owned());
             }
             CourseAct::Import(list) => self.take(list, |_, read| Act::Course(CourseAct::Imported(read))),
@@ -160,7 +160,7 @@ impl Playground {
         }
     }
 
-    /// What is done in the exercise that is open.
+    /// Handles an action within the open exercise.
     fn in_exercise(&mut self, act: CourseAct) {
         match act {
             CourseAct::Pick(question, answer) => self.with_opened(|opened| {
@@ -173,7 +173,7 @@ impl Playground {
                 });
             }
             CourseAct::Lock(question) => self.lock_in(&question),
-            CourseAct::GoOn => self.go_on(),
+            CourseAct::NextStep => self.next_step(),
             CourseAct::Back(step) => {
                 self.with_opened(|opened| {
                     if step <= opened.reached {
@@ -191,16 +191,16 @@ impl Playground {
                     session.advance(to);
                 }
                 self.seek(to);
-                self.speak_of("The stage now shows that moment.");
+                self.announce_text("The stage now shows that moment.");
                 show_stage();
             }
             CourseAct::Hint => self.with_opened(|opened| opened.hints += 1),
-            CourseAct::HandIn => self.hand_in(),
+            CourseAct::Submit => self.submit(),
             CourseAct::Again => {
                 let exercise = self.opened().map(|opened| (*opened.exercise).clone());
                 if let Some(exercise) = exercise {
-                    self.begin_exercise(exercise, Beginning::Anew);
-                    self.speak_of("The exercise has restarted.");
+                    self.begin_exercise(exercise, InitialState::Fresh);
+                    self.announce_text("The exercise has restarted.");
                 }
             }
             CourseAct::Download => self.download_submission(),
@@ -208,10 +208,10 @@ impl Playground {
                 course.progress.name = Some(name.trim().to_owned()).filter(|name| !name.is_empty());
                 course.store();
             }),
-            // Taken before.
+            // Handled in `on_course`.
             CourseAct::Map
-            | CourseAct::MapCame(_)
-            | CourseAct::TextCame(..)
+            | CourseAct::MapLoaded(_)
+            | CourseAct::TextLoaded(..)
             | CourseAct::Leave
             | CourseAct::GradeSlice
             | CourseAct::DecideSlice
@@ -231,7 +231,7 @@ impl Playground {
             | CourseAct::FilesRead(..)
             | CourseAct::OpenBuiltIn => {}
         }
-        self.keep_course();
+        self.save_course();
     }
 
     fn opened(&self) -> Option<&Opened> {
@@ -250,12 +250,12 @@ impl Playground {
         }
     }
 
-    fn speak_of(&mut self, told: &str) {
-        self.unspoken.push(told.to_owned());
+    fn announce_text(&mut self, message: &str) {
+        self.unspoken.push(message.to_owned());
         self.speak();
     }
 
-    /// Goes where an address of the course leads; tells whether it is one.
+    /// Opens a course address; returns whether the fragment is one.
     pub(super) fn visit_course(&mut self, fragment: &str) -> bool {
         let Some(place) = addressed(fragment) else {
             if self.course.is_some() {
@@ -264,8 +264,8 @@ impl Playground {
             return false;
         };
         self.play(false);
-        self.came_by(Way::Page);
-        self.give_up_opening();
+        self.set_trigger(Trigger::Page);
+        self.abandon_opening();
         self.enter_course(place == Place::Preview);
         self.with_course(|course| {
             (course.erasing, course.asks_student, course.awaits_revision) = (false, false, false);
@@ -287,30 +287,29 @@ impl Playground {
         true
     }
 
-    /// Gives a branch an entry of its own in the browser's history. Those of an exercise get none: the address there is
-    /// that of the exercise.
+    /// Adds a browser history entry for a branch, except in an exercise, which keeps its own address.
     pub(super) fn enter_in_history(&self, branch: BranchId) {
         if self.parked.is_none() {
             history::push(branch);
         }
     }
 
-    /// Closes what lies over the stage or in place of the panes.
-    fn put_away(&mut self) {
-        self.rules.is_open = false;
+    /// Closes the policy editor and any dialog.
+    fn close_overlays(&mut self) {
+        self.panels.is_open = false;
         self.dialog = None;
         self.question = None;
     }
 
-    /// Draws the exercise anew, for this seed.
+    /// Restarts the exercise with the variant for this seed.
     fn draw_variant(&mut self, seed: u64) {
         let Some(opened) = self.opened() else { return };
         match opened.exercise.drawn(seed) {
             Ok(exercise) => {
-                self.begin_exercise(exercise, Beginning::Anew);
-                self.tell(format!("New variant, generated from seed {seed}."), false);
+                self.begin_exercise(exercise, InitialState::Fresh);
+                self.notify(format!("New variant, generated from seed {seed}."), false);
             }
-            Err(error) => self.tell(format!("This variant can't be generated: {error}."), true),
+            Err(error) => self.notify(format!("This variant can't be generated: {error}."), true),
         }
     }
 
@@ -327,14 +326,14 @@ impl Playground {
                     course.progress.merge(progress);
                     course.store();
                 });
-                self.tell("Your progress has been imported.".to_owned(), false);
+                self.notify("Your progress has been imported.".to_owned(), false);
             }
-            Err(error) => self.tell(format!("This progress can't be imported: {error}."), true),
+            Err(error) => self.notify(format!("This progress can't be imported: {error}."), true),
         }
     }
 
-    /// Has the browser keep how the exercise stands.
-    pub(super) fn keep_course(&mut self) {
+    /// Saves the progress of the open exercise.
+    pub(super) fn save_course(&mut self) {
         let Some((id, kept)) = self.unsaved_attempt() else { return };
         self.with_course(|course| {
             course.progress.kept.insert(id, kept);
@@ -342,7 +341,7 @@ impl Playground {
         });
     }
 
-    /// Stores the same as [`Self::keep_course`], for a caller that can't change the page.
+    /// Stores the same as [`Self::save_course`], for a caller that can't change the page.
     pub(super) fn store_attempt(&self) {
         if let (Some(course), Some((id, kept))) = (&self.course, self.unsaved_attempt()) {
             let mut progress = course.progress.clone();
@@ -353,33 +352,33 @@ impl Playground {
 
     /// The open exercise and the learner's work on it, unless the progress has that already.
     fn unsaved_attempt(&self) -> Option<(String, Kept)> {
-        // What somebody else handed in is not the learner's own progress.
+        // Someone else's submission is not the learner's own progress.
         let opened = self.opened().filter(|opened| opened.submitted.is_none())?;
         let (id, kept) = (opened.exercise.id.clone(), opened.kept(self.attempt()));
         (self.course.as_ref()?.progress.kept.get(&id) != Some(&kept)).then_some((id, kept))
     }
 
-    /// Closes the exercise; the runs of the playground are at hand again.
+    /// Closes the exercise and restores the playground's runs.
     fn close_exercise(&mut self) {
-        self.keep_course();
+        self.save_course();
         self.with_course(|course| {
             course.opened = None;
             course.grading = None;
             course.aside = None;
         });
         if let Some(runs) = self.parked.take() {
-            self.put_away();
+            self.close_overlays();
             self.runs = runs;
             self.surveys = super::Surveys::default();
             self.play(false);
-            self.show_anew();
+            self.reset_views();
         }
     }
 
-    /// Back to the playground.
+    /// Returns to the playground.
     fn leave(&mut self, is_new_visit: bool) {
-        self.came_by(Way::Page);
-        self.give_up_opening();
+        self.set_trigger(Trigger::Page);
+        self.abandon_opening();
         self.close_exercise();
         self.course = None;
         if is_new_visit || addressed(&dom::fragment()).is_some() {
@@ -389,7 +388,7 @@ impl Playground {
     }
 }
 
-/// Whether an act takes one out of the course.
+/// Whether an action leaves the course.
 fn leaves(act: &Act) -> bool {
     matches!(
         act,
@@ -397,7 +396,7 @@ fn leaves(act: &Act) -> bool {
     )
 }
 
-/// Whether an act means something while the map is shown.
+/// Whether an action applies while the map is shown.
 fn is_for_map(act: &Act) -> bool {
     matches!(
         act,
@@ -419,7 +418,7 @@ fn is_for_map(act: &Act) -> bool {
     )
 }
 
-/// Whether it is one file that can be a submission or a course.
+/// Whether the list is a single TOML file, which may be a submission or a course.
 fn is_one_text(list: &[web_sys::File]) -> bool {
     matches!(list, [file] if file.name().to_ascii_lowercase().ends_with(".toml"))
 }

@@ -1,4 +1,4 @@
-//! How one looks at the run, which a reload brings back: the speed, and how the stages were arranged by hand.
+//! The view settings that survive a reload: the speed and the stage layouts.
 
 use std::collections::BTreeMap;
 
@@ -8,23 +8,23 @@ use crate::stage::arrangement;
 use crate::time::speed::SPEEDS;
 
 impl Playground {
-    /// Time runs at another speed; beyond the slowest there is none.
+    /// Sets the playback speed, clamped to the slowest.
     pub(super) fn set_speed(&mut self, speed: usize) {
         self.speed = speed.min(SPEEDS.len() - 1);
         self.keep_look();
     }
 
-    /// Lets the browser keep it, for as long as the tab is open.
+    /// Saves the view settings for the lifetime of the tab.
     pub(super) fn keep_look(&self) {
         let mut lines = vec![self.speed.to_string()];
         lines.extend(
             self.arrangements.iter().map(|(title, arranged)| format!("{}\t{title}", arrangement::to_words(arranged))),
         );
-        tab::remember_look(&lines.join("\n"));
+        tab::remember_view_settings(&lines.join("\n"));
     }
 
-    /// Looks at the run as before the reload, if there was one.
-    pub(super) fn look_again(&mut self) {
+    /// Restores the view settings after a reload.
+    pub(super) fn restore_view_settings(&mut self) {
         let Some(kept) = tab::look() else { return };
         let mut lines = kept.lines();
         if let Some(speed) = lines.next().and_then(|speed| speed.parse().ok()).filter(|speed| *speed < SPEEDS.len()) {

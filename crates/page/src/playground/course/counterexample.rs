@@ -1,4 +1,4 @@
-//! A run in which an attempt fails, shown in the place of the learner's own: that one stays as it is.
+//! Shows a run in which the attempt fails. The learner's own run is set aside unchanged.
 
 use replicarium_engine::sim::Span;
 use replicarium_session::{Branches, Session};
@@ -7,11 +7,11 @@ use super::show_from_the_top;
 use crate::browser::dom;
 use crate::playground::{Playground, Surveys};
 
-/// How long before the first thing that the examiner did the run is taken up, so that one sees it happen.
+/// Playback starts this long before the examiner's first command, so that the learner sees it happen.
 const BEFORE: Span = Span::from_millis(50);
 
 impl Playground {
-    /// The run that is the learner's attempt, whatever is shown.
+    /// The learner's own run, even while a counterexample is shown.
     pub(super) fn attempt(&self) -> &Session {
         let aside = self.course.as_ref().and_then(|course| course.aside.as_ref());
         aside.unwrap_or(&self.runs).session()
@@ -27,7 +27,7 @@ impl Playground {
         course.aside.get_or_insert(own);
         self.show_run();
         self.play(true);
-        self.speak_of("Showing a run in which your attempt fails.");
+        self.announce_text("Showing a run in which your attempt fails.");
         dom::focus_later("[data-testid='play']".to_owned());
         show_from_the_top();
     }
@@ -37,13 +37,13 @@ impl Playground {
         self.runs = own;
         self.show_run();
         self.play(false);
-        self.speak_of("Your run.");
+        self.announce_text("Your run.");
         dom::focus_later(":is([data-testid='grade'] h2, .step-body)".to_owned());
     }
 
     fn show_run(&mut self) {
         self.surveys = Surveys::default();
-        self.put_away();
-        self.show_anew();
+        self.close_overlays();
+        self.reset_views();
     }
 }

@@ -1,4 +1,4 @@
-//! How an exercise goes from step to step, and how far its run may go meanwhile.
+//! The steps of an exercise, and how far its run may advance in each.
 
 use replicarium_engine::sim::{Span, Time};
 
@@ -9,7 +9,7 @@ use crate::labels;
 use crate::playground::Playground;
 
 impl Playground {
-    /// How far the run may go now without a stop, if the step at hand says so.
+    /// Clamps `until` to the next point at which the current step pauses the run.
     pub(in crate::playground) fn bounded(&self, until: Time) -> Time {
         let now = self.session().now();
         let last_command = self.last_command_at().filter(|at| now < *at);
@@ -21,52 +21,52 @@ impl Playground {
         self.bound().is_some_and(|bound| self.session().now() >= bound)
     }
 
-    /// Where the learner's run may go no further.
+    /// The time past which the learner's run may not advance.
     fn bound(&self) -> Option<Time> {
         self.moment_of(Opened::bound)
     }
 
-    /// The last moment at which a command counts, if the run goes on after it.
+    /// The deadline for commands, if the run continues after it.
     fn last_command_at(&self) -> Option<Time> {
         self.moment_of(Opened::last_command_at)
     }
 
-    /// A moment of the learner's own run; a counterexample has none.
+    /// A time in the learner's own run; `None` while a counterexample is shown.
     fn moment_of(&self, find: impl Fn(&Opened) -> Option<Span>) -> Option<Time> {
         let is_aside = self.course.as_ref().is_some_and(|course| course.aside.is_some());
         self.opened().filter(|_| !is_aside).and_then(find).map(|at| self.session().start() + at)
     }
 
-    /// Pauses where the run may go no further, and where the last command may be given.
-    pub(in crate::playground) fn mind_bound(&mut self, from: Time) {
+    /// Pauses at the run's bound and at the deadline for commands.
+    pub(in crate::playground) fn pause_at_bound(&mut self, from: Time) {
         let now = self.session().now();
         if !self.playing {
             return;
         }
         if self.is_at_bound() {
             self.play(false);
-            if let Some(why) = self.opened().map(Opened::why_it_stands) {
-                self.offer_way_back(why.to_owned(), false);
+            if let Some(why) = self.opened().map(Opened::pause_reason) {
+                self.offer_rewind(why.to_owned(), false);
             }
         } else if self.last_command_at().is_some_and(|at| from < at && now >= at) {
             self.play(false);
-            self.tell("This is your last chance to run a command. Press Play to see the result.".to_owned(), false);
+            self.notify("This is your last chance to run a command. Press Play to see the result.".to_owned(), false);
         }
     }
 
-    /// Says that a command would come too late, if it would; then there is a way back.
+    /// Whether it is too late for a command. If so, it shows a toast that offers to rewind.
     pub(super) fn is_too_late(&mut self) -> bool {
         let now = self.session().now();
         let is_work = self.opened().is_some_and(|opened| opened.step == Step::Work);
         if let Some(last) = self.last_command_at().filter(|last| now > *last) {
             let at = labels::clock(last, self.session().start());
-            let told = format!("Too late. Commands are only allowed until {at}, so rewind first.");
-            self.offer(told, true, &format!("Back to {at}"), move || Act::Seek(last));
+            let message = format!("Too late. Commands are only allowed until {at}, so rewind first.");
+            self.offer(message, true, &format!("Back to {at}"), move || Act::Seek(last));
             return true;
         }
         let is_over = is_work && self.is_at_bound();
         if is_over {
-            self.offer_way_back(
+            self.offer_rewind(
                 "Too late. The run ends here, so a command would have no effect. Rewind first.".to_owned(),
                 true,
             );
@@ -74,9 +74,9 @@ impl Playground {
         is_over
     }
 
-    /// Tells something at the end of the run, with the way to its beginning.
-    fn offer_way_back(&mut self, told: String, error: bool) {
-        self.offer(told, error, "Back to the start", || Act::ToStart);
+    /// Shows a toast that offers to rewind to the start.
+    fn offer_rewind(&mut self, message: String, error: bool) {
+        self.offer(message, error, "Back to the start", || Act::ToStart);
     }
 
     pub(super) fn lock_in(&mut self, question: &str) {
@@ -89,10 +89,10 @@ impl Playground {
             Step::Predict => self.reach(Step::Observe),
             Step::Happened if is_answered => {
                 self.reach(Step::Why);
-                self.hand_in();
+                self.submit();
             }
-            Step::Work if is_answered => self.hand_in(),
-            // The button that was pressed is gone; the next question is where one goes on.
+            Step::Work if is_answered => self.submit(),
+            // The pressed button is gone, so focus the next question.
             Step::Happened | Step::Work => dom::focus_later("form.ask fieldset:enabled :is(input, button)".to_owned()),
             Step::Observe | Step::Why | Step::Challenge => {}
         }
@@ -108,7 +108,7 @@ impl Playground {
         dom::focus_later(target.to_owned());
     }
 
-    pub(super) fn go_on(&mut self) {
+    pub(super) fn next_step(&mut self) {
         match self.opened().map(|opened| opened.step) {
             Some(Step::Observe) => self.reach(Step::Happened),
             Some(Step::Why) => self.reach(Step::Challenge),

@@ -1,8 +1,8 @@
-//! Which course is open: the one that comes with the page, one from an address or from files, or the draft of an exercise.
+//! Selects the course: the built-in one, one from a URL or from files, or the editor's draft.
 
 use replicarium_course::Course;
 
-use super::begin::Beginning;
+use super::begin::InitialState;
 use crate::act::Act;
 use crate::browser::{dom, files};
 use crate::course::source::Source;
@@ -13,7 +13,7 @@ use crate::labels::Shared;
 use crate::playground::Playground;
 
 impl Playground {
-    /// Opens a course if none is open, or if one leaves the draft of an exercise or comes to it.
+    /// Opens a course if none is open, or when switching to or from the draft.
     pub(super) fn enter_course(&mut self, is_draft: bool) {
         let was_draft = self.course.as_ref().map(|course| course.source == Source::Draft);
         if was_draft != Some(is_draft) {
@@ -22,28 +22,28 @@ impl Playground {
         }
     }
 
-    /// Has the map fetched, if it isn't there yet.
+    /// Fetches the map unless it is already loaded.
     pub(super) fn fetch_map(&self) {
         let Some(course) = self.course.as_ref().filter(|course| course.map.is_none()) else { return };
         let (source, act) = (course.source.clone(), self.act.clone());
         wasm_bindgen_futures::spawn_local(async move {
-            let came = source.map().await;
-            act.emit(Act::Course(CourseAct::MapCame(Box::new((source, came)))));
+            let result = source.map().await;
+            act.emit(Act::Course(CourseAct::MapLoaded(Box::new((source, result)))));
         });
     }
 
-    /// Has the text of an exercise fetched; `name` is its short name, or the name of an earlier revision.
+    /// Fetches an exercise's text; `name` is its ID, or the name of an earlier revision.
     pub(super) fn fetch_text(&self, id: String, name: String) {
         let Some(course) = &self.course else { return };
         let (source, act) = (course.source.clone(), self.act.clone());
         wasm_bindgen_futures::spawn_local(async move {
-            let came = source.text(&name).await;
-            act.emit(Act::Course(CourseAct::TextCame(id, came)));
+            let result = source.text(&name).await;
+            act.emit(Act::Course(CourseAct::TextLoaded(id, result)));
         });
     }
 
-    pub(super) fn map_came(&mut self, (source, came): (Source, Result<Course, String>)) {
-        self.with_course(|course| match came {
+    pub(super) fn map_loaded(&mut self, (source, result): (Source, Result<Course, String>)) {
+        self.with_course(|course| match result {
             _ if course.source != source => {}
             Ok(map) => course.map = Some(Shared::new(map)),
             Err(error) => course.failed = Some(format!("The course can't be opened: {error}.")),
@@ -56,9 +56,9 @@ impl Playground {
     /// Opens the draft of the editor as a learner would see it.
     pub(super) fn preview(&mut self) {
         match editor::preview() {
-            Ok(exercise) => self.begin_exercise(exercise, Beginning::Anew),
+            Ok(exercise) => self.begin_exercise(exercise, InitialState::Fresh),
             Err(error) => {
-                self.tell(format!("The draft can't be tried yet: {error}."), true);
+                self.notify(format!("The draft can't be tried yet: {error}."), true);
                 self.go_to_map();
             }
         }
@@ -73,7 +73,7 @@ impl Playground {
             _ => "your files".to_owned(),
         });
         if let Some(refusal) = list.iter().find_map(|file| files::refusal(&file.name(), file.size())) {
-            self.tell(refusal, true);
+            self.notify(refusal, true);
             return;
         }
         let act = self.act.clone();
@@ -96,7 +96,7 @@ impl Playground {
         });
     }
 
-    /// Opens a course of files, or says what is wrong with it; then nothing changes.
+    /// Opens files as a course. If they are invalid, it reports the error and changes nothing.
     pub(super) fn files_read(&mut self, folder: String, read: Result<Vec<(String, String)>, String>) {
         if let Ok([(name, text)]) = read.as_deref()
             && self.open_submission(name, text)
@@ -109,21 +109,21 @@ impl Playground {
         });
         match gathered {
             Ok(texts) => self.change_course(Source::Files(folder, texts)),
-            Err(error) => self.tell(format!("This course can't be opened: {error}."), true),
+            Err(error) => self.notify(format!("This course can't be opened: {error}."), true),
         }
     }
 
-    /// Goes over to another course; the tab keeps it over a reload.
+    /// Switches to another course, which the tab remembers across reloads.
     pub(super) fn change_course(&mut self, source: Source) {
         self.close_exercise();
-        // What was wrong with another one is settled.
+        // Any error was about the previous course.
         self.toast = None;
         source.keep();
         self.course = Some(CourseState::new(Some(source)));
         self.fetch_map();
     }
 
-    /// Goes to the address of the map, or of the editor while its draft is tried; it is opened when the browser says so.
+    /// Navigates to the map, or to the editor during a preview. The page follows on the `hashchange` event.
     pub(in crate::playground) fn go_to_map(&self) {
         let is_draft = self.course.as_ref().is_some_and(|course| course.source == Source::Draft);
         let to = if is_draft { format!("#{}", editor::ADDRESS) } else { address(None) };

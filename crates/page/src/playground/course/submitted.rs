@@ -1,4 +1,4 @@
-//! A submission from a file: its exercise opens as it was handed in, and is graded again.
+//! Opens a submission file: its exercise is restored as submitted and graded again.
 
 use replicarium_course::Submission;
 
@@ -7,7 +7,7 @@ use crate::course::address;
 use crate::playground::Playground;
 
 impl Playground {
-    /// Opens a text if it is a submission, or says what is wrong with it; tells whether it is one.
+    /// Opens a text if it is a submission, or reports its error; returns whether it is one.
     pub(in crate::playground) fn open_submission(&mut self, file: &str, text: &str) -> bool {
         if !is_submission(text) {
             return false;
@@ -24,13 +24,13 @@ impl Playground {
                     window.location().set_hash(&to).ok();
                 }
             }
-            Err(error) => self.tell(format!("This submission can't be opened: {error}."), true),
+            Err(error) => self.notify(format!("This submission can't be opened: {error}."), true),
         }
         true
     }
 }
 
-/// Whether a text says of itself that it is a submission, before its first table.
+/// Whether a text has a `submission` field before its first table.
 fn is_submission(text: &str) -> bool {
     let mut fields = text.lines().map(str::trim).take_while(|line| !line.starts_with('['));
     fields.any(|line| line.strip_prefix("submission").is_some_and(|rest| rest.trim_start().starts_with('=')))
@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_submission_says_so_in_the_beginning() {
+    fn a_submission_is_detected_by_its_top_level_field() {
         assert!(is_submission("# Mine\nsubmission = 1\nexercise = \"a\"\n"));
         assert!(is_submission("exercise = \"a\"\nsubmission=1"));
         assert!(!is_submission("version = 1\nsubmissions = 3\n\n[a]\nsubmission = 1\n"));

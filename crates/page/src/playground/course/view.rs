@@ -1,4 +1,4 @@
-//! What is drawn of the course.
+//! The course's views.
 
 use replicarium_engine::sim::Time;
 use replicarium_scenario::TimedCommand;
@@ -12,13 +12,13 @@ use crate::course::source::Source;
 use crate::course::state::CourseState;
 use crate::course::{assignment, map, steps, unreadable};
 use crate::dialogs;
-use crate::editor::{Editor, Material};
+use crate::editor::{Editor, LabRun};
 use crate::header::Header;
 use crate::lesson::Lesson;
 use crate::playground::Playground;
 
 impl Playground {
-    /// The map, if it is what is shown.
+    /// The map, if it is the current page.
     pub(in crate::playground) fn view_map(&self) -> Option<Html> {
         let course = self.course.as_ref().filter(|course| course.opened.is_none())?;
         let act = &self.act;
@@ -31,7 +31,7 @@ impl Playground {
                 if course.asks_student {
                     { assignment::form(course.progress.student.as_deref(), act) }
                 } else if course.is_writing {
-                    <Editor key="editor" material={self.material()} known={known(course)} act={act.clone()} />
+                    <Editor key="editor" lab_run={self.lab_run()} known={known(course)} act={act.clone()} />
                 } else {
                     { map::draw(course, act) }
                 }
@@ -89,12 +89,12 @@ impl Playground {
         })
     }
 
-    /// The run at hand, as the editor takes it.
-    fn material(&self) -> Material {
+    /// The current run, as input for the editor.
+    fn lab_run(&self) -> LabRun {
         let session = self.session();
         let start = session.start();
         let commands = session.commands().iter().filter(|timed| timed.at <= session.now());
-        Material {
+        LabRun {
             scenario: session.scenario().clone(),
             seed: session.seed(),
             commands: commands
@@ -115,7 +115,7 @@ impl Playground {
     }
 }
 
-/// The short names of the exercises of the course, which links may lead to.
+/// The IDs of the course's exercises, which links may refer to.
 fn known(course: &CourseState) -> Vec<String> {
     course.map.iter().flat_map(|map| &map.entries).map(|entry| entry.id.clone()).collect()
 }
