@@ -65,7 +65,7 @@ impl Tab {
 
 /// A file that can be previewed or downloaded, with a description of its origin.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Specimen {
+pub(crate) struct FilePreview {
     pub(crate) name: String,
     pub(crate) origin: String,
     pub(crate) content: Content,
@@ -93,7 +93,7 @@ pub(crate) enum Dialog {
     NoLink(String),
     /// A scenario file, which may be invalid.
     ScenarioFile(Candidate),
-    Preview(Specimen),
+    Preview(FilePreview),
     /// The runs saved in the browser.
     Runs(Kept),
     Export,
@@ -208,7 +208,7 @@ pub(crate) enum Act {
     /// Runs a scenario that was read from a file.
     RunScenario(Arc<Scenario>),
     /// Restarts with a changed scenario and the same seed. The text describes the change.
-    Redesign(Arc<Scenario>, String),
+    RestartWith(Arc<Scenario>, String),
     /// Restarts with this variation of the scenario, counted from 1, or with the original.
     Try(Option<usize>),
     /// Restarts with the settings of a remedy found by *Why*.
@@ -222,7 +222,7 @@ pub(crate) enum Act {
     BadSeed,
     Opening(OpeningAct),
     Branch(BranchAct),
-    Shelf(ShelfAct),
+    SavedRuns(SavedRunsAct),
     Policy(PolicyAct),
     Share,
     Copied(bool),
@@ -236,7 +236,7 @@ pub(crate) enum Act {
     Drop(Vec<web_sys::File>),
     DragOver(bool),
     Loaded(String, Result<Vec<u8>, String>),
-    Download(Specimen),
+    Download(FilePreview),
     ShowAll(bool),
     SpaceTime(SpaceTimeAct),
     HashChanged,
@@ -313,7 +313,7 @@ pub(crate) enum BranchAct {
 }
 
 /// An action on the runs saved in the browser.
-pub(crate) enum ShelfAct {
+pub(crate) enum SavedRunsAct {
     /// The browser could not save the runs.
     Failed(String),
     /// Shows the list of saved runs.

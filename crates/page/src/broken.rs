@@ -8,7 +8,7 @@ use crate::labels;
 
 /// An invariant violation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Broken {
+pub(crate) struct ViolationView {
     pub(crate) invariant: Invariant,
     pub(crate) at: Time,
     /// The time of the violation on the visible clock.
@@ -21,7 +21,7 @@ pub(crate) struct Broken {
     pub(crate) detected_at_event: Option<String>,
 }
 
-impl Broken {
+impl ViolationView {
     fn of(session: &Session, violation: &Violation) -> Self {
         let id = violation.event;
         let event = id.and_then(|id| session.events().find(id));

@@ -12,7 +12,7 @@ use crate::act::UnreadableRun;
 use crate::browser::{dom, tab};
 use crate::course::addressed;
 use crate::opening::{Pending, Slice, complaint, reason};
-use crate::playground::{AS_IT_WAS, Entered, Playground, opening_run};
+use crate::playground::{InitialRuns, Playground, ROOT_BRANCH_NAME, default_run};
 
 /// The id and bytes of the run that this tab saved before a reload.
 #[derive(Clone, PartialEq, Properties)]
@@ -30,7 +30,7 @@ enum Source {
     Kept(String, StoredBranches),
     Link,
     /// The linked run or the opening scenario, advanced to the time it had reached before a reload.
-    Watched,
+    SizeObserver,
     /// The opening scenario, with an optional notice and whether the notice is an error.
     Scenario(Option<(String, bool)>),
 }
@@ -47,7 +47,7 @@ pub(crate) struct Entrance {
     watched: Option<Span>,
     /// The run of this tab, if it can't be opened.
     unreadable: Option<UnreadableRun>,
-    entered: Option<Entered>,
+    entered: Option<InitialRuns>,
 }
 
 impl Component for Entrance {
@@ -86,7 +86,7 @@ impl Component for Entrance {
                     Source::Link => {
                         ("The link was not opened. Here is the opening scenario instead.".to_owned(), false)
                     }
-                    Source::Watched => {
+                    Source::SizeObserver => {
                         self.open_default();
                         return self.slice(ctx);
                     }
@@ -103,7 +103,7 @@ impl Component for Entrance {
             return html! { <Playground key="playground" entered={entered.clone()} /> };
         }
         let cancel = ctx.link().callback(|_: MouseEvent| Message::Cancel);
-        let announced = self.pending.as_ref().filter(|pending| pending.is_said());
+        let announced = self.pending.as_ref().filter(|pending| pending.shows_card());
         html! {
             <div key="shell" class="page shell">
                 <div key="brand" class="brand-shell">{ "Replicarium" }</div>
@@ -154,7 +154,7 @@ impl Entrance {
     }
 
     fn open_scenario(&mut self, notice: Option<(String, bool)>) {
-        self.pending = Some(Pending::new("the lab".to_owned(), opening_run()));
+        self.pending = Some(Pending::new("the lab".to_owned(), default_run()));
         self.source = Source::Scenario(notice);
     }
 
@@ -170,27 +170,27 @@ impl Entrance {
                 if let (Source::Link | Source::Scenario(None), Some(clock)) = (&self.source, self.watched.take()) {
                     let further = Opening::further(opened.session, clock);
                     self.pending = Some(Pending::new("the run that you were watching".to_owned(), further));
-                    self.source = Source::Watched;
+                    self.source = Source::SizeObserver;
                     return self.slice(ctx);
                 }
                 let (id, runs, notice, is_restored) = match std::mem::replace(&mut self.source, Source::Scenario(None))
                 {
                     Source::Kept(id, stored) => (id, stored.with(opened.session), None, !ctx.props().is_handed_over),
-                    Source::Link | Source::Watched => {
-                        (tab::new_id(), Branches::new(opened.session, AS_IT_WAS), None, false)
+                    Source::Link | Source::SizeObserver => {
+                        (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), None, false)
                     }
                     Source::Scenario(notice) => {
-                        (tab::new_id(), Branches::new(opened.session, AS_IT_WAS), notice, false)
+                        (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), notice, false)
                     }
                 };
                 let (runs, unreadable) = (Rc::new(RefCell::new(Some(runs))), self.unreadable.take());
-                self.entered = Some(Entered { id, runs, told: notice, is_restored, unreadable });
+                self.entered = Some(InitialRuns { id, runs, told: notice, is_restored, unreadable });
                 true
             }
             Slice::Failed(error) => {
                 match self.source {
                     Source::Kept(..) => self.skip_unreadable(ctx, reason(&error)),
-                    Source::Watched => self.open_default(),
+                    Source::SizeObserver => self.open_default(),
                     Source::Link | Source::Scenario(_) => {
                         self.open_scenario(Some((with_fallback_note(&complaint(&error)), true)));
                     }

@@ -7,7 +7,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::act::{Act, BranchAct, Dialog, ShelfAct};
+use crate::act::{Act, BranchAct, Dialog, SavedRunsAct};
 use crate::browser::dismiss::Dismiss;
 use crate::browser::dom;
 use crate::browser::files;
@@ -153,7 +153,7 @@ impl Component for Header {
                     onclick={toggle}>{ icon("M3 8h.01M8 8h.01M13 8h.01") }</button>
                 <div key="rest" class={classes!("bar-rest", self.more.is_some().then_some("open"))} onclick={close}>
                     <button key="runs" class="icon runs" aria-label="Your runs" title="Your runs, saved in this browser" data-testid="runs"
-                        onclick={emit(|| Act::Shelf(ShelfAct::Show))}>{ icon("M2.5 3.5h11M2.5 8h11M2.5 12.5h7") }<span class="word">{ "Your runs" }</span></button>
+                        onclick={emit(|| Act::SavedRuns(SavedRunsAct::Show))}>{ icon("M2.5 3.5h11M2.5 8h11M2.5 12.5h7") }<span class="word">{ "Your runs" }</span></button>
                     <button key="share" data-testid="share" onclick={emit(|| Act::Share)}>{ "Share" }</button>
                     <button key="export" class="export" data-testid="export" aria-label="Export…" title="Export the run, its metrics or a picture (S)"
                         onclick={emit(|| Act::Open(Dialog::Export))}>{ icon("M8 2v7.5M5 7l3 3 3-3M2.5 11v2.5h11V11") }<span>{ "Export" }</span></button>
@@ -226,7 +226,7 @@ fn theme_icon(theme: Theme) -> Html {
 }
 
 /// Resets the scenario list and the seed field to the current run, after a choice that did not take effect.
-pub(crate) fn put_back(running: &Scenario, seed: u64) {
+pub(crate) fn reset_fields(running: &Scenario, seed: u64) {
     if let Some(list) =
         dom::find("[data-testid='scenario']").and_then(|found| found.dyn_into::<HtmlSelectElement>().ok())
     {

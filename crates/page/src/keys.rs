@@ -124,7 +124,7 @@ pub(crate) fn interpret(key: &str, focus: Focus) -> Option<Act> {
         "Home" => Some(Act::ToStart),
         "+" | "=" => Some(Act::Faster),
         "-" | "−" => Some(Act::Slower),
-        "v" | "V" => Some(Act::SpaceTime(SpaceTimeAct::Turn)),
+        "v" | "V" => Some(Act::SpaceTime(SpaceTimeAct::ToggleView)),
         "w" | "W" => Some(Act::Open(Dialog::Write(Draft::default()))),
         "a" | "A" => Some(Act::Apply(replicarium_engine::world::Command::AddServer { zone: None })),
         "p" | "P" => Some(Act::Open(Dialog::Partition)),

@@ -128,7 +128,7 @@ pub(crate) fn successor(server: &ServerView, view: &View) -> Option<ServerId> {
 }
 
 /// The faults of a degraded link, worst first.
-pub(crate) fn link_ailments(quality: LinkQuality) -> Vec<String> {
+pub(crate) fn link_faults(quality: LinkQuality) -> Vec<String> {
     let shares = [
         (quality.loss_per_mille, "lost"),
         (quality.duplicate_per_mille, "duplicated"),
@@ -331,8 +331,8 @@ mod tests {
     #[test]
     fn link_faults_are_described() {
         let quality = LinkQuality { loss_per_mille: 105, slow_factor: 5, ..LinkQuality::default() };
-        assert_eq!(link_ailments(quality), ["10.5 % lost", "5× slower"]);
-        assert!(link_ailments(LinkQuality::default()).is_empty());
+        assert_eq!(link_faults(quality), ["10.5 % lost", "5× slower"]);
+        assert!(link_faults(LinkQuality::default()).is_empty());
     }
 
     #[test]

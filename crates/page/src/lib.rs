@@ -10,6 +10,7 @@ mod dialogs;
 mod editor;
 mod entrance;
 mod faults;
+mod file_preview;
 mod glossary;
 mod header;
 mod keys;
@@ -24,7 +25,6 @@ mod pieces;
 mod playground;
 mod policy;
 mod spacetime;
-mod specimen;
 mod stage;
 mod text_file;
 mod time;
@@ -45,7 +45,7 @@ pub fn mount() {
     if let Some(bytes) = handover::take(&dom::fragment()) {
         return render(root, Some((tab::new_id(), bytes)), true);
     }
-    let kept = tab::own_run();
+    let kept = tab::run_id();
     wasm_bindgen_futures::spawn_local(async move {
         let bytes = match &kept {
             Some(id) => match tab::runs() {

@@ -39,7 +39,7 @@ impl Locks {
 
     /// The note shown beside controls of which some are locked.
     pub(crate) fn note(&self) -> Option<String> {
-        self.opened.as_ref().map(|opened| opened.locked_because("Each dashed control"))
+        self.opened.as_ref().map(|opened| opened.lock_message("Each dashed control"))
     }
 }
 
@@ -60,42 +60,42 @@ pub(crate) fn is_command(act: &Act) -> bool {
 
 /// The reason why the exercise locks an action, or `None` if it is allowed.
 fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
-    let setting = |keys: &[(String, String)]| keys.iter().find_map(|(key, _)| opened.lock_on_setting(key));
+    let setting = |keys: &[(String, String)]| keys.iter().find_map(|(key, _)| opened.setting_lock(key));
     let allowed = &opened.exercise.allowed;
     let write = || {
-        opened.lock_on(&Command::Write {
+        opened.command_lock(&Command::Write {
             file: String::new(),
             content: Content::new(b""),
             placement: Placement::EveryServer,
         })
     };
     match act {
-        Act::Apply(command) => opened.lock_on(command),
-        Act::ApplyAll(commands, _) => commands.iter().find_map(|command| opened.lock_on(command)),
-        Act::OnServer(server, act) => opened.lock_on(&act.command(*server)),
+        Act::Apply(command) => opened.command_lock(command),
+        Act::ApplyAll(commands, _) => commands.iter().find_map(|command| opened.command_lock(command)),
+        Act::OnServer(server, act) => opened.command_lock(&act.command(*server)),
         Act::Store(..) | Act::Drop(_) | Act::Overwrite(_) | Act::Open(Dialog::Write(_)) => write(),
         Act::Open(Dialog::Partition) => {
             let direction = Direction::Both;
-            opened.lock_on(&Command::Partition { side: Vec::new(), direction })
+            opened.command_lock(&Command::Partition { side: Vec::new(), direction })
         }
         Act::Open(Dialog::Command) if allowed.commands.is_empty() && allowed.settings.is_empty() => {
-            Some(opened.locked_because("The command line"))
+            Some(opened.lock_message("The command line"))
         }
         Act::Policy(PolicyAct::Open) if allowed.settings.is_empty() && !allowed.allows_command("policy") => {
-            Some(opened.locked_because("The policy editor"))
+            Some(opened.lock_message("The policy editor"))
         }
-        Act::Policy(PolicyAct::ToggleChaos) => opened.lock_on(&Command::EndChaos),
-        Act::Policy(PolicyAct::Now(_)) => opened.lock_on(&Command::SetPolicy { changes: Vec::new() }),
+        Act::Policy(PolicyAct::ToggleChaos) => opened.command_lock(&Command::EndChaos),
+        Act::Policy(PolicyAct::Now(_)) => opened.command_lock(&Command::SetPolicy { changes: Vec::new() }),
         Act::Policy(PolicyAct::Again(keys)) => setting(keys),
-        Act::Redesign(scenario, _) => {
+        Act::RestartWith(scenario, _) => {
             let given = opened.exercise.scenario.overrides.len();
-            scenario.overrides.iter().skip(given).find_map(|one| opened.lock_on_setting(&one.key))
+            scenario.overrides.iter().skip(given).find_map(|one| opened.setting_lock(&one.key))
         }
-        Act::RunRemedy(settings) => settings.iter().find_map(|one| opened.lock_on_setting(&one.key)),
+        Act::RunRemedy(settings) => settings.iter().find_map(|one| opened.setting_lock(&one.key)),
         Act::PlayFaults(..) if opened.exercise.kind == Kind::Build => None,
         Act::Try(_) | Act::PlayFaults(..) => Some("In an exercise, you have to find the faults yourself.".to_owned()),
         Act::Audit | Act::ShowHistory | Act::Why(_) | Act::SeekRemedy | Act::ShowTab(Tab::Audit) => {
-            opened.lock_on_explanations()
+            opened.explanation_lock()
         }
         Act::Compare(_) => {
             Some("Comparisons are only available in the lab. Leave the exercise to compare runs.".to_owned())
@@ -109,7 +109,7 @@ fn read_only_lock(act: &Act) -> Option<String> {
     let changes = matches!(
         act,
         Act::Policy(PolicyAct::Open | PolicyAct::Show(_) | PolicyAct::ToggleChaos | PolicyAct::Again(_))
-            | Act::Redesign(..)
+            | Act::RestartWith(..)
             | Act::RunRemedy(_)
             | Act::Branch(BranchAct::Undo | BranchAct::Redo)
     );

@@ -135,7 +135,7 @@ impl Kind {
 }
 
 fn add_text(open: &mut [OpenElement], text: &str) {
-    let shown = unbroken(text);
+    let shown = with_non_breaking_units(text);
     let rest = shown.trim_start_matches(['.', ',', ':', ';', ')', '?', '!']);
     let mark = shown[..shown.len() - rest.len()].to_owned();
     let term =
@@ -169,7 +169,7 @@ fn close(open: &mut Vec<OpenElement>) {
 }
 
 /// Joins each number to its unit with a non-breaking space.
-pub(super) fn unbroken(text: &str) -> String {
+pub(super) fn with_non_breaking_units(text: &str) -> String {
     let mut shown = String::with_capacity(text.len());
     for word in text.split_inclusive(' ') {
         let is_unit = ["s", "ms", "kB"].contains(&word.trim_end_matches(|end: char| !end.is_alphanumeric()));
@@ -190,9 +190,9 @@ mod tests {
     #[test]
     fn a_number_and_its_unit_stay_together() {
         assert_eq!(
-            unbroken("At 0.5 s S1 dies; 20 ms later, it is 5 s."),
+            with_non_breaking_units("At 0.5 s S1 dies; 20 ms later, it is 5 s."),
             "At 0.5\u{a0}s S1 dies; 20\u{a0}ms later, it is 5\u{a0}s."
         );
-        assert_eq!(unbroken("3 servers, each with  s "), "3 servers, each with  s ");
+        assert_eq!(with_non_breaking_units("3 servers, each with  s "), "3 servers, each with  s ");
     }
 }

@@ -73,7 +73,7 @@ fn emit(act: &Callback<Act>, message: Act) {
 
 fn on_key(act: &Callback<Act>, event: &KeyboardEvent, typing: &Typing) {
     // Shortcuts are off behind a dialog and in a lesson.
-    if event.alt_key() || event.default_prevented() || dom::is_there("dialog[open], main.lesson") {
+    if event.alt_key() || event.default_prevented() || dom::exists("dialog[open], main.lesson") {
         return;
     }
     let element = dom::focused();
@@ -148,7 +148,7 @@ fn on_drag(act: &Callback<Act>, name: &str, event: &DragEvent) {
         "dragleave" if event.related_target().is_none() => emit(act, Act::DragOver(false)),
         "drop" => {
             emit(act, Act::DragOver(false));
-            let folder = event.data_transfer().filter(|_| dom::is_there("main.course"));
+            let folder = event.data_transfer().filter(|_| dom::exists("main.course"));
             if let Some((name, files)) = folder.and_then(|transfer| folder::dropped(&transfer)) {
                 let act = act.clone();
                 wasm_bindgen_futures::spawn_local(async move {

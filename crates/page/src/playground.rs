@@ -47,14 +47,14 @@ use self::shelf::SaveState;
 use self::steps::Search;
 use self::writing::Writing;
 use crate::act::{Act, Dialog, Tab, UnreadableRun};
-use crate::broken::Broken;
+use crate::broken::ViolationView;
 use crate::browser::crash;
-use crate::browser::size::Watched;
+use crate::browser::size::SizeObserver;
 use crate::browser::slice::Next;
 use crate::browser::theme;
 use crate::card::attempts::Attempts;
-use crate::card::{Nudge, Story};
-use crate::compare::state::Comparing;
+use crate::card::{CompactStory, Story};
+use crate::compare::state::ComparisonState;
 use crate::course::source::asked;
 use crate::course::state::CourseState;
 use crate::course::{CourseAct, addressed};
@@ -69,12 +69,12 @@ use crate::header::Header;
 use crate::labels::Shared;
 use crate::outside;
 use crate::panes::Panes;
-use crate::panes::audit::Inquiry;
+use crate::panes::audit::AuditRun;
 use crate::panes::figures::Figures;
 use crate::policy::chaos::ChaosPanel;
 use crate::policy::drawer::Drawer;
 use crate::spacetime::moment::Moments;
-use crate::spacetime::state::Diagrammer;
+use crate::spacetime::state::DiagramState;
 use crate::stage::LabStage;
 use crate::stage::handle::Handle;
 use crate::stage::snapshot::Snapshot;
@@ -83,13 +83,13 @@ use crate::time::log::Log;
 use crate::time::speed::{DEFAULT_SPEED, Pacer};
 use crate::time::timeline::Timeline;
 use crate::time::transport::Transport;
-use crate::time::tree::Twig;
-use crate::time::turns::{Due, Turns};
+use crate::time::tree::BranchRow;
+use crate::time::turns::{Due, UpdateThrottle};
 
 /// The scenario and the seed with which the page opens.
 const OPENING: (&str, u64) = ("at-work", 61);
 /// The name of a root branch.
-pub(crate) const AS_IT_WAS: &str = "original";
+pub(crate) const ROOT_BRANCH_NAME: &str = "original";
 
 /// A temporary message over the stage.
 struct Toast {
@@ -103,7 +103,7 @@ struct Toast {
 
 /// The page's initial runs.
 #[derive(Clone)]
-pub(crate) struct Entered {
+pub(crate) struct InitialRuns {
     /// Their ID in the browser's storage.
     pub(crate) id: String,
     /// Taken by the page when it is created.
@@ -116,7 +116,7 @@ pub(crate) struct Entered {
     pub(crate) unreadable: Option<UnreadableRun>,
 }
 
-impl PartialEq for Entered {
+impl PartialEq for InitialRuns {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.runs, &other.runs)
     }
@@ -124,7 +124,7 @@ impl PartialEq for Entered {
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    pub(crate) entered: Entered,
+    pub(crate) entered: InitialRuns,
 }
 
 pub(crate) struct Playground {
@@ -137,14 +137,14 @@ pub(crate) struct Playground {
     timeline: Timeline,
     stage: Handle,
     /// During playback, the text panes refresh in turn. `due` lists those that refresh in this frame.
-    turns: Turns,
+    turns: UpdateThrottle,
     due: Due,
     /// The tracks and outcomes of the other branches.
     surveys: Surveys,
     /// The branches as the tree shows them, if there are several.
-    tree: Shared<Vec<Twig>>,
+    tree: Shared<Vec<BranchRow>>,
     /// The space-time diagram.
-    diagram: Diagrammer,
+    diagram: DiagramState,
     /// The small stage beside the diagram.
     moments: Moments,
     tab_before: Option<Tab>,
@@ -152,7 +152,7 @@ pub(crate) struct Playground {
     /// When the metrics were last computed, in milliseconds since the page loaded.
     figures_at_ms: f64,
     /// The invariants violated so far.
-    broken: Shared<Vec<Broken>>,
+    broken: Shared<Vec<ViolationView>>,
     flags: flags::Flags,
     /// The export in progress.
     writing: Option<Writing>,
@@ -176,13 +176,13 @@ pub(crate) struct Playground {
     lines: (Option<ServerId>, Vec<(&'static str, String)>),
     dialog: Option<Dialog>,
     /// The open comparison.
-    comparing: Option<Comparing>,
+    comparing: Option<ComparisonState>,
     /// A selector for the element that had the focus before the comparison.
     compared_from: Option<String>,
     /// The open course. During an exercise, the playground's own runs are in `parked`.
     course: Option<CourseState>,
     parked: Option<Branches>,
-    inquiry: Option<Inquiry>,
+    inquiry: Option<AuditRun>,
     question: Option<Question>,
     /// The operations that the user started. Their outcomes get a toast; those of workloads only appear in the log.
     asked: BTreeSet<OperationId>,
@@ -199,7 +199,7 @@ pub(crate) struct Playground {
     panels: PolicyPanels,
     room: NodeRef,
     /// Observes the size of `room`, which depends on the footer, the tools and the panes.
-    watched: Option<Watched>,
+    watched: Option<SizeObserver>,
     act: Callback<Act>,
     _listeners: Vec<EventListener>,
 }
@@ -210,16 +210,16 @@ impl Component for Playground {
 
     fn create(ctx: &Context<Self>) -> Self {
         let act = ctx.link().callback(|act| act);
-        let Entered { id, runs, told, is_restored, unreadable } = ctx.props().entered.clone();
+        let InitialRuns { id, runs, told, is_restored, unreadable } = ctx.props().entered.clone();
         let scenario = Scenario::by_slug(OPENING.0).unwrap_or_else(|| &Scenario::all()[0]);
-        let runs = runs.take().unwrap_or_else(|| Branches::new(Session::new(scenario, OPENING.1), AS_IT_WAS));
+        let runs = runs.take().unwrap_or_else(|| Branches::new(Session::new(scenario, OPENING.1), ROOT_BRANCH_NAME));
         let session = runs.session();
         let scene = Snapshot::new(session, Detail::FULL);
         crash::remember(session.to_link());
         let mut page = Self {
             timeline: Timeline::new(session),
             stage: Handle::default(),
-            turns: Turns::default(),
+            turns: UpdateThrottle::default(),
             due: Due::ALL,
             surveys: Surveys::default(),
             tree: Shared::new(Vec::new()),
@@ -235,7 +235,7 @@ impl Component for Playground {
             runs,
             save_state: SaveState::new(id),
             pending_open: None,
-            diagram: Diagrammer::default(),
+            diagram: DiagramState::default(),
             moments: Moments::default(),
             tab_before: None,
             playing: !is_restored,
@@ -355,12 +355,12 @@ impl Component for Playground {
                     if let Some(exercise) = self.view_exercise() {
                         { exercise }
                     } else {
-                    <Story key="story" scenario={scenario.clone()} view={calm.clone()} lines={self.timeline.falls.clone()}
+                    <Story key="story" scenario={scenario.clone()} view={calm.clone()} lines={self.timeline.failure_lines.clone()}
                         start={self.session().start()} choices={choices.clone()} answered={self.attempts.answered()} act={act.clone()} />
                     }
                     <section key="center" class={classes!("center", self.dragging.then_some("dragging"))} aria-label="Stage">
                         if self.course.is_none() {
-                        <Nudge key="nudge" scenario={scenario.clone()} view={calm.clone()} lines={self.timeline.falls.clone()}
+                        <CompactStory key="nudge" scenario={scenario.clone()} view={calm.clone()} lines={self.timeline.failure_lines.clone()}
                             start={self.session().start()} {choices} answered={self.attempts.answered()} act={act.clone()} />
                         }
                         if self.view_asked_history().is_none() { { self.view_bar() } }
@@ -406,7 +406,7 @@ impl Component for Playground {
 }
 
 /// Starts opening the default scenario.
-pub(crate) fn opening_run() -> Opening {
+pub(crate) fn default_run() -> Opening {
     Opening::new(Scenario::by_slug(OPENING.0).unwrap_or_else(|| &Scenario::all()[0]), OPENING.1)
 }
 
@@ -424,7 +424,7 @@ impl Playground {
         }
         let act = self.act.clone();
         self.watched = room.and_then(|room| {
-            Watched::new(room, move || {
+            SizeObserver::new(room, move || {
                 if !crash::stopped() {
                     act.emit(Act::Measure);
                 }
@@ -479,8 +479,8 @@ impl Playground {
             Dialog::ScenarioFile(candidate) => scenario_file::draw(candidate, act),
             Dialog::Export => dialogs::export::draw(act),
             Dialog::Runs(kept) => dialogs::runs::draw(kept, act),
-            Dialog::Preview(specimen) => {
-                html! { <dialogs::preview::Preview key="preview" specimen={specimen.clone()} act={act.clone()} /> }
+            Dialog::Preview(file_preview) => {
+                html! { <dialogs::preview::Preview key="preview" file_preview={file_preview.clone()} act={act.clone()} /> }
             }
             Dialog::Command => {
                 let given = self.session().commands().len() as u64;

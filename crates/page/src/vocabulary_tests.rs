@@ -13,16 +13,16 @@ use replicarium_session::{ChaosTally, Session};
 use yew::prelude::*;
 
 use crate::act::Tab;
-use crate::broken::Broken;
-use crate::card::Nudge;
+use crate::broken::ViolationView;
+use crate::card::CompactStory;
 use crate::compare::clock::{Clock, Lanes};
 use crate::compare::table::Outcomes;
 use crate::dialogs::command::CommandDialog;
 use crate::dialogs::partition::PartitionDialog;
 use crate::dialogs::why::Question;
-use crate::labels::{self, Shared};
+use crate::labels::Shared;
 use crate::panes::Panes;
-use crate::panes::audit::Inquiry;
+use crate::panes::audit::AuditRun;
 use crate::panes::figures::Figures;
 use crate::policy::chaos::ChaosPanel;
 use crate::policy::drawer::Drawer;
@@ -94,7 +94,7 @@ fn texts(children: Html) -> Vec<String> {
 fn moment(session: &Session) -> Vec<String> {
     let (view, timeline, act) = (Shared::new(session.view()), Timeline::new(session), Callback::noop());
     let (start, figures) = (session.start(), Shared::new(Figures::of(session, &view)));
-    let broken = Shared::new(Broken::news(session, &[]).unwrap_or_default());
+    let broken = Shared::new(ViolationView::news(session, &[]).unwrap_or_default());
     let failures: Vec<_> =
         view.operations.iter().filter_map(|one| Some((one.id, session.failure(one.id)?.clone()))).collect();
     let tabs = [Tab::Ledger, Tab::Figures, Tab::Client].map(|tab| (tab, None));
@@ -108,10 +108,10 @@ fn moment(session: &Session) -> Vec<String> {
     // The story is the author's text, which may compare protocols.
     let scenario =
         Arc::new(Scenario { invitation: String::new(), tries: Vec::new(), ..Scenario::clone(session.scenario()) });
-    let mut texts = texts(html! {
+    let texts = texts(html! {
         <>
             <>{ for panes }</>
-            <Nudge {scenario} view={view.clone()} lines={timeline.falls.clone()} {start} choices={Vec::new()} answered=false act={act.clone()} />
+            <CompactStory {scenario} view={view.clone()} lines={timeline.failure_lines.clone()} {start} choices={Vec::new()} answered=false act={act.clone()} />
             <PartitionDialog view={view.clone()} act={act.clone()} />
             { track::draw(&timeline.track, Scale::of(start, session.now()), start, session.now()) }
             if let Some((ripple, roles)) = view.ripple().zip(session.description().roles()) {
@@ -126,7 +126,7 @@ fn moment(session: &Session) -> Vec<String> {
 fn whole_run(session: &Session) -> Vec<String> {
     let (view, scenario, act) = (Shared::new(session.view()), session.scenario(), Callback::noop());
     let settings = Shared::new(session.settings().clone());
-    let mut audit = Inquiry::new(session);
+    let mut audit = AuditRun::new(session);
     audit.slice(|| true);
     let questions = view.ledger.rows.iter().map(|row| {
         let mut question = Question::new(session, &row.name, false);

@@ -5,14 +5,14 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, ResizeObserver};
 
 /// Calls a callback whenever the element is resized, until this is dropped.
-pub struct Watched {
+pub struct SizeObserver {
     element: Element,
     observer: ResizeObserver,
     /// Keeps the observer's callback alive.
     _on_resize: Closure<dyn FnMut()>,
 }
 
-impl Watched {
+impl SizeObserver {
     /// Starts observing. Returns `None` if the browser can't create the observer.
     pub fn new(element: Element, on_resize: impl FnMut() + 'static) -> Option<Self> {
         let on_resize = Closure::new(on_resize);
@@ -28,7 +28,7 @@ impl Watched {
     }
 }
 
-impl Drop for Watched {
+impl Drop for SizeObserver {
     fn drop(&mut self) {
         self.observer.disconnect();
     }

@@ -48,7 +48,7 @@ impl Filter {
 pub(crate) enum SpaceTimeAct {
     Show(View),
     /// Switches to the other view.
-    Turn,
+    ToggleView,
     /// Continues the diagram's look-ahead.
     Look,
     Hover(Option<EventId>),
@@ -68,7 +68,7 @@ pub(crate) enum SpaceTimeAct {
     Heartbeats,
     Fold,
     /// Seeks to the selected event.
-    Go,
+    OpenMenu,
     Export,
     /// Seeks to the time at which a file was lost, and explains the loss.
     Why(String, Time),

@@ -70,7 +70,7 @@ pub(crate) fn find(selector: &str) -> Option<Element> {
 }
 
 /// Whether any element matches a selector.
-pub(crate) fn is_there(selector: &str) -> bool {
+pub(crate) fn exists(selector: &str) -> bool {
     find(selector).is_some()
 }
 
@@ -126,7 +126,7 @@ async fn turns(most: u32, condition: impl Fn() -> bool) {
 /// Focuses the first element that matches a selector, once it exists.
 pub(crate) fn focus_later(selector: String) {
     spawn_local(async move {
-        turns(TURNS_TO_APPEAR, || is_there(&selector)).await;
+        turns(TURNS_TO_APPEAR, || exists(&selector)).await;
         focus(&selector);
     });
 }
@@ -168,7 +168,7 @@ pub(crate) fn focus_in_place(element: Element) {
 /// Focuses the first element that matches a selector, and scrolls it to the top so that what follows is visible too.
 pub(crate) fn focus_and_scroll_later(selector: &'static str) {
     spawn_local(async move {
-        turns(TURNS_TO_APPEAR, || is_there(selector)).await;
+        turns(TURNS_TO_APPEAR, || exists(selector)).await;
         focus(selector);
         if let Some(element) = find(selector) {
             element.scroll_into_view();

@@ -150,7 +150,7 @@ fn inline_style(shown: &Element, copied: &Element) -> Option<bool> {
 }
 
 /// Puts the page's background under a drawing, and more elements over it.
-pub(super) fn with_ground(svg: &str, over: &str) -> Option<String> {
+pub(super) fn with_background(svg: &str, over: &str) -> Option<String> {
     let ground = style_of(&dom::document()?.document_element()?)?.get_property_value("--paper").ok()?;
     let (head, body) = svg.strip_suffix("</svg>")?.split_once('>')?;
     Some(format!("{head}><rect width=\"100%\" height=\"100%\" style=\"fill:{}\"/>{body}{over}</svg>\n", ground.trim()))

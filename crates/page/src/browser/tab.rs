@@ -13,7 +13,7 @@ const WATCHED: &str = "replicarium-watched";
 const RUNS_LIMIT_BYTES: usize = 1 << 20;
 
 /// The ID of this tab's run, if the address has the same fragment as when it was saved.
-pub(crate) fn own_run() -> Option<String> {
+pub(crate) fn run_id() -> Option<String> {
     kept(RUN)
 }
 

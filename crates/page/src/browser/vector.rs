@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{CanvasRenderingContext2d, DomRect, Element, HtmlCanvasElement, HtmlElement, HtmlImageElement, Node};
 
 use super::dom;
-use super::picture::{Drawing, standalone, style_of, with_ground};
+use super::picture::{Drawing, standalone, style_of, with_background};
 
 /// The stage as a drawing, with the SVG elements of `over` on top.
 pub(crate) fn drawing(stage: &Element, over: &str) -> Option<Drawing> {
@@ -18,7 +18,7 @@ pub(crate) fn drawing(stage: &Element, over: &str) -> Option<Drawing> {
     let head = format!(
         r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}">"#
     );
-    Some(Drawing { svg: with_ground(&format!("{head}{}</svg>", writer.layers.concat()), over)?, width, height })
+    Some(Drawing { svg: with_background(&format!("{head}{}</svg>", writer.layers.concat()), over)?, width, height })
 }
 
 /// A text as it is written in XML.

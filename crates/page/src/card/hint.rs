@@ -156,7 +156,7 @@ fn degraded(view: &View) -> Option<String> {
         ));
     }
     if let Some(link) = view.links.iter().find(|link| link.quality != LinkQuality::default()) {
-        let ailments = labels::link_ailments(link.quality);
+        let ailments = labels::link_faults(link.quality);
         let (first, second) = (link.first, link.second);
         return Some(format!(
             "The link between {first} and {second} is degraded ({}). Write a file and follow the update along that link.",
@@ -348,7 +348,7 @@ mod tests {
         let mut session = Session::new(scenario, 61);
         session.advance(session.start() + Span::from_millis(milliseconds));
         let timeline = Timeline::new(&session);
-        hint(scenario, &session.view(), &timeline.falls, session.start()).sentence
+        hint(scenario, &session.view(), &timeline.failure_lines, session.start()).sentence
     }
 
     #[test]
@@ -366,7 +366,7 @@ mod tests {
             session.advance(session.now() + Span::from_millis(1_000));
         }
         let timeline = Timeline::new(&session);
-        hint(scenario, &session.view(), &timeline.falls, session.start()).sentence
+        hint(scenario, &session.view(), &timeline.failure_lines, session.start()).sentence
     }
 
     #[test]

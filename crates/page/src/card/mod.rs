@@ -103,9 +103,9 @@ fn hint_card(props: &Props) -> Html {
 }
 
 /// The question and the hint above the stage, for screens with no room for the story.
-pub(crate) struct Nudge;
+pub(crate) struct CompactStory;
 
-impl Component for Nudge {
+impl Component for CompactStory {
     type Message = ();
     type Properties = Props;
 

@@ -83,7 +83,7 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn Around(props: &Props) -> Html {
+pub(crate) fn NearbyEvents(props: &Props) -> Html {
     let Props { lines, now, act } = props;
     html! {
         <ol class="around" aria-label="Events around this moment" data-testid="around">

@@ -70,7 +70,7 @@ enum FinishStep {
 }
 
 /// The page's state while it compares two runs.
-pub(crate) struct Comparing {
+pub(crate) struct ComparisonState {
     /// The run from which the comparison was opened, at its start, with all its commands.
     here: Session,
     /// The branches that can be chosen.
@@ -93,7 +93,7 @@ pub(crate) struct Comparing {
     moment: Option<Span>,
 }
 
-impl Comparing {
+impl ComparisonState {
     /// Compares a run with another branch, or else with its scenario's first variation, or else with a changed setting.
     pub(crate) fn new(here: &Session, current: BranchId, other: Option<BranchId>, branches: Vec<Branch>) -> Self {
         let other = other.map(Pick::Branch);

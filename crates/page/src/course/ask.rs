@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::course::CourseAct;
 use crate::course::state::Opened;
-use crate::markdown::unbroken;
+use crate::markdown::with_non_breaking_units;
 
 /// A question that is unanswered, or answered but not yet checked. `pick_now` selects the time shown on the stage.
 pub(crate) fn form(
@@ -41,14 +41,14 @@ pub(crate) fn form(
         html! {
             <label key={answer.id.clone()} class={classes!("answer", is_picked.then_some("picked"))} data-testid={format!("answer-{}", answer.id)}>
                 <input key="radio" type="radio" name={id.clone()} checked={is_picked} {onchange} />
-                <span key="text">{ unbroken(&answer.text) }</span>
+                <span key="text">{ with_non_breaking_units(&answer.text) }</span>
             </label>
         }
     });
     html! {
         <form key={id.clone()} class="ask" data-testid={format!("ask-{id}")} {onsubmit}>
             <fieldset key="answers" disabled={is_locked}>
-                <legend key="ask">{ unbroken(&question.ask) }</legend>
+                <legend key="ask">{ with_non_breaking_units(&question.ask) }</legend>
                 if question.moment.is_some() { { moment(&id, picked, pick_now) } } else { { for options } }
             </fieldset>
             if is_locked {
@@ -77,7 +77,7 @@ pub(crate) fn verdict(question: &Question, opened: &Opened, see: &Callback<Span>
     let Some(verdict) = opened.verdicts.get(&question.id) else {
         return html! {
             <div key={question.id.clone()} class="judged">
-                <p key="ask" class="asked">{ unbroken(&question.ask) }</p>
+                <p key="ask" class="asked">{ with_non_breaking_units(&question.ask) }</p>
                 <p key="given">{ "Checking your answer…" }</p>
             </div>
         };
@@ -86,18 +86,18 @@ pub(crate) fn verdict(question: &Question, opened: &Opened, see: &Callback<Span>
     let see = verdict.see.filter(|_| !verdict.is_right).map(|at| see.reform(move |_: MouseEvent| at));
     html! {
         <div key={question.id.clone()} class={classes!("judged", class)} data-testid={format!("judged-{}", question.id)} data-right={verdict.is_right.to_string()}>
-            <p key="ask" class="asked">{ unbroken(&question.ask) }</p>
-            <p key="given"><b>{ mark }{ unbroken(&given) }</b></p>
+            <p key="ask" class="asked">{ with_non_breaking_units(&question.ask) }</p>
+            <p key="given"><b>{ mark }{ with_non_breaking_units(&given) }</b></p>
             <p key="because" class="because">
-                { unbroken(&verdict.because) }
+                { with_non_breaking_units(&verdict.because) }
                 if let Some(onclick) = see {
                     { " " }<button class="link" data-testid={format!("see-{}", question.id)} {onclick}>{ "Show me" }</button>
                 }
             </p>
             if let Some((answer, because)) = &verdict.correction {
                 <div key="correction" class="correction" data-testid={format!("correct-{}", question.id)}>
-                    <p><b>{ "✓ Correct answer: " }{ unbroken(answer) }</b></p>
-                    if *because != verdict.because { <p class="because">{ unbroken(because) }</p> }
+                    <p><b>{ "✓ Correct answer: " }{ with_non_breaking_units(answer) }</b></p>
+                    if *because != verdict.because { <p class="because">{ with_non_breaking_units(because) }</p> }
                 </div>
             }
         </div>

@@ -8,7 +8,7 @@ use crate::act::Act;
 use crate::course::CourseAct;
 use crate::course::state::Opened;
 use crate::course::{address, assignment};
-use crate::markdown::{markdown, unbroken};
+use crate::markdown::{markdown, with_non_breaking_units};
 
 /// The grade, or the grading progress.
 pub(super) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callback<Act>) -> Html {
@@ -39,9 +39,9 @@ pub(super) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, 
                         <b key="title">{ if one.passed { "✓ " } else { "✕ " } }{ &one.title }</b>
                         <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
                         if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) {
-                            <p key="feedback">{ unbroken(&one.feedback) }</p>
+                            <p key="feedback">{ with_non_breaking_units(&one.feedback) }</p>
                         }
-                        if !one.found.is_empty() { <p key="found"><small>{ unbroken(&one.found) }</small></p> }
+                        if !one.found.is_empty() { <p key="found"><small>{ with_non_breaking_units(&one.found) }</small></p> }
                         if opened.counterexamples.contains_key(&one.id) {
                             { counterexample(&one.id, act) }
                         }

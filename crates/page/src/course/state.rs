@@ -348,21 +348,21 @@ impl Opened {
     }
 
     /// Why a command is locked; `None` if it is allowed.
-    pub(crate) fn lock_on(&self, command: &Command) -> Option<String> {
+    pub(crate) fn command_lock(&self, command: &Command) -> Option<String> {
         let name = name_of(command);
         if self.exercise.allowed.allows_command(&name) || self.is_design_test(command) {
             return None;
         }
-        Some(self.locked_because(&format!("The {name} command")))
+        Some(self.lock_message(&format!("The {name} command")))
     }
 
     /// Why a setting is locked; `None` if it is allowed.
-    pub(crate) fn lock_on_setting(&self, key: &str) -> Option<String> {
-        (!self.exercise.allowed.allows_setting(key)).then(|| self.locked_because(&format!("The {key} setting")))
+    pub(crate) fn setting_lock(&self, key: &str) -> Option<String> {
+        (!self.exercise.allowed.allows_setting(key)).then(|| self.lock_message(&format!("The {key} setting")))
     }
 
     /// Why the run's explanations are locked; `None` once they are available.
-    pub(crate) fn lock_on_explanations(&self) -> Option<String> {
+    pub(crate) fn explanation_lock(&self) -> Option<String> {
         let is_open = !self.exercise.questions.is_empty() && !self.is_answered();
         is_open.then(|| {
             "“Why?” and “What if” unlock after you answer, because they would give the answer away.".to_owned()
@@ -370,7 +370,7 @@ impl Opened {
     }
 
     /// The message that `what` is locked, with the exercise's reason.
-    pub(crate) fn locked_because(&self, what: &str) -> String {
+    pub(crate) fn lock_message(&self, what: &str) -> String {
         let because = self.exercise.allowed.because.trim();
         if because.is_empty() {
             format!("{what} is locked in this exercise. You only need to watch and answer.")

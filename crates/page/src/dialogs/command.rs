@@ -273,7 +273,7 @@ impl CommandDialog {
             Some(commands) => commands.map(|commands| Act::ApplyAll(commands, line)),
             None => read(&line, &props.scenario, props.given).map(|entry| match entry {
                 Entry::Command(command) => Act::Apply(command),
-                Entry::Setting(scenario) => Act::Redesign(scenario, line),
+                Entry::Setting(scenario) => Act::RestartWith(scenario, line),
             }),
         };
         match act.and_then(|act| props.locks.on(&act).map_or(Ok(act), Err)) {

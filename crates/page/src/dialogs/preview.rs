@@ -4,13 +4,13 @@ use gloo::file::ObjectUrl;
 use yew::prelude::*;
 
 use super::modal::Modal;
-use crate::act::{Act, Specimen};
+use crate::act::{Act, FilePreview};
 use crate::browser::files::{self, Look};
 use crate::labels;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct PreviewProps {
-    pub(crate) specimen: Specimen,
+    pub(crate) file_preview: FilePreview,
     pub(crate) act: Callback<Act>,
 }
 
@@ -24,13 +24,13 @@ impl Component for Preview {
     type Properties = PreviewProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let specimen = &ctx.props().specimen;
-        Self { url: files::object_url(&specimen.name, &specimen.content) }
+        let file_preview = &ctx.props().file_preview;
+        Self { url: files::object_url(&file_preview.name, &file_preview.content) }
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let PreviewProps { specimen, act } = ctx.props();
-        let Specimen { name, origin, content } = specimen;
+        let PreviewProps { file_preview, act } = ctx.props();
+        let FilePreview { name, origin, content } = file_preview;
         let body = match files::look(name, content) {
             Look::Image => {
                 html! { <img class="preview-image" src={self.url.to_string()} alt={format!("{name}, {origin}")} /> }
@@ -48,8 +48,8 @@ impl Component for Preview {
             },
         };
         let download = {
-            let (act, specimen) = (act.clone(), specimen.clone());
-            Callback::from(move |_: MouseEvent| act.emit(Act::Download(specimen.clone())))
+            let (act, file_preview) = (act.clone(), file_preview.clone());
+            Callback::from(move |_: MouseEvent| act.emit(Act::Download(file_preview.clone())))
         };
         html! {
             <Modal title={name.clone()} act={act.clone()} wide=true>

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::modal::Modal;
-use crate::act::{Act, Kept, ShelfAct};
+use crate::act::{Act, Kept, SavedRunsAct};
 use crate::browser::shelf::Entry;
 
 pub(crate) fn draw(kept: &Kept, act: &Callback<Act>) -> Html {
@@ -26,7 +26,7 @@ pub(crate) fn draw(kept: &Kept, act: &Callback<Act>) -> Html {
             <p key="what" class="note">{ "Your runs and their branches are saved in this browser and never uploaded. After a reload, you continue where you left off." }</p>
             { body }
             <div key="actions" class="modal-actions">
-                <button data-testid="fresh-run" onclick={emit(act, || Act::Shelf(ShelfAct::Fresh))}>{ "Start a new run" }</button>
+                <button data-testid="fresh-run" onclick={emit(act, || Act::SavedRuns(SavedRunsAct::Fresh))}>{ "Start a new run" }</button>
             </div>
         </Modal>
     }
@@ -43,15 +43,15 @@ fn row(entry: &Entry, is_own: bool, act: &Callback<Act>) -> Html {
         js_sys::Date::new(&entry.at_ms.into()).to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED).into();
     let open = {
         let (act, id) = (act.clone(), entry.id.clone());
-        Callback::from(move |_: MouseEvent| act.emit(Act::Shelf(ShelfAct::Open(id.clone()))))
+        Callback::from(move |_: MouseEvent| act.emit(Act::SavedRuns(SavedRunsAct::Open(id.clone()))))
     };
     let forget = {
         let (act, id) = (act.clone(), entry.id.clone());
-        Callback::from(move |_: MouseEvent| act.emit(Act::Shelf(ShelfAct::Forget(id.clone()))))
+        Callback::from(move |_: MouseEvent| act.emit(Act::SavedRuns(SavedRunsAct::Forget(id.clone()))))
     };
     let download = {
         let id = entry.id.clone();
-        act.reform(move |_: MouseEvent| Act::Shelf(ShelfAct::Download(id.clone())))
+        act.reform(move |_: MouseEvent| Act::SavedRuns(SavedRunsAct::Download(id.clone())))
     };
     let about =
         if entry.is_unreadable { "This run can’t be read.".to_owned() } else { format!("{branches} · {at}") };

@@ -17,7 +17,7 @@ pub(crate) struct Question {
     remedies: Option<Remedies>,
     pub(crate) shown: Shown,
     /// Whether opening the dialog paused playback, which then resumes when it closes.
-    pub(crate) halted_time: bool,
+    pub(crate) paused_playback: bool,
 }
 
 /// What the dialog shows.
@@ -36,7 +36,7 @@ pub(crate) struct Shown {
 }
 
 impl Question {
-    pub(crate) fn new(session: &Session, file: &str, halted_time: bool) -> Self {
+    pub(crate) fn new(session: &Session, file: &str, paused_playback: bool) -> Self {
         let causes = CauseSearch::new(session, file);
         let explanation =
             causes.as_ref().map(|causes| Rc::new(causes.explanation().clone())).map_err(ToString::to_string);
@@ -48,7 +48,7 @@ impl Question {
             progress: None,
             report: None,
         };
-        Self { causes: causes.ok(), remedies: None, shown, halted_time }
+        Self { causes: causes.ok(), remedies: None, shown, paused_playback }
     }
 
     /// Starts the search for the cheapest change that would have saved the file.

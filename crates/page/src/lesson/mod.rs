@@ -18,7 +18,7 @@ use crate::act::Act;
 use crate::browser::{crash, dom};
 use crate::course::CourseAct;
 use crate::course::state::{JUST_AFTER, Opened, Step};
-use crate::markdown::{markdown, unbroken};
+use crate::markdown::{markdown, with_non_breaking_units};
 
 /// The longest that a frame counts for, so that a suspended tab doesn't jump ahead.
 const LONGEST_FRAME_MS: f64 = 100.0;
@@ -253,7 +253,7 @@ impl Lesson {
 
     fn caption(&self, opened: &Opened) -> Html {
         let playback = &self.playback;
-        let text = |text: &str| Html::from(unbroken(text));
+        let text = |text: &str| Html::from(with_non_breaking_units(text));
         match opened.step {
             Step::Predict | Step::Work => Html::default(),
             Step::Challenge => match playback.outcome() {

@@ -8,7 +8,7 @@ use super::{Message, Props};
 use crate::act::Act;
 use crate::course::state::Step;
 use crate::course::{CourseAct, address, ask};
-use crate::markdown::{markdown, unbroken};
+use crate::markdown::{markdown, with_non_breaking_units};
 
 pub(super) struct Panel<'a> {
     pub(super) props: &'a Props,
@@ -94,7 +94,7 @@ impl Panel<'_> {
                     { markdown(unscripted.map_or(&opened.exercise.text, |observation| &observation.text)) }
                 </div>
                 if let Some((ask, answer)) = predicted {
-                    <p class="lesson-predicted"><span>{ unbroken(ask) }</span>{ "You predicted: " }<b>{ unbroken(&answer) }</b></p>
+                    <p class="lesson-predicted"><span>{ with_non_breaking_units(ask) }</span>{ "You predicted: " }<b>{ with_non_breaking_units(&answer) }</b></p>
                 }
                 <div class="lesson-way">{ button }</div>
             </>
@@ -145,7 +145,7 @@ impl Panel<'_> {
                     { self.course_button("Back to the explanation", "step-why", "quiet", || CourseAct::Back(Step::Why)) }
                 </div>
                 if let Some(hint) = task.hint.as_deref().filter(|_| self.shows_hint) {
-                    <p class="lesson-hint" tabindex="-1" data-testid="task-hint">{ unbroken(hint) }</p>
+                    <p class="lesson-hint" tabindex="-1" data-testid="task-hint">{ with_non_breaking_units(hint) }</p>
                 }
                 <div class="lesson-way">{ self.onward(is_solved) }</div>
             </>

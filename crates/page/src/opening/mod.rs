@@ -29,14 +29,14 @@ pub(crate) struct Pending {
     what: String,
     began_ms: f64,
     drawn_ms: f64,
-    is_said: bool,
+    shows_card: bool,
     /// The next slice.
     timer: Option<slice::Next>,
 }
 
 impl Pending {
     pub(crate) fn new(what: String, opening: Opening) -> Self {
-        Self { opening, what, began_ms: dom::now_ms(), drawn_ms: 0.0, is_said: false, timer: None }
+        Self { opening, what, began_ms: dom::now_ms(), drawn_ms: 0.0, shows_card: false, timer: None }
     }
 
     /// Works for one slice. If work remains, `again` is called after yielding to the browser.
@@ -48,12 +48,12 @@ impl Pending {
         }
         self.timer = Some(slice::next(again));
         let now_ms = dom::now_ms();
-        if !self.is_said && now_ms - self.began_ms >= CARD_DELAY_MS {
-            self.is_said = true;
+        if !self.shows_card && now_ms - self.began_ms >= CARD_DELAY_MS {
+            self.shows_card = true;
             self.drawn_ms = now_ms;
             return Slice::Said;
         }
-        let is_drawn = self.is_said && now_ms - self.drawn_ms >= DRAW_EVERY_MS;
+        let is_drawn = self.shows_card && now_ms - self.drawn_ms >= DRAW_EVERY_MS;
         if is_drawn {
             self.drawn_ms = now_ms;
         }
@@ -66,13 +66,13 @@ impl Pending {
     }
 
     /// Whether the progress card is shown.
-    pub(crate) fn is_said(&self) -> bool {
-        self.is_said
+    pub(crate) fn shows_card(&self) -> bool {
+        self.shows_card
     }
 
     /// The progress card, or nothing if it isn't due yet.
     pub(crate) fn draw(&self, cancel: Callback<MouseEvent>) -> Html {
-        let doing = self.opening.doing().filter(|_| self.is_said);
+        let doing = self.opening.doing().filter(|_| self.shows_card);
         doing.map(|doing| waiting::draw(&self.what, doing, cancel)).unwrap_or_default()
     }
 }

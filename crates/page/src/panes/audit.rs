@@ -11,7 +11,7 @@ use crate::act::Act;
 use crate::labels;
 
 /// A running or finished audit.
-pub(crate) struct Inquiry {
+pub(crate) struct AuditRun {
     audit: Audit,
     pub(crate) shown: Shown,
 }
@@ -28,7 +28,7 @@ pub(crate) struct Shown {
     report: Option<Rc<AuditFindings>>,
 }
 
-impl Inquiry {
+impl AuditRun {
     pub(crate) fn new(session: &Session) -> Self {
         let audit = Audit::new(session, AuditSettings::default());
         let shown = Shown { from: session.now(), start: session.start(), progress: audit.progress(), report: None };
@@ -231,7 +231,7 @@ mod tests {
     fn findings_are_grouped_by_harm_and_existing_damage_is_listed_once() {
         let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
         let mut session = Session::new(scenario, 61);
-        let mut inquiry = Inquiry::new(&session);
+        let mut inquiry = AuditRun::new(&session);
         while inquiry.slice(|| true) {}
         let report = inquiry.shown.report.clone().expect("it has ended");
         let findings: Vec<&Finding> = report.findings.iter().collect();
@@ -244,7 +244,7 @@ mod tests {
                 .expect("it runs");
         }
         session.advance(session.now() + replicarium_engine::sim::Span::from_millis(500));
-        let mut inquiry = Inquiry::new(&session);
+        let mut inquiry = AuditRun::new(&session);
         while inquiry.slice(|| true) {}
         let text = inquiry.shown.report.expect("it has ended").already_sentences();
         let mut once = text.clone();

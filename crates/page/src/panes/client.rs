@@ -6,7 +6,7 @@ use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::{OperationView, OutcomeView, View};
 use yew::prelude::*;
 
-use crate::act::{Act, Specimen};
+use crate::act::{Act, FilePreview};
 use crate::labels::{self, Shared};
 use crate::panes::ledger::open_and_download_buttons;
 
@@ -81,7 +81,7 @@ fn item(
                 <p>{ labels::outcome(operation, failure, protocol) }</p>
                 if let Some(content) = content {
                     <div class="row-actions">
-                        { open_and_download_buttons(&Specimen { name: operation.name.to_string(), origin: "as read by the client".to_owned(), content }, act) }
+                        { open_and_download_buttons(&FilePreview { name: operation.name.to_string(), origin: "as read by the client".to_owned(), content }, act) }
                     </div>
                 }
             </div>

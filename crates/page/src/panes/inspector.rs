@@ -131,7 +131,7 @@ pub(crate) fn copies(server: &ServerView, view: &View, rotting: Option<&Locks>, 
     let items = server.copies.iter().map(|copy| {
         let badge = labels::copy_badge(copy);
         let state = if badge.is_empty() { "fresh" } else { badge };
-        let specimen = crate::specimen::specimen(server.id, copy, view);
+        let file_preview = crate::file_preview::file_preview(server.id, copy, view);
         html! {
             <li key={copy.name.clone()} style={labels::hue_style(copy.file)}>
                 <span class="swatch"></span>
@@ -139,7 +139,7 @@ pub(crate) fn copies(server: &ServerView, view: &View, rotting: Option<&Locks>, 
                     <b>{ labels::fit(&copy.name, 20) }</b>
                     <small>{ format!("{} · {state} · {}", pieces::version(copy, view), labels::size(copy.content.size_bytes())) }</small>
                 </div>
-                { open_and_download_buttons(&specimen, act) }
+                { open_and_download_buttons(&file_preview, act) }
                 if let Some(locks) = rotting {
                     { faults::rot(server.id, &copy.name, locks, act) }
                 }

@@ -5,7 +5,7 @@ use replicarium_engine::replication::{Contract, Description};
 use yew::prelude::*;
 
 use crate::act::Act;
-use crate::broken::Broken;
+use crate::broken::ViolationView;
 use crate::labels::{self, Shared};
 
 /// The invariants that are checked after every step, without those about roles or logs that the protocol lacks.
@@ -48,7 +48,12 @@ fn is_promised(invariant: Invariant, contracts: &[Contract]) -> bool {
     contracts.is_empty() || contracts.iter().any(|contract| invariant.is_promised(contract))
 }
 
-fn summary(broken: &[Broken], contracts: &[Contract], protocol: Description, unpromised_loss: Option<&str>) -> String {
+fn summary(
+    broken: &[ViolationView],
+    contracts: &[Contract],
+    protocol: Description,
+    unpromised_loss: Option<&str>,
+) -> String {
     let all = checked(contracts, protocol).count();
     let failed =
         checked(contracts, protocol).filter(|invariant| broken.iter().any(|one| one.invariant == *invariant)).count();
@@ -67,7 +72,7 @@ fn summary(broken: &[Broken], contracts: &[Contract], protocol: Description, unp
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    pub(crate) broken: Shared<Vec<Broken>>,
+    pub(crate) broken: Shared<Vec<ViolationView>>,
     /// The guarantees for the cluster's files.
     pub(crate) contracts: Vec<Contract>,
     pub(crate) protocol: Description,
@@ -126,7 +131,7 @@ impl Component for Invariants {
 }
 
 /// A violation, with a button that seeks to it.
-fn violation_item(index: usize, one: &Broken, protocol: Description, act: &Callback<Act>) -> Html {
+fn violation_item(index: usize, one: &ViolationView, protocol: Description, act: &Callback<Act>) -> Html {
     let (act, at) = (act.clone(), one.at);
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Seek(at)));
     html! {
@@ -155,7 +160,8 @@ mod tests {
     #[test]
     fn the_summary_counts_invariants_rather_than_violations() {
         let protocol = replicarium_engine::replication::Policy::default().description();
-        let summary = |broken: &[Broken], contracts: &[Contract], loss| summary(broken, contracts, protocol, loss);
+        let summary =
+            |broken: &[ViolationView], contracts: &[Contract], loss| summary(broken, contracts, protocol, loss);
         assert_eq!(summary(&[], &[], None), "All 9 invariants hold after every step");
         let nothing = Promises { keeps: Keeps::Nothing, reads: ReadsForward::WhileOnePrimary, ..Promises::NONE };
         let contract = |promises| Contract { promises, writes: WriteOrder::OneLine, members: DecidedBy::Manager };
@@ -172,7 +178,7 @@ mod tests {
         assert_eq!(summary(&[], &[contract(with_lease)], None), "All 9 invariants hold after every step");
         let clause = "this policy does not guarantee that a will survive these faults";
         assert_eq!(summary(&[], &[contract(one_copy)], Some(clause)), format!("8 invariants hold, but {clause}"));
-        let once = Broken {
+        let once = ViolationView {
             invariant: Invariant::OnePrimaryPerEpoch,
             at: Time::ZERO,
             clock: "0.000 s".to_owned(),

@@ -5,8 +5,8 @@ use replicarium_engine::replication::{Description, Layout, Roles};
 use replicarium_engine::world::{Command, OperationKind, OutcomeView, ReadFrom, View};
 use yew::prelude::*;
 
-use crate::act::{Act, PolicyAct, Specimen};
-use crate::broken::Broken;
+use crate::act::{Act, FilePreview, PolicyAct};
+use crate::broken::ViolationView;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
 use crate::locks::Locks;
@@ -16,7 +16,7 @@ use crate::stage::service;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) view: Shared<View>,
-    pub(crate) broken: Shared<Vec<Broken>>,
+    pub(crate) broken: Shared<Vec<ViolationView>>,
     #[prop_or_default]
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
@@ -92,7 +92,7 @@ impl Component for LedgerPane {
 }
 
 /// The pane for a cluster without files, which shows the serving instances instead of copies.
-fn services(view: &View, broken: &Shared<Vec<Broken>>, act: &Callback<Act>) -> Html {
+fn services(view: &View, broken: &Shared<Vec<ViolationView>>, act: &Callback<Act>) -> Html {
     let serving = service::serving(view);
     let is_available = !serving.is_empty();
     html! {
@@ -237,7 +237,7 @@ fn actions(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> 
             if let Some((version, content, _)) = last_read {
                 <span key="got" class="got">
                     { format!("C1 read {}:", version.map_or_else(String::new, |version| version.to_string())) }
-                    { open_and_download_buttons(&Specimen { name: row.name.clone(), origin: "as read by the client".to_owned(), content }, act) }
+                    { open_and_download_buttons(&FilePreview { name: row.name.clone(), origin: "as read by the client".to_owned(), content }, act) }
                 </span>
             }
         </>
@@ -245,21 +245,21 @@ fn actions(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> 
 }
 
 /// The Open and Download buttons for a file's contents.
-pub(crate) fn open_and_download_buttons(specimen: &Specimen, act: &Callback<Act>) -> Html {
+pub(crate) fn open_and_download_buttons(file_preview: &FilePreview, act: &Callback<Act>) -> Html {
     let open = {
-        let (act, specimen) = (act.clone(), specimen.clone());
-        Callback::from(move |_: MouseEvent| act.emit(Act::Open(crate::act::Dialog::Preview(specimen.clone()))))
+        let (act, file_preview) = (act.clone(), file_preview.clone());
+        Callback::from(move |_: MouseEvent| act.emit(Act::Open(crate::act::Dialog::Preview(file_preview.clone()))))
     };
     let download = {
-        let (act, specimen) = (act.clone(), specimen.clone());
-        Callback::from(move |_: MouseEvent| act.emit(Act::Download(specimen.clone())))
+        let (act, file_preview) = (act.clone(), file_preview.clone());
+        Callback::from(move |_: MouseEvent| act.emit(Act::Download(file_preview.clone())))
     };
-    let what = format!("{} {}", specimen.name, specimen.origin);
+    let what = format!("{} {}", file_preview.name, file_preview.origin);
     html! {
         <>
-            <button key="open" class="quiet" data-testid="open" data-file={specimen.name.clone()}
+            <button key="open" class="quiet" data-testid="open" data-file={file_preview.name.clone()}
                 aria-label={format!("Open {what}")} onclick={open}>{ "Open" }</button>
-            <button key="download" class="quiet" data-testid="download" data-file={specimen.name.clone()}
+            <button key="download" class="quiet" data-testid="download" data-file={file_preview.name.clone()}
                 aria-label={format!("Download {what}")} onclick={download}>{ "Download" }</button>
         </>
     }

@@ -14,7 +14,7 @@ use replicarium_engine::world::View;
 use yew::prelude::*;
 
 use crate::act::{Act, Tab};
-use crate::broken::Broken;
+use crate::broken::ViolationView;
 use crate::browser::dom;
 use crate::labels::Shared;
 use crate::locks::Locks;
@@ -23,7 +23,7 @@ use crate::panes::client::ClientPane;
 use crate::panes::figures::{Figures, FiguresPane};
 use crate::panes::inspector::Inspector;
 use crate::panes::ledger::LedgerPane;
-use crate::spacetime::card::{EventCard, Told};
+use crate::spacetime::card::{EventCard, EventDetails};
 use crate::spacetime::moment::{Moment, MomentStage};
 
 #[derive(Clone, PartialEq, Properties)]
@@ -34,7 +34,7 @@ pub(crate) struct Props {
     pub(crate) start: Time,
     /// The metrics, kept current only while their tab is shown.
     pub(crate) figures: Shared<Figures>,
-    pub(crate) broken: Shared<Vec<Broken>>,
+    pub(crate) broken: Shared<Vec<ViolationView>>,
     pub(crate) selected: Option<ServerId>,
     /// The protocol's description of the selected server, while the inspector is shown.
     pub(crate) lines: Vec<(&'static str, String)>,
@@ -43,7 +43,7 @@ pub(crate) struct Props {
     pub(crate) failures: Vec<(OperationId, Statement)>,
     pub(crate) audit: Option<Shown>,
     /// The details of the event selected in the space-time diagram.
-    pub(crate) event: Option<Shared<Told>>,
+    pub(crate) event: Option<Shared<EventDetails>>,
     /// The stage at the time of that event, while the diagram is shown.
     pub(crate) moment: Option<Shared<Moment>>,
     #[prop_or_default]

@@ -18,7 +18,7 @@ use crate::browser::slice;
 use crate::browser::theme;
 use crate::dialogs::why::Question;
 use crate::labels;
-use crate::panes::audit::Inquiry;
+use crate::panes::audit::AuditRun;
 use crate::pieces;
 use crate::stage::handle::Frame;
 use crate::stage::service;
@@ -100,7 +100,7 @@ impl Playground {
             Act::ScenarioChosen(list) => self.take(list, Act::ScenarioLoaded),
             Act::ScenarioLoaded(name, read) => self.scenario_loaded(name, read),
             Act::RunScenario(scenario) => self.run(&scenario),
-            Act::Redesign(scenario, setting) => self.redesign(&scenario, setting),
+            Act::RestartWith(scenario, setting) => self.redesign(&scenario, setting),
             Act::Try(number) => self.try_out(number),
             Act::RunRemedy(settings) => self.run_remedy(&settings),
             Act::PlayFaults(at, faults) => self.play_faults(at, &faults),
@@ -125,11 +125,11 @@ impl Playground {
                 return changed;
             }
             Act::Loaded(name, read) => self.loaded(name, read),
-            Act::Download(specimen) => {
-                files::download(&specimen.name, &specimen.content);
+            Act::Download(file_preview) => {
+                files::download(&file_preview.name, &file_preview.content);
             }
             Act::BadSeed => self.notify(format!("The seed must be a whole number from 0 to {}.", u64::MAX), true),
-            Act::Shelf(act) => self.on_saved_runs(act),
+            Act::SavedRuns(act) => self.on_saved_runs(act),
             Act::Branch(act) => self.on_branches(act),
             Act::Policy(act) => self.on_policy(act),
             Act::ShowAll(all) => {
@@ -156,7 +156,7 @@ impl Playground {
     /// Closes the dialog, and resumes playback if the dialog paused it.
     fn close_dialog(&mut self) {
         let question = self.question.as_ref().filter(|_| self.dialog == Some(Dialog::Why));
-        let should_continue = question.is_some_and(|question| question.halted_time);
+        let should_continue = question.is_some_and(|question| question.paused_playback);
         self.dialog = None;
         if should_continue {
             self.play(true);
@@ -175,7 +175,7 @@ impl Playground {
         match act {
             Act::Audit => {
                 self.play(false);
-                self.inquiry = Some(Inquiry::new(self.session()));
+                self.inquiry = Some(AuditRun::new(self.session()));
                 self.later(Act::AuditSlice);
             }
             Act::AuditSlice => {
@@ -188,9 +188,9 @@ impl Playground {
                 }
             }
             Act::Why(file) => {
-                let halted_time = self.playing;
+                let paused_playback = self.playing;
                 self.play(false);
-                let mut question = Question::new(self.session(), &file, halted_time);
+                let mut question = Question::new(self.session(), &file, paused_playback);
                 // In a short run the causes are known before the dialog is first drawn.
                 if question.slice(slice::begin()) {
                     self.later(Act::RemedySlice);

@@ -17,7 +17,7 @@ use crate::labels::{self, Shared};
 use crate::stage::snapshot::Snapshot;
 use crate::time::outcome::BranchOutcome;
 use crate::time::timeline::{Timeline, Track};
-use crate::time::tree::Twig;
+use crate::time::tree::BranchRow;
 
 /// The tracks and outcomes of the branches, computed in the background.
 #[derive(Default)]
@@ -98,13 +98,13 @@ impl Playground {
             return new.title.clone();
         }
         if old.variation != new.variation {
-            return new.tried().map_or(super::AS_IT_WAS.to_owned(), |one| one.title.clone());
+            return new.tried().map_or(super::ROOT_BRANCH_NAME.to_owned(), |one| one.title.clone());
         }
         let added = new.overrides.strip_prefix(old.overrides.as_slice()).and_then(<[_]>::last);
         let changed = added.or_else(|| new.overrides.iter().rev().find(|set| !old.overrides.contains(set)));
         match changed {
             Some(set) => labels::setting(new, set),
-            None if old.overrides.len() > new.overrides.len() => super::AS_IT_WAS.to_owned(),
+            None if old.overrides.len() > new.overrides.len() => super::ROOT_BRANCH_NAME.to_owned(),
             None if self.session().seed() != session.seed() => format!("seed {}", session.seed()),
             None => "again".to_owned(),
         }
@@ -238,7 +238,7 @@ impl Playground {
     /// Rebuilds the branch tree, which is empty unless there are several branches.
     pub(super) fn rebuild_tree(&mut self) {
         let family = self.runs.family();
-        let twigs: Vec<Twig> =
+        let twigs: Vec<BranchRow> =
             if family.len() < 2 { Vec::new() } else { family.iter().map(|branch| self.twig(branch)).collect() };
         if *self.tree != twigs {
             self.tree = Shared::new(twigs);
@@ -256,14 +256,14 @@ impl Playground {
             .map_or(BranchOutcome::Unknown, |survey| survey.outcome)
     }
 
-    fn twig(&self, branch: &Branch) -> Twig {
+    fn twig(&self, branch: &Branch) -> BranchRow {
         let is_current = branch.id == self.runs.current();
         let survey = self.surveys.known.get(&branch.id).filter(|survey| is_current || survey.is_of(&branch.run));
         let fork = match branch.fork {
             Fork::At { branch: parent, at } => Some((parent, at)),
             Fork::Root | Fork::Anew { .. } => None,
         };
-        Twig {
+        BranchRow {
             id: branch.id,
             name: branch.name.clone(),
             is_current,

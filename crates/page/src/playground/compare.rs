@@ -6,12 +6,12 @@ use replicarium_session::analysis::{Side, Situation};
 use yew::prelude::*;
 
 use super::Playground;
-use crate::act::{Act, BranchAct, Dialog, ShelfAct};
+use crate::act::{Act, BranchAct, Dialog, SavedRunsAct};
 use crate::browser::{dom, slice, theme};
 use crate::compare::choose::Choose;
 use crate::compare::clock::Clock;
-use crate::compare::list::{self, Around};
-use crate::compare::state::Comparing;
+use crate::compare::list::{self, NearbyEvents};
+use crate::compare::state::ComparisonState;
 use crate::compare::table::Outcomes;
 use crate::compare::{Move, bar, world};
 use crate::header::Header;
@@ -46,7 +46,7 @@ impl Playground {
             Act::Slower => {
                 self.with_comparing(|comparing| comparing.speed = (comparing.speed + 1).min(SPEEDS.len() - 1));
             }
-            Act::Measure => self.with_comparing(Comparing::measure),
+            Act::Measure => self.with_comparing(ComparisonState::measure),
             // Escape, outside of a dialog.
             Act::Select(None) => self.move_comparison(Move::Close),
             Act::CloseDialog if self.dialog.is_none() => {
@@ -65,17 +65,17 @@ impl Playground {
             }
             Act::Inspect(_) | Act::Select(Some(_)) | Act::Seek(_) | Act::Arrange(_) | Act::SpaceTime(_) => {}
             Act::NextTheme => {
-                self.with_comparing(Comparing::measure);
+                self.with_comparing(ComparisonState::measure);
                 return Err(act);
             }
             // Opening another scenario, seed or run closes the comparison.
             Act::Scenario(_)
             | Act::RunScenario(_)
-            | Act::Redesign(..)
+            | Act::RestartWith(..)
             | Act::Seed(_)
             | Act::HashChanged
             | Act::Branch(BranchAct::Switch(_) | BranchAct::Visit(_))
-            | Act::Shelf(ShelfAct::Open(_) | ShelfAct::Fresh) => {
+            | Act::SavedRuns(SavedRunsAct::Open(_) | SavedRunsAct::Fresh) => {
                 self.close_comparison();
                 return Err(act);
             }
@@ -84,14 +84,14 @@ impl Playground {
         Ok(true)
     }
 
-    fn with_comparing(&mut self, change: impl FnOnce(&mut Comparing)) {
+    fn with_comparing(&mut self, change: impl FnOnce(&mut ComparisonState)) {
         if let Some(comparing) = &mut self.comparing {
             change(comparing);
         }
     }
 
     /// Seeks to the time that `to` returns, if any.
-    fn go(&mut self, to: impl FnOnce(&Comparing) -> Option<Span>) {
+    fn go(&mut self, to: impl FnOnce(&ComparisonState) -> Option<Span>) {
         let Some(comparing) = &mut self.comparing else { return };
         let Some(to) = to(comparing).filter(|_| comparing.is_ready()) else { return };
         let before = situations(comparing);
@@ -114,7 +114,7 @@ impl Playground {
         }
         match what {
             Move::Open | Move::With(_) | Move::Close => self.close_comparison(),
-            Move::Swap => self.begin(Comparing::swap),
+            Move::Swap => self.begin(ComparisonState::swap),
             Move::Pick(side, pick) => {
                 self.begin(|comparing| {
                     comparing.choosing = None;
@@ -124,7 +124,7 @@ impl Playground {
             }
             Move::Slice => self.slice_comparison(),
             Move::Stop => {
-                self.with_comparing(Comparing::stop);
+                self.with_comparing(ComparisonState::stop);
             }
             Move::Choose(side) => self.with_comparing(|comparing| {
                 comparing.play(false);
@@ -144,13 +144,13 @@ impl Playground {
         self.open = None;
         self.toast = None;
         self.compared_from = dom::focused_selector();
-        self.comparing = Some(Comparing::new(self.runs.session(), self.runs.current(), other, self.runs.list()));
+        self.comparing = Some(ComparisonState::new(self.runs.session(), self.runs.current(), other, self.runs.list()));
         self.later(Act::Compare(Move::Slice));
         dom::focus_later("[data-testid='compare-close']".to_owned());
     }
 
     /// Applies a change that restarts both runs, and schedules a slice unless one is pending.
-    fn begin(&mut self, change: impl FnOnce(&mut Comparing)) {
+    fn begin(&mut self, change: impl FnOnce(&mut ComparisonState)) {
         let Some(comparing) = &mut self.comparing else { return };
         let idle = comparing.is_ready() || comparing.complaint.is_some();
         change(comparing);
@@ -216,7 +216,7 @@ impl Playground {
     }
 
     /// The page in comparison mode.
-    pub(super) fn comparison(&self, comparing: &Comparing) -> Html {
+    pub(super) fn comparison(&self, comparing: &ComparisonState) -> Html {
         let act = &self.act;
         let scenario = comparing.here().scenario();
         let setup = comparing.arena.as_ref().map(|arena| &arena.setup);
@@ -240,7 +240,7 @@ impl Playground {
         }
     }
 
-    fn worlds(&self, comparing: &Comparing) -> Html {
+    fn worlds(&self, comparing: &ComparisonState) -> Html {
         let act = &self.act;
         let Some(arena) = comparing.arena.as_ref().filter(|_| comparing.is_ready()) else {
             return waiting(comparing, act);
@@ -267,7 +267,7 @@ impl Playground {
                 <footer key="footer">
                     <Clock key="clock" lanes={arena.lanes.clone()} now={comparison.now()} playing={comparing.playing} speed={comparing.speed}
                         hovered={comparing.hovered} act={act.clone()} />
-                    <Around key="around" lines={list::lines(comparison)} now={comparison.now()} act={act.clone()} />
+                    <NearbyEvents key="around" lines={list::lines(comparison)} now={comparison.now()} act={act.clone()} />
                 </footer>
             </>
         }
@@ -275,7 +275,7 @@ impl Playground {
 }
 
 /// The placeholder shown while both runs are computed, or if one fails.
-fn waiting(comparing: &Comparing, act: &Callback<Act>) -> Html {
+fn waiting(comparing: &ComparisonState, act: &Callback<Act>) -> Html {
     let stop = {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::Compare(Move::Stop)))
@@ -300,7 +300,7 @@ fn waiting(comparing: &Comparing, act: &Callback<Act>) -> Html {
 }
 
 /// The situation of each side, in one sentence.
-fn situations(comparing: &Comparing) -> Option<[String; 2]> {
+fn situations(comparing: &ComparisonState) -> Option<[String; 2]> {
     let arena = comparing.arena.as_ref()?;
     let sentence = |situation: &Situation| situation.sentence.clone();
     Some([sentence(&arena.shown[0].situation), sentence(&arena.shown[1].situation)])

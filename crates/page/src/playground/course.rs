@@ -20,7 +20,7 @@ use replicarium_session::BranchId;
 use self::begin::InitialState;
 use super::Playground;
 use super::opening::Trigger;
-use crate::act::{Act, BranchAct, Dialog, ShelfAct};
+use crate::act::{Act, BranchAct, Dialog, SavedRunsAct};
 use crate::browser::{dom, files, history};
 use crate::course::progress::{Kept, Progress};
 use crate::course::source::Source;
@@ -392,7 +392,10 @@ impl Playground {
 fn leaves(act: &Act) -> bool {
     matches!(
         act,
-        Act::Scenario(_) | Act::RunScenario(_) | Act::Seed(_) | Act::Shelf(ShelfAct::Open(_) | ShelfAct::Fresh)
+        Act::Scenario(_)
+            | Act::RunScenario(_)
+            | Act::Seed(_)
+            | Act::SavedRuns(SavedRunsAct::Open(_) | SavedRunsAct::Fresh)
     )
 }
 
@@ -414,7 +417,7 @@ fn is_for_map(act: &Act) -> bool {
             | Act::ScenarioChosen(_)
             | Act::ScenarioLoaded(..)
             | Act::BadSeed
-            | Act::Shelf(ShelfAct::Failed(_) | ShelfAct::Unreadable(..))
+            | Act::SavedRuns(SavedRunsAct::Failed(_) | SavedRunsAct::Unreadable(..))
     )
 }
 

@@ -11,11 +11,11 @@ impl Playground {
     /// Sets the playback speed, clamped to the slowest.
     pub(super) fn set_speed(&mut self, speed: usize) {
         self.speed = speed.min(SPEEDS.len() - 1);
-        self.keep_look();
+        self.save_view_settings();
     }
 
     /// Saves the view settings for the lifetime of the tab.
-    pub(super) fn keep_look(&self) {
+    pub(super) fn save_view_settings(&self) {
         let mut lines = vec![self.speed.to_string()];
         lines.extend(
             self.arrangements.iter().map(|(title, arranged)| format!("{}\t{title}", arrangement::to_words(arranged))),

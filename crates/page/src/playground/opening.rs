@@ -116,7 +116,7 @@ impl Playground {
 
     /// Whether the progress card is shown.
     pub(super) fn shows_progress_card(&self) -> bool {
-        self.pending_open.as_ref().is_some_and(|pending_open| pending_open.pending.is_said())
+        self.pending_open.as_ref().is_some_and(|pending_open| pending_open.pending.shows_card())
     }
 
     /// Works for one slice; returns whether to render.
@@ -139,7 +139,7 @@ impl Playground {
             }
             Slice::Opened(opened) => {
                 let message =
-                    pending_open.pending.is_said().then(|| format!("Opened {}.", pending_open.pending.what()));
+                    pending_open.pending.shows_card().then(|| format!("Opened {}.", pending_open.pending.what()));
                 if message.is_some() {
                     Self::move_focus_off_card();
                 }
@@ -175,7 +175,7 @@ impl Playground {
     pub(super) fn abandon_opening(&mut self) {
         if let Some(pending_open) = self.pending_open.take() {
             let what = pending_open.pending.what().to_owned();
-            if pending_open.pending.is_said() {
+            if pending_open.pending.shows_card() {
                 self.announce_always(format!("Stopped opening {what}."));
             }
             self.roll_back(pending_open);
@@ -188,7 +188,7 @@ impl Playground {
             self.dialog = pending_open.dialog;
         }
         Self::move_focus_off_card();
-        header::put_back(self.session().scenario(), self.session().seed());
+        header::reset_fields(self.session().scenario(), self.session().seed());
         match pending_open.trigger {
             Trigger::Page => {}
             Trigger::Link => {
@@ -202,7 +202,7 @@ impl Playground {
 
     /// Moves the focus off the progress card before it disappears.
     fn move_focus_off_card() {
-        if dom::is_there(".opening-card :focus") {
+        if dom::exists(".opening-card :focus") {
             dom::focus_later("[data-testid=stage]".to_owned());
         }
     }

@@ -77,7 +77,7 @@ impl Playground {
         }
         let passed = session.now().since(from);
         let is_full = session.check_room().is_err();
-        self.pacer.went_on(span, passed);
+        self.pacer.record_progress(span, passed);
         if is_full {
             self.play(false);
             return true;

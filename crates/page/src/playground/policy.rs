@@ -107,7 +107,7 @@ impl Playground {
         description.extend((added_servers > 0).then(|| counted(added_servers as u64, "more server")));
         let scenario = Arc::new(scenario);
         // Switching the protocol can move other settings, which an exercise may have locked.
-        if let Some(reason) = self.locked().on(&Act::Redesign(Arc::clone(&scenario), String::new())) {
+        if let Some(reason) = self.locked().on(&Act::RestartWith(Arc::clone(&scenario), String::new())) {
             return self.notify(reason, true);
         }
         let opening = Opening::like(

@@ -7,7 +7,7 @@ use replicarium_session::{Branches, StoredBranches};
 use yew::html::Scope;
 
 use super::Playground;
-use crate::act::{Act, Dialog, Kept, ShelfAct, Specimen, UnreadableRun};
+use crate::act::{Act, Dialog, FilePreview, Kept, SavedRunsAct, UnreadableRun};
 use crate::browser::shelf::{self, Entry};
 use crate::browser::{crash, dom, history, tab};
 use crate::opening::reason;
@@ -46,58 +46,58 @@ pub(super) fn save_when_hidden(page: &Scope<Playground>) -> Option<EventListener
 }
 
 impl Playground {
-    pub(super) fn on_saved_runs(&mut self, act: ShelfAct) {
+    pub(super) fn on_saved_runs(&mut self, act: SavedRunsAct) {
         match act {
-            ShelfAct::Failed(reason) => {
+            SavedRunsAct::Failed(reason) => {
                 let is_known = std::mem::replace(&mut self.save_state.has_failed, true);
                 if !is_known {
                     self.notify(format!("This browser can't save runs, so a reload will start over: {reason}."), true);
                 }
             }
-            ShelfAct::Show => {
+            SavedRunsAct::Show => {
                 self.save_now();
                 self.dialog = Some(Dialog::Runs(Kept::Asked));
                 let (act, own) = (self.act.clone(), self.save_state.id.clone());
                 wasm_bindgen_futures::spawn_local(async move {
                     let kept = shelf::list().await;
-                    act.emit(Act::Shelf(ShelfAct::Are(
+                    act.emit(Act::SavedRuns(SavedRunsAct::Are(
                         kept.map_or_else(|error| Kept::Nothing(error.to_string()), |entries| Kept::List(entries, own)),
                     )));
                 });
             }
-            ShelfAct::Are(kept) => {
+            SavedRunsAct::Are(kept) => {
                 if let Some(Dialog::Runs(shown)) = &mut self.dialog {
                     *shown = kept;
                 }
             }
-            ShelfAct::Open(id) => {
+            SavedRunsAct::Open(id) => {
                 let act = self.act.clone();
                 wasm_bindgen_futures::spawn_local(async move {
                     let read = shelf::load(&id).await.map_err(|error| error.to_string());
-                    act.emit(Act::Shelf(ShelfAct::Read(id, read.map(Option::unwrap_or_default))));
+                    act.emit(Act::SavedRuns(SavedRunsAct::Read(id, read.map(Option::unwrap_or_default))));
                 });
             }
-            ShelfAct::Read(id, read) => self.open_saved(id, read),
-            ShelfAct::Forget(id) => {
+            SavedRunsAct::Read(id, read) => self.open_saved(id, read),
+            SavedRunsAct::Forget(id) => {
                 let act = self.act.clone();
                 wasm_bindgen_futures::spawn_local(async move {
                     shelf::forget(&id).await.ok();
-                    act.emit(Act::Shelf(ShelfAct::Show));
+                    act.emit(Act::SavedRuns(SavedRunsAct::Show));
                 });
             }
-            ShelfAct::Unreadable(run, is_kept) => self.offer_unreadable(run, is_kept),
-            ShelfAct::Download(id) => {
+            SavedRunsAct::Unreadable(run, is_kept) => self.offer_unreadable(run, is_kept),
+            SavedRunsAct::Download(id) => {
                 let act = self.act.clone();
                 wasm_bindgen_futures::spawn_local(async move {
                     act.emit(match shelf::load(&id).await {
                         Ok(bytes) => download(&id, &bytes.unwrap_or_default()),
-                        Err(error) => Act::Shelf(ShelfAct::Read(id, Err(error.to_string()))),
+                        Err(error) => Act::SavedRuns(SavedRunsAct::Read(id, Err(error.to_string()))),
                     });
                 });
             }
-            ShelfAct::Fresh => {
-                self.open_session("a new run", super::opening_run(), |page, session| {
-                    page.replace_runs(tab::new_id(), Branches::new(session, super::AS_IT_WAS));
+            SavedRunsAct::Fresh => {
+                self.open_session("a new run", super::default_run(), |page, session| {
+                    page.replace_runs(tab::new_id(), Branches::new(session, super::ROOT_BRANCH_NAME));
                     page.play(true);
                 });
             }
@@ -136,10 +136,10 @@ impl Playground {
         let (act, bytes) = (self.act.clone(), self.runs.to_bytes());
         tab::remember(&entry.id);
         tab::remember_runs(&bytes);
-        self.keep_look();
+        self.save_view_settings();
         wasm_bindgen_futures::spawn_local(async move {
             if let Err(error) = shelf::keep(&entry, &bytes).await {
-                act.emit(Act::Shelf(ShelfAct::Failed(error.to_string())));
+                act.emit(Act::SavedRuns(SavedRunsAct::Failed(error.to_string())));
             }
         });
     }
@@ -170,7 +170,7 @@ impl Playground {
         let act = self.act.clone();
         wasm_bindgen_futures::spawn_local(async move {
             let is_kept = shelf::keep_unreadable(&run.id, &run.bytes).await.is_ok();
-            act.emit(Act::Shelf(ShelfAct::Unreadable(run, is_kept)));
+            act.emit(Act::SavedRuns(SavedRunsAct::Unreadable(run, is_kept)));
         });
     }
 
@@ -196,5 +196,5 @@ impl Playground {
 /// The message that downloads the bytes of a saved run.
 fn download(id: &str, bytes: &[u8]) -> Act {
     let name = format!("replicarium-run-{id}.bin");
-    Act::Download(Specimen { name, origin: "a saved run".to_owned(), content: Content::new(bytes) })
+    Act::Download(FilePreview { name, origin: "a saved run".to_owned(), content: Content::new(bytes) })
 }

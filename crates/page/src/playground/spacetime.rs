@@ -12,7 +12,7 @@ use crate::act::{Act, Export, Tab};
 use crate::browser::dom;
 use crate::faults;
 use crate::labels::{self, Shared};
-use crate::spacetime::card::Told;
+use crate::spacetime::card::EventDetails;
 use crate::spacetime::frame::Way;
 use crate::spacetime::{LaneRole, SpaceTime, SpaceTimeAct, View, bar, legend};
 use crate::stage::tools::{self, Tools};
@@ -28,14 +28,14 @@ impl Playground {
         let diagram = &mut self.diagram;
         match act {
             SpaceTimeAct::Show(view) => self.show(view),
-            SpaceTimeAct::Turn => {
+            SpaceTimeAct::ToggleView => {
                 let other = if diagram.view == View::Stage { View::SpaceTime } else { View::Stage };
                 self.show(other);
             }
             SpaceTimeAct::Look => diagram.awaits_room = false,
             SpaceTimeAct::Hover(event) => {
                 diagram.hovered = event;
-                diagram.light(self.runs.session());
+                diagram.update_highlights(self.runs.session());
             }
             SpaceTimeAct::Pin(event) => {
                 diagram.pin(event);
@@ -62,12 +62,12 @@ impl Playground {
             SpaceTimeAct::Pan(pixels) => diagram.pan(self.runs.session(), pixels),
             SpaceTimeAct::Filter(filter) => {
                 diagram.options.filter = filter;
-                diagram.light(self.runs.session());
+                diagram.update_highlights(self.runs.session());
             }
             SpaceTimeAct::Heartbeats => diagram.options.heartbeats = !diagram.options.heartbeats,
             SpaceTimeAct::Fold => diagram.options.fold = !diagram.options.fold,
-            SpaceTimeAct::Go => {
-                if let Some(at) = diagram.told.as_ref().map(|details| details.at) {
+            SpaceTimeAct::OpenMenu => {
+                if let Some(at) = diagram.details.as_ref().map(|details| details.at) {
                     return self.act(Act::Seek(at));
                 }
             }
@@ -85,8 +85,8 @@ impl Playground {
         let now_ms = dom::now_ms();
         if !self.diagram.is_shown() {
             // The timeline's flags need the losses, so keep indexing while the diagram is hidden.
-            if !self.playing || now_ms - self.diagram.made_at_ms > NOTE_EVERY_MS {
-                self.diagram.made_at_ms = now_ms;
+            if !self.playing || now_ms - self.diagram.built_at_ms > NOTE_EVERY_MS {
+                self.diagram.built_at_ms = now_ms;
                 self.diagram.note(self.runs.session());
             }
             return;
@@ -94,10 +94,10 @@ impl Playground {
         if self.diagram.awaits_room {
             return;
         }
-        if self.playing && now_ms - self.diagram.made_at_ms < DRAW_EVERY_MS && self.diagram.picture.is_some() {
+        if self.playing && now_ms - self.diagram.built_at_ms < DRAW_EVERY_MS && self.diagram.picture.is_some() {
             return;
         }
-        self.diagram.made_at_ms = now_ms;
+        self.diagram.built_at_ms = now_ms;
         let Some(room) = self.room.cast::<Element>() else { return };
         let width = f64::from(room.client_width()).max(280.0);
         // On a phone the whole page scrolls, so the diagram's height is unlimited.
@@ -108,8 +108,8 @@ impl Playground {
             let act = self.act.clone();
             Timeout::new(0, move || act.emit(Act::SpaceTime(SpaceTimeAct::Look))).forget();
         }
-        if let Some(details) = self.diagram.told.as_ref().filter(|_| self.diagram.pinned != before) {
-            self.unspoken.push(details.in_short());
+        if let Some(details) = self.diagram.details.as_ref().filter(|_| self.diagram.pinned != before) {
+            self.unspoken.push(details.summary());
             self.speak();
         }
         self.take_moment();
@@ -121,7 +121,7 @@ impl Playground {
             self.moments.clear();
             return;
         }
-        let details = self.diagram.told.as_deref();
+        let details = self.diagram.details.as_deref();
         self.moments.show(self.runs.session(), details, self.scene.frame());
     }
 
@@ -134,7 +134,7 @@ impl Playground {
             }
             (View::SpaceTime, View::Stage) => {
                 self.moments.clear();
-                if dom::is_there("[data-testid=spacetime]:focus") {
+                if dom::exists("[data-testid=spacetime]:focus") {
                     dom::focus_later("[data-testid=view-stage]".to_owned());
                 }
                 // Keep the tab if the user chose another one meanwhile.
@@ -171,14 +171,15 @@ impl Playground {
             self.unspoken.push(found.sentence);
             self.speak();
         }
-        self.diagram.light(self.runs.session());
+        self.diagram.update_highlights(self.runs.session());
     }
 
     pub(super) fn view_bar(&self) -> Html {
         let heartbeats = self.diagram.picture.as_ref().map_or(0, |picture| picture.heartbeats);
         let adjustments = self.adjustments();
         // In a large cluster, following a single update isn't useful.
-        let beside = tools::many(&self.scene.scene, &adjustments, &self.act).unwrap_or_else(|| self.ripple());
+        let beside =
+            tools::heat_map_toggle(&self.scene.scene, &adjustments, &self.act).unwrap_or_else(|| self.ripple());
         let reset = (!adjustments.zones.is_empty() || !adjustments.offsets.is_empty()).then(|| tools::reset(&self.act));
         html! {
             <bar::ViewBar key="view-bar" view={self.diagram.view} options={self.diagram.options} {heartbeats} act={self.act.clone()}>
@@ -214,7 +215,7 @@ impl Playground {
                 let left_out = self.diagram.picture.as_ref().and_then(|picture| picture.left_out.as_ref());
                 // On layouts where the pane is far below, the summary appears under the diagram.
                 let summary = self.pinned_details().map(|details| {
-                    html! { <p key="found" class="found" data-testid="spacetime-found">{ details.in_short() }</p> }
+                    html! { <p key="found" class="found" data-testid="spacetime-found">{ details.summary() }</p> }
                 });
                 let legend = legend::draw(left_out, self.session().description());
                 html! { <div key="foot" class="spacetime-foot">{ for summary }{ legend }</div> }
@@ -223,8 +224,8 @@ impl Playground {
     }
 
     /// The details of the pinned event, while the diagram is shown.
-    pub(super) fn pinned_details(&self) -> Option<Shared<Told>> {
-        self.diagram.told.clone().filter(|_| self.diagram.is_shown())
+    pub(super) fn pinned_details(&self) -> Option<Shared<EventDetails>> {
+        self.diagram.details.clone().filter(|_| self.diagram.is_shown())
     }
 
     /// When a server became or stopped being the primary, unless it has been the primary from the start.

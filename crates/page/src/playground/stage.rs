@@ -19,7 +19,7 @@ impl Playground {
         let adjustments = self.arrangements.entry(title).or_default();
         let zones = adjustments.order(&self.scene.scene);
         arrangement::apply(adjustments, step, zones);
-        self.keep_look();
+        self.save_view_settings();
     }
 
     /// Makes the stages read the page's colours again.

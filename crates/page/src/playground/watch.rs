@@ -6,7 +6,7 @@ use replicarium_engine::world::View;
 
 use super::Playground;
 use crate::act::Tab;
-use crate::broken::Broken;
+use crate::broken::ViolationView;
 use crate::browser::dom;
 use crate::labels::Shared;
 use crate::panes::figures::Figures;
@@ -51,7 +51,7 @@ impl Playground {
 
     /// Records the invariant violations so far, and reports the new ones.
     pub(super) fn judge(&mut self) {
-        let Some(broken) = Broken::news(self.session(), &self.broken) else { return };
+        let Some(broken) = ViolationView::news(self.session(), &self.broken) else { return };
         let sentences: Vec<String> = broken
             .iter()
             .skip(self.broken.len())

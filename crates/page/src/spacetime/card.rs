@@ -11,7 +11,7 @@ use crate::labels::Shared;
 
 /// The details of an event.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Told {
+pub(crate) struct EventDetails {
     pub(crate) event: EventId,
     pub(crate) at: Time,
     clock: String,
@@ -30,7 +30,7 @@ pub(crate) struct Told {
     lost: Option<(String, String, Time)>,
 }
 
-impl Told {
+impl EventDetails {
     pub(crate) fn new(causality: &Causality, session: &Session, event: EventId) -> Option<Self> {
         let found = causality.event(session, event)?;
         let (links, left_out) = causality.told(session, event);
@@ -63,7 +63,7 @@ impl Told {
     }
 }
 
-impl Told {
+impl EventDetails {
     /// Whether these are the current details of `event`, apart from later effects. If so, its past needn't be analysed
     /// again.
     pub(crate) fn is_of(&self, event: EventId, causality: &Causality) -> bool {
@@ -76,7 +76,7 @@ impl Told {
     }
 
     /// The event's description and the conclusion about its past, as one text.
-    pub(crate) fn in_short(&self) -> String {
+    pub(crate) fn summary(&self) -> String {
         let Conclusion { headline, details } = &self.conclusion;
         let parts = [&self.sentence, headline].into_iter().chain(details).filter(|part| !part.is_empty());
         parts.map(String::as_str).collect::<Vec<_>>().join(" ")
@@ -85,7 +85,7 @@ impl Told {
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    pub(crate) told: Shared<Told>,
+    pub(crate) told: Shared<EventDetails>,
     pub(crate) act: Callback<Act>,
 }
 
@@ -132,7 +132,7 @@ pub(crate) fn EventCard(Props { told, act }: &Props) -> Html {
             <div key="buttons" class="event-buttons">
                 <button key="cause" disabled={!told.has_cause} data-testid="spacetime-cause" onclick={on(|| SpaceTimeAct::Cause)}><kbd>{ "←" }</kbd>{ " Cause" }</button>
                 <button key="effect" disabled={!told.has_effect} data-testid="spacetime-effect" onclick={on(|| SpaceTimeAct::Effect)}><kbd>{ "→" }</kbd>{ " Effect" }</button>
-                <button key="go" data-testid="spacetime-go" onclick={on(|| SpaceTimeAct::Go)}><kbd>{ "Enter" }</kbd>{ " Go to this moment" }</button>
+                <button key="go" data-testid="spacetime-go" onclick={on(|| SpaceTimeAct::OpenMenu)}><kbd>{ "Enter" }</kbd>{ " Go to this moment" }</button>
                 <button key="release" data-testid="spacetime-release" onclick={on(|| SpaceTimeAct::Release)}><kbd>{ "Esc" }</kbd>{ " Back to now" }</button>
                 { for why }
             </div>

@@ -230,7 +230,7 @@ fn key(key: &str) -> Option<SpaceTimeAct> {
         "ArrowRight" => SpaceTimeAct::Effect,
         "ArrowUp" => SpaceTimeAct::Lane(false),
         "ArrowDown" => SpaceTimeAct::Lane(true),
-        "Enter" => SpaceTimeAct::Go,
+        "Enter" => SpaceTimeAct::OpenMenu,
         "Escape" => SpaceTimeAct::Release,
         "+" | "=" => SpaceTimeAct::Zoom(true),
         "-" | "−" => SpaceTimeAct::Zoom(false),

@@ -6,7 +6,7 @@ use replicarium_session::{Session, Visit};
 use replicarium_stage::scene::{Detail, Scene};
 use yew::prelude::*;
 
-use super::card::Told;
+use super::card::EventDetails;
 use crate::act::Act;
 use crate::labels::{Shared, clock};
 use crate::stage::LabStage;
@@ -35,22 +35,22 @@ pub(crate) struct Moments {
 impl Moments {
     /// Shows the moment of the selected event, or the present. The replay to a past moment takes several
     /// [steps](Self::step), and the previous moment stays until it is done.
-    pub(crate) fn show(&mut self, session: &Session, told: Option<&Told>, present: Frame) {
-        let event = told.map(|told| told.event);
+    pub(crate) fn show(&mut self, session: &Session, details: Option<&EventDetails>, present: Frame) {
+        let event = details.map(|details| details.event);
         self.visit.take_if(|(to, _)| Some(*to) != event);
         let shown = self.shown.as_ref().filter(|shown| shown.event == event);
-        let (frame, marked) = match told {
+        let (frame, marked) = match details {
             None if shown.is_some_and(|shown| shown.frame == present) => return,
             None => (present, Vec::new()),
             Some(_) if shown.is_some() => return,
-            Some(told) => {
-                let (_, visit) = self.visit.get_or_insert_with(|| (told.event, session.visit(told.at)));
+            Some(details) => {
+                let (_, visit) = self.visit.get_or_insert_with(|| (details.event, session.visit(details.at)));
                 if !visit.is_there() {
                     return;
                 }
-                let frame = frame_of(told, visit.session());
+                let frame = frame_of(details, visit.session());
                 self.visit = None;
-                (frame, told.places.clone())
+                (frame, details.places.clone())
             }
         };
         let (handle, start) = (self.handle.clone(), session.start());
@@ -75,9 +75,9 @@ impl Moments {
 }
 
 /// The stage with only the copies that the event names, if it names any.
-fn frame_of(told: &Told, session: &Session) -> Frame {
+fn frame_of(details: &EventDetails, session: &Session) -> Frame {
     let mut view = session.view();
-    let is_named = |name: &str| told.sentences().any(|sentence| sentence.contains(name));
+    let is_named = |name: &str| details.sentences().any(|sentence| sentence.contains(name));
     if view.servers.iter().flat_map(|server| &server.copies).any(|copy| is_named(&copy.name)) {
         view.servers.iter_mut().for_each(|server| server.copies.retain(|copy| is_named(&copy.name)));
     }

@@ -5,7 +5,7 @@ use replicarium_session::Session;
 use replicarium_session::analysis::Causality;
 
 use super::View;
-use super::card::Told;
+use super::card::EventDetails;
 use super::options::Options;
 use super::picture::Picture;
 use super::trace::Trace;
@@ -61,7 +61,7 @@ struct Playback {
 
 /// The state of the diagram.
 #[derive(Default)]
-pub(crate) struct Diagrammer {
+pub(crate) struct DiagramState {
     pub(crate) view: View,
     pub(crate) options: Options,
     /// Whether an exercise asks a question that the diagram would give away.
@@ -79,16 +79,16 @@ pub(crate) struct Diagrammer {
     tip: Option<EventId>,
     inputs: Option<PictureInputs>,
     last_playback: Playback,
-    pub(crate) made_at_ms: f64,
+    pub(crate) built_at_ms: f64,
     pub(crate) picture: Option<Shared<Picture>>,
     pub(crate) pinned_trace: Option<Shared<Trace>>,
     pub(crate) hovered_trace: Option<Shared<Trace>>,
-    pub(crate) told: Option<Shared<Told>>,
+    pub(crate) details: Option<Shared<EventDetails>>,
     /// The last known event when `told` was built.
     told_from: Option<EventId>,
 }
 
-impl Diagrammer {
+impl DiagramState {
     pub(crate) fn is_shown(&self) -> bool {
         self.view == View::SpaceTime
     }
@@ -132,13 +132,13 @@ impl Diagrammer {
             }
             self.picture = Some(Shared::new(Picture::new(diagram, self.options, anchor, session, room)));
             self.inputs = Some(inputs);
-            self.light(session);
+            self.update_highlights(session);
         }
         more
     }
 
     /// Updates the highlights for the pinned and the hovered event.
-    pub(crate) fn light(&mut self, session: &Session) {
+    pub(crate) fn update_highlights(&mut self, session: &Session) {
         let Some(picture) = self.picture.clone() else { return };
         let with_future = self.options.filter == super::options::Filter::PastAndFuture;
         let how = (self.options.heartbeats, with_future);
@@ -146,14 +146,14 @@ impl Diagrammer {
         let (pinned, hovered) = (self.pinned.map(trace), self.hovered.map(trace));
         let known = self.causality.last(session);
         let has_details = |event| {
-            let told = self.told.as_ref().filter(|told| told.is_of(event, &self.causality));
-            told.is_some_and(|told| told.has_effect || self.told_from == known)
+            let details = self.details.as_ref().filter(|details| details.is_of(event, &self.causality));
+            details.is_some_and(|details| details.has_effect || self.told_from == known)
         };
         if !self.pinned.is_some_and(has_details) {
             self.told_from = known;
-            let told = self.pinned.and_then(|event| Told::new(&self.causality, session, event));
-            if told.as_ref() != self.told.as_deref() {
-                self.told = told.map(Shared::new);
+            let details = self.pinned.and_then(|event| EventDetails::new(&self.causality, session, event));
+            if details.as_ref() != self.details.as_deref() {
+                self.details = details.map(Shared::new);
             }
         }
         (self.pinned_trace, self.hovered_trace) = (pinned, hovered);
@@ -162,7 +162,7 @@ impl Diagrammer {
     pub(crate) fn pin(&mut self, event: Option<EventId>) {
         (self.pinned, self.tip) = (event, event);
         if event.is_none() {
-            (self.pinned_trace, self.told) = (None, None);
+            (self.pinned_trace, self.details) = (None, None);
         }
     }
 

@@ -15,7 +15,7 @@ use crate::locks::Locks;
 use crate::pieces;
 use crate::stage::arrangement::Move;
 use crate::stage::service;
-use crate::stage::target::{Go, Target};
+use crate::stage::target::{OpenMenu, Target};
 
 /// One menu item.
 pub(crate) struct Item {
@@ -57,7 +57,7 @@ pub(crate) struct MenuContext<'a> {
     /// The zones in their order on the stage.
     pub(crate) zones: &'a [ZoneId],
     pub(crate) act: &'a Callback<Act>,
-    pub(crate) go: &'a Go,
+    pub(crate) go: &'a OpenMenu,
     pub(crate) locks: &'a Locks,
 }
 
@@ -267,7 +267,7 @@ impl MenuContext<'_> {
     fn copy(&self, server: &ServerView, copy: &CopyView) -> Menu {
         let badge = labels::copy_badge(copy);
         let state = if badge.is_empty() { "fresh" } else { badge };
-        let specimen = crate::specimen::specimen(server.id, copy, self.view);
+        let file_preview = crate::file_preview::file_preview(server.id, copy, self.view);
         let (view_hint, download_hint) = if pieces::is_shard(copy, self.view) {
             ("view this shard", "this shard, not the file")
         } else {
@@ -280,8 +280,8 @@ impl MenuContext<'_> {
         let read = Command::Read { file: copy.name.clone(), from: ReadFrom::Server(server.id) };
         let rot = Command::Rot { server: server.id, file: copy.name.clone(), bit: 77 };
         let mut items = vec![
-            self.item("open-copy", "Open", view_hint, vec![Act::Open(Dialog::Preview(specimen.clone()))]),
-            self.item("download-copy", "Download", download_hint, vec![Act::Download(specimen)]),
+            self.item("open-copy", "Open", view_hint, vec![Act::Open(Dialog::Preview(file_preview.clone()))]),
+            self.item("download-copy", "Download", download_hint, vec![Act::Download(file_preview)]),
             self.apply("read-copy", format!("Read it from {}", server.id), read_hint, read),
             self.item("overwrite-copy", "Write a new version", write_hint, vec![Act::Overwrite(copy.file)]),
         ];
@@ -315,7 +315,7 @@ impl MenuContext<'_> {
                 _ => {}
             }
         }
-        let ailments = labels::link_ailments(link.quality).join(", ");
+        let ailments = labels::link_faults(link.quality).join(", ");
         let about = match (link.cut, ailments.is_empty()) {
             (true, _) => "cut".to_owned(),
             (false, true) => "whole".to_owned(),

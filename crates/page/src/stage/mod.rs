@@ -1,12 +1,12 @@
 //! The shared stage with the lab's tools on top: menus, dragging and partitions.
 
 pub(crate) mod arrangement;
+mod boundary;
 mod component;
 mod drag;
 pub(crate) mod handle;
 mod legend;
 mod menu;
-mod parting;
 pub(crate) mod picture;
 mod popover;
 pub(crate) mod ripple;

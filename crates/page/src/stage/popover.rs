@@ -13,7 +13,7 @@ use crate::locks::Locks;
 use crate::stage::arrangement::Move;
 use crate::stage::handle::Frame;
 use crate::stage::menu::{self, Item, MenuContext, Section};
-use crate::stage::target::{Go, Target};
+use crate::stage::target::{OpenMenu, Target};
 
 const WIDTH: f64 = 264.0;
 /// The menu's distance from its target, and from the window's edges.
@@ -29,7 +29,7 @@ pub(crate) struct Props {
     pub(crate) zones: Vec<ZoneId>,
     /// The menu follows its target when these change.
     pub(crate) bounds: Option<Rect>,
-    pub(crate) go: Go,
+    pub(crate) go: OpenMenu,
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
 }
@@ -149,7 +149,7 @@ impl Popover {
     }
 }
 
-fn draw_section(section: Section, go: &Go) -> Html {
+fn draw_section(section: Section, go: &OpenMenu) -> Html {
     let Section { title, items } = section;
     let role = if items.iter().any(|item| item.present.is_some()) { "radiogroup" } else { "group" };
     html! {
@@ -162,7 +162,7 @@ fn draw_section(section: Section, go: &Go) -> Html {
     }
 }
 
-fn draw_item(item: Item, go: &Go) -> Html {
+fn draw_item(item: Item, go: &OpenMenu) -> Html {
     let Item { slug, title, hint, key, danger, present, keeps_open, is_locked, run } = item;
     let go = go.clone();
     let onclick = Callback::from(move |_: MouseEvent| {

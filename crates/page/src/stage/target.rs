@@ -8,7 +8,7 @@ use yew::{Callback, TargetCast as _};
 use super::handle::Frame;
 
 /// Opens the menu of a target, or closes the open one.
-pub(crate) type Go = Callback<Option<Target>>;
+pub(crate) type OpenMenu = Callback<Option<Target>>;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Target {

@@ -96,7 +96,7 @@ impl Component for Tools {
 }
 
 /// The toggle between boxes and a heat map, or `None` if the layout offers no choice.
-pub(crate) fn many(scene: &Scene, adjustments: &Adjustments, act: &Callback<Act>) -> Option<Html> {
+pub(crate) fn heat_map_toggle(scene: &Scene, adjustments: &Adjustments, act: &Callback<Act>) -> Option<Html> {
     if scene.topology != Topology::Crowd || scene.cards.len() > MOST_BOXES {
         return None;
     }

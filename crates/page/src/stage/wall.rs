@@ -8,7 +8,7 @@ use replicarium_stage::layout::{Layout, number};
 
 use crate::geometry::{Point, Rect};
 use crate::labels;
-use crate::stage::parting;
+use crate::stage::boundary;
 
 /// A wall between some nodes and all the others.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,7 +26,7 @@ pub(crate) struct Wall {
 
 impl Wall {
     /// A short list of the nodes behind the wall.
-    pub(crate) fn who(&self) -> String {
+    pub(crate) fn side_label(&self) -> String {
         let names: Vec<String> = self.side.iter().map(|node| labels::node_slug(*node)).collect();
         match names.as_slice() {
             [first, second, third, _, more @ ..] => format!("{first}, {second}, {third} and {} more", more.len() + 1),
@@ -142,7 +142,7 @@ fn lines(side: &[NodeId], view: &View, layout: &Layout) -> Option<Vec<Vec<Point>
         |line: &Vec<Point>| !layout.nodes.iter().any(|node| node.rect.grown(4.0).is_crossed_by(line[0], line[1]));
     let straight = straight(&behind, &before, layout).filter(is_clear);
     Some(straight.map_or_else(
-        || parting::between(&behind, &before, (layout.bounds.width, layout.bounds.height)),
+        || boundary::between(&behind, &before, (layout.bounds.width, layout.bounds.height)),
         |line| vec![line],
     ))
 }

@@ -40,7 +40,7 @@ pub(super) fn Walls(Props { view, layout, start, act }: &Props) -> Html {
     let walls = wall::walls(view, layout).into_iter().map(|wall| {
         let points = |line: &Vec<Point>| line.iter().map(|at| format!("{:.1} {:.1}", at.x, at.y)).collect::<Vec<_>>();
         let d = wall.lines.iter().map(|line| format!("M{}", points(line).join(" L"))).collect::<Vec<_>>().join(" ");
-        let title = format!("{} {}", wall.who(), wall.effect);
+        let title = format!("{} {}", wall.side_label(), wall.effect);
         let since = wall.since.map_or_else(String::new, |since| format!("since {} · ", labels::clock(since, *start)));
         let width = (text_width(&title).max(text_width(&since) * 0.8 + 28.0) + 16.0).min(layout.bounds.width / 2.0);
         let commands = wall.heal(view);

@@ -6,7 +6,7 @@ use replicarium_session::analysis::{Causality, Loss};
 use yew::prelude::*;
 
 use crate::act::Act;
-use crate::broken::Broken;
+use crate::broken::ViolationView;
 use crate::labels;
 use crate::time::track::Scale;
 
@@ -43,7 +43,7 @@ pub(crate) struct Flag {
 }
 
 /// A run's flags in time order, from the same data as the space-time diagram and the list of invariants.
-pub(crate) fn flags(session: &Session, causality: &Causality, broken: &[Broken]) -> Vec<Flag> {
+pub(crate) fn flags(session: &Session, causality: &Causality, broken: &[ViolationView]) -> Vec<Flag> {
     let losses = causality.losses().iter().flat_map(|loss| of_loss(session, causality, loss));
     let promises = broken.iter().map(|one| Flag {
         at: one.at,

@@ -94,7 +94,7 @@ impl Pacer {
 
     /// Records that a frame advanced `by` out of the requested `due`. A shortfall is not made up later: the clock slows
     /// down, and the frame rate is kept.
-    pub(crate) fn went_on(&mut self, due: Span, by: Span) {
+    pub(crate) fn record_progress(&mut self, due: Span, by: Span) {
         // A frame's time fits a float exactly.
         #[allow(clippy::cast_precision_loss)]
         let share = by.as_micros() as f64 / due.as_micros().max(1) as f64;
@@ -158,13 +158,13 @@ mod tests {
     fn the_behind_flag_has_hysteresis() {
         let mut pacer = Pacer::default();
         let due = Span::from_millis(16);
-        pacer.went_on(due, Span::from_millis(4));
+        pacer.record_progress(due, Span::from_millis(4));
         assert!(!pacer.is_behind(), "one slow frame is none");
-        pacer.went_on(due, Span::from_millis(4));
+        pacer.record_progress(due, Span::from_millis(4));
         assert!(pacer.is_behind());
-        pacer.went_on(due, due);
+        pacer.record_progress(due, due);
         assert!(pacer.is_behind(), "one good frame is not enough");
-        (0..30).for_each(|_| pacer.went_on(due, due));
+        (0..30).for_each(|_| pacer.record_progress(due, due));
         assert!(!pacer.is_behind());
     }
 

@@ -98,7 +98,7 @@ pub(crate) struct Timeline {
     /// The last lines of the log, oldest first.
     pub(crate) lines: Shared<Vec<Rc<Line>>>,
     /// The lines at which a server went down or an epoch began, up to the current time.
-    pub(crate) falls: Shared<Vec<Rc<Line>>>,
+    pub(crate) failure_lines: Shared<Vec<Rc<Line>>>,
     pub(crate) track: Shared<Track>,
     /// The position of the seek slider.
     pub(crate) at: Time,
@@ -142,7 +142,7 @@ impl Timeline {
     pub(crate) fn new(session: &Session) -> Self {
         let mut timeline = Self {
             lines: Shared::new(Vec::new()),
-            falls: Shared::new(Vec::new()),
+            failure_lines: Shared::new(Vec::new()),
             track: Shared::new(Track::default()),
             at: session.now(),
             all: false,
@@ -186,9 +186,9 @@ impl Timeline {
             self.read_to = last.at;
         }
         let last = events.last_id();
-        let falls = self.known_falls.partition_point(|line| Some(line.id) <= last);
-        if falls != self.falls.len() {
-            self.falls = Shared::new(self.known_falls[..falls].to_vec());
+        let failure_lines = self.known_falls.partition_point(|line| Some(line.id) <= last);
+        if failure_lines != self.failure_lines.len() {
+            self.failure_lines = Shared::new(self.known_falls[..failure_lines].to_vec());
         }
         self.publish(session, due);
         announcements
@@ -387,16 +387,19 @@ mod tests {
             assert!(timeline.refresh(&session, Due::ALL).is_empty(), "what is old is no news");
             assert!((1..=READ_AT_ONCE).contains(&(timeline.read - before)));
         }
-        assert_eq!((&*timeline.falls, &timeline.track.bands), (&*follower.falls, &follower.track.bands));
+        assert_eq!(
+            (&*timeline.failure_lines, &timeline.track.bands),
+            (&*follower.failure_lines, &follower.track.bands)
+        );
         let marks = timeline.track.clone();
         for to in [start, end, start + Span::from_millis(70), end] {
             session.seek(to);
             assert!(!timeline.is_behind(&session), "{to}");
             timeline.refresh(&session, Due::ALL);
             assert_eq!((timeline.read, &*timeline.track), (all, &*marks));
-            assert!(timeline.falls.iter().all(|line| line.at <= to));
+            assert!(timeline.failure_lines.iter().all(|line| line.at <= to));
         }
-        assert_eq!(*timeline.falls, *follower.falls);
+        assert_eq!(*timeline.failure_lines, *follower.failure_lines);
     }
 
     #[test]

@@ -12,7 +12,7 @@ use crate::time::outcome::BranchOutcome;
 use crate::time::speed;
 use crate::time::timeline::Track;
 use crate::time::track::{self, Scale};
-use crate::time::tree::{Tree, Twig};
+use crate::time::tree::{BranchRow, Tree};
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -34,7 +34,7 @@ pub(crate) struct Props {
     /// The losses and violated guarantees, shown above the track.
     pub(crate) flags: Shared<Vec<Flag>>,
     /// The branches, if there are several.
-    pub(crate) tree: Shared<Vec<Twig>>,
+    pub(crate) tree: Shared<Vec<BranchRow>>,
     /// The outcome of the current branch, if known.
     pub(crate) outcome: BranchOutcome,
     /// The time ranges that the space-time diagram shows.

@@ -17,7 +17,7 @@ use crate::time::track::{self, Scale};
 
 /// A branch as the tree shows it.
 #[derive(Clone, PartialEq)]
-pub(crate) struct Twig {
+pub(crate) struct BranchRow {
     pub(crate) id: BranchId,
     pub(crate) name: String,
     pub(crate) is_current: bool,
@@ -30,7 +30,7 @@ pub(crate) struct Twig {
     pub(crate) outcome: BranchOutcome,
 }
 
-impl Twig {
+impl BranchRow {
     /// The time at which the branch forked, or its start if it has no parent.
     fn begin(&self) -> Time {
         self.fork.map_or(self.start, |(_, at)| at)
@@ -39,7 +39,7 @@ impl Twig {
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    pub(crate) twigs: Shared<Vec<Twig>>,
+    pub(crate) twigs: Shared<Vec<BranchRow>>,
     /// The track of the current branch.
     pub(crate) track: Shared<Track>,
     /// The flags of the current branch.
@@ -126,7 +126,7 @@ impl Tree {
         self.menu.as_ref().is_some_and(|(open, _)| *open == branch)
     }
 
-    fn row(&self, ctx: &Context<Self>, twig: &Twig, place: usize) -> Html {
+    fn row(&self, ctx: &Context<Self>, twig: &BranchRow, place: usize) -> Html {
         let Props { twigs, track, flags, end, outcome, scale, now, seek, act, .. } = ctx.props();
         let id = twig.id;
         let number = id.0.to_string();
@@ -173,7 +173,7 @@ impl Tree {
         }
     }
 
-    fn name_field(&self, ctx: &Context<Self>, twig: &Twig) -> Html {
+    fn name_field(&self, ctx: &Context<Self>, twig: &BranchRow) -> Html {
         let id = twig.id;
         let keep = ctx.link().callback(move |event: KeyboardEvent| {
             let field: HtmlInputElement = event.target_unchecked_into();
@@ -193,7 +193,7 @@ impl Tree {
     }
 }
 
-fn menu(ctx: &Context<Tree>, twig: &Twig) -> Html {
+fn menu(ctx: &Context<Tree>, twig: &BranchRow) -> Html {
     let id = twig.id;
     let rename = ctx.link().callback(move |_: MouseEvent| Msg::Rename(id));
     let delete = {
@@ -224,7 +224,7 @@ fn menu(ctx: &Context<Tree>, twig: &Twig) -> Html {
 }
 
 /// The line from the parent's track down to the branch's own.
-fn fork_line(twigs: &[Twig], twig: &Twig, place: usize, scale: Scale) -> Html {
+fn fork_line(twigs: &[BranchRow], twig: &BranchRow, place: usize, scale: Scale) -> Html {
     let parent = twig.fork.and_then(|(parent, at)| Some((twigs.iter().position(|other| other.id == parent)?, at)));
     let style = parent
         .filter(|(above, _)| *above < place)

@@ -46,13 +46,13 @@ impl Due {
 
 /// When each part was last updated, in milliseconds since the page was opened. `None` makes all of them due.
 #[derive(Debug, Default)]
-pub(crate) struct Turns {
+pub(crate) struct UpdateThrottle {
     last_ms: Option<[f64; Topic::ALL.len()]>,
     /// The time of the previous frame.
     frame_ms: f64,
 }
 
-impl Turns {
+impl UpdateThrottle {
     /// Makes all parts due in the next frame.
     pub(crate) fn hurry(&mut self) {
         self.last_ms = None;
@@ -88,7 +88,7 @@ mod tests {
 
     /// The update times of each part during one second of frames, `frame_ms` apart.
     fn second(frame_ms: f64, is_crowded: bool) -> [Vec<f64>; 3] {
-        let mut turns = Turns::default();
+        let mut turns = UpdateThrottle::default();
         let mut all = [const { Vec::new() }; 3];
         let mut now_ms = 1_000.0;
         while now_ms < 2_000.0 {
@@ -130,7 +130,7 @@ mod tests {
 
     #[test]
     fn after_a_long_frame_they_take_turns_again() {
-        let mut turns = Turns::default();
+        let mut turns = UpdateThrottle::default();
         turns.at(1_000.0, false);
         assert_eq!(turns.at(1_400.0, false), Due::ALL);
         for frame in 1..60 {
@@ -148,7 +148,7 @@ mod tests {
 
     #[test]
     fn a_user_action_updates_everything_at_once() {
-        let mut turns = Turns::default();
+        let mut turns = UpdateThrottle::default();
         assert_eq!(turns.at(1_000.0, false), Due::ALL);
         assert!(turns.at(1_016.0, false).is_none());
         turns.hurry();

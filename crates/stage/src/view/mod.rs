@@ -25,7 +25,7 @@ use crate::geometry::Point;
 use crate::layout::{Adjustments, Input, Layout};
 use crate::painter::Painter;
 use crate::scene::{Card, Scene};
-use crate::size::Watched;
+use crate::size::SizeObserver;
 
 /// The style sheets of the stage.
 pub const STYLES: [&str; 3] = [include_str!("stage.css"), include_str!("quorums.css"), crate::logs::STYLES];
@@ -39,7 +39,7 @@ pub struct Stage {
     room: NodeRef,
     canvas: NodeRef,
     size: (f64, f64),
-    watched: Option<Watched>,
+    watched: Option<SizeObserver>,
     layout: Option<(Input, Rc<Layout>)>,
     painter: Painter,
 }
@@ -120,7 +120,7 @@ impl Stage {
                 let resized = resized.clone();
                 gloo::timers::callback::Timeout::new(0, move || resized.emit(())).forget();
             };
-            self.watched = Watched::new(room.clone(), later);
+            self.watched = SizeObserver::new(room.clone(), later);
         }
         let Some(layout) = self.layout() else {
             if room.client_width().min(room.client_height()) > 0 {

@@ -26,7 +26,8 @@ const ACTIONS: [&str; 13] = [
 /// The hint of a settled session, if it is wrong.
 fn mistake(session: &Session) -> Option<String> {
     let view = session.view();
-    let Next { sentence, button } = hint(session.scenario(), &view, &Timeline::new(session).falls, session.start());
+    let Next { sentence, button } =
+        hint(session.scenario(), &view, &Timeline::new(session).failure_lines, session.start());
     let command = button.map(|(_, step)| match step {
         Step::Read(file) => Command::Read { file, from: ReadFrom::Primary },
         Step::Restart(server) => Command::Restart { server },

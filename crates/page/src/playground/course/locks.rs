@@ -11,7 +11,7 @@ impl Playground {
     pub(in crate::playground) fn locks(&self) -> Classes {
         let Some(opened) = self.opened() else { return Classes::new() };
         let watched = opened.exercise.kind.is_of_questions().then(|| "locks-all".to_owned());
-        let unexplained = opened.lock_on_explanations().map(|_| "locks-why".to_owned());
+        let unexplained = opened.explanation_lock().map(|_| "locks-why".to_owned());
         watched.into_iter().chain(unexplained).chain(["exercising".to_owned()]).collect()
     }
 
@@ -28,7 +28,7 @@ impl Playground {
 
     /// Whether the run's explanations are still locked.
     pub(in crate::playground) fn hides_explanations(&self) -> bool {
-        self.opened().is_some_and(|opened| opened.lock_on_explanations().is_some())
+        self.opened().is_some_and(|opened| opened.explanation_lock().is_some())
     }
 
     /// The note below the locked tools.

@@ -3,16 +3,16 @@
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{CopyView, View};
 
-use crate::act::Specimen;
+use crate::act::FilePreview;
 use crate::labels;
 use crate::pieces::{is_shard, version};
 
 /// A copy to preview or download. A shard gets its own extension, so that no program mistakes it for the file.
-pub(crate) fn specimen(server: ServerId, copy: &CopyView, view: &View) -> Specimen {
+pub(crate) fn file_preview(server: ServerId, copy: &CopyView, view: &View) -> FilePreview {
     let badge = labels::copy_badge(copy);
     let origin = format!("{} on {server}, {}", version(copy, view), if badge.is_empty() { "fresh" } else { badge });
     let name = if is_shard(copy, view) { format!("{}.{server}.shard", copy.name) } else { copy.name.clone() };
-    Specimen { name, origin, content: copy.content.clone() }
+    FilePreview { name, origin, content: copy.content.clone() }
 }
 
 #[cfg(test)]
@@ -30,7 +30,7 @@ mod tests {
             let mut session = Session::new(scenario, scenario.seed);
             session.advance(session.start() + Span::from_millis(100));
             let view = session.view();
-            assert_eq!(specimen(view.servers[0].id, &view.servers[0].copies[0], &view).name, expected);
+            assert_eq!(file_preview(view.servers[0].id, &view.servers[0].copies[0], &view).name, expected);
         }
     }
 }
