@@ -227,7 +227,7 @@ test("a Raft figure shows its timers and logs, and takes a forced timeout and a 
   const page = await article(figure('scenario="raft-election" autoplay="false"'), { width: 340, height: 400, css: "replicarium-figure { height: 400px }" });
   await page.getByTestId("log-S5").waitFor();
   assert.deepEqual(await misplaced(page.locator("replicarium-figure")), []);
-  assert.ok(await page.getByTestId("server-S3").evaluate((server) => parseFloat(server.style.getPropertyValue("--timer")) > 0));
+  assert.ok(await page.getByTestId("server-S3").locator(".timer").evaluate((timer) => parseFloat(timer.style.getPropertyValue("--timer")) > 0));
   await assertAccessible(page);
   await tabTo(page, "timeout-S3");
   await page.keyboard.press("Enter");

@@ -39,7 +39,7 @@ const WASM_BUILD: [&str; 7] = [
 const PORTABLE: [&str; 4] = ["--test", "portable", "--test", "solution"];
 
 /// Selects the page tests, without the screenshots and the measurements.
-const PAGE_TESTS: [&str; 5] = ["--include-ignored", "--skip", "shots", "--skip", "speed"];
+const PAGE_TESTS: [&str; 5] = ["--include-ignored", "--skip", "shots", "--skip", "speed_of"];
 
 const NOT_SET_UP: &str = "the set-up failed; above it says what is missing and how to get it";
 

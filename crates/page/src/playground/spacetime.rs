@@ -209,6 +209,7 @@ impl Playground {
             View::Stage => html! {
                 <Tools key="tools" can_heal={faults::is_anything_to_heal(&self.scene.still)}
                     service={crate::stage::service::only(&self.scene.still)}
+                    protocol={self.scene.scene.protocol} topology={self.scene.scene.topology}
                     locks={self.locked()} act={self.act.clone()} />
             },
             View::SpaceTime => {

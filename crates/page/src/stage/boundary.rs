@@ -6,8 +6,8 @@ use crate::geometry::{Point, Rect};
 
 /// The spacing of the sampling grid.
 const STEP: f64 = 12.0;
-/// The line ends where the nearest node is further away than this.
-const REACH: f64 = 110.0;
+/// The line ends this far outside the box around all nodes.
+const REACH: f64 = 14.0;
 /// How far a simplified line may deviate from the original.
 const TOLERANCE: f64 = 4.0;
 
@@ -25,11 +25,12 @@ pub(super) fn between(behind: &[Rect], in_front: &[Rect], (width, height): (f64,
         let (one, other) = (signed_distance(from), signed_distance(to));
         ((one < 0.0) != (other < 0.0)).then(|| place(from).towards(place(to), one / (one - other)))
     };
+    let all = behind.iter().chain(in_front).copied().reduce(|all, rect| all.union(&rect));
     let (mut points, mut next) = (BTreeMap::new(), BTreeMap::<Edge, Vec<Edge>>::new());
     let steps = |length: f64| (0..u16::MAX).take_while(move |step| f64::from(*step) * STEP < length);
     for (column, row) in steps(width).flat_map(|column| steps(height).map(move |row| (column, row))) {
         let middle = Point { x: place((column, row)).x + STEP / 2.0, y: place((column, row)).y + STEP / 2.0 };
-        if nearest(behind, middle).min(nearest(in_front, middle)) > REACH {
+        if !all.is_some_and(|all| all.grown(REACH).contains(middle)) {
             continue;
         }
         // Marching squares (Lorensen and Cline 1987, in two dimensions).

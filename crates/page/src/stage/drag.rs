@@ -106,7 +106,7 @@ impl Drag {
                 other.map(|other| Act::Arrange(Move::Zones(zone, other.zone))).into_iter().collect()
             }
             Dragged::Stroke => {
-                wall::cut_by(&self.path, &frame.view, &self.layout).into_iter().map(Act::Apply).collect()
+                wall::cut_by(&self.path, &frame.view, &frame.scene, &self.layout).into_iter().map(Act::Apply).collect()
             }
         }
     }

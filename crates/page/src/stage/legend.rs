@@ -1,9 +1,12 @@
 //! The legend: everything that the stage draws, in one place.
 
+use replicarium_engine::replication::Description;
 use replicarium_engine::world::MessageKind;
+use replicarium_stage::scene::Topology;
 use yew::prelude::*;
 
 use crate::glossary::explained;
+use crate::labels;
 
 /// A shape, and what it means.
 struct Entry {
@@ -16,12 +19,14 @@ const fn entry(class: &'static str, path: &'static str, meaning: &'static str) -
     Entry { class, path, meaning }
 }
 
+const BRACKET: &str = "M-4 -9 h8 v18 h-8";
 const LINE: &str = "M-12 0 H12";
 const CARD: &str = "M-11 -6 h22 v12 h-22 Z";
 
-const MESSAGES: [Entry; 9] = [
+const MESSAGES: [Entry; 10] = [
     entry("l-update", "M-8 -8 L10 0 L-8 8 Z", "update"),
     entry("l-ack", "M-8 0 a8 8 0 1 0 16 0 a8 8 0 1 0 -16 0 M-3.5 0 L-1 3 L4 -2.5", "ack"),
+    entry("l-refused", "M-8 0 a8 8 0 1 0 16 0 a8 8 0 1 0 -16 0 M-3 -3 L3 3 M-3 3 L3 -3", "refused vote"),
     entry("l-beat", "M-3 0 a3 3 0 1 0 6 0 a3 3 0 1 0 -6 0", "heartbeat"),
     entry("l-vote", "M0 -10 L3 -3 L10 0 L3 3 L0 10 L-3 3 L-10 0 L-3 -3 Z", "election"),
     entry("l-copy", "M-12 0h13v10h-13z M-7 -5h13v10h-13z M-2 -10h13v10h-13z", "full copy"),
@@ -38,11 +43,10 @@ pub(super) const LOST: &str = "M0 -4V-10M0 4V10M-4 0H-10M4 0H10M-3 -3L-7 -7M3 3L
 pub(super) fn shape(kind: MessageKind) -> &'static str {
     let class = match kind {
         MessageKind::Update => "l-update",
-        MessageKind::Ack => "l-ack",
+        MessageKind::Ack | MessageKind::VoteGranted => "l-ack",
+        MessageKind::VoteRefused => "l-refused",
         MessageKind::Heartbeat => "l-beat",
-        MessageKind::Election | MessageKind::VoteRequest | MessageKind::VoteGranted | MessageKind::VoteRefused => {
-            "l-vote"
-        }
+        MessageKind::Election | MessageKind::VoteRequest => "l-vote",
         MessageKind::FullCopy => "l-copy",
         MessageKind::Request => "l-ask",
         MessageKind::Answer => "l-answer",
@@ -59,7 +63,11 @@ const SERVERS: [Entry; 5] = [
     entry("l-bar", "M-11 -2 h14 v4 h-14 Z", "bar: its last 64 updates"),
 ];
 
-const COPIES: [Entry; 5] = [
+const COPIES: [Entry; 9] = [
+    entry("l-data", CARD, "data shard"),
+    entry("l-parity", CARD, "parity shard"),
+    entry("l-written", BRACKET, "quorum of the last write"),
+    entry("l-read", BRACKET, "quorum of the read after it"),
     entry("l-fresh", CARD, "fresh copy"),
     entry("l-stale", CARD, "behind, stale or gone"),
     entry("l-corrupt", "M-11 -6 h22 v12 h-22 Z M-8 6 l8 -12 M0 6 l8 -12", "corrupt copy"),
@@ -96,8 +104,24 @@ const CELLS: [Entry; 5] = [
     entry("l-down", SQUARE, "paused, crashed or killed"),
 ];
 
-/// Renders the legend, grouped by category.
-pub(crate) fn draw() -> Html {
+/// Whether the stage can draw an entry under this protocol and topology.
+fn applies(entry: &Entry, protocol: Description, topology: Topology) -> bool {
+    let (roles, has_shards) = (protocol.roles(), protocol.shards_needed().is_some());
+    match entry.class {
+        "l-vote" | "l-beat" | "l-copy" | "l-leader" | "l-track-failover" | "l-arriving" => roles.is_some(),
+        "l-refused" => roles.is_some_and(|roles| !roles.is_appointed),
+        "l-timer" => topology == Topology::Ring,
+        "l-leading" => topology == Topology::Mesh,
+        "l-bar" => topology == Topology::Crowd && roles.is_some(),
+        "l-written" | "l-read" => topology == Topology::Column,
+        "l-data" | "l-parity" => has_shards,
+        "l-fresh" => !has_shards,
+        _ => true,
+    }
+}
+
+/// The symbols that apply, in groups.
+pub(crate) fn draw(protocol: Description, topology: Topology) -> Html {
     let groups: [(&str, &[Entry]); 6] = [
         ("Messages", &MESSAGES),
         ("Servers", &SERVERS),
@@ -106,15 +130,15 @@ pub(crate) fn draw() -> Html {
         ("Timeline", &TRACK),
         ("Heat map", &CELLS),
     ];
-    let groups = groups.into_iter().map(|(title, entries)| {
+    let groups = groups.into_iter().filter(|(title, _)| *title != "Heat map" || topology == Topology::Crowd).map(|(title, entries)| {
         html! {
             <section key={title}>
-                <h3>{ title }</h3>
+                <h3>{ labels::reword(title, protocol) }</h3>
                 <ul>
-                    { for entries.iter().map(|entry| html! {
+                    { for entries.iter().filter(|entry| applies(entry, protocol, topology)).map(|entry| html! {
                         <li key={entry.meaning}>
                             <svg viewBox="-14 -14 28 28" class={entry.class} aria-hidden="true"><path d={entry.path} /></svg>
-                            { explained(entry.meaning, 1) }
+                            { explained(&labels::reword(entry.meaning, protocol), 1) }
                         </li>
                     }) }
                 </ul>

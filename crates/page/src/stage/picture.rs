@@ -58,9 +58,10 @@ fn style(kind: MessageKind, is_lost: bool, is_bad: bool, colour: &str, palette: 
     match kind {
         MessageKind::Update | MessageKind::Request => format!("fill:{}", or_lost(colour)),
         MessageKind::FullCopy => format!("fill:{};stroke:{panel};stroke-width:1.5", or_lost(colour)),
-        MessageKind::Ack => format!("fill:{panel};stroke:{};stroke-width:2", or_lost(safe)),
+        MessageKind::VoteRefused => format!("fill:{panel};stroke:{lost};stroke-width:2"),
+        MessageKind::Ack | MessageKind::VoteGranted => format!("fill:{panel};stroke:{};stroke-width:2", or_lost(safe)),
         MessageKind::Heartbeat => format!("fill:{}", or_lost(quiet)),
-        MessageKind::Election | MessageKind::VoteRequest | MessageKind::VoteGranted | MessageKind::VoteRefused => {
+        MessageKind::Election | MessageKind::VoteRequest => {
             format!("fill:{};stroke:{ink}", or_lost(gold))
         }
         MessageKind::Answer => format!("fill:{panel};stroke:{};stroke-width:2", or_lost(colour)),

@@ -1,5 +1,6 @@
 //! The toolbar below the stage, including the legend.
 
+use replicarium_engine::replication::Description;
 use replicarium_engine::world::Command;
 use replicarium_stage::layout::{Adjustments, MOST_BOXES};
 use replicarium_stage::scene::{Scene, Topology};
@@ -24,6 +25,9 @@ pub(crate) struct Props {
     /// The current exercise's locks.
     #[prop_or_default]
     pub(crate) locks: Locks,
+    /// The legend explains what this protocol and topology draw.
+    pub(crate) protocol: Description,
+    pub(crate) topology: Topology,
     pub(crate) act: Callback<Act>,
 }
 
@@ -40,7 +44,7 @@ impl Component for Tools {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { can_heal, service, locks, act } = ctx.props();
+        let Props { can_heal, service, locks, protocol, topology, act } = ctx.props();
         let write = locks.marks(&Act::Open(Dialog::Write(Draft::default())));
         let send = |make: fn() -> Act| {
             let act = act.clone();
@@ -88,7 +92,7 @@ impl Component for Tools {
                     ref={self.file.clone()} {onchange} />
                 <details key="legend" class="legend">
                     <summary>{ "Legend" }</summary>
-                    { legend::draw() }
+                    { legend::draw(*protocol, *topology) }
                 </details>
             </div>
         }

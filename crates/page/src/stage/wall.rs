@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::sim::{NodeId, Time};
 use replicarium_engine::world::{Command, LinkView, View};
-use replicarium_stage::layout::{Layout, number};
+use replicarium_stage::layout::{Layout, Style, number};
+use replicarium_stage::scene::Scene;
 
 use crate::geometry::{Point, Rect};
 use crate::labels;
@@ -138,6 +139,9 @@ fn lines(side: &[NodeId], view: &View, layout: &Layout) -> Option<Vec<Vec<Point>
     if behind.is_empty() || before.is_empty() {
         return None;
     }
+    if matches!(layout.nodes[0].style, Style::Box | Style::Cell) {
+        return Some(Vec::new());
+    }
     let is_clear =
         |line: &Vec<Point>| !layout.nodes.iter().any(|node| node.rect.grown(4.0).is_crossed_by(line[0], line[1]));
     let straight = straight(&behind, &before, layout).filter(is_clear);
@@ -208,7 +212,7 @@ fn across(axis: Point, offset: f64, (behind, before): (&[Rect], &[Rect]), layout
 }
 
 /// The commands for a stroke across the stage: a partition if it splits the cluster, or else cuts of single links.
-pub(crate) fn cut_by(stroke: &[Point], view: &View, layout: &Layout) -> Vec<Command> {
+pub(crate) fn cut_by(stroke: &[Point], view: &View, scene: &Scene, layout: &Layout) -> Vec<Command> {
     use crate::geometry::cross;
     let crosses = |first: NodeId, second: NodeId| {
         let Some(way) = layout.way(first, second) else { return false };
@@ -217,9 +221,6 @@ pub(crate) fn cut_by(stroke: &[Point], view: &View, layout: &Layout) -> Vec<Comm
     };
     let (crossed, whole): (Vec<&LinkView>, Vec<&LinkView>) =
         view.links.iter().filter(|link| !link.cut).partition(|link| crosses(link.first, link.second));
-    if crossed.is_empty() {
-        return Vec::new();
-    }
     let components = components(view, &whole.iter().map(|link| (link.first, link.second)).collect());
     let before = component_count(view);
     let smallest = components.iter().filter(|component| {
@@ -240,7 +241,10 @@ pub(crate) fn cut_by(stroke: &[Point], view: &View, layout: &Layout) -> Vec<Comm
             }
             vec![Command::Partition { side, direction: replicarium_engine::world::Direction::Both }]
         }
-        _ => crossed.iter().map(|link| Command::CutLink { first: link.first, second: link.second }).collect(),
+        _ => {
+            let drawn = scene.links.iter().filter(|link| link.state != "cut" && crosses(link.from, link.to));
+            drawn.map(|link| Command::CutLink { first: link.from, second: link.to }).collect()
+        }
     }
 }
 
@@ -255,13 +259,16 @@ mod tests {
     use replicarium_scenario::Scenario;
     use replicarium_session::Session;
     use replicarium_stage::layout::{Adjustments, Input};
-    use replicarium_stage::scene::{Detail, Scene};
+    use replicarium_stage::scene::Detail;
 
     use super::*;
 
+    fn scene(session: &Session) -> Scene {
+        Scene::of(session, &session.view(), Detail::FULL, None)
+    }
+
     fn lay_out(session: &Session, size: (f64, f64)) -> Layout {
-        let scene = Scene::of(session, &session.view(), Detail::FULL, None);
-        Layout::new(&Input::of(&scene, size, &Adjustments::default()))
+        Layout::new(&Input::of(&scene(session), size, &Adjustments::default()))
     }
 
     fn stage() -> (Session, Layout) {
@@ -320,9 +327,21 @@ mod tests {
             (rect.x, rect.y),
         ];
         let stroke: Vec<Point> = corners.map(|(x, y)| Point { x, y }).to_vec();
-        let commands = cut_by(&stroke, &session.view(), &layout);
+        let commands = cut_by(&stroke, &session.view(), &scene(&session), &layout);
         let [Command::Partition { side, .. }] = commands.as_slice() else { panic!("{commands:?}") };
         assert_eq!(side, &vec![NodeId::Server(ServerId(3))]);
+    }
+
+    #[test]
+    fn a_stroke_over_the_lines_from_the_shards_cuts_the_client_off() {
+        let mut session = Session::new(Scenario::by_slug("erasure-any-two").expect("it is built in"), 61);
+        let layout = lay_out(&session, (820.0, 640.0));
+        let y = layout.nodes[0].rect.bottom() + 20.0;
+        let stroke = [0.0, layout.bounds.width].map(|x| Point { x, y });
+        for command in cut_by(&stroke, &session.view(), &scene(&session), &layout) {
+            session.apply(command).expect("the link can be cut");
+        }
+        assert!(scene(&session).clients[0].is_cut_off);
     }
 
     #[test]
@@ -331,7 +350,7 @@ mod tests {
         let (one, other) = (NodeId::Server(ServerId(2)), NodeId::Server(ServerId(3)));
         let middle = layout.way(one, other).expect("both are there").at(0.5);
         let stroke = [Point { x: middle.x - 12.0, ..middle }, Point { x: middle.x + 12.0, ..middle }];
-        let commands = cut_by(&stroke, &session.view(), &layout);
+        let commands = cut_by(&stroke, &session.view(), &scene(&session), &layout);
         assert_eq!(commands, vec![Command::CutLink { first: one, second: other }]);
     }
 }

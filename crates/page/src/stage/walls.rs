@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::View;
-use replicarium_stage::layout::{Layout, number};
+use replicarium_stage::layout::{Layout, Node, number};
 use replicarium_stage::view::placed::data_box;
 use replicarium_stage::view::text_width;
 use yew::prelude::*;
@@ -59,6 +59,7 @@ pub(super) fn Walls(Props { view, layout, start, act }: &Props) -> Html {
                 <svg class="overlay" data-testid="wall" aria-hidden="true">
                     <path class="wall-rim" d={d.clone()} /><path class="wall-core" d={d.clone()} /><path class="wall-hatch" {d} />
                 </svg>
+                { for wall.side.iter().filter(|_| wall.lines.is_empty()).filter_map(|node| layout.node(*node)).map(outline) }
                 { button }
             </>
         }
@@ -66,11 +67,17 @@ pub(super) fn Walls(Props { view, layout, start, act }: &Props) -> Html {
     walls.collect()
 }
 
+/// In a crowd there is no room for a wall, so the nodes behind it are outlined.
+fn outline(node: &Node) -> Html {
+    html! { <div class="behind-wall" data-box={data_box(node.rect.grown(2.0))} /> }
+}
+
 /// The free place that is nearest to the middle of the wall.
-pub(super) fn label_place(wall: &Wall, layout: &Layout, width: f64, labels: &[Rect]) -> Rect {
+fn label_place(wall: &Wall, layout: &Layout, width: f64, labels: &[Rect]) -> Rect {
     let line = wall.lines.iter().max_by_key(|line| line.len()).map_or(&[][..], Vec::as_slice);
     let ends = line.get(line.len().saturating_sub(1) / 2).zip(line.get(line.len() / 2));
-    let middle = ends.map_or(layout.bounds.centre(), |(one, other)| one.towards(*other, 0.5));
+    let first = wall.side.first().and_then(|node| layout.node(*node)).map_or(layout.bounds, |node| node.rect);
+    let middle = ends.map_or(first.centre(), |(one, other)| one.towards(*other, 0.5));
     let wanted = Rect { x: middle.x - width / 2.0, y: middle.y - LABEL_HEIGHT / 2.0, width, height: LABEL_HEIGHT };
     let steps = |length: f64| (0..).map(|step| number(step) * STEP).take_while(move |at| *at < length);
     let all =

@@ -57,7 +57,7 @@ impl QuorumTracker {
                 let (written, by) = last.map(|write| (write.version, write.servers.clone())).unwrap_or_default();
                 let is_concurrent =
                     last.is_some_and(|write| write.last_concurrent.is_none_or(|last| operation <= last));
-                let sets = Sets { written: by, read: sorted(servers) };
+                let sets = Sets { version: None, written: by, read: sorted(servers) };
                 self.reads.retain(|(known, _)| *known != operation);
                 self.reads.push((operation, Gathered { written, is_concurrent, sets, siblings: Vec::new() }));
             }

@@ -76,7 +76,9 @@ fn every_offered_setting_plays_to_its_end_without_the_words_of_a_leader() {
 
 #[test]
 fn hints_siblings_and_tombstones_show_on_the_servers() {
-    for (slug, remark) in [("quorum-sloppy", "for S"), ("quorum-cart", "siblings"), ("quorum-tombstone", "tombstone")] {
+    for (slug, remark) in
+        [("quorum-sloppy", "hint for S"), ("quorum-cart", "siblings"), ("quorum-tombstone", "tombstone")]
+    {
         let mut visit = Visit::new(slug);
         let shows = |visit: &Visit| {
             let mut chips = visit.run.scene().cards.iter().flat_map(|card| &card.chips);

@@ -110,7 +110,11 @@ impl Input {
         let zones = adjustments.order(scene);
         let all = scene.cards.iter().map(|card| Server { id: card.id, zone: card.zone, copies: card.chips.len() });
         let servers = if zones.is_empty() || !scene.topology.groups_zones() {
-            all.collect()
+            // The members of a chain take its places in their order; any other server keeps its own.
+            let mut members = scene.chain.iter().filter_map(|id| all.clone().find(|server| server.id == *id));
+            let place =
+                |server: Server| scene.chain.contains(&server.id).then(|| members.next()).flatten().unwrap_or(server);
+            all.clone().map(place).collect()
         } else {
             zones.iter().flat_map(|zone| all.clone().filter(|server| server.zone == *zone)).collect()
         };

@@ -9,7 +9,7 @@ use replicarium_session::{Session, Subject};
 use super::chip::Chip;
 use super::detail::Detail;
 use super::holders;
-use super::topology::Topology;
+use super::topology::{Topology, has_several_groups};
 use super::zones::status_word;
 use crate::media::media_type;
 use crate::words::short_name;
@@ -27,6 +27,8 @@ pub struct Card {
     pub is_leader: bool,
     /// Its role or status in a word, if the story has any use for it.
     pub role: &'static str,
+    /// Whether its role is shown even where there is little room.
+    pub is_notable: bool,
     /// "epoch 2", in full detail.
     pub epoch: Option<String>,
     /// What is wrong with it that no link shows.
@@ -57,6 +59,7 @@ pub(super) struct Cards<'a> {
     /// By file, the newest version on a primary.
     newest_versions: Vec<u64>,
     newest_index: u64,
+    has_several_groups: bool,
 }
 
 impl<'a> Cards<'a> {
@@ -75,14 +78,15 @@ impl<'a> Cards<'a> {
         }
         let running = view.servers.iter().filter(|server| server.status == ServerStatus::Up);
         let newest_index = running.map(|server| server.last_index).max().unwrap_or(0);
-        Self { session, view, topology, detail, featured, newest_versions, newest_index }
+        let has_several_groups = topology == Topology::Crowd && has_several_groups(view);
+        Self { session, view, topology, detail, featured, newest_versions, newest_index, has_several_groups }
     }
 
     pub(super) fn of(&self, server: &ServerView) -> Card {
         let (role, is_leader) = self.role(server);
         let is_crowd = self.topology == Topology::Crowd;
         let (mut chips, more) = match self.featured {
-            _ if is_crowd => (Vec::new(), 0),
+            _ if is_crowd => (Vec::new(), server.copies.len()),
             Some(file) => {
                 let others = server.copies.iter().filter(|copy| copy.file != file.file).count();
                 (holders::chip(file, server, self.session.file_name(file.file)).into_iter().collect(), others)
@@ -93,6 +97,7 @@ impl<'a> Cards<'a> {
         if self.topology != Topology::Pair && !is_crowd {
             chips.extend(self.instances(server.id));
         }
+        let is_tail = server.station.is_some_and(|station| station.next.is_none());
         let has_epoch = self.detail.is_full && server.status == ServerStatus::Up && !role.is_empty() && !is_crowd;
         let epoch = self.view.policy.description().roles().filter(|_| has_epoch && self.topology != Topology::Pair);
         Card {
@@ -101,6 +106,7 @@ impl<'a> Cards<'a> {
             status: server.status,
             is_leader,
             role,
+            is_notable: !role.is_empty() && (is_leader || is_tail || server.role == Role::Joining),
             epoch: epoch.map(|roles| format!("{} {}", roles.epoch, server.epoch)),
             notes: self.notes(server, &chips),
             chips,
@@ -123,6 +129,7 @@ impl<'a> Cards<'a> {
                 None => ("", false),
             },
             Topology::Mesh => ("", false),
+            Topology::Crowd if self.has_several_groups => ("", false),
             _ if roles.is_none() => ("", false),
             Topology::Fan | Topology::Line if !self.detail.is_full && (view.servers.len() == 1 || !replicates()) => {
                 ("", false)
@@ -130,9 +137,8 @@ impl<'a> Cards<'a> {
             _ => match (server.station, server.role) {
                 (Some(station), role) => (station.title, role == Role::Primary),
                 (None, Role::Primary) => (leader, true),
-                (None, Role::Joining | Role::Down) if self.detail.is_full || server.copies.is_empty() => {
-                    ("joining", false)
-                }
+                (None, Role::Joining | Role::Down) if server.copies.is_empty() => ("joining", false),
+                (None, Role::Joining) if self.detail.is_full => ("out of sync", false),
                 (None, _) => (follower, false),
             },
         }
@@ -160,7 +166,8 @@ impl<'a> Cards<'a> {
             (is_up && server.clock_drift_ppm < 0, "slow clock"),
             (is_up && server.clock_drift_ppm > 0, "fast clock"),
         ];
-        let replaced = successor(server, self.view).filter(|_| self.detail.is_full && self.topology != Topology::Mesh);
+        let replaced = successor(server, self.view)
+            .filter(|_| self.detail.is_full && self.topology != Topology::Mesh && !self.has_several_groups);
         let notes = all.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
         replaced.map(|by| format!("replaced by {by}")).into_iter().chain(notes).collect()
     }
@@ -183,8 +190,13 @@ impl<'a> Cards<'a> {
             CopyHealth::Fresh if is_behind => "behind",
             CopyHealth::Fresh => "fresh",
         };
+        let is_shard = || {
+            let file = (self.view.contracts.len() > 1).then(|| self.session.describe(copy.file)).flatten();
+            file.is_some_and(|file| file.protocol.shards_needed().is_some())
+        };
         let leader = self.view.policy.description().roles().map(|roles| roles.leader);
         let (kind, remark) = match copy.health {
+            CopyHealth::Fresh if is_shard() => ("", Some("shard")),
             CopyHealth::Fresh if self.detail.is_full && !copy.on_disk => ("pending", Some("arriving")),
             CopyHealth::Fresh if self.detail.is_full && copy.is_dirty => ("pending", Some("dirty")),
             CopyHealth::Fresh if self.detail.is_full && self.topology == Topology::Mesh && copy.is_primary => {
@@ -192,7 +204,7 @@ impl<'a> Cards<'a> {
             }
             _ => ("", None),
         };
-        let is_picture = state != "corrupt" && media_type(copy.content.bytes()).is_some();
+        let is_picture = state != "corrupt" && remark != Some("shard") && media_type(copy.content.bytes()).is_some();
         Chip {
             versions: vec![copy.version.0],
             kind,

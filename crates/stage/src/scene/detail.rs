@@ -24,7 +24,8 @@ impl Detail {
     pub fn for_story(session: &Session) -> Self {
         let scenario = session.scenario();
         let mut commands = scenario.plan.iter().chain(session.commands()).map(|timed| &timed.command);
-        let is_named = |word: &str| scenario.story.contains(word) || scenario.teaches.contains(word);
+        let text = format!("{} {}", scenario.story, scenario.teaches).to_ascii_lowercase();
+        let is_named = |word: &str| text.contains(word);
         Self {
             zones: commands.clone().any(|command| matches!(command, Command::ZoneOutage { .. })),
             coordinator: is_named("coordinator") || is_named("heartbeat") || commands.any(strikes_coordinator),

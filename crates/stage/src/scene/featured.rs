@@ -1,6 +1,7 @@
 //! The one file that the stage follows where operations wait for quorums, and whom its last write and read reached.
 
 use replicarium_engine::check::CopyHealth;
+use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, ServerId, Span};
 use replicarium_engine::world::{FileDescription, ServerStatus, View};
 use replicarium_session::Session;
@@ -25,12 +26,14 @@ pub(super) fn followed(session: &Session, view: &View, before: Option<FileId>) -
     kept.or_else(|| featured(session, view))
 }
 
-/// The servers of the last write, and of the last read if that came after it.
+/// The servers of the last write that reached its quorum, and of the last read if that came after it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names say it")]
 pub struct Sets {
     pub written: Vec<ServerId>,
     pub read: Vec<ServerId>,
+    /// The version of that write.
+    pub version: Option<Version>,
 }
 
 impl Sets {
@@ -40,7 +43,7 @@ impl Sets {
         let write = file.last_write.as_ref();
         let read = file.last_read.as_ref().filter(|read| write.is_none_or(|write| write.at <= read.at));
         let [written, read] = [write, read].map(|set| sorted(set.map_or(&[], |set| &set.servers)));
-        Self { written, read }
+        Self { written, read, version: write.and_then(|write| write.version) }
     }
 
     /// The servers that are in both.

@@ -28,7 +28,7 @@ pub(super) fn chip(file: &FileDescription, server: &ServerView, file_name: &str)
 fn remark(holder: &HolderView) -> Option<String> {
     match holder.copies.as_slice() {
         [] => None,
-        _ if !holder.hints.is_empty() => Some(format!("for {}", list(&holder.hints, 2, "servers"))),
+        _ if !holder.hints.is_empty() => Some(format!("hint for {}", list(&holder.hints, 1, "servers"))),
         [only] => only.content.is_none().then(|| "tombstone".to_owned()),
         _ => Some("siblings".to_owned()),
     }

@@ -53,6 +53,8 @@ pub struct Scene {
     pub detail: Detail,
     /// The newest primary.
     pub hub: Option<ServerId>,
+    /// The members of a chain, from its head to its tail.
+    pub chain: Vec<ServerId>,
     pub cards: Vec<Card>,
     pub clients: Vec<Client>,
     /// Empty unless the detail includes them.
@@ -87,15 +89,17 @@ impl Scene {
         let leading = view.servers.iter().filter(|server| server.role == Role::Primary);
         let hub = leading.max_by_key(|server| server.epoch).map(|server| server.id);
         let hub = hub.or(view.coordinator.primary).or(before.and_then(|before| before.hub));
-        let group = session.consensus_view();
+        let group = session.consensus_view().filter(|_| !is_crowd || !topology::has_several_groups(view));
         let timers = group.iter().flat_map(|group| &group.servers);
         let coordinators = if detail.coordinator { Coordinator::all(view, detail) } else { Vec::new() };
-        let cards = Cards::new(session, view, topology, detail, file.as_ref());
+        let shown = Detail { coordinator: !coordinators.is_empty(), ..detail };
+        let cards = Cards::new(session, view, topology, shown, file.as_ref());
         let mut scene = Self {
             protocol: session.description(),
             topology,
             detail,
             hub,
+            chain: if topology == Topology::Line { chain(view, hub) } else { Vec::new() },
             cards: view.servers.iter().map(|server| cards.of(server)).collect(),
             clients: clients(view, topology, detail),
             coordinators,
@@ -127,7 +131,7 @@ impl Scene {
     /// Leaves out which server leads.
     pub fn hide_roles(&mut self) {
         for card in self.cards.iter_mut().filter(|card| card.status == ServerStatus::Up) {
-            (card.role, card.is_leader) = ("", false);
+            (card.role, card.is_leader, card.is_notable) = ("", false, false);
         }
     }
 }
@@ -140,15 +144,32 @@ fn carries_data(message: &MessageView) -> bool {
     }
 }
 
+fn chain(view: &View, head: Option<ServerId>) -> Vec<ServerId> {
+    let next = |id: &ServerId| view.servers.iter().find(|server| server.id == *id)?.station?.next;
+    let mut chain = Vec::new();
+    // Servers that haven't heard of a change may disagree, and form a loop.
+    for server in std::iter::successors(head, next) {
+        if chain.contains(&server) {
+            break;
+        }
+        chain.push(server);
+    }
+    chain
+}
+
 fn clients(view: &View, topology: Topology, detail: Detail) -> Vec<Client> {
-    let most = if topology == Topology::Ring { MOST_CLIENTS - 1 } else { MOST_CLIENTS };
+    let most = match topology {
+        Topology::Row => 1,
+        Topology::Ring => MOST_CLIENTS - 1,
+        _ => MOST_CLIENTS,
+    };
     let client = |(index, id): (usize, ClientId)| {
         let others = if index + 1 == most { view.clients.len() - most } else { 0 };
         let name = match (detail.is_full, others) {
             (true, 0) => id.to_string(),
             (true, _) => format!("{id} +{others}"),
-            (false, 0) => client_name(id, view),
-            (false, _) => "Others".to_owned(),
+            (false, 1..) if index > 0 => "Others".to_owned(),
+            (false, _) => client_name(id, view),
         };
         let cuts = view.client_cuts.iter().map(|link| [link.first, link.second]);
         let cuts = cuts.filter(|ends| {

@@ -3,7 +3,7 @@
 use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::client::Outcome;
 use replicarium_engine::replication::Version;
-use replicarium_engine::sim::{Content, ServerId, Span};
+use replicarium_engine::sim::{ClientId, Content, NodeId, ServerId, Span};
 use replicarium_engine::world::{
     Command, EventKind, FileDescription, FileRequest, OperationKind, ReadFrom, ServerStatus, View,
 };
@@ -34,7 +34,7 @@ struct Basis {
     verdict: Option<(Verdict, Option<Version>)>,
     holders: Vec<(ServerId, CopyHealth)>,
     running: Vec<ServerId>,
-    cuts: Vec<bool>,
+    cuts: Vec<(NodeId, NodeId)>,
     is_changing: bool,
 }
 
@@ -46,6 +46,8 @@ pub struct Rebuilt {
     pub reading: Reading,
     /// Its numbers of data and parity shards.
     pub code: (usize, usize),
+    /// The client that reads, if it is cut off from some server and is not the only client.
+    pub cut_reader: Option<ClientId>,
     basis: Basis,
 }
 
@@ -60,7 +62,13 @@ impl Rebuilt {
             verdict: row.map(|row| (row.verdict, row.acknowledged)),
             holders: file.holders.iter().map(|holder| (holder.server, holder.health)).collect(),
             running: view.servers.iter().filter(|one| one.status == ServerStatus::Up).map(|one| one.id).collect(),
-            cuts: view.links.iter().chain(&view.client_cuts).map(|link| link.cut).collect(),
+            cuts: view
+                .links
+                .iter()
+                .chain(&view.client_cuts)
+                .filter(|link| link.cut)
+                .map(|link| (link.first, link.second))
+                .collect(),
             is_changing: open.any(|operation| operation.kind != OperationKind::Read),
         };
         if let Some(before) = before.filter(|before| before.name == name && before.basis == basis) {
@@ -76,7 +84,9 @@ impl Rebuilt {
                 _ => Reading::Absent,
             })
         };
-        Some(Self { name: name.to_owned(), reading, code: (data, all.saturating_sub(data)), basis })
+        let is_cut = |id: &ClientId| view.client_cuts.iter().any(|link| link.second == NodeId::Client(*id));
+        let cut_reader = view.clients.first().map(|client| client.id).filter(|id| view.clients.len() > 1 && is_cut(id));
+        Some(Self { cut_reader, name: name.to_owned(), reading, code: (data, all.saturating_sub(data)), basis })
     }
 
     /// The servers whose shards were decoded.

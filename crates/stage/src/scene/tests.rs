@@ -3,6 +3,7 @@ use replicarium_engine::world::{Command, Placement};
 use replicarium_scenario::Scenario;
 
 use super::*;
+use crate::layout::{Adjustments, Input, Layout};
 
 fn at(slug: &str, milliseconds: u64) -> Session {
     let scenario = Scenario::by_slug(slug).expect("a built-in scenario");
@@ -114,4 +115,22 @@ fn a_crowd_counts_the_servers_of_each_zone() {
     let scene = full(&session);
     assert_eq!((scene.topology, scene.links.len()), (Topology::Crowd, 0));
     assert_eq!((scene.zones[0].id, scene.zones[0].servers.as_str()), (ZoneId(0), "16 up, 1 crashed"));
+}
+
+#[test]
+fn a_server_that_rejoins_a_chain_is_placed_last() {
+    let scene = full(&at("chain-gap", 2_500));
+    assert_eq!(scene.chain, [1, 3, 2].map(ServerId));
+    let layout = Layout::new(&Input::of(&scene, (1_300.0, 470.0), &Adjustments::default()));
+    let [head, middle, tail] = [1, 3, 2].map(|id| layout.node(ServerId(id).into()).expect("a server").rect.x);
+    assert!(head < middle && middle < tail);
+}
+
+#[test]
+fn several_raft_groups_are_not_drawn_as_one_ring() {
+    let text = "version = 2\ncluster.servers = 6\nprotocol.name = \"raft\"\n\
+                files = [{ name = \"a\", text = \"a\", copies = 3 }]\n";
+    let scene = full(&Session::new(&Scenario::parse("groups.toml", text).expect("it is valid").into(), 1));
+    assert_eq!((scene.topology, roles(&scene).trim()), (Topology::Mesh, ""));
+    assert_eq!(scene.cards.iter().flat_map(|card| &card.chips).filter(|chip| chip.kind == "leading").count(), 1);
 }

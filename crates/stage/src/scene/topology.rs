@@ -29,17 +29,13 @@ pub enum Topology {
 impl Topology {
     /// A mesh stays one while no server has a copy to show it.
     pub(super) fn of(view: &View, before: Option<Self>) -> Self {
-        let is_on_ring = |copy: &CopyView| {
-            copy.group != MAIN_GROUP && view.ledger.rows.iter().any(|row| row.file == copy.file && row.copies.len() > 1)
-        };
-        let mut copies = view.servers.iter().flat_map(|server| &server.copies);
         match view.policy.description().layout() {
             _ if view.servers.len() > FIGURE_SERVERS_LIMIT => Self::Crowd,
             _ if is_service(view) => Self::Pair,
-            Layout::Ring => Self::Ring,
             Layout::Column => Self::Column,
             Layout::Row => Self::Row,
-            _ if before == Some(Self::Mesh) || copies.any(is_on_ring) => Self::Mesh,
+            _ if before == Some(Self::Mesh) || has_several_groups(view) => Self::Mesh,
+            Layout::Ring => Self::Ring,
             Layout::Line => Self::Line,
             _ => Self::Fan,
         }
@@ -50,6 +46,13 @@ impl Topology {
     pub fn groups_zones(self) -> bool {
         !matches!(self, Self::Line | Self::Ring | Self::Row)
     }
+}
+
+/// Whether some replicated file has a group of its own, so that no one server leads them all.
+pub(super) fn has_several_groups(view: &View) -> bool {
+    let is_replicated =
+        |copy: &CopyView| view.ledger.rows.iter().any(|row| row.file == copy.file && row.copies.len() > 1);
+    view.servers.iter().flat_map(|server| &server.copies).any(|copy| copy.group != MAIN_GROUP && is_replicated(copy))
 }
 
 /// Whether the cluster runs services and stores no file.

@@ -34,7 +34,12 @@ pub(super) fn draw(sets: &Sets, layout: &Layout) -> Html {
                     { label("written", -3.0) }{ label("read", 12.0) }
                 </g>
             },
-            (true, false) => label("written", 4.0),
+            (true, false) => html! {
+                <>
+                    { label("written", -3.0) }
+                    <text class="written" x={px(card.right() + LABEL_X)} y={px(card.centre().y + 12.0)}>{ sets.version.map(|version| version.to_string()) }</text>
+                </>
+            },
             (false, true) => label("read", 4.0),
             (false, false) => Html::default(),
         }

@@ -1,6 +1,7 @@
 //! A server with its copies and its button.
 
 use gloo::file::{Blob, ObjectUrl};
+use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::ServerStatus;
 use yew::prelude::*;
@@ -60,10 +61,13 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         (node.style == Style::Box && node.rect.height < 40.0).then_some("low"),
         (card.status != ServerStatus::Up).then_some("down"),
         card.is_leader.then_some("leader"),
+        (node.style == Style::Cell && card.role.is_empty() && card.more == 0).then_some("unused"),
         (card.lag > 0 || !card.notes.is_empty()).then_some("lagging"),
         is_next.then_some("next"),
     );
-    let notes = card.notes.join(", ");
+    let is_role_hidden = node.style == Style::Line && is_narrow && card.is_notable;
+    let notes = is_role_hidden.then_some(card.role).into_iter().chain(card.notes.iter().map(String::as_str));
+    let notes = notes.collect::<Vec<_>>().join(", ");
     let content = match member {
         Some(member) => circle(props, member),
         None if node.style == Style::Cell => Html::default(),
@@ -119,11 +123,11 @@ fn circle(props: &Props, Member { state, votes, time_out }: &Member) -> Html {
 /// The most important thing about a server in a crowd.
 fn state(card: &Card) -> String {
     match card.notes.first() {
-        _ if card.status != ServerStatus::Up || card.is_leader => card.role.to_owned(),
+        _ if card.status != ServerStatus::Up || card.is_notable => card.role.to_owned(),
         Some(note) => note.clone(),
         None if card.lag > 0 => format!("−{}", card.lag),
-        None if card.role.is_empty() => card.status_word().to_owned(),
-        None if card.role == "joining" => card.role.to_owned(),
+        None if card.role.is_empty() && card.more == 0 => "empty".to_owned(),
+        None if card.role.is_empty() => counted(card.more as u64, "file"),
         None => "current".to_owned(),
     }
 }
@@ -154,7 +158,7 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
     let (small, named) = card.chips.split_at(card.chips.len() - named);
     let heading_width = match (rows, is_narrow) {
         (1.., _) => 16.0,
-        (0, true) if card.status == ServerStatus::Up => 68.0,
+        (0, true) if card.status == ServerStatus::Up || props.button.is_none() => 68.0,
         (0, true) => 92.0,
         (0, false) if props.button.is_none() => 128.0,
         (0, false) => 150.0,
@@ -164,7 +168,7 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
         <>
             <div class="heading">
                 <b>{ card.id.to_string() }</b><span class="role">{ card.role }</span>
-                if rows == 0 { { minis(card, small, room) } }
+                if rows == 0 && room > MINI_WIDTH * 0.8 { { minis(card, small, room) } }
                 if rows > 0 && small.is_empty() && card.more > 0 {
                     <span class="more" title="Copies of other files">{ format!("+{}", card.more) }</span>
                 }

@@ -25,13 +25,15 @@ pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect) -> Html {
         Reading::Absent => ("not stored", "empty"),
     };
     let content = if let Reading::Decoded { content, .. } = reading { Some(content) } else { None };
+    let reader = rebuilt.cut_reader.filter(|_| *reading == Reading::Unavailable);
+    let state = reader.map_or_else(|| state.to_owned(), |client| format!("{state} to {client}"));
     html! {
         <>
             <div class={classes!("rebuilt", class)} data-testid="rebuilt" data-box={data_box(file)}>
                 if let Some(content) = content {
                     <Preview name={name.clone()} content={content.clone()} />
                 } else {
-                    <span aria-hidden="true">{ state }</span>
+                    <span aria-hidden="true">{ state.clone() }</span>
                 }
             </div>
             <div class="rebuilt-text" data-box={data_box(text)}>
@@ -79,6 +81,9 @@ fn Preview(Props { name, content }: &Props) -> Html {
             html! { <pre>{ text.chars().take(PREVIEW_CHARACTERS).collect::<String>() }</pre> }
         }
         _ if media_type.is_some() => html! { <span>{ "The picture can't be shown." }</span> },
+        _ if content.size_bytes() >= 10_000 => {
+            html! { <span>{ format!("{} kB", content.size_bytes() / 1_000) }</span> }
+        }
         _ => html! { <span>{ format!("{} bytes", content.size_bytes()) }</span> },
     }
 }
