@@ -48,18 +48,6 @@ impl Curve {
         let middle = first.towards(second, share);
         (self.from.towards(first, share).towards(middle, share), middle.towards(second.towards(self.to, share), share))
     }
-
-    fn until(&self, share: f64) -> Self {
-        let first = self.from.towards(self.controls[0], share);
-        Self::new(self.from, [first, self.tangent(share).0], self.at(share))
-    }
-
-    fn part(&self, start: f64, end: f64) -> Self {
-        // Cut the curve at `end` first, then cut the result at the rescaled `start`.
-        let prefix = self.until(end);
-        let share = if end > 0.0 { start / end } else { 0.0 };
-        prefix.reversed().until(1.0 - share).reversed()
-    }
 }
 
 /// The maximum number of corners in a path.
@@ -181,19 +169,6 @@ impl Way {
         self.curves().iter().map(|curve| curve.length).sum()
     }
 
-    /// The section between two fractions of the path.
-    #[must_use]
-    pub fn part(&self, start: f64, end: f64) -> Self {
-        let ((first, start), (last, end)) = (self.find(start), self.find(end));
-        let mut way = Self::default();
-        for index in first..=last {
-            let start = if index == first { start } else { 0.0 };
-            let end = if index == last { end } else { 1.0 };
-            way.add(self.curves[index].part(start, end));
-        }
-        way
-    }
-
     /// Points along the path with their fractions, dense enough for collision checks.
     pub fn samples(&self) -> impl Iterator<Item = (f64, Point)> {
         const STEPS: u8 = 24;
@@ -223,18 +198,6 @@ mod tests {
 
     fn point(x: f64, y: f64) -> Point {
         Point { x, y }
-    }
-
-    #[test]
-    fn a_section_lies_on_its_path() {
-        let bow = Way::bow(point(0.0, 0.0), point(100.0, 0.0), point(50.0, 80.0));
-        let round = Way::round(point(0.0, 0.0), &[point(100.0, 0.0), point(100.0, 80.0)], point(30.0, 80.0));
-        for way in [bow, round, round.reversed()] {
-            let part = way.part(0.25, 0.75);
-            assert!(part.at(0.5).distance(way.at(0.5)) < 1.5, "{part:?} of {way:?}");
-            assert!(part.from().distance(way.at(0.25)) < 1e-9);
-            assert!(part.at(1.0).distance(way.at(0.75)) < 1e-9);
-        }
     }
 
     #[test]

@@ -4,6 +4,7 @@ use replicarium_engine::sim::CoordinatorId;
 use replicarium_engine::world::{CoordinatorNodeView, View};
 
 use super::detail::Detail;
+use super::topology::has_several_groups;
 
 /// One node of the coordinator.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,6 +45,7 @@ fn state(node: CoordinatorNodeView, view: &View, detail: Detail) -> (&'static st
         [first, more @ ..] => return ("alert", format!("suspects {first} +{}", more.len())),
         [] if all.nodes.len() > 1 => ("", "leader"),
         [] if !detail.is_full => ("", ""),
+        [] if has_several_groups(view) => ("", "no suspects"),
         [] if view.has_diverged_copies() => ("alert", "copies differ"),
         [] if all.in_sync.len() < view.servers.len() => return ("", format!("{} in sync", all.in_sync.len())),
         [] => ("", "all in sync"),

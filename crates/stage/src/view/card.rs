@@ -15,6 +15,8 @@ use crate::scene::{Card, Chip};
 
 /// The width of a copy without its name, with the gap after it.
 const MINI_WIDTH: f64 = 30.0;
+/// With this much room, a lone copy on a line keeps its name.
+const NAMED_WIDTH: f64 = 90.0;
 /// The bar of a box stands for so many of the newest updates.
 const BAR_UPDATES: u64 = 64;
 
@@ -163,7 +165,9 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
         (0, false) if props.button.is_none() => 128.0,
         (0, false) => 150.0,
     };
-    let room = node.rect.width - heading_width + if rows == 0 && props.button.is_none() { 34.0 } else { 0.0 };
+    let unused = [(props.button.is_none(), 34.0), (card.role.is_empty() && !is_narrow, 56.0)];
+    let unused: f64 = unused.iter().filter(|(is_unused, _)| rows == 0 && *is_unused).map(|(_, width)| width).sum();
+    let room = node.rect.width - heading_width + unused;
     html! {
         <>
             <div class="heading">
@@ -187,10 +191,11 @@ fn minis(card: &Card, chips: &[Chip], room: f64) -> Html {
     let fitting = (room / MINI_WIDTH).max(1.0) as usize;
     let is_overfull = chips.len() + card.more.min(1) > fitting;
     let hidden = if is_overfull { chips.len().saturating_sub((fitting - 1).max(1)) } else { 0 };
+    let is_named = chips.len() + card.more == 1 && room >= NAMED_WIDTH;
     html! {
-        <div class="minis">
+        <div class={classes!("minis", is_named.then_some("named"))}>
             if hidden + card.more > 0 && fitting > 1 { <span class="more">{ format!("+{}", hidden + card.more) }</span> }
-            { for chips[hidden..].iter().map(|one| chip(card.id, one, false)) }
+            { for chips[hidden..].iter().map(|one| chip(card.id, one, is_named)) }
         </div>
     }
 }
