@@ -1,7 +1,6 @@
-//! What the client knows: its operations and their outcomes, newest first.
+//! What the clients know: their operations and the outcomes, newest first.
 
 use replicarium_engine::check::Statement;
-use replicarium_engine::replication::Description;
 use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::{OperationView, OutcomeView, View};
 use yew::prelude::*;
@@ -36,31 +35,30 @@ impl Component for ClientPane {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { view, failures, start, act } = ctx.props();
         let failure = |id| failures.iter().find(|(failed, _)| *failed == id).map(|(_, why)| why);
+        let (title, none) = match view.clients.as_slice() {
+            [only] => (format!("Responses to client {}", only.id), "The client hasn't sent any requests yet."),
+            _ => ("Responses to all clients".to_owned(), "No client has sent a request yet."),
+        };
         html! {
             <>
                 <div key="headline" class="headline plain">
-                    <b>{ "Responses to client C1" }</b>
+                    <b>{ title }</b>
                     <small>{ "A request succeeds, is refused or gets no response." }</small>
                 </div>
                 if view.operations.is_empty() {
-                    <p key="none" class="pane-note">{ "The client hasn't sent any requests yet." }</p>
+                    <p key="none" class="pane-note">{ none }</p>
                 }
                 <ol key="list" class="operations">
-                    { for view.operations.iter().rev().take(MOST).map(|operation| item(operation, failure(operation.id), view.policy.description(), *start, act)) }
+                    { for view.operations.iter().rev().take(MOST).map(|operation| item(operation, failure(operation.id), view, *start, act)) }
                 </ol>
             </>
         }
     }
 }
 
-fn item(
-    operation: &OperationView,
-    failure: Option<&Statement>,
-    protocol: Description,
-    start: Time,
-    act: &Callback<Act>,
-) -> Html {
+fn item(operation: &OperationView, failure: Option<&Statement>, view: &View, start: Time, act: &Callback<Act>) -> Html {
     let slug = labels::outcome_slug(&operation.outcome);
+    let sender = if view.clients.len() > 1 { format!("{}: ", operation.client) } else { String::new() };
     let content = match &operation.outcome {
         OutcomeView::Ok { content: Some(content), .. } => Some(content.clone()),
         _ => None,
@@ -76,12 +74,12 @@ fn item(
             data-kind={labels::operation_verb(operation.kind).to_lowercase()} data-file={operation.name.to_string()}>
             <span class="op-mark" aria-hidden="true">{ mark }</span>
             <div>
-                <b>{ format!("{} {}", labels::operation_verb(operation.kind), labels::fit(&operation.name, 24)) }</b>
+                <b>{ format!("{sender}{} {}", labels::operation_verb(operation.kind), labels::fit(&operation.name, 24)) }</b>
                 <time>{ labels::clock(operation.started, start) }</time>
-                <p>{ labels::outcome(operation, failure, protocol) }</p>
+                <p>{ labels::outcome(operation, failure, view.policy.description()) }</p>
                 if let Some(content) = content {
                     <div class="row-actions">
-                        { open_and_download_buttons(&FilePreview { name: operation.name.to_string(), origin: "as read by the client".to_owned(), content }, act) }
+                        { open_and_download_buttons(&FilePreview { name: operation.name.to_string(), origin: format!("as read by {}", operation.client), content }, act) }
                     </div>
                 }
             </div>

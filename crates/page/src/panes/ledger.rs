@@ -207,7 +207,7 @@ fn actions(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> 
         OutcomeView::Ok { version, content: Some(content) }
             if operation.kind == OperationKind::Read && operation.file == row.file =>
         {
-            Some((*version, content.clone(), operation.ended))
+            Some((*version, content.clone(), operation.client))
         }
         _ => None,
     });
@@ -234,10 +234,10 @@ fn actions(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> 
                     { "Delete" }
                 </button>
             }
-            if let Some((version, content, _)) = last_read {
+            if let Some((version, content, client)) = last_read {
                 <span key="got" class="got">
-                    { format!("C1 read {}:", version.map_or_else(String::new, |version| version.to_string())) }
-                    { open_and_download_buttons(&FilePreview { name: row.name.clone(), origin: "as read by the client".to_owned(), content }, act) }
+                    { format!("{client} read {}:", version.map_or_else(String::new, |version| version.to_string())) }
+                    { open_and_download_buttons(&FilePreview { name: row.name.clone(), origin: format!("as read by {client}"), content }, act) }
                 </span>
             }
         </>
