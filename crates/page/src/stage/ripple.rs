@@ -2,7 +2,9 @@
 
 use replicarium_engine::replication::{Acks, Roles};
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::world::{Event, EventKind, MessageKind, Ripple, RippleStep};
+use replicarium_engine::world::{
+    Event, EventKind, MAIN_GROUP, MessageKind, OperationKind, OperationView, OutcomeView, Ripple, RippleStep, View,
+};
 use replicarium_session::Session;
 use yew::prelude::*;
 
@@ -15,26 +17,94 @@ const MOST_UNDER_WAY: usize = 2;
 const MOST_NAMES: usize = 3;
 /// A replica's last ack is looked for among so many events.
 const MOST_EVENTS: usize = 1_000;
+/// An update that began more events ago than this is no longer marked.
+const MOST_HISTORY_EVENTS: usize = 10_000;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) ripple: Ripple,
     pub(crate) roles: Roles,
+    /// Whether the primary sends the next update without waiting for this one.
+    #[prop_or_default]
+    pub(crate) is_pipelined: bool,
     /// Whether the run is paused, or slow enough for a step to be seen.
     pub(crate) can_follow: bool,
     pub(crate) act: Callback<Act>,
 }
 
 /// What is shown of an update. If nobody can follow it, that is nothing that changes from frame to frame.
-pub(crate) fn followed(mut ripple: Ripple, session: &Session, can_follow: bool) -> Ripple {
-    if can_follow && ripple.under_way <= MOST_UNDER_WAY {
-        for (replica, has_acked) in ripple.replicas.iter_mut().take(MOST_NAMES) {
-            *has_acked = *has_acked && !is_last_ack_lost(*replica, session);
-        }
-        return ripple;
+pub(crate) fn followed(mut ripple: Ripple, view: &View, session: &Session, can_follow: bool) -> Ripple {
+    let update = shown_update(view).filter(|_| can_follow && ripple.under_way <= MOST_UNDER_WAY);
+    let Some((update, history)) = update.and_then(|update| Some((update, history(update, session)?))) else {
+        return unmarked(ripple);
+    };
+    let is_pending = update.outcome == OutcomeView::Pending;
+    let is_acknowledged = history == History::Answered || !is_pending;
+    // The response in flight is a refusal, or belongs to another request.
+    if ripple.step == Some(RippleStep::Done) && !is_acknowledged {
+        return unmarked(ripple);
     }
+    for (replica, has_acked) in ripple.replicas.iter_mut().take(MOST_NAMES) {
+        *has_acked = *has_acked && !is_last_ack_lost(*replica, session);
+    }
+    // The tail responds to the client itself, before its ack has travelled back to the head.
+    if let Some(tail) = ripple.last {
+        for (server, has_acked) in &mut ripple.replicas {
+            *has_acked = *server == tail && is_acknowledged;
+        }
+        if is_pending && is_acknowledged {
+            ripple.step = Some(RippleStep::Acks);
+        }
+    }
+    ripple
+}
+
+fn unmarked(ripple: Ripple) -> Ripple {
     let replicas = ripple.replicas.into_iter().map(|(server, _)| (server, false)).collect();
     Ripple { step: None, file: None, under_way: 0, replicas, ..ripple }
+}
+
+/// The oldest pending update, or else the last one if it succeeded.
+fn shown_update(view: &View) -> Option<&OperationView> {
+    let mut updates =
+        view.operations.iter().filter(|one| matches!(one.kind, OperationKind::Write | OperationKind::Delete));
+    let pending = updates.clone().find(|one| one.outcome == OutcomeView::Pending);
+    pending.or_else(|| updates.next_back().filter(|last| matches!(last.outcome, OutcomeView::Ok { .. })))
+}
+
+/// Whether a server has sent the client its acknowledgement of an update.
+#[derive(Clone, Copy, PartialEq)]
+enum History {
+    Unanswered,
+    Answered,
+}
+
+/// `None` if the leader has changed since the update began, the members have changed since it ended, or it is too old
+/// to check.
+fn history(update: &OperationView, session: &Session) -> Option<History> {
+    let mut history = History::Unanswered;
+    let events = session.events();
+    for (age, event) in events.iter().rev().take_while(|event| event.at >= update.started).enumerate() {
+        let has_ended = update.ended.is_some_and(|ended| event.at >= ended);
+        match event.kind {
+            _ if age >= MOST_HISTORY_EVENTS => return None,
+            EventKind::BecamePrimary { group: MAIN_GROUP, .. } => return None,
+            EventKind::InSyncChanged { group: MAIN_GROUP, .. }
+            | EventKind::ServerAdded { .. }
+            | EventKind::ServerRemoved { .. }
+            | EventKind::ServerCrashed { .. }
+            | EventKind::ServerKilled { .. }
+            | EventKind::ServerRestarted { .. }
+            | EventKind::DiskWiped { .. }
+                if has_ended =>
+            {
+                return None;
+            }
+            EventKind::UpdateAnswered { operation, .. } if operation == update.id => history = History::Answered,
+            _ => {}
+        }
+    }
+    Some(history)
 }
 
 /// A view shows what a replica has, but not that its ack was dropped on a link that works now.
@@ -51,12 +121,12 @@ fn is_last_ack_lost(replica: ServerId, session: &Session) -> bool {
 }
 
 #[component]
-pub(crate) fn Steps(Props { ripple, roles, can_follow, act }: &Props) -> Html {
+pub(crate) fn Steps(Props { ripple, roles, is_pipelined, can_follow, act }: &Props) -> Html {
     let now = ripple.step;
     let steps = [RippleStep::Asked, RippleStep::Spreads, RippleStep::Acks, RippleStep::Done].map(|step| {
         let is_now = now == Some(step);
         html! {
-            <li key={format!("{step:?}")} aria-current={is_now.then_some("step")}>{ step_text(ripple, *roles, step, now.is_some()) }</li>
+            <li key={format!("{step:?}")} aria-current={is_now.then_some("step")}>{ step_text(ripple, *roles, *is_pipelined, step, now.is_some()) }</li>
         }
     });
     let on_slow = {
@@ -74,10 +144,10 @@ pub(crate) fn Steps(Props { ripple, roles, can_follow, act }: &Props) -> Html {
     }
 }
 
-fn step_text(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool) -> Html {
+fn step_text(ripple: &Ripple, roles: Roles, is_pipelined: bool, step: RippleStep, is_followed: bool) -> Html {
     let Roles { leader, follower, .. } = roles;
     let replicas: Vec<String> = ripple.replicas.iter().map(|(server, _)| server.to_string()).collect();
-    if let Some(last) = ripple.last.filter(|_| step != RippleStep::Done) {
+    if let Some(last) = ripple.last {
         return passed_on(ripple, step, last, is_followed);
     }
     match step {
@@ -104,6 +174,7 @@ fn step_text(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool)
             Acks::None => html! { <>{ "the next update doesn't wait" }</> },
             // An elected leader sends the next entry without waiting for this one.
             Acks::Count(_) if !roles.is_appointed => html! { <>{ "the update is committed" }</> },
+            Acks::Count(_) | Acks::All if is_pipelined => html! { <>{ "the update is acknowledged" }</> },
             Acks::Count(_) | Acks::All => html! { <>{ "the next update can start" }</> },
         },
     }
@@ -114,7 +185,8 @@ fn passed_on(ripple: &Ripple, step: RippleStep, last: ServerId, is_followed: boo
     match step {
         RippleStep::Asked => html! { <>{ format!("{} gets the update", ripple.primary) }</> },
         RippleStep::Spreads => html! { <>{ "each server forwards it to the next" }</> },
-        RippleStep::Acks | RippleStep::Done => {
+        RippleStep::Done => html! { <>{ "the update is acknowledged" }</> },
+        RippleStep::Acks => {
             let has_acked = ripple.replicas.iter().any(|(server, acked)| *server == last && *acked);
             html! {
                 <>
@@ -169,8 +241,39 @@ mod tests {
         }
         session.apply(Command::DropMessage { from, to, message: None }).expect("the ack is in flight");
         session.advance(session.now() + Span::from_millis(25));
-        let ripple = followed(session.view().ripple().expect("an update"), &session, true);
-        assert_eq!(ripple.replicas, [(ServerId(2), true), (ServerId(3), false)]);
+        assert_eq!(shown(&session).replicas, [(ServerId(2), true), (ServerId(3), false)]);
+    }
+
+    fn shown(session: &Session) -> Ripple {
+        let view = session.view();
+        followed(view.ripple().expect("an update"), &view, session, true)
+    }
+
+    /// The marked step and the ticked servers of a built-in scenario.
+    fn marks_at(slug: &str, milliseconds: u64) -> (Option<RippleStep>, Vec<ServerId>) {
+        let scenario = Scenario::by_slug(slug).expect("a built-in scenario");
+        let mut session = Session::new(scenario, scenario.seed);
+        session.advance(session.start() + Span::from_millis(milliseconds));
+        let Ripple { step, replicas, .. } = shown(&session);
+        (step, replicas.into_iter().filter_map(|(server, has_acked)| has_acked.then_some(server)).collect())
+    }
+
+    #[test]
+    fn nothing_is_marked_once_the_members_have_changed() {
+        assert_eq!(marks_at("chain-gap", 1_400), (Some(RippleStep::Done), vec![ServerId(3)]));
+        assert_eq!(marks_at("chain-gap", 1_800), (None, Vec::new()));
+    }
+
+    #[test]
+    fn nothing_is_marked_after_a_failed_update() {
+        assert_eq!(marks_at("raft-minority", 2_400), (None, Vec::new()));
+    }
+
+    #[test]
+    fn the_tail_is_ticked_whenever_the_write_is_acknowledged() {
+        let marks: Vec<_> = (1_200..1_320).step_by(7).map(|at| marks_at("chain-reads", at)).collect();
+        let done: Vec<_> = marks.iter().filter(|(step, _)| *step == Some(RippleStep::Done)).collect();
+        assert!(!done.is_empty() && done.iter().all(|(_, ticked)| *ticked == [ServerId(5)]), "{marks:?}");
     }
 
     #[test]
