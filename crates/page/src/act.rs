@@ -78,6 +78,8 @@ pub(crate) struct Draft {
     pub(crate) text: String,
     /// Whether the file already exists, so that its placement is fixed.
     pub(crate) known: bool,
+    /// The client that writes, unless it is the first one.
+    pub(crate) client: Option<replicarium_engine::sim::ClientId>,
 }
 
 #[derive(Clone, Debug, PartialEq)]

@@ -3,6 +3,8 @@
 use replicarium_engine::sim::{DiskCondition, LinkQuality, NodeId, ZoneId};
 use replicarium_engine::world::{Command, Direction, LinkView, ServerStatus, ServerView, View};
 
+use crate::labels;
+
 /// The slowdown of a slow disk or link.
 const SLOW_FACTOR: u16 = 10;
 /// The drift of a fast or slow clock: 10 %, in parts per million.
@@ -21,6 +23,13 @@ pub(crate) struct Choice {
 pub(crate) struct Choices {
     pub(crate) present: &'static str,
     pub(crate) all: Vec<Choice>,
+}
+
+impl Choices {
+    /// The name of the current state.
+    pub(crate) fn present_name(&self) -> &'static str {
+        self.all.iter().find(|choice| choice.slug == self.present).map_or(self.present, |choice| choice.name)
+    }
 }
 
 /// A command with a slug and a label.
@@ -103,7 +112,7 @@ pub(crate) fn cut_off(node: NodeId, view: &View) -> Offer {
         return Offer { slug: "heal-all", label: "Heal all links".to_owned(), command: Command::HealAll };
     }
     let command = Command::Partition { side: vec![node], direction: Direction::Both };
-    Offer { slug: "partition", label: format!("Isolate {node}"), command }
+    Offer { slug: "partition", label: format!("Isolate {}", labels::node_name(node, view)), command }
 }
 
 /// Offers to cut a zone's power, or to restore it.

@@ -7,11 +7,12 @@ use replicarium_engine::check::Statement;
 use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::replication::Description;
-use replicarium_engine::sim::{FileId, LinkQuality, ServerId, Span, Time};
+use replicarium_engine::sim::{FileId, LinkQuality, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::{
-    CopyView, MAIN_GROUP, OperationKind, OperationView, OutcomeView, Role, ServerStatus, ServerView, View,
+    CopyView, Duty, MAIN_GROUP, OperationKind, OperationView, OutcomeView, Role, ServerStatus, ServerView, View,
 };
 use replicarium_scenario::{Health, Override, Scenario, StatusLabel, VerdictLabel};
+use replicarium_stage::scene::{duty_word, is_service};
 
 pub(crate) use replicarium_stage::hue::{HUES, hue_index};
 pub(crate) use replicarium_stage::words::node_slug;
@@ -148,10 +149,23 @@ fn percent(share: u32, one: u32) -> String {
 /// The text beside a server's name: its role if it is up, and its failure otherwise.
 pub(crate) fn state(server: &ServerView, view: &View) -> &'static str {
     match server.status {
+        ServerStatus::Up if is_service(view) => {
+            let instances = view.services.iter().flat_map(|service| &service.instances);
+            let duties = instances.filter(|instance| instance.server == server.id).map(|instance| instance.duty);
+            duties.min_by_key(|duty| *duty != Duty::Serves).map_or_else(|| status(server.status), duty_word)
+        }
         ServerStatus::Up => role_name(server, shown_role(server, is_sharded(view)), view.policy.description()),
         ServerStatus::Paused => "paused, not responding",
         ServerStatus::Crashed => "crashed, disk kept",
         ServerStatus::Killed => "killed, disk lost",
+    }
+}
+
+/// A node's name within a sentence. One of several coordinator nodes has the name that the stage gives it.
+pub(crate) fn node_name(node: NodeId, view: &View) -> String {
+    match node {
+        NodeId::Coordinator(id) if view.coordinator.nodes.len() > 1 => format!("Coord. {}", id.0),
+        other => other.to_string(),
     }
 }
 
@@ -348,5 +362,22 @@ mod tests {
     fn a_long_name_keeps_its_start_and_end() {
         assert_eq!(fit("notes.txt", 10), "notes.txt");
         assert_eq!(fit("a-very-long-photo-name.png", 10), "a-very…png");
+    }
+
+    fn view_of(slug: &str) -> View {
+        replicarium_session::Session::new(Scenario::by_slug(slug).expect("a built-in scenario"), 61).view()
+    }
+
+    #[test]
+    fn a_server_of_a_service_has_a_duty_and_no_role() {
+        let view = view_of("active-active");
+        assert!(view.servers.iter().all(|server| state(server, &view) == "active"));
+    }
+
+    #[test]
+    fn a_coordinator_node_is_numbered_only_if_there_are_several() {
+        let first = NodeId::Coordinator(replicarium_engine::sim::CoordinatorId(1));
+        assert_eq!(node_name(first, &view_of("three-copies")), "the coordinator");
+        assert_eq!(node_name(first, &view_of("three-coordinators")), "Coord. 1");
     }
 }

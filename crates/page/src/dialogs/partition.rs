@@ -71,7 +71,7 @@ impl Component for PartitionDialog {
                 <label key={slug.clone()} class="side-choice">
                     <input type="checkbox" checked={self.side.contains(&node)} data-testid={format!("side-{slug}")}
                         onchange={ctx.link().callback(move |_| Msg::Toggle(node))} />
-                    <b>{ node.to_string() }</b><small>{ about }</small>
+                    <b>{ labels::node_name(node, view) }</b><small>{ about }</small>
                 </label>
             }
         });

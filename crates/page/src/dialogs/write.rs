@@ -1,7 +1,7 @@
 //! The dialog for writing a text file.
 
 use replicarium_engine::sim::{Content, ServerId};
-use replicarium_engine::world::{Command, Placement, ServerStatus, View};
+use replicarium_engine::world::{Command, FileRequest, Placement, ServerStatus, View};
 use web_sys::{HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
@@ -66,8 +66,15 @@ impl Component for WriteDialog {
                     }
                 };
                 let content = Content::new(text.as_bytes());
+                let command = match ctx.props().draft.client {
+                    Some(client) => {
+                        let request = FileRequest::Write { file: name, content, placement };
+                        Command::ByClient { client, via: None, request }
+                    }
+                    None => Command::Write { file: name, content, placement },
+                };
                 ctx.props().act.emit(Act::CloseDialog);
-                ctx.props().act.emit(Act::Apply(Command::Write { file: name, content, placement }));
+                ctx.props().act.emit(Act::Apply(command));
             }
         }
         true
@@ -109,8 +116,10 @@ impl Component for WriteDialog {
             Callback::from(move |_: MouseEvent| act.emit(Act::CloseDialog))
         };
         let servers = view.servers.iter().filter(|server| server.status == ServerStatus::Up);
+        let verb = if draft.known { "Overwrite" } else { "Write" };
+        let writer = draft.client.map(|client| format!(" as {client}")).unwrap_or_default();
         html! {
-            <Modal title={if draft.known { "Overwrite a file" } else { "Write a file" }} act={act.clone()}>
+            <Modal title={format!("{verb} a file{writer}")} act={act.clone()}>
                 <form class="write" onsubmit={on_submit} onkeydown={on_key}>
                     <label key="name">{ "Name" }
                         <input type="text" data-testid="write-name" maxlength="80" autocomplete="off" spellcheck="false"

@@ -79,11 +79,11 @@ pub(crate) fn of_server(server: &ServerView, view: &View, locks: &Locks, act: &C
 }
 
 /// The control for one of a server's links.
-pub(crate) fn of_link(server: ServerId, link: &LinkView, locks: &Locks, act: &Callback<Act>) -> Html {
+pub(crate) fn of_link(server: ServerId, link: &LinkView, view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
     let own = NodeId::Server(server);
     let other = if link.first == own { link.second } else { link.first };
     let id = format!("fault-link-{}", labels::node_slug(other));
-    chooser(&id, &format!("to {other}"), faults::link(own, link), locks, act)
+    chooser(&id, &format!("to {}", labels::node_name(other, view)), faults::link(own, link), locks, act)
 }
 
 /// The button that flips one bit of a copy.

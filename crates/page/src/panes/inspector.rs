@@ -121,7 +121,7 @@ fn details(
             <h2 key="faults-title">{ "Faults" }</h2>
             <div key="faults">{ faults::of_server(server, view, locks, act) }</div>
             <h2 key="links-title">{ "Links" }</h2>
-            <div key="links" class="faults">{ for links.map(|link| faults::of_link(server.id, link, locks, act)) }</div>
+            <div key="links" class="faults">{ for links.map(|link| faults::of_link(server.id, link, view, locks, act)) }</div>
         </>
     }
 }

@@ -407,7 +407,7 @@ impl Playground {
             .filter(|copy| copy.file == file && copy.content.size_bytes() < 65_536)
             .max_by_key(|copy| copy.version);
         let text = newest.and_then(|copy| String::from_utf8(copy.content.bytes().to_vec()).ok()).unwrap_or_default();
-        Draft { name: name.unwrap_or_default(), text, known: true }
+        Draft { name: name.unwrap_or_default(), text, known: true, client: None }
     }
 
     fn share(&mut self) {

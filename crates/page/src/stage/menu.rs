@@ -62,8 +62,8 @@ pub(crate) struct MenuContext<'a> {
 }
 
 /// A node's name without its article, for menu titles.
-fn short_name(node: NodeId) -> String {
-    node.to_string().trim_start_matches("the ").to_owned()
+fn short_name(node: NodeId, view: &View) -> String {
+    labels::node_name(node, view).trim_start_matches("the ").to_owned()
 }
 
 /// The menu of a target, or `None` if the target no longer exists.
@@ -138,7 +138,9 @@ impl MenuContext<'_> {
     fn server(&self, server: &ServerView) -> Menu {
         let id = server.id;
         let roles = self.view.policy.description().roles();
-        let can_promote = server.role != Role::Primary && roles.is_some();
+        // Promoting and wiping affect only files.
+        let has_files = !service::serves_only(self.view);
+        let can_promote = server.role != Role::Primary && roles.is_some() && has_files;
         let promotion = roles.map(|roles| format!("make it the {}", roles.leader)).unwrap_or_default();
         let promote = if roles.is_some_and(|roles| roles.is_appointed) { "Promote" } else { "Transfer leadership" };
         let reword = |text: &str| labels::reword(text, self.view.policy.description());
@@ -167,7 +169,11 @@ impl MenuContext<'_> {
                 (ServerAct::Remove, "remove", "Remove", "from the cluster", "Del"),
             ],
         };
-        let is_possible = |offer: ServerAct| can_promote || offer != ServerAct::Promote;
+        let is_possible = |offer: ServerAct| match offer {
+            ServerAct::Promote => can_promote,
+            ServerAct::Wipe => has_files,
+            _ => true,
+        };
         let mut items: Vec<Item> = offered
             .iter()
             .filter(|(offer, ..)| is_possible(*offer))
@@ -189,7 +195,9 @@ impl MenuContext<'_> {
                 format!("{} · {state} · {}", pieces::version(copy, self.view), labels::size(copy.content.size_bytes()));
             self.submenu(format!("copy-of-{}", copy.name), &copy.name, hint, Target::Copy(id, copy.name.clone()))
         });
-        let replaced = labels::successor(server, self.view).map_or_else(String::new, |by| format!(", unaware of {by}"));
+        let replaced = labels::successor(server, self.view)
+            .filter(|_| has_files)
+            .map_or_else(String::new, |by| format!(", unaware of {by}"));
         Menu {
             title: id.to_string(),
             about: format!("{} · {}{replaced}", server.zone, labels::state(server, self.view)),
@@ -219,21 +227,29 @@ impl MenuContext<'_> {
         let node = NodeId::Server(server.id);
         let mut items = vec![self.offer(faults::cut_off(node, self.view), "")];
         items.extend(faults::power(server.zone, self.view).map(|power| self.offer(power, "")));
-        let links = self.view.links.iter().filter(|link| link.first == node || link.second == node).map(|link| {
-            let other = if link.first == node { link.second } else { link.first };
-            let state = faults::link(node, link).present;
-            let target = Target::Link(link.first, link.second);
-            self.submenu(format!("link-to-{}", labels::node_slug(other)), format!("Link to {other}"), state, target)
-        });
         Menu {
             title: server.id.to_string(),
             about: "more faults".to_owned(),
             sections: vec![
                 self.choices("Disk", "disk", faults::disk(server)),
                 self.choices("Clock", "clock", faults::clock(server)),
-                Section { title: "Connections".to_owned(), items: items.into_iter().chain(links).collect() },
+                Section {
+                    title: "Connections".to_owned(),
+                    items: items.into_iter().chain(self.links_of(node)).collect(),
+                },
             ],
         }
+    }
+
+    fn links_of(&self, node: NodeId) -> Vec<Item> {
+        let item = |link: &LinkView| {
+            let other = if link.first == node { link.second } else { link.first };
+            let title = format!("Link to {}", labels::node_name(other, self.view));
+            let state = faults::link(node, link).present_name();
+            let target = Target::Link(link.first, link.second);
+            self.submenu(format!("link-to-{}", labels::node_slug(other)), title, state, target)
+        };
+        self.view.links.iter().filter(|link| link.first == node || link.second == node).map(item).collect()
     }
 
     fn move_menu(&self, id: ServerId) -> Menu {
@@ -308,20 +324,25 @@ impl MenuContext<'_> {
             };
         }
         let mut section = self.choices("", "link", choices);
+        let [one, other] = [first, second].map(|node| labels::node_name(node, self.view));
         for item in &mut section.items {
             match item.slug.as_str() {
-                "link-mute" => item.hint = format!("{second} stops receiving from {first}"),
-                "link-deaf" => item.hint = format!("{first} stops receiving from {second}"),
+                "link-mute" => item.hint = format!("{other} stops receiving from {one}"),
+                "link-deaf" => item.hint = format!("{one} stops receiving from {other}"),
                 _ => {}
             }
         }
         let ailments = labels::link_faults(link.quality).join(", ");
         let about = match (link.cut, ailments.is_empty()) {
             (true, _) => "cut".to_owned(),
-            (false, true) => "whole".to_owned(),
+            (false, true) => "healthy".to_owned(),
             (false, false) => ailments,
         };
-        Menu { title: format!("{} – {}", short_name(first), short_name(second)), about, sections: vec![section] }
+        Menu {
+            title: format!("{} – {}", short_name(first, self.view), short_name(second, self.view)),
+            about,
+            sections: vec![section],
+        }
     }
 
     fn zone(&self, zone: ZoneId) -> Menu {
@@ -369,14 +390,19 @@ impl MenuContext<'_> {
         } else {
             items.push(self.apply("cut-client", format!("Cut {client} off"), "from all servers", cut));
         }
-        let request = match service::only(self.view) {
-            Some(service) => {
-                self.apply("client-call", format!("Call {}", labels::fit(&service, 16)), "", Command::Call { service })
-            }
-            None => self.item("client-write", "Write a file", "", vec![Act::Open(Dialog::Write(Draft::default()))]),
+        // Plain commands and their shortcuts act as the first client, and only that client can be told to call.
+        let first = self.view.clients.first().map(|first| first.id).filter(|first| *first != client);
+        let request = if let Some(service) = service::only(self.view) {
+            let title = format!("Call {}", labels::fit(&service, 16));
+            let hint = first.map(|first| format!("{first} sends the call")).unwrap_or_default();
+            self.apply("client-call", title, &hint, Command::Call { service })
+        } else {
+            let draft = Draft { client: first.map(|_| client), ..Draft::default() };
+            self.item("client-write", "Write a file", "", vec![Act::Open(Dialog::Write(draft))])
         };
-        items.push(Item { key: "W", ..request });
-        items.push(self.item("client-pane", "Show responses", "in the Client tab", vec![Act::ShowTab(Tab::Client)]));
+        items.push(Item { key: if first.is_none() { "W" } else { "" }, ..request });
+        let hint = if self.view.clients.len() > 1 { "to all clients" } else { "in the Client tab" };
+        items.push(self.item("client-pane", "Show responses", hint, vec![Act::ShowTab(Tab::Client)]));
         let zone = self.view.clients.iter().find(|found| found.id == client).and_then(|found| found.zone);
         let about = zone.map_or_else(|| "in no zone".to_owned(), |zone| format!("in {zone}"));
         Menu { title: format!("Client {client}"), about, sections: vec![Section { title: String::new(), items }] }
@@ -396,23 +422,17 @@ impl MenuContext<'_> {
         };
         let own = NodeId::Coordinator(id);
         let items = vec![power, self.offer(faults::cut_off(own, self.view), "")];
-        let links = self.view.links.iter().filter(|link| link.first == own || link.second == own).map(|link| {
-            let other = if link.first == own { link.second } else { link.first };
-            let state = faults::link(own, link).present;
-            let target = Target::Link(link.first, link.second);
-            self.submenu(format!("link-to-{}", labels::node_slug(other)), format!("Link to {other}"), state, target)
-        });
         let state = match (node.is_up, node.leads) {
             (false, _) => "crashed, disk kept",
             (true, true) => "up, leader",
             (true, false) => "up, follower",
         };
         Menu {
-            title: labels::sentence(&short_name(own)).trim_end_matches('.').to_owned(),
+            title: labels::sentence(&short_name(own, self.view)).trim_end_matches('.').to_owned(),
             about: state.to_owned(),
             sections: vec![
                 Section { title: String::new(), items },
-                Section { title: "Links".to_owned(), items: links.collect() },
+                Section { title: "Links".to_owned(), items: self.links_of(own) },
             ],
         }
     }
