@@ -3,11 +3,13 @@
 mod leadership;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
 use std::rc::Rc;
 
 use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
 use replicarium_engine::replication::Roles;
 use replicarium_engine::sim::{CoordinatorId, LinkQuality, NodeId, ServerId, Time};
+use replicarium_engine::text::listed;
 use replicarium_engine::world::{
     Command, LinkView, OperationKind, OutcomeView, ReadFrom, Role, ServerStatus, ServerView, View,
 };
@@ -18,6 +20,9 @@ use self::leadership::{election, failover};
 use crate::act::{Act, ServerAct};
 use crate::labels;
 use crate::time::timeline::Line;
+
+/// More nodes than this are counted instead of named.
+const MOST_NAMES: usize = 4;
 
 /// What to try next: a sentence, and a button where one click does it.
 #[derive(Debug, PartialEq)]
@@ -157,10 +162,10 @@ fn degraded(view: &View) -> Option<String> {
     }
     if let Some(link) = view.links.iter().find(|link| link.quality != LinkQuality::default()) {
         let ailments = labels::link_faults(link.quality);
-        let (first, second) = (link.first, link.second);
+        let [first, second] = [link.first, link.second].map(|node| labels::node_name(node, view));
         return Some(format!(
             "The link between {first} and {second} is degraded ({}). Write a file and follow the update along that link.",
-            list(&ailments)
+            listed(&ailments)
         ));
     }
     if let Some(row) = view.ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged) {
@@ -179,12 +184,21 @@ fn loss(row: &LedgerRow) -> String {
     }
 }
 
-fn list(names: &[String]) -> String {
-    match names {
-        [] => String::new(),
-        [one] => one.clone(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
-    }
+/// Names a few nodes. In a longer list, each kind of node is counted.
+fn list(nodes: &[NodeId], view: &View) -> String {
+    let kinds = nodes.chunk_by(|one, other| discriminant(one) == discriminant(other));
+    let parts = kinds.flat_map(|kind| match kind {
+        [first, _, ..] if nodes.len() > MOST_NAMES => {
+            let plural = match first {
+                NodeId::Server(_) => "servers",
+                NodeId::Coordinator(_) => "coordinator nodes",
+                NodeId::Client(_) => "clients",
+            };
+            vec![format!("{} {plural}", kind.len())]
+        }
+        few => few.iter().map(|node| labels::node_name(*node, view)).collect(),
+    });
+    listed(&parts.collect::<Vec<_>>())
 }
 
 /// The hint when links are cut.
@@ -209,6 +223,7 @@ fn cut_links(view: &View) -> Option<Next> {
             );
             return Some(Next { sentence, button: Some(("Heal all".to_owned(), Step::HealAll)) });
         }
+        let [first, second] = [first, second].map(|node| labels::node_name(node, view));
         let sentence = format!(
             "The link between {first} and {second} is cut. Write a file and see which acks the update waits for, then heal the link."
         );
@@ -221,14 +236,14 @@ fn cut_links(view: &View) -> Option<Next> {
     }
     // Break ties by the lowest id, so that a server comes before a client.
     let (most, others) = neighbours.iter().max_by_key(|(node, others)| (others.len(), core::cmp::Reverse(**node)))?;
-    let names: Vec<String> = others.iter().map(ToString::to_string).collect();
+    let (most, names) = (labels::node_name(*most, view), list(&others.iter().copied().collect::<Vec<_>>(), view));
     let more = cut.len() - others.len();
     let rest = match more {
         0 => String::new(),
         1 => ", and one more link is cut".to_owned(),
         more => format!(", and {more} more links are cut"),
     };
-    let sentence = format!("{most} is cut off from {}{rest}. Heal the links when you're ready.", list(&names));
+    let sentence = format!("{most} is cut off from {names}{rest}. Heal the links when you're ready.");
     Some(Next { sentence: labels::sentence(&sentence), button: Some(("Heal all".to_owned(), Step::HealAll)) })
 }
 
@@ -278,9 +293,9 @@ fn next(view: &View, lines: &[Rc<Line>], start: Time) -> Option<Next> {
             (false, true, _) => format!("{primary} is now the {leader}. "),
             (false, false, Some(_)) => {
                 let down = view.servers.iter().filter(|server| is_stopped(server));
-                let names: Vec<String> = down.map(|server| server.id.to_string()).collect();
-                let verb = if names.len() == 1 { "is" } else { "are" };
-                format!("{} {verb} down, and {primary} is still the {leader}. ", list(&names))
+                let nodes: Vec<NodeId> = down.map(|server| server.id.into()).collect();
+                let verb = if nodes.len() == 1 { "is" } else { "are" };
+                format!("{} {verb} down, and {primary} is still the {leader}. ", list(&nodes, view))
             }
             (false, false, None) => format!("{primary} is still the {leader}. "),
         };
@@ -355,6 +370,16 @@ mod tests {
     fn the_hint_names_both_sides_of_a_partition() {
         assert!(hint_at("semi-sync", 700).starts_with("S1 is cut off from S2 and S3."));
         assert!(hint_at("split-brain", 700).starts_with("S1 is cut off from S2 and the coordinator."));
+    }
+
+    #[test]
+    fn a_long_list_of_servers_is_counted() {
+        let scenario = Scenario::parse("many.toml", "version = 2\ncluster = { servers = 12 }").unwrap();
+        let view = Session::new(&scenario.into(), 61).view();
+        let nodes: Vec<NodeId> =
+            (2..=12).map(|id| ServerId(id).into()).chain([NodeId::Coordinator(CoordinatorId(1))]).collect();
+        assert_eq!(list(&nodes, &view), "11 servers and the coordinator");
+        assert_eq!(list(&nodes[..3], &view), "S2, S3 and S4");
     }
 
     /// The hint after these commands, with one second of simulated time after each.
