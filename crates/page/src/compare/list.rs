@@ -107,10 +107,10 @@ fn draw(line: &Line, now: Span, act: &Callback<Act>) -> Html {
         <li key={line.at.as_micros().to_string()} class={classes} data-micros={line.at.as_micros().to_string()}>
             <button key="at" class="link" {onclick} title="Go to this moment">{ (Time::ZERO + line.at).to_string() }</button>
             if !line.both.is_empty() {
-                <span key="both" class="both"><b>{ "A and B" }</b>{ format!(" {}", line.both.join(" ")) }</span>
+                <span key="both" class="both"><b>{ "A and B:" }</b>{ format!(" {}", line.both.join(" ")) }</span>
             }
             { for Side::BOTH.into_iter().zip(&line.only).filter(|(_, only)| !only.is_empty()).map(|(side, only)| html! {
-                <span key={class(side)} class={class(side)}><b>{ side.letter() }</b>{ format!(" {}", only.join(" ")) }</span>
+                <span key={class(side)} class={class(side)}><b>{ format!("{}:", side.letter()) }</b>{ format!(" {}", only.join(" ")) }</span>
             }) }
         </li>
     }
