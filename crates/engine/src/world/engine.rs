@@ -17,7 +17,7 @@ use super::settings::WorldSettings;
 use crate::check::WriteHistory;
 use crate::client::{Client, Contexts, Refusal};
 use crate::event::{Event, EventKind, sentence};
-use crate::replication::{Coordinator, GroupPlacement, GroupSpec, MAIN_GROUP, Roles, in_group, of_group};
+use crate::replication::{Coordinator, GroupPlacement, GroupSpec, Layout, MAIN_GROUP, Roles, in_group, of_group};
 use crate::sim::{
     ClientId, CoordinatorId, EventId, FileId, GroupId, Network, NodeId, Queue, ServerId, Streams, Time, ZoneId,
 };
@@ -170,11 +170,19 @@ impl World {
         })
     }
 
-    /// The sentence of an event, where the usual one would speak of copies or of an in-sync set that the file lacks.
+    /// The sentence of an event, where the usual one would speak of copies, replicas or an in-sync set that the file lacks.
     fn own_sentence(&self, kind: &EventKind) -> Option<String> {
         let description = |file: &FileId| Some(self.description(self.catalogue.group(*file)?));
         let name = |file: &FileId| description(file)?.shards_needed().map(|_| self.file_name(*file));
+        let is_chain = |group: &GroupId| self.description(*group).layout() == Layout::Line;
         Some(match kind {
+            EventKind::AckCounted { server, group, by, index, .. } if is_chain(group) => {
+                format!("The head, {server}, learns that update {index} has reached the tail, {by}.")
+            }
+            EventKind::UpdateAnswered { server, group, file, version, .. } if is_chain(group) => {
+                let name = self.file_name(*file);
+                format!("{name} {version} has reached the end of the chain, so {server} acknowledges it to the client.")
+            }
             EventKind::OperationRefused { client, file, refusal: Refusal::TooFewInSync, .. } => {
                 let name = description(file)?.quorums().map(|_| self.file_name(*file))?;
                 format!("The request from {client} for {name} failed: it did not get a quorum, so it had no effect.")
