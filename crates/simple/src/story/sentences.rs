@@ -141,7 +141,7 @@ impl Writer<'_> {
             // These occur only where `consensus`, `quorums` or `shards` has the words.
             Beat::Campaign(_) | Beat::Resigned(..) | Beat::Stored { .. } => {}
             Beat::NoCandidate => {
-                self.say("No server can take over, because none that answers is known to be up to date.");
+                self.say("No server can take over yet. The coordinator hasn't heard from enough up-to-date servers.");
             }
             Beat::WaitsForOperator => self.say("No server takes over automatically. An operator has to promote one."),
             Beat::SteppedDown(server) => {
