@@ -88,6 +88,8 @@ pub(crate) struct Editor {
     taken: Option<LabRun>,
     reading: Reading,
     known: Known,
+    /// Whether `known` is still that of an earlier run.
+    is_known_stale: bool,
     kept: AuditResults,
     near: Vec<Tried>,
     lint: Option<Lint>,
@@ -114,6 +116,7 @@ impl Component for Editor {
             taken: None,
             reading: Reading::default(),
             known: Known::default(),
+            is_known_stale: false,
             kept: AuditResults::new(),
             near: Vec::new(),
             lint: None,
@@ -280,6 +283,7 @@ impl Editor {
         if self.draft.has_run() && before.is_none_or(|before| !has_same_run(&before, exercise)) {
             let work = Work::run(exercise.clone());
             self.kept.clear();
+            self.is_known_stale = true;
             self.begin(ctx, |_, _| work);
         }
     }
@@ -312,7 +316,7 @@ impl Editor {
         };
         self.work = None;
         match found {
-            Found::Known(known) => self.known = known,
+            Found::Known(known) => (self.known, self.is_known_stale) = (known, false),
             Found::AuditResults(kept) => self.kept = kept,
             Found::Near(near) => self.near = near,
             Found::Lint(lint) => {
@@ -320,6 +324,10 @@ impl Editor {
                 self.is_changed = false;
                 dom::focus_later("[data-testid='findings']".to_owned());
             }
+        }
+        // The finished job may have replaced the one that finds the facts.
+        if self.is_known_stale && self.draft.has_run() {
+            self.begin(ctx, |exercise, _| Work::run(exercise));
         }
         true
     }
