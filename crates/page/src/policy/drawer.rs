@@ -55,16 +55,7 @@ impl Component for Drawer {
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let Props { scenario, settings, .. } = ctx.props();
-        let sections = rows::sections(settings, scenario);
-        Self {
-            sections,
-            pending: Vec::new(),
-            is_confirming: false,
-            fitted: None,
-            reported: Vec::new(),
-            root: NodeRef::default(),
-        }
+        Self::new(ctx.props())
     }
 
     fn changed(&mut self, ctx: &Context<Self>, _: &Props) -> bool {
@@ -144,6 +135,17 @@ fn may_change(allowed: &Allowed, setting: &Setting) -> bool {
 }
 
 impl Drawer {
+    fn new(Props { scenario, settings, .. }: &Props) -> Self {
+        Self {
+            sections: rows::sections(settings, scenario),
+            pending: Vec::new(),
+            is_confirming: false,
+            fitted: None,
+            reported: Vec::new(),
+            root: NodeRef::default(),
+        }
+    }
+
     fn pending(&self, key: &str) -> Option<&String> {
         self.pending.iter().find(|(pending, _)| pending == key).map(|(_, value)| value)
     }
@@ -326,22 +328,36 @@ mod tests {
     #[test]
     fn a_pending_protocol_shows_its_own_settings_and_offers_the_servers_that_it_needs() {
         let scenario = Arc::clone(Scenario::by_slug("quorum-overlap").unwrap());
-        let sections = rows::sections(&scenario.settings, &scenario);
         let props =
             Props { settings: Shared::new(scenario.settings.clone()), scenario, allowed: None, act: Callback::noop() };
-        let mut drawer = Drawer {
-            sections,
-            pending: Vec::new(),
-            is_confirming: false,
-            fitted: None,
-            reported: Vec::new(),
-            root: NodeRef::default(),
-        };
+        let mut drawer = Drawer::new(&props);
         drawer.change(protocol::KEY.to_owned(), "erasure".to_owned(), &props);
         assert!(find(&drawer.sections, "protocol.write_quorum").is_none());
         assert!(matches!(drawer.fitted, Some(Ok(Fitted { added_servers: 3, .. }))));
         drawer.change("protocol.data_shards".to_owned(), "2".to_owned(), &props);
         assert!(matches!(drawer.fitted, Some(Ok(Fitted { added_servers: 1, .. }))));
+    }
+
+    #[test]
+    fn reset_restores_every_setting_after_a_protocol_switch() {
+        let values = |scenario: &Scenario| -> Vec<(String, String)> {
+            let all = rows::sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings);
+            all.map(|setting| (setting.key, setting.now)).collect()
+        };
+        for slug in ["three-copies", "quorum-sloppy", "raft-minority", "chain-reads", "active-active"] {
+            let original = Scenario::by_slug(slug).unwrap();
+            let changed = original.set("policy.heartbeat_every", "20 ms").unwrap();
+            for name in ["primary-replica", "raft", "quorum", "erasure"] {
+                let switch = [(protocol::KEY.to_owned(), name.to_owned())];
+                let scenario = Arc::new(fit(&changed, &switch, &|_| true).unwrap().scenario);
+                let settings = Shared::new(scenario.settings.clone());
+                let props = Props { settings, scenario, allowed: None, act: Callback::noop() };
+                let mut drawer = Drawer::new(&props);
+                drawer.reset(&props);
+                let reset = fit(&props.scenario, &drawer.written(|_| true), &|_| true).unwrap();
+                assert_eq!(values(&reset.scenario), values(original), "{slug} as {name}");
+            }
+        }
     }
 
     #[test]

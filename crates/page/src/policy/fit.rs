@@ -8,7 +8,7 @@ use replicarium_engine::world::Command;
 use replicarium_scenario::embedding::without_entry;
 use replicarium_scenario::{Scenario, ScenarioError};
 
-use super::{protocol, relevance, rows};
+use super::{protocol, reading, relevance, rows};
 use crate::labels;
 
 type Change = (String, String);
@@ -32,10 +32,12 @@ pub(crate) fn fit(scenario: &Scenario, changes: &[Change], may_set: &dyn Fn(&str
     let is_about_protocol = changes.iter().any(|(key, _)| key.starts_with("protocol."));
     let may_adjust = |key: &str| is_about_protocol && may_set(key) && changes.iter().all(|(chosen, _)| chosen != key);
     let mut adjustments = Adjustments { base: scenario.clone(), settings: Vec::new(), servers: 0, skipped: 0 };
+    let restored = restored_servers(scenario, changes).filter(|_| may_set(SERVERS));
     let mut previous = None;
     loop {
         // The requested changes come last, because the last override names the branch.
-        let all = [adjustments.cluster(), adjustments.settings.clone(), changes.to_vec()].concat();
+        let all = [restored.as_slice().to_vec(), adjustments.cluster(), adjustments.settings.clone(), changes.to_vec()]
+            .concat();
         match protocol::set_all(&adjustments.base, &all) {
             Ok(fitted) => return Ok(adjustments.finish(scenario, fitted)),
             Err(error) => {
@@ -48,6 +50,16 @@ pub(crate) fn fit(scenario: &Scenario, changes: &[Change], may_set: &dyn Fn(&str
             }
         }
     }
+}
+
+/// The original number of servers, if the changes restore the original zones. The editor has no row for that number,
+/// and zones repeat until every server has one.
+fn restored_servers(scenario: &Scenario, changes: &[Change]) -> Option<Change> {
+    let (_, zones) = changes.iter().find(|(key, _)| key == ZONES)?;
+    scenario.overrides.iter().find(|one| one.key == SERVERS)?;
+    let original = scenario.as_written().ok()?.settings;
+    let is_restored = *zones == reading::zones(&reading::value(ZONES, &original).value);
+    is_restored.then(|| (SERVERS.to_owned(), original.servers.len().to_string()))
 }
 
 struct Adjustments {
