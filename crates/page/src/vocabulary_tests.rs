@@ -108,7 +108,7 @@ fn moment(session: &Session) -> Vec<String> {
     // The story is the author's text, which may compare protocols.
     let scenario =
         Arc::new(Scenario { invitation: String::new(), tries: Vec::new(), ..Scenario::clone(session.scenario()) });
-    let texts = texts(html! {
+    texts(html! {
         <>
             <>{ for panes }</>
             <CompactStory {scenario} view={view.clone()} lines={timeline.failure_lines.clone()} {start} choices={Vec::new()} answered=false act={act.clone()} />
@@ -118,8 +118,7 @@ fn moment(session: &Session) -> Vec<String> {
                 <Steps {ripple} {roles} can_follow=true act={act.clone()} />
             }
         </>
-    });
-    texts
+    })
 }
 
 /// What the lab shows about a whole run: the editors, the help, the log, the diagram and the analyses.

@@ -43,7 +43,7 @@ impl Line {
         let (mut failed_server, mut epoch) = (None, None);
         match &event.kind {
             EventKind::ServerCrashed { server, .. } | EventKind::ServerKilled { server } => {
-                failed_server = Some(*server)
+                failed_server = Some(*server);
             }
             EventKind::Promoted { epoch: begun, .. } => epoch = Some(begun.0),
             EventKind::BecamePrimary { epoch: begun, .. }
