@@ -86,13 +86,6 @@ impl Rect {
         Self { x, y, width: self.right().max(other.right()) - x, height: self.bottom().max(other.bottom()) - y }
     }
 
-    /// Its corners, clockwise from the top left.
-    #[must_use]
-    pub fn corners(&self) -> [Point; 4] {
-        let (left, right, top, bottom) = (self.x, self.right(), self.y, self.bottom());
-        [(left, top), (right, top), (right, bottom), (left, bottom)].map(|(x, y)| Point { x, y })
-    }
-
     /// Whether a line segment passes through the interior. Touching an edge doesn't count (Liang and Barsky 1984).
     #[must_use]
     pub fn is_crossed_by(&self, from: Point, to: Point) -> bool {

@@ -1,5 +1,6 @@
 //! The simple view of one run: caption, stage and controls.
 
+mod content;
 mod controls;
 
 use std::sync::Arc;
@@ -7,7 +8,6 @@ use std::sync::Arc;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
-use replicarium_engine::check::Verdict;
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_scenario::{Override, Scenario, ScenarioError};
 use replicarium_session::Opening;
@@ -16,23 +16,22 @@ use replicarium_stage::geometry::Point;
 use replicarium_stage::layout::Adjustments;
 use replicarium_stage::scene::Topology;
 use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
-use replicarium_stage::view::{self as stage, Stage, placed};
+use replicarium_stage::view::{Stage, placed};
 use wasm_bindgen::JsCast as _;
 use web_sys::{File, FileList, HtmlInputElement};
 use yew::prelude::*;
 
-use self::controls::{Controls, SPEEDS, TIMELINE_STEPS};
+use self::controls::{SPEEDS, TIMELINE_STEPS};
 use super::pictures::{self, Upload};
 use super::shared_run::SharedRun;
 use super::time_slice::time_slice;
 use super::why::Question;
-use super::{caption, history};
 use crate::action::{Action, Button};
-use crate::options::{Captions, Options, Source, varied};
+use crate::options::{Options, Source, varied};
 use crate::run::{Run, Shown};
 use crate::settings::{self, Selector};
-use crate::story::{Caption, Tone};
-use crate::suggestion::{Step, Suggestion, suggest};
+use crate::story::Caption;
+use crate::suggestion::{Suggestion, suggest};
 
 /// A frame never counts for more than this, so that a tab that slept doesn't leap.
 const LONGEST_FRAME_MS: f64 = 100.0;
@@ -460,62 +459,6 @@ impl Player {
             let share = run.share(run.session().now());
             timeline.set_value_as_number((share * TIMELINE_STEPS).round());
             placed::set(&timeline, "--done", &format!("{:.1}%", share * 100.0));
-        }
-    }
-
-    fn content(&self, ctx: &Context<Self>, run: &Run) -> Html {
-        let props = ctx.props();
-        let suggestion = self.drawn.as_ref().and_then(|drawn| drawn.suggestion.as_ref());
-        let suggestion = suggestion.filter(|_| props.options.captions == Captions::Narrated);
-        let next = suggestion.map(|suggestion| &suggestion.step);
-        let act = ctx.link().callback(Message::Act);
-        let buttons = &props.options.buttons_for(run);
-        let button = |server: ServerId| {
-            let stop = match buttons {
-                buttons if buttons.contains(&Button::Kill) => Action::Kill,
-                buttons if buttons.contains(&Button::Crash) => Action::Crash,
-                _ => return None,
-            };
-            let status = run.scene().cards.iter().find(|card| card.id == server)?.status;
-            let (label, action) = Action::of_button(server, status, stop(server));
-            Some((label, act.reform(move |_| action.clone())))
-        };
-        let controls = stage::Controls {
-            button: Some(&button),
-            next: if let Some(Step::Act(action)) = next { action.server() } else { None },
-            time_out: buttons.contains(&Button::Timeout).then(|| act.reform(Action::TimeOut)),
-            click: buttons.contains(&Button::Drop).then(|| ctx.link().callback(|click| Message::Drop(Some(click)))),
-            ..stage::Controls::default()
-        };
-        let (send, is_playing) = (ctx.link().callback(|message| message), self.is_playing && !run.is_over());
-        let text = match &props.options.captions {
-            Captions::Fixed(text) => Html::from(text.clone()),
-            Captions::Narrated | Captions::Hidden => caption::parts(run.caption()),
-        };
-        // A hidden caption still narrates to a screen reader.
-        let class = if props.options.captions == Captions::Hidden { "unseen" } else { "caption" };
-        let lost = run.view().ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged);
-        let is_told = props.options.captions == Captions::Narrated
-            && run.caption().parts.iter().any(|(tone, _)| *tone == Tone::Bad);
-        let why = lost.filter(|_| is_told && run.scene().protocol.quorums().is_some()).map(|row| {
-            let file = row.name.clone();
-            let onclick = ctx.link().callback(move |_| Message::Why(Some(file.clone())));
-            html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }
-        });
-        html! {
-            <>
-                <p {class} aria-live={if self.is_announced { "polite" } else { "off" }} aria-atomic="true">
-                    <span data-testid="caption">{ text }</span>{ " " }{ why }
-                    <strong data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()) }</strong>
-                </p>
-                { self.stage.draw(run.scene(), &controls) }
-                { history::draw(run, Some(&ctx.link().callback(Message::SeekTime))) }
-                <div class="notices" role="status">
-                    if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
-                </div>
-                { Controls { props, buttons, selectors: &self.selectors, run, send, next, is_playing, speed: self.speed, timeline: &self.timeline }.draw() }
-                { self.question.as_ref().map(|question| question.draw(ctx.link().callback(|()| Message::Why(None)))) }
-            </>
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The logs of a Raft group in the lab.
+//! Each protocol's picture in the lab.
 
 use crate::browser::{DESKTOP, with_page};
 
@@ -21,5 +21,22 @@ fn a_forced_timeout_elects_another_leader() {
             "S3 doesn't lead",
         )
         .await;
+    });
+}
+
+#[test]
+#[ignore = "needs the built page: run `cargo xtask test`"]
+fn quorums_have_brackets_and_erasure_codes_their_shards_and_file() {
+    with_page(DESKTOP, "", async |page| {
+        page.find("scenario").await.select_by_value("quorum-overlap").await.expect("the scenario is in the list");
+        page.speed("1×").await;
+        page.find("overlap-S2").await;
+        page.check_accessibility().await;
+        page.find("scenario").await.select_by_value("erasure-any-two").await.expect("the scenario is in the list");
+        page.expect("copy-S2-data 2", "data-health", "gone").await;
+        page.expect("copy-S6-parity 2", "data-health", "fresh").await;
+        page.expect_text("rebuilt-state", "photo.svg, rebuilt").await;
+        page.find_css("[data-testid=stage]:not(:has(.coordinator, .epoch)) .rebuilt img").await;
+        page.check_accessibility().await;
     });
 }

@@ -1,0 +1,73 @@
+//! The player's caption, stage and controls.
+
+use replicarium_engine::check::Verdict;
+use replicarium_engine::sim::ServerId;
+use replicarium_stage::view as stage;
+use yew::prelude::*;
+
+use super::controls::Controls;
+use super::{Message, Player};
+use crate::action::{Action, Button};
+use crate::options::Captions;
+use crate::run::Run;
+use crate::story::Tone;
+use crate::suggestion::Step;
+use crate::view::{caption, history};
+
+impl Player {
+    pub(super) fn content(&self, ctx: &Context<Self>, run: &Run) -> Html {
+        let props = ctx.props();
+        let suggestion = self.drawn.as_ref().and_then(|drawn| drawn.suggestion.as_ref());
+        let suggestion = suggestion.filter(|_| props.options.captions == Captions::Narrated);
+        let next = suggestion.map(|suggestion| &suggestion.step);
+        let act = ctx.link().callback(Message::Act);
+        let buttons = &props.options.buttons_for(run);
+        let button = |server: ServerId| {
+            let stop = match buttons {
+                buttons if buttons.contains(&Button::Kill) => Action::Kill,
+                buttons if buttons.contains(&Button::Crash) => Action::Crash,
+                _ => return None,
+            };
+            let status = run.scene().cards.iter().find(|card| card.id == server)?.status;
+            let (label, action) = Action::of_button(server, status, stop(server));
+            Some((label, act.reform(move |_| action.clone())))
+        };
+        let controls = stage::Controls {
+            button: Some(&button),
+            next: if let Some(Step::Act(action)) = next { action.server() } else { None },
+            time_out: buttons.contains(&Button::Timeout).then(|| act.reform(Action::TimeOut)),
+            click: buttons.contains(&Button::Drop).then(|| ctx.link().callback(|click| Message::Drop(Some(click)))),
+            ..stage::Controls::default()
+        };
+        let (send, is_playing) = (ctx.link().callback(|message| message), self.is_playing && !run.is_over());
+        let text = match &props.options.captions {
+            Captions::Fixed(text) => Html::from(text.clone()),
+            Captions::Narrated | Captions::Hidden => caption::parts(run.caption()),
+        };
+        // A hidden caption still narrates to a screen reader.
+        let class = if props.options.captions == Captions::Hidden { "unseen" } else { "caption" };
+        let lost = run.view().ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged);
+        let is_told = props.options.captions == Captions::Narrated
+            && run.caption().parts.iter().any(|(tone, _)| *tone == Tone::Bad);
+        let why = lost.filter(|_| is_told && run.scene().protocol.quorums().is_some()).map(|row| {
+            let file = row.name.clone();
+            let onclick = ctx.link().callback(move |_| Message::Why(Some(file.clone())));
+            html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }
+        });
+        html! {
+            <>
+                <p {class} aria-live={if self.is_announced { "polite" } else { "off" }} aria-atomic="true">
+                    <span data-testid="caption">{ text }</span>{ " " }{ why }
+                    <strong data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()) }</strong>
+                </p>
+                { self.stage.draw(run.scene(), &controls) }
+                { history::draw(run, Some(&ctx.link().callback(Message::SeekTime))) }
+                <div class="notices" role="status">
+                    if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
+                </div>
+                { Controls { props, buttons, selectors: &self.selectors, run, send, next, is_playing, speed: self.speed, timeline: &self.timeline }.draw() }
+                { self.question.as_ref().map(|question| question.draw(ctx.link().callback(|()| Message::Why(None)))) }
+            </>
+        }
+    }
+}
