@@ -7,7 +7,6 @@ use yew::prelude::*;
 
 use super::Playground;
 use crate::labels;
-use crate::policy::reading;
 use crate::stage::arrangement::{self, Move};
 use crate::stage::ripple::{Steps, followed};
 use crate::stage::service::{self, serves_only};
@@ -49,8 +48,6 @@ impl Playground {
         };
         let can_follow = !self.playing || self.speed >= DEFAULT_SPEED;
         let roles = view.policy.description().roles().unwrap_or(Roles::PRIMARY);
-        let window = reading::value("protocol.window", self.session().settings()).value;
-        let is_pipelined = window.parse().is_ok_and(|window: usize| window > 1);
-        html! { <Steps key="ripple" ripple={followed(ripple, view, self.session(), can_follow)} {can_follow} {roles} {is_pipelined} act={self.act.clone()} /> }
+        html! { <Steps key="ripple" ripple={followed(ripple, view, self.session(), can_follow)} {can_follow} {roles} act={self.act.clone()} /> }
     }
 }

@@ -24,9 +24,6 @@ const MOST_HISTORY_EVENTS: usize = 10_000;
 pub(crate) struct Props {
     pub(crate) ripple: Ripple,
     pub(crate) roles: Roles,
-    /// Whether the primary sends the next update without waiting for this one.
-    #[prop_or_default]
-    pub(crate) is_pipelined: bool,
     /// Whether the run is paused, or slow enough for a step to be seen.
     pub(crate) can_follow: bool,
     pub(crate) act: Callback<Act>,
@@ -121,12 +118,12 @@ fn is_last_ack_lost(replica: ServerId, session: &Session) -> bool {
 }
 
 #[component]
-pub(crate) fn Steps(Props { ripple, roles, is_pipelined, can_follow, act }: &Props) -> Html {
+pub(crate) fn Steps(Props { ripple, roles, can_follow, act }: &Props) -> Html {
     let now = ripple.step;
     let steps = [RippleStep::Asked, RippleStep::Spreads, RippleStep::Acks, RippleStep::Done].map(|step| {
         let is_now = now == Some(step);
         html! {
-            <li key={format!("{step:?}")} aria-current={is_now.then_some("step")}>{ step_text(ripple, *roles, *is_pipelined, step, now.is_some()) }</li>
+            <li key={format!("{step:?}")} aria-current={is_now.then_some("step")}>{ step_text(ripple, *roles, step, now.is_some()) }</li>
         }
     });
     let on_slow = {
@@ -144,7 +141,7 @@ pub(crate) fn Steps(Props { ripple, roles, is_pipelined, can_follow, act }: &Pro
     }
 }
 
-fn step_text(ripple: &Ripple, roles: Roles, is_pipelined: bool, step: RippleStep, is_followed: bool) -> Html {
+fn step_text(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool) -> Html {
     let Roles { leader, follower, .. } = roles;
     let replicas: Vec<String> = ripple.replicas.iter().map(|(server, _)| server.to_string()).collect();
     if let Some(last) = ripple.last {
@@ -174,7 +171,6 @@ fn step_text(ripple: &Ripple, roles: Roles, is_pipelined: bool, step: RippleStep
             Acks::None => html! { <>{ "the next update doesn't wait" }</> },
             // An elected leader sends the next entry without waiting for this one.
             Acks::Count(_) if !roles.is_appointed => html! { <>{ "the update is committed" }</> },
-            Acks::Count(_) | Acks::All if is_pipelined => html! { <>{ "the update is acknowledged" }</> },
             Acks::Count(_) | Acks::All => html! { <>{ "the next update can start" }</> },
         },
     }
