@@ -4,7 +4,7 @@
 use gloo::timers::future::TimeoutFuture;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
-use web_sys::{Document, Element, HtmlElement, KeyboardEvent, KeyboardEventInit, SvgElement};
+use web_sys::{Document, Element, HtmlElement, KeyboardEvent, KeyboardEventInit};
 
 wasm_bindgen_test_configure!(run_in_browser);
 
@@ -111,7 +111,7 @@ async fn the_page_opens_on_a_running_cluster_with_a_file_in_it() {
 async fn a_key_on_a_server_kills_it() {
     mount().await;
     let server = find("[data-testid='server-S2']").await;
-    server.unchecked_ref::<SvgElement>().focus().expect("a server takes the focus");
+    server.unchecked_ref::<HtmlElement>().focus().expect("a server takes the focus");
     let settings = KeyboardEventInit::new();
     settings.set_key("k");
     settings.set_bubbles(true);

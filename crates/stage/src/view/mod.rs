@@ -32,6 +32,8 @@ pub const STYLES: [&str; 3] = [include_str!("stage.css"), include_str!("quorums.
 
 /// A click this close to a message hits it.
 const REACH: f64 = 26.0;
+/// The height of a stage to which no style sheet gives one.
+const DEFAULT_HEIGHT: i32 = 480;
 
 /// The stage of a component. Its owner calls `prepare` before it draws, and `rendered` after.
 #[derive(Default)]
@@ -49,7 +51,8 @@ impl Stage {
     pub fn measure(&mut self) -> bool {
         self.painter.forget();
         let Some(room) = self.room.cast::<Element>() else { return false };
-        let size = (f64::from(room.client_width()), f64::from(room.client_height()));
+        let height = Some(room.client_height()).filter(|height| *height > 0).unwrap_or(DEFAULT_HEIGHT);
+        let size = (f64::from(room.client_width()), f64::from(height));
         std::mem::replace(&mut self.size, size) != size
     }
 
@@ -123,7 +126,7 @@ impl Stage {
             self.watched = SizeObserver::new(room.clone(), later);
         }
         let Some(layout) = self.layout() else {
-            if room.client_width().min(room.client_height()) > 0 {
+            if room.client_width() > 0 {
                 resized.emit(());
             }
             return;

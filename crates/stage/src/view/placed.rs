@@ -20,6 +20,8 @@ pub(super) fn place_all(parent: &Element) {
         let element: Element = element.unchecked_into();
         let wanted = element.get_attribute("data-box").unwrap_or_default();
         if element.get_attribute("data-placed").as_ref() != Some(&wanted) {
+            // Set here, so that the stage never grows with its own drawing.
+            set(&element, "position", "absolute");
             for (name, value) in ["left", "top", "width", "height"].into_iter().zip(wanted.split(' ')) {
                 set(&element, name, &format!("{value}px"));
             }
