@@ -58,6 +58,7 @@ test("following the caption by mouse shows update, ack, loss, survival, failover
   await says(suggestion, /^Add a server/);
   await page.locator("button.next").click();
   await says(page.getByTestId("tally-notes.txt"), /3 copies/);
+  await says(suggestion, /Or open Examples\.$/);
   await page.emulateMedia({ colorScheme: "dark" });
   await assertAccessible(page);
   assert.deepEqual(requested.filter((path) => /playground|offline|exercises/.test(path)), [], "it loads only what it needs");
@@ -88,7 +89,29 @@ test("the gallery and the examples of every protocol need no second download", a
   await close(other);
 });
 
-test("a run continues behind the gallery", async () => {
+test("the gallery has an index by topic, and the run waits behind it", async () => {
+  const page = await open();
+  const position = () => page.getByTestId("timeline").evaluate((input) => globalThis.probe.settled(() => input.valueAsNumber));
+  await page.getByTestId("examples").click();
+  const topic = page.getByRole("navigation", { name: "Topics" }).getByRole("button").last();
+  await topic.waitFor();
+  const before = await position();
+  await topic.click();
+  const heading = page.getByRole("heading", { name: await topic.textContent() });
+  const isShown = (element) => element.matches(":focus") && element.getRootNode().elementFromPoint(element.getBoundingClientRect().x + 4, element.getBoundingClientRect().y + 4) === element;
+  await until(() => heading.evaluate(isShown), "the topic's heading is in sight");
+  await page.evaluate(async () => {
+    for (let frame = 0; frame < 60; frame++) {
+      await new Promise((resolve) => globalThis.requestAnimationFrame(resolve));
+    }
+  });
+  assert.equal(await position(), before);
+  await page.keyboard.press("Escape");
+  await until(async () => (await position()) > before, "the run continues");
+  await close(page);
+});
+
+test("a run is kept behind the gallery", async () => {
   const page = await open();
   await page.getByTestId("button-S3").click();
   await says(page.getByTestId("server-S3"), /killed/);

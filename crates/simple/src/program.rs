@@ -64,7 +64,7 @@ impl Figure {
         });
         let (root, run) = (root.unchecked_into::<Element>(), SharedRun::default());
         style::adopt(&root);
-        let props = Props { options, run: run.clone(), is_front: false, notify };
+        let props = Props { options, run: run.clone(), is_front: false, is_covered: false, notify };
         Ok(Self { app: Renderer::<Player>::with_root_and_props(root, props).render(), run })
     }
 

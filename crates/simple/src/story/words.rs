@@ -6,6 +6,8 @@ use replicarium_engine::world::View;
 pub(crate) use replicarium_stage::words::{client_name, list, short_name};
 
 const EXCERPT_LIMIT_BYTES: usize = 24;
+/// The dot after these ends no sentence.
+const ABBREVIATIONS: [&str; 8] = ["e.g", "i.e", "cf", "vs", "approx", "fig", "dr", "st"];
 
 /// The lines of a very short text, as in "milk, eggs".
 pub(super) fn excerpt(content: &Content) -> Option<String> {
@@ -37,12 +39,22 @@ pub(super) fn with_client_names(text: &str, view: &View) -> String {
 
 /// The first sentence of a text.
 pub(super) fn first_sentence(text: &str) -> &str {
-    text.find(". ").map_or(text, |end| &text[..=end]).trim()
+    let is_end = |end: &usize| {
+        let word = text[..*end].rsplit([' ', '(']).next().unwrap_or_default();
+        !ABBREVIATIONS.iter().any(|abbreviation| word.eq_ignore_ascii_case(abbreviation))
+    };
+    text.match_indices(". ").map(|(end, _)| end).find(is_end).map_or(text, |end| &text[..=end]).trim()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_abbreviation_ends_no_sentence() {
+        let first = "Two sites (e.g. Dublin vs. St. Louis) keep a file.";
+        assert_eq!(first_sentence(&format!("{first} One fails.")), first);
+    }
 
     #[test]
     fn the_dot_in_a_file_name_ends_no_sentence() {

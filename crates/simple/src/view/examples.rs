@@ -11,6 +11,7 @@ use replicarium_stage::geometry::{Point, px};
 use replicarium_stage::hue::hue_index;
 use replicarium_stage::layout::{Adjustments, Input, Layout, Node};
 use replicarium_stage::logs::Cell;
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::gallery::GALLERY;
@@ -31,11 +32,25 @@ pub(super) fn gallery(chosen: &Callback<MouseEvent>) -> Html {
             </li>
         })
     };
-    GALLERY
-        .topics
-        .iter()
-        .map(|topic| html! { <section><h3>{ topic.title.clone() }</h3><ul>{ for topic.scenarios.iter().filter_map(example) }</ul></section> })
-        .collect()
+    let topics = GALLERY.topics.iter().map(|topic| {
+        let heading = NodeRef::default();
+        let section = html! {
+            <section>
+                <h3 ref={heading.clone()} tabindex="-1">{ topic.title.clone() }</h3>
+                <ul>{ for topic.scenarios.iter().filter_map(example) }</ul>
+            </section>
+        };
+        // Not a link: the address belongs to the run, and a fragment can't name an element of a shadow tree.
+        let onclick = move |_| {
+            if let Some(heading) = heading.cast::<HtmlElement>() {
+                heading.focus().ok();
+                heading.scroll_into_view();
+            }
+        };
+        (html! { <button type="button" {onclick}>{ topic.title.clone() }</button> }, section)
+    });
+    let (index, sections): (Vec<Html>, Vec<Html>) = topics.unzip();
+    html! { <><div class="topics" role="navigation" aria-label="Topics">{ for index }</div>{ for sections }</> }
 }
 
 pub(super) fn about(scenario: &Scenario) -> Html {

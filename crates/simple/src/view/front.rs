@@ -159,7 +159,7 @@ impl Front {
             Notice::Error(error) => Some(Message::Failed(error)),
             _ => None,
         });
-        html! { <Player key={self.fragment.clone()} {options} run={self.run.clone()} is_front=true {notify} /> }
+        html! { <Player key={self.fragment.clone()} {options} run={self.run.clone()} is_front=true is_covered={self.sheet.is_some()} {notify} /> }
     }
 
     fn dialog(&self, ctx: &Context<Self>, sheet: &Sheet) -> Html {

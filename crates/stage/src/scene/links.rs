@@ -1,5 +1,6 @@
 //! The links that are drawn, and their states.
 
+use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::{ClientId, GroupId, LinkQuality, NodeId, ServerId};
 use replicarium_engine::world::{
     Duty, EventKind, FileDescription, LinkView, MAIN_GROUP, MessageKind, Role, ServerStatus, View,
@@ -46,6 +47,8 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&F
     links.add_topology(scene);
     if scene.topology == Topology::Column {
         links.add_requests(scene, session, file);
+    } else if matches!(scene.topology, Topology::Fan | Topology::Line | Topology::Ring) {
+        links.add_direct_uses(scene, session);
     }
     for message in view.messages.iter().filter(|message| carries_data(message) && scene.draws(message)) {
         links.add(message.from, message.to, "live");
@@ -145,6 +148,23 @@ impl Links<'_> {
                 }
             }
             Topology::Mesh | Topology::Crowd => {}
+        }
+    }
+
+    /// Links each client to the servers that it uses besides the leader: those with a file's only copy, all of them if
+    /// it spreads its reads, and the one that it asked last.
+    fn add_direct_uses(&mut self, scene: &Scene, session: &Session) {
+        let view = self.view;
+        let has_only_copy =
+            |id: ServerId| view.ledger.rows.iter().any(|row| matches!(row.copies[..], [(only, _)] if only == id));
+        for (client, settings) in scene.clients.iter().zip(&session.settings().clients) {
+            let asked = last_contact(client.id, session, view).map(|(_, server)| server);
+            for server in &view.servers {
+                let was_asked = asked == Some(server.id) && server.status == ServerStatus::Up;
+                if was_asked || settings.read_from == ReadTarget::Any || has_only_copy(server.id) {
+                    self.add(NodeId::Client(client.id), server.id.into(), "live");
+                }
+            }
         }
     }
 

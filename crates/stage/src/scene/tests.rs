@@ -134,3 +134,16 @@ fn several_raft_groups_are_not_drawn_as_one_ring() {
     assert_eq!((scene.topology, roles(&scene).trim()), (Topology::Mesh, ""));
     assert_eq!(scene.cards.iter().flat_map(|card| &card.chips).filter(|chip| chip.kind == "leading").count(), 1);
 }
+
+#[test]
+fn a_client_is_linked_to_every_server_that_it_uses() {
+    let used = |more: &str| {
+        let text = format!("version = 2\ncluster.servers = 3\n[[files]]\nname = \"a\"\ntext = \"a\"\n{more}");
+        let scene = full(&Session::new(&Scenario::parse("uses.toml", &text).expect("it is valid").into(), 1));
+        let of_client = scene.links.iter().filter(|link| matches!(link.to, NodeId::Client(_)));
+        of_client.map(|link| link.from.to_string()).collect::<Vec<_>>().join(" ")
+    };
+    assert_eq!(used(""), "S1");
+    assert_eq!(used("[[files]]\nname = \"b\"\ntext = \"b\"\ncopies = \"one server S3\""), "S1 S3");
+    assert_eq!(used("[[clients]]\nread_from = \"any\""), "S1 S2 S3");
+}

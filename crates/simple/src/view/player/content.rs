@@ -54,11 +54,13 @@ impl Player {
             let onclick = ctx.link().callback(move |_| Message::Why(Some(file.clone())));
             html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }
         });
+        let is_last = matches!(next, Some(Step::Press(Button::Picture | Button::Replay)));
+        let way_on = if props.is_front && is_last { " Or open Examples." } else { "" };
         html! {
             <>
                 <p {class} aria-live={if self.is_announced { "polite" } else { "off" }} aria-atomic="true">
                     <span data-testid="caption">{ text }</span>{ " " }{ why }
-                    <strong data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()) }</strong>
+                    <strong data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()).unwrap_or_default() }{ way_on }</strong>
                 </p>
                 { self.stage.draw(run.scene(), &controls) }
                 { history::draw(run, Some(&ctx.link().callback(Message::SeekTime))) }

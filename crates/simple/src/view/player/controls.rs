@@ -179,9 +179,11 @@ impl Controls<'_> {
 
 /// The newest files with their numbers of copies; lost ones are never left out.
 fn tallies(all: &[Tally]) -> Html {
-    let lost = all.iter().filter(|tally| tally.tone == "lost").take(MOST_TALLIES);
+    // The count of the others takes one place.
+    let most = if all.len() > MOST_TALLIES { MOST_TALLIES - 1 } else { MOST_TALLIES };
+    let lost = all.iter().filter(|tally| tally.tone == "lost").take(most);
     let others = all.iter().rev().filter(|tally| tally.tone != "lost");
-    let chosen: Vec<&Tally> = lost.chain(others).take(MOST_TALLIES).collect();
+    let chosen: Vec<&Tally> = lost.chain(others).take(most).collect();
     let item = |tally: &Tally| {
         html! {
             <li class={format!("hue-{}", hue_index(tally.file))} data-testid={format!("tally-{}", tally.name)}>

@@ -54,6 +54,8 @@ pub(crate) struct Props {
     pub(crate) run: SharedRun,
     /// Whether it fills the page, and so takes the files that are dropped anywhere.
     pub(crate) is_front: bool,
+    /// Whether a dialog covers it; the run waits meanwhile.
+    pub(crate) is_covered: bool,
     pub(crate) notify: Callback<Notice>,
 }
 
@@ -169,6 +171,11 @@ impl Component for Player {
             });
         }
         has_changed || !is_frame
+    }
+
+    fn changed(&mut self, ctx: &Context<Self>, _: &Props) -> bool {
+        self.refresh(ctx);
+        true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
@@ -422,10 +429,10 @@ impl Player {
 
     /// Asks for the next frame if the run moves; returns whether more than messages and the playhead changed.
     fn refresh(&mut self, ctx: &Context<Self>) -> bool {
-        let Props { options, run, notify, .. } = ctx.props();
+        let Props { options, run, notify, is_covered, .. } = ctx.props();
         let guard = run.borrow();
         let Some(run) = guard.as_ref() else { return false };
-        if !self.is_playing || !self.is_visible || run.is_over() {
+        if !self.is_playing || !self.is_visible || *is_covered || self.question.is_some() || run.is_over() {
             (self.frame, self.last_frame_ms) = (None, None);
         } else if self.frame.is_none() {
             let link = ctx.link().clone();
