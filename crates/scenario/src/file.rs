@@ -22,7 +22,7 @@ use super::limits::{
 use super::plan::AtForm;
 use super::random::ChaosForm;
 use super::tries::{TryForm, TryNumber, VARIATION};
-use super::{SCENARIO_VERSION, Scenario, check, cluster, texts};
+use super::{Presentation, SCENARIO_VERSION, Scenario, check, cluster, texts};
 use crate::TimedCommand;
 
 /// The default seed.
@@ -111,13 +111,19 @@ pub(super) fn parse(file_name: &str, source: &str, overrides: &[Override]) -> Re
         message,
     })?;
     let file = File { name: file_name, source };
-    let scenario = file.read(overrides)?;
+    let (scenario, _) = file.read(overrides)?;
     if overrides.is_empty() && scenario.variation.is_none() {
         for number in 1..=scenario.tries.len() {
             file.check_try(number)?;
         }
     }
     Ok(scenario)
+}
+
+/// The presentation of a scenario. One that was not parsed from its text has none.
+pub(super) fn presentation(scenario: &Scenario) -> Presentation {
+    let file = File { name: &scenario.slug, source: &scenario.source };
+    file.read(&scenario.overrides).map(|(_, presentation)| presentation).unwrap_or_default()
 }
 
 /// The text of a file and its name.
@@ -129,7 +135,7 @@ struct File<'a> {
 
 impl File<'_> {
     /// Parses the scenario with its overrides, including any variation.
-    fn read(self, overrides: &[Override]) -> Result<Scenario, ScenarioError> {
+    fn read(self, overrides: &[Override]) -> Result<(Scenario, Presentation), ScenarioError> {
         let placed = super::document::place(self.source, overrides);
         let document = Document::parse(self.name, self.source, overrides, &placed)?;
         let form: ScenarioForm = document.read()?;
@@ -204,13 +210,18 @@ fn slug(file_name: &str) -> String {
 
 impl ScenarioForm {
     /// Builds and validates the scenario, with the plan and the expectations of the active variation, if any.
-    fn validated(&self, file: File<'_>, overrides: &[Override], on: Option<usize>) -> Result<Scenario, Problem> {
+    fn validated(
+        &self,
+        file: File<'_>,
+        overrides: &[Override],
+        on: Option<usize>,
+    ) -> Result<(Scenario, Presentation), Problem> {
         let plan = self.plan(on)?;
         let (fields, plan): (Vec<String>, Vec<TimedCommand>) = plan.into_iter().unzip();
         let scenario = self.scenario(file, overrides, plan, on)?;
         let expect = on.map_or("expect".to_owned(), |number| format!("try[{number}].expect"));
         check::check(&scenario, &fields, &expect)?;
-        Ok(scenario)
+        Ok((scenario, Presentation {}))
     }
 
     fn scenario(

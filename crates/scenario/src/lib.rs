@@ -24,6 +24,7 @@ mod loose;
 mod named;
 mod older;
 mod plan;
+mod presentation;
 mod random;
 mod reader;
 mod recognise;
@@ -56,6 +57,7 @@ pub use loose::command_from_line;
 pub use named::{from_the_beginning, nearest_setting, override_from_line, setting_from_line};
 pub use older::modern_key;
 pub use plan::{command_from_text, parse_command};
+pub use presentation::Presentation;
 use replicarium_engine::client::{WORKLOAD_FILES_LIMIT, workload_file_name};
 pub use replicarium_engine::notation::{exact as exact_span, shown as shown_span, span as parse_span};
 use replicarium_engine::sim::{Content, Span};
@@ -153,6 +155,12 @@ impl Scenario {
     /// As [`Self::parse`]. An error in an override names its key.
     pub fn parse_with(file_name: &str, source: &str, overrides: &[Override]) -> Result<Self, ScenarioError> {
         file::parse(file_name, source, overrides)
+    }
+
+    /// How it is shown to a reader. This parses its text again, so a session keeps the result.
+    #[must_use]
+    pub fn presentation(&self) -> Presentation {
+        file::presentation(self)
     }
 
     /// Advice on updating its text, if it uses an older version of the format.

@@ -26,7 +26,7 @@ mod step;
 pub(crate) mod stride;
 mod visit;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 pub use branches::{
     BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, Fork, StoredBranches, Turn, command_label,
@@ -46,7 +46,7 @@ use replicarium_engine::sort;
 use replicarium_engine::world::{
     Command, CommandError, ConsensusView, Event, EventKind, MAIN_GROUP, MessageView, View, World, WorldSettings,
 };
-use replicarium_scenario::{Expectation, Scenario, TimedCommand};
+use replicarium_scenario::{Expectation, Presentation, Scenario, TimedCommand};
 pub use run::{Run, StoredError};
 pub use run_limit::{EVENTS_LIMIT, RunIsFull};
 pub use step::Stop;
@@ -76,6 +76,8 @@ enum CommandSource {
 #[derive(Clone)]
 pub struct Session {
     pub(crate) scenario: Arc<Scenario>,
+    /// Parsed on first use, and shared by all clones.
+    presentation: Arc<OnceLock<Presentation>>,
     pub(crate) seed: u64,
     /// The scenario's planned commands, sorted by their absolute times.
     pub(crate) plan: Arc<[TimedCommand]>,
@@ -120,6 +122,7 @@ impl Session {
         let saved = SavedWorlds::for_cluster(scenario.settings.servers.len());
         let mut session = Self {
             scenario,
+            presentation: Arc::default(),
             seed,
             plan: Arc::from(plan),
             planned: 0,
@@ -145,6 +148,12 @@ impl Session {
     #[must_use]
     pub fn scenario(&self) -> &Arc<Scenario> {
         &self.scenario
+    }
+
+    /// How the scenario is shown to a reader.
+    #[must_use]
+    pub fn presentation(&self) -> &Presentation {
+        self.presentation.get_or_init(|| self.scenario.presentation())
     }
 
     /// The seed.

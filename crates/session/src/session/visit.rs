@@ -40,6 +40,7 @@ impl Session {
     fn copy_from(&self, from: Saved) -> Self {
         let Saved { world, observer, live_chaos, commands, planned, refused, events: _ } = from;
         Self {
+            presentation: Arc::clone(&self.presentation),
             recording: self.recording.clone(),
             scenario: Arc::clone(&self.scenario),
             seed: self.seed,
