@@ -12,7 +12,8 @@ export type CaptionTopic =
   | "failover"
   | "loss"
   | "repair"
-  | "other";
+  | "other"
+  | "step";
 
 /** What the reader did. More actions may be added. */
 export type FigureAction =
@@ -41,6 +42,8 @@ export interface FigureEventMap {
   "replicarium-caption": CustomEvent<{ text: string; topic: CaptionTopic }>;
   /** The reader pressed a button. `server` is a name such as "S1". */
   "replicarium-action": CustomEvent<{ action: FigureAction; server?: string }>;
+  /** The story has gone to `step` of `steps`, counted from 1. */
+  "replicarium-step": CustomEvent<{ step: number; steps: number; text: string }>;
   /** Nothing is left to see until the reader acts. */
   "replicarium-end": CustomEvent<Record<string, never>>;
   /** The figure shows this message instead of a run. */
@@ -55,6 +58,13 @@ export class ReplicariumFigure extends HTMLElement {
   /** Plays while the figure is on screen; from the start if the run is over. */
   play(): void;
   pause(): void;
+  /** The step of the story that was shown last, counted from 1. Setting it goes to a step. */
+  get step(): number | undefined;
+  set step(number: number);
+  /** Goes to the next step of the story. */
+  next(): void;
+  /** Goes to the previous step of the story. */
+  back(): void;
   /** Starts over, without the reader's actions. */
   replay(): void;
   /** The link to the run as it is now, for the `link` attribute or `Session.fromLink`; undefined until it is ready. */

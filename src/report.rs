@@ -9,8 +9,9 @@ pub use replicarium_report::{
     MetricsReport, MetricsRow, MoodLabel, OperationLabel, OperationReport, OperationsReport, OutcomeLabel,
     OutcomeReport, PartingReport, PolicyRow, ProgressReport, RemedyReport, RepairsReport, RoleLabel, ScenarioReport,
     ServerGroupReport, ServerReport, SharedReport, SiblingReport, SituationReport, StatusLabel, StepReport,
-    TimesReport, ToldReport, TroubleLabel, TryReport, VerdictLabel, ViewReport, ViolationReport, WhyReport,
-    WorldReport, figures_csv, json_lines, milliseconds, node_name, span_milliseconds, write_events, write_json_lines,
+    StoryStepReport, TimesReport, ToldReport, TroubleLabel, TryReport, VerdictLabel, ViewReport, ViolationReport,
+    WhyReport, WorldReport, figures_csv, json_lines, milliseconds, node_name, span_milliseconds, write_events,
+    write_json_lines,
 };
 // The names of earlier releases.
 pub use replicarium_report::{

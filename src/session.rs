@@ -5,12 +5,13 @@
 pub use replicarium_scenario::scenario_schema;
 pub use replicarium_scenario::{
     CHAOS_COMMANDS_LIMIT, CLIENTS_LIMIT, Chaos, ChaosError, Condition, Counted, Decoded, EXPECTATIONS_LIMIT,
-    Expectation, FAULT_RATE_LIMIT_HUNDREDTHS, FaultRate, Health, OPENING_FILES_LIMIT, OPENING_SIZE_LIMIT_BYTES,
-    OVERRIDES_LIMIT, Override, PLAN_LIMIT, Presentation, RATE_LIMIT_PER_SECOND, RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES,
-    SCENARIO_VERSION, SERVICES_LIMIT, Scenario, ScenarioError, ScenarioPlace, StatusLabel, TEXT_LIMIT_CHARACTERS,
-    TITLE_LIMIT_CHARACTERS, TRIES_LIMIT, TimedCommand, Try, VerdictLabel, command_from_line, command_from_text,
-    command_text, exact_span, from_the_beginning, modern_key, nearest_setting, override_from_line, parse_command,
-    parse_span, setting_from_line, shown_span, toml_string,
+    Expectation, FAULT_RATE_LIMIT_HUNDREDTHS, FaultRate, Health, Highlight, OPENING_FILES_LIMIT,
+    OPENING_SIZE_LIMIT_BYTES, OVERRIDES_LIMIT, Override, PLAN_LIMIT, Presentation, RATE_LIMIT_PER_SECOND, RUN_LIMIT,
+    SCENARIO_SIZE_LIMIT_BYTES, SCENARIO_VERSION, SERVICES_LIMIT, STEP_CONDITIONS_LIMIT, STEP_TEXT_LIMIT_CHARACTERS,
+    STEPS_LIMIT, Scenario, ScenarioError, ScenarioPlace, StatusLabel, StepEvent, StepMoment, StoryStep,
+    TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TRIES_LIMIT, TimedCommand, Try, VerdictLabel, command_from_line,
+    command_from_text, command_text, exact_span, from_the_beginning, modern_key, nearest_setting, override_from_line,
+    parse_command, parse_span, setting_from_line, shown_span, toml_string,
 };
 pub use replicarium_session::analysis::{
     Absence, Arrow, Audit, AuditFindings, AuditSettings, Causality, CauseSearch, Causes, Comparison, Conclusion, Cone,
@@ -27,5 +28,6 @@ pub use replicarium_session::{
     BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,
     ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,
     JudgedHistory, LINK_LIMIT_CHARACTERS, LinkError, Opened, Opening, OpeningError, Run, RunIsFull,
-    STAND_IN_ABOVE_BYTES, Session, Stop, StoredBranches, StoredError, Subject, Turn, Visit, analysis, command_label,
+    STAND_IN_ABOVE_BYTES, Session, StepResult, Stop, StoredBranches, StoredError, Subject, Turn, Visit, analysis,
+    command_label,
 };

@@ -3,12 +3,12 @@
 /** @typedef {typeof import("./program.js")} Program */
 
 const NAME = "replicarium-figure";
-const ATTRIBUTES = ["scenario", "link", "variation", "seed", "buttons", "caption", "history", "autoplay", "theme", "site"];
+const ATTRIBUTES = ["scenario", "link", "variation", "seed", "step", "buttons", "caption", "history", "autoplay", "loop", "theme", "site"];
 /** The attributes that any element may have. Those with a hyphen or a colon in their names are left alone too. */
 const GLOBAL =
   /^(class|id|style|title|lang|dir|hidden|role|tabindex|slot|part|inert|translate|draggable|nonce|popover|is|item.*|on.*)$|[^a-z]/;
-/** The names of the two details of each event. */
-const DETAILS = { caption: ["text", "topic"], action: ["action", "server"] };
+/** The names of the details of each event. @type {Record<string, string[]>} */
+const DETAILS = { caption: ["text", "topic"], action: ["action", "server"], step: ["step", "steps", "text"] };
 const NOT_LOADED =
   "The simulator could not be loaded. Check the connection, and that the page's content security policy allows it.";
 const STOPPED = "The simulator stopped because of a bug. Reload the page to start it again.";
@@ -68,6 +68,10 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   #isVisible = false;
   /** What `play` or `pause` asked for before the figure was there. @type {boolean | undefined} */
   #isPlaying;
+  /** The step that was shown last. @type {number | undefined} */
+  #step;
+  /** The moves through the story that were asked for before the figure was there. @type {(number | boolean)[]} */
+  #moves = [];
   #shadow = this.attachShadow({ mode: "open" });
   #observer = new IntersectionObserver((entries) => {
     this.#isVisible = entries[entries.length - 1].intersectionRatio >= 0.3;
@@ -100,12 +104,14 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   }
 
   /**
-   * @param {string} _name
+   * @param {string} name
    * @param {string | null} before
    * @param {string | null} after
    */
-  attributeChangedCallback(_name, before, after) {
-    if (this.isConnected && before !== after) {
+  attributeChangedCallback(name, before, after) {
+    if (name === "step" && this.#figure && /^\s*[1-9]\d{0,8}\s*$/.test(after ?? "")) {
+      this.step = Number(after);
+    } else if (this.isConnected && before !== after) {
       void this.#show();
     }
   }
@@ -116,6 +122,27 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
 
   pause() {
     this.#setPlaying(false);
+  }
+
+  /** @returns {number | undefined} the step of the story that was shown last, counted from 1 */
+  get step() {
+    return this.#step;
+  }
+
+  /** @param {number | undefined} number */
+  set step(number) {
+    if (!Number.isInteger(Number(number)) || Number(number) < 1) {
+      throw new RangeError(`The step is ${number}, but it must be a whole number from 1.`);
+    }
+    this.#move(Math.min(Number(number), 2 ** 31));
+  }
+
+  next() {
+    this.#move(true);
+  }
+
+  back() {
+    this.#move(false);
   }
 
   replay() {
@@ -133,7 +160,19 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     this.#figure?.setPlaying(isPlaying);
   }
 
+  /** @param {number | boolean} to a step, or whether to go forward */
+  #move(to) {
+    if (!this.#figure) {
+      this.#moves.push(to);
+    } else if (typeof to === "number") {
+      this.#figure.goToStep(to);
+    } else {
+      this.#figure.moveStep(to);
+    }
+  }
+
   #stop() {
+    this.#step = undefined;
     this.#start += 1;
     this.#figure?.unmount();
     this.#figure = undefined;
@@ -160,10 +199,14 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     try {
       const toml = this.querySelector('script[type="application/toml"]')?.textContent ?? undefined;
       // Listeners run after the simulator has returned, so they may call it.
-      this.#figure = new program.Figure(root, this.#attributes(), toml, (...event) =>
-        queueMicrotask(() => start === this.#start && this.#notify(...event)),
-      );
+      this.#figure = new program.Figure(root, this.#attributes(), toml, (type, ...details) => {
+        if (type === "step") {
+          this.#step = Number(details[0]);
+        }
+        queueMicrotask(() => start === this.#start && this.#notify(type, details));
+      });
       this.#figure.setVisible(this.#isVisible);
+      this.#moves.splice(0).forEach((to) => this.#move(to));
       if (this.#isPlaying !== undefined) {
         this.#setPlaying(this.#isPlaying);
       }
@@ -181,15 +224,13 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
 
   /**
    * @param {string} type
-   * @param {string} [first]
-   * @param {string} [second]
+   * @param {unknown[]} details
    */
-  #notify(type, first, second) {
+  #notify(type, details) {
     if (type === "error") {
-      this.#fail(String(first));
+      this.#fail(String(details[0]));
     } else {
-      const names = type === "caption" || type === "action" ? DETAILS[type] : [];
-      this.#emit(type, Object.fromEntries(names.map((name, index) => [name, [first, second][index]])));
+      this.#emit(type, Object.fromEntries((DETAILS[type] ?? []).map((name, index) => [name, details[index]])));
     }
   }
 

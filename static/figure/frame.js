@@ -1,8 +1,8 @@
 // A figure that fills an iframe. Its attributes are the parameters of the address, after `?` or `#`.
 
 /** No other parameter becomes an attribute: an address must not set event handlers, or send "Open" to another site. */
-const KNOWN = ["scenario", "link", "variation", "seed", "buttons", "caption", "history", "autoplay", "theme"];
-const EVENTS = ["ready", "caption", "action", "end", "error"];
+const KNOWN = ["scenario", "link", "variation", "seed", "step", "buttons", "caption", "history", "autoplay", "loop", "theme"];
+const EVENTS = ["ready", "caption", "action", "step", "end", "error"];
 
 /** @returns {void} */
 function show() {

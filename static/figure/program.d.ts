@@ -12,10 +12,12 @@ export class Figure {
     root: Element,
     attributes: [string, string][],
     toml: string | undefined,
-    notify: (type: string, first?: string, second?: string) => void,
+    notify: (type: string, ...details: unknown[]) => void,
   );
   setPlaying(isPlaying: boolean): void;
   setVisible(isVisible: boolean): void;
+  goToStep(number: number): void;
+  moveStep(isForward: boolean): void;
   replay(): void;
   link(): string | undefined;
   unmount(): void;

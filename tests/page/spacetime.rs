@@ -3,16 +3,22 @@
 use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
+use crate::wait::eventually;
 
-/// Writes a file, waits until it is safe, stops the clock and opens the diagram.
+/// Writes a file, steps until it is safe, and opens the diagram. The diagram shows only the recent past, so the clock
+/// must not run on by itself.
 async fn after_a_write(page: &Page) {
-    page.speed("1×").await;
+    page.click("play").await;
     page.click("write-open").await;
     page.find("write-name").await.send_keys("plan.txt").await.expect("a name");
     page.find("write-text").await.send_keys("Keep three copies.").await.expect("a text");
     page.click("write-submit").await;
-    page.expect("ledger-row-plan.txt", "data-verdict", "safe").await;
-    page.click("play").await;
+    eventually(async || {
+        page.click("step").await;
+        let verdict = page.attribute("ledger-row-plan.txt", "data-verdict").await;
+        (verdict.as_deref() == Some("safe")).then_some(()).ok_or(format!("plan.txt is {verdict:?}"))
+    })
+    .await;
     page.click("view-spacetime").await;
     page.find("spacetime").await;
 }

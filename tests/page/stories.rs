@@ -68,8 +68,13 @@ fn a_dropped_file_is_downloaded_byte_for_byte_after_the_primary_died() {
         page.expect(&format!("ledger-row-{name}"), "data-verdict", "safe").await;
         kill(&page, "S1").await;
         page.expect("server-S2", "data-role", "primary").await;
-        page.click(&format!("read-{name}")).await;
+        page.expect(&format!("ledger-row-{name}"), "data-verdict", "safe").await;
+        // By keyboard, because the ledger's sentences still change after the failover and move the button.
+        let focus = "document.querySelector(`[data-testid='read-${arguments[0]}']`).focus();";
+        page.script(focus, vec![json!(name)]).await;
+        page.keys("\u{e007}").await;
         page.click("tab-client").await;
+        page.expect("operation", "data-kind", "read").await;
         page.expect("operation", "data-outcome", "ok").await;
         // Intercept the blob that the browser would save.
         page.script(

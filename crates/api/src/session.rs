@@ -10,7 +10,7 @@ use replicarium_engine::sim::{Content, EventId, OperationId, Time};
 use replicarium_engine::world::{Command, Placement};
 use replicarium_report::{
     AuditReport, ComparisonReport, EventReport, ExpectationReport, LedgerReport, MetricsReport, ProgressReport,
-    ScenarioReport, ViewReport, ViolationReport, WhyReport, milliseconds,
+    ScenarioReport, StoryStepReport, ViewReport, ViolationReport, WhyReport, milliseconds,
 };
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session as Inner;
@@ -267,6 +267,13 @@ impl Session {
     #[wasm_bindgen(unchecked_return_type = "ExpectationReport[]")]
     pub fn expectations(&self) -> Result<JsValue, Error> {
         self.read(|session| to_js(&ExpectationReport::all(session)))
+    }
+
+    /// The steps of the scenario's story, checked in a run of their own. A session with settings, another seed or
+    /// commands of its own has none.
+    #[wasm_bindgen(js_name = storySteps, unchecked_return_type = "StoryStepReport[]")]
+    pub fn story_steps(&self) -> Result<JsValue, Error> {
+        self.read(|session| to_js(&StoryStepReport::all(session)))
     }
 
     /// The metrics since the initial files were written: availability, latency, replication lag, failovers, copies over

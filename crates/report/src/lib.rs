@@ -15,6 +15,7 @@ mod ledger;
 mod metrics;
 mod named;
 mod scenario;
+mod step;
 mod view;
 mod violation;
 mod why;
@@ -41,6 +42,7 @@ pub use metrics::{
 use replicarium_engine::sim::{NodeId, Span, Time};
 pub use replicarium_scenario::{Health, StatusLabel, VerdictLabel};
 pub use scenario::{ScenarioReport, TryReport};
+pub use step::StoryStepReport;
 pub use view::{
     CoordinatorReport, FileCopyReport, GroupReport, LinkReport, MessageReport, OperationReport, PolicyRow,
     ServerGroupReport, ServerReport, SiblingReport, ViewReport,

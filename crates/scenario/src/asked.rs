@@ -6,9 +6,10 @@ use replicarium_engine::notation::exact;
 use replicarium_engine::sim::Span;
 use serde::Deserialize;
 
+use super::condition::Condition;
 use super::describe::describe;
 use super::document::Document;
-use super::expect::{Condition, ExpectForm, LevelWord, OperationWord};
+use super::expect::{ExpectForm, LevelWord, OperationWord};
 use super::word::{Health, StatusLabel, VerdictLabel};
 use super::written::toml_string;
 
@@ -48,6 +49,12 @@ impl Condition {
             }
             Self::Primaries(count) => format!("primaries = {count}"),
             Self::Epoch(epoch) => format!("epoch = {epoch}"),
+            Self::ServerEpoch { server, epoch } => format!("server = \"{server}\", epoch = {epoch}"),
+            Self::Version { file, server, version } => {
+                format!("file = {}, server = \"{server}\", version = {version}", toml_string(file))
+            }
+            Self::Log { server, terms } => format!("server = \"{server}\", log = {terms:?}"),
+            Self::Committed { server, index } => format!("server = \"{server}\", committed = {index}"),
             Self::InSync(servers) => {
                 let servers: Vec<String> = servers.iter().map(|server| format!("\"{server}\"")).collect();
                 format!("in_sync = [{}]", servers.join(", "))
@@ -109,6 +116,10 @@ mod tests {
             "in_sync = [\"S1\", \"S3\"]",
             "file = \"a \\\"b\\\".txt\", read = 0",
             "file = \"a.txt\", server = \"S1\", text = \"one, two\\n\"",
+            "file = \"a.txt\", server = \"S1\", version = 2",
+            "server = \"S2\", log = [1, 1, 3]",
+            "server = \"S2\", committed = 1",
+            "server = \"S2\", epoch = 4",
             "availability_percent = 99.05",
             "latency = \"reads\", least = \"4 ms\", most = \"1.5 s\"",
             "count = \"bytes sent\", at_least = 1, at_most = 9",

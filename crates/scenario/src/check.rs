@@ -10,9 +10,9 @@ use replicarium_engine::world::{
     CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, Placement, ReadFrom, World,
 };
 
+use super::condition::Condition;
 use super::error::Problem;
-use super::expect::Condition;
-use super::{Scenario, acks, spread};
+use super::{Highlight, Scenario, StepMoment, StoryStep, acks, spread};
 
 /// The servers, zones and files that exist at some point of the plan.
 struct Known<'a> {
@@ -26,7 +26,12 @@ struct Known<'a> {
 /// Finds the first inconsistency in a scenario.
 ///
 /// `plan` has the field path of each planned command, and `expect` is that of the expectations.
-pub(super) fn check(scenario: &Scenario, plan: &[String], expect: &str) -> Result<(), Problem> {
+pub(super) fn check(
+    scenario: &Scenario,
+    plan: &[String],
+    expect: &str,
+    steps: &[(usize, &StoryStep)],
+) -> Result<(), Problem> {
     spread::check(scenario, plan)?;
     check_opening(scenario)?;
     acks::check(scenario, plan)?;
@@ -60,7 +65,7 @@ pub(super) fn check(scenario: &Scenario, plan: &[String], expect: &str) -> Resul
             .check_condition(&expectation.condition)
             .map_err(|(name, message)| Problem::new(format!("{expect}[{number}].{name}"), message))?;
     }
-    Ok(())
+    steps.iter().try_for_each(|(number, step)| known.check_step(step, &format!("step[{number}]")))
 }
 
 /// Checks the services, and writes the initial files to a scratch world to see whether it accepts them.
@@ -257,6 +262,31 @@ impl<'a> Known<'a> {
         via.map_or(Ok(()), |server| self.server(server)).map_err(|message| (of_via, message))
     }
 
+    fn check_step(&self, step: &StoryStep, field: &str) -> Result<(), Problem> {
+        if matches!(step.moment, StepMoment::Time(time) if time > self.scenario.until) {
+            return Err(Problem::new(
+                format!("{field}.time"),
+                "expected a time no later than `until`, the end of the run",
+            ));
+        }
+        if let StepMoment::Event { node: Some(node), .. } = step.moment {
+            self.node(node).map_err(|message| Problem::new(format!("{field}.node"), message))?;
+        }
+        for (number, highlight) in (1..).zip(&step.highlight) {
+            let checked = match highlight {
+                Highlight::Node(node) => self.node(*node),
+                Highlight::File(name) => {
+                    self.file(name).map_err(|_| format!("there is no server, client or file named {}", quoted(name)))
+                }
+            };
+            checked.map_err(|message| Problem::new(format!("{field}.highlight[{number}]"), message))?;
+        }
+        (1..).zip(&step.conditions).try_for_each(|(number, condition)| {
+            self.check_condition(condition)
+                .map_err(|(name, message)| Problem::new(format!("{field}.expect[{number}].{name}"), message))
+        })
+    }
+
     fn check_condition(&self, condition: &Condition) -> Result<(), FieldError> {
         let of_file = |file: &str| self.file(file).map_err(|message| ("file", message));
         let of_server = |server: ServerId| self.server(server).map_err(|message| ("server", message));
@@ -266,11 +296,16 @@ impl<'a> Known<'a> {
             | Condition::Acknowledged { file, .. }
             | Condition::Read { file, .. }
             | Condition::Copies { file, .. } => of_file(file),
-            Condition::Health { file, server, .. } | Condition::Text { file, server, .. } => {
+            Condition::Health { file, server, .. }
+            | Condition::Text { file, server, .. }
+            | Condition::Version { file, server, .. } => {
                 of_file(file)?;
                 of_server(*server)
             }
-            Condition::Status { server, .. } => of_server(*server),
+            Condition::Status { server, .. }
+            | Condition::Log { server, .. }
+            | Condition::Committed { server, .. }
+            | Condition::ServerEpoch { server, .. } => of_server(*server),
             Condition::Primary(Some(server)) => self.server(*server).map_err(|message| ("primary", message)),
             Condition::InSync(servers) => {
                 let unknown = servers.iter().find_map(|server| self.server(*server).err());

@@ -5,7 +5,8 @@ use replicarium_engine::notation::shown;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::text::quoted;
 
-use crate::expect::{Condition, Counted, OperationWord};
+use crate::condition::{Condition, Counted};
+use crate::expect::OperationWord;
 use crate::word::{Health, StatusLabel, VerdictLabel};
 
 fn range(least: Option<impl core::fmt::Display>, most: Option<impl core::fmt::Display>) -> String {
@@ -57,6 +58,15 @@ pub fn describe(condition: &Condition) -> String {
             }
         }
         Condition::Epoch(epoch) => format!("the epoch is {epoch}"),
+        Condition::ServerEpoch { server, epoch } => format!("{server} is in epoch {epoch}"),
+        Condition::Version { file, server, version: 0 } => format!("{server} has no copy of {file}"),
+        Condition::Version { file, server, version } => format!("{server} has {file} v{version}"),
+        Condition::Log { server, terms } if terms.is_empty() => format!("the log of {server} is empty"),
+        Condition::Log { server, terms } => {
+            let terms: Vec<String> = terms.iter().map(ToString::to_string).collect();
+            format!("the terms in the log of {server} are {}", terms.join(", "))
+        }
+        Condition::Committed { server, index } => format!("the commit index of {server} is {index}"),
         Condition::InSync(servers) => match servers.len() {
             0 => "no server is in sync".to_owned(),
             1 => format!("only {} is in sync", names(servers)),

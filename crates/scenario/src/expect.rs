@@ -1,18 +1,19 @@
 //! The entries of `[[expect]]`: what should hold at a time or at the end.
 
 use replicarium_consistency::Level;
-use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::notation::{Count, Duration, Hundredths, Percent, ServerName, Whole, server, word, words};
 use replicarium_engine::sim::{ServerId, Span};
-use replicarium_engine::world::{OperationKind, ServerStatus};
+use replicarium_engine::world::OperationKind;
 use serde::Deserialize;
 
+use super::condition::{Condition, Counted, Expectation};
 use super::error::Problem;
 use super::word::{Health, StatusLabel, VerdictLabel};
 
 /// An expectation, checked at a given time or at the end. Each entry has one of the conditions `verdict`,
-/// `acknowledged`, `read`, `copies`, `health`, `text`, `primary`, `primaries`, `epoch`, `in_sync`, `status`,
-/// `availability_percent`, `latency`, `count` and `consistency`, plus the fields that the condition needs.
+/// `acknowledged`, `read`, `copies`, `health`, `text`, `version`, `primary`, `primaries`, `epoch`, `in_sync`, `status`,
+/// `log`, `committed`, `availability_percent`, `latency`, `count` and `consistency`, plus the fields that the condition
+/// needs.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Expect"))]
@@ -21,10 +22,10 @@ pub struct ExpectForm {
     pub(super) time: Option<Duration>,
     /// Why the condition should hold. Shown to the reader.
     because: Option<String>,
-    /// The file that `verdict`, `acknowledged`, `read`, `copies`, `health` and `text` apply to. A verdict without a
-    /// file applies to every file.
+    /// The file that `verdict`, `acknowledged`, `read`, `copies`, `health`, `text` and `version` apply to. A verdict
+    /// without a file applies to every file.
     file: Option<String>,
-    /// The server that `health`, `text` and `status` apply to.
+    /// The server that `health`, `text`, `version`, `epoch`, `status`, `log` and `committed` apply to.
     server: Option<ServerName>,
     /// The ledger's verdict on the file.
     verdict: Option<VerdictLabel>,
@@ -38,11 +39,17 @@ pub struct ExpectForm {
     health: Option<Health>,
     /// The file's contents on the server.
     text: Option<String>,
+    /// The version of the file on the server, or 0 if it has none.
+    version: Option<Count>,
+    /// The term of each entry in the server's log, where the servers elect their leader.
+    log: Option<Vec<Count>>,
+    /// The index of the last log entry that the server knows to be committed.
+    committed: Option<Count>,
     /// The server that the coordinator has named as primary, or "none".
     primary: Option<PrimaryForm>,
     /// How many servers believe they are the primary of the main group, which spans all servers.
     primaries: Option<Count>,
-    /// The epoch of the coordinator's last decision.
+    /// The epoch of the coordinator's last decision, or with `server`, the epoch or term that the server is in.
     epoch: Option<Count>,
     /// The in-sync servers.
     in_sync: Option<Vec<ServerName>>,
@@ -140,183 +147,12 @@ words!(
     "bytes stored" => Counted::StoredBytes,
 );
 
-/// What can be counted, from the beginning of the world.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Counted {
-    /// Operations that succeeded.
-    Done,
-    /// Operations that were refused.
-    Refused,
-    /// Operations with an unknown outcome.
-    Unknown,
-    /// Retries of changes.
-    Retried,
-    /// Reads that returned corrupt bytes.
-    CorruptReads,
-    /// Reads that returned an older version than one that was acknowledged before they began.
-    StaleReads,
-    /// Files of which an acknowledged version is lost.
-    LostFiles,
-    /// Updates that a primary, or the server of a single copy, put into its log.
-    Logged,
-    /// Updates that a replica discarded because its primary didn't have them.
-    CutOff,
-    /// Duplicate requests that were not applied again.
-    Repeated,
-    /// Promotions by the coordinator.
-    Promotions,
-    /// Servers that became suspected.
-    Suspicions,
-    /// Messages of an earlier epoch that were refused.
-    Fenced,
-    /// Messages that were lost.
-    LostMessages,
-    /// Full copies that a primary sent.
-    FullCopies,
-    /// Servers that were chosen to get a copy that is missing.
-    Repairs,
-    /// Copies that were no longer needed.
-    Trimmed,
-    /// Copies that were found to be corrupt.
-    RotFound,
-    /// Corrupt copies that were replaced by good ones.
-    RotRepaired,
-    /// Fallbacks to asynchronous replication.
-    WentAsync,
-    /// Planned commands that were refused.
-    RefusedCommands,
-    /// Invariant violations.
-    BrokenInvariants,
-    /// Bytes sent over all links since the learner entered.
-    SentBytes,
-    /// Bytes that are on all disks.
-    StoredBytes,
-}
-
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
-impl Counted {
-    /// The earlier name of [`Self::CorruptReads`].
-    pub const DamagedReads: Self = Self::CorruptReads;
-}
-
 impl Counted {
     /// Its keyword in the file format.
     #[must_use]
     pub fn words(self) -> &'static str {
         CountWord::word_of(self)
     }
-}
-
-/// Something that should hold at a time or at the end of a scenario.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Expectation {
-    /// When it is checked, measured from the start of the scenario.
-    pub at: Span,
-    /// Why it should hold, for the reader. May be empty.
-    pub because: String,
-    /// The condition to check.
-    pub condition: Condition,
-}
-
-/// A condition on the state or the history of a run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Condition {
-    /// A file, or every file, has this verdict.
-    Verdict {
-        /// The name of the file. `None` means every file.
-        file: Option<String>,
-        /// The verdict.
-        verdict: Verdict,
-    },
-    /// The last acknowledged version of a file.
-    Acknowledged {
-        /// The name of the file.
-        file: String,
-        /// The version; 0 for none.
-        version: u64,
-    },
-    /// The version that the last finished read of a file returned.
-    Read {
-        /// The name of the file.
-        file: String,
-        /// The version; 0 for no such file.
-        version: u64,
-    },
-    /// The number of servers that have the last acknowledged version on disk, intact.
-    Copies {
-        /// The name of the file.
-        file: String,
-        /// The number of copies.
-        count: u64,
-    },
-    /// How the copy of a file on a server compares with what was acknowledged.
-    Health {
-        /// The name of the file.
-        file: String,
-        /// The server.
-        server: ServerId,
-        /// The health.
-        health: CopyHealth,
-    },
-    /// A file's contents on a server.
-    Text {
-        /// The name of the file.
-        file: String,
-        /// The server.
-        server: ServerId,
-        /// The text.
-        text: String,
-    },
-    /// The primary that the coordinator has named.
-    Primary(Option<ServerId>),
-    /// How many servers believe that they are the primary.
-    Primaries(u64),
-    /// The epoch of the coordinator's last decision.
-    Epoch(u64),
-    /// The servers in sync, in the order of their ids.
-    InSync(Vec<ServerId>),
-    /// A server's status.
-    Status {
-        /// The server.
-        server: ServerId,
-        /// The status.
-        status: ServerStatus,
-    },
-    /// The minimum share of finished operations that succeeded.
-    Availability {
-        /// The share, in hundredths of a percent.
-        least_hundredths: u32,
-    },
-    /// Bounds on a latency percentile of the successful operations.
-    Latency {
-        /// The kind of operation.
-        kind: OperationKind,
-        /// The percentile, from 0 to 100.
-        percentile: u8,
-        /// The lower bound.
-        least: Option<Span>,
-        /// The upper bound.
-        most: Option<Span>,
-    },
-    /// Bounds on a counter.
-    Count {
-        /// The counter.
-        counted: Counted,
-        /// The minimum count.
-        least: Option<u64>,
-        /// The maximum count.
-        most: Option<u64>,
-    },
-    /// The clients' history meets a guarantee, or violates it. If the checker can't decide, the condition fails either
-    /// way.
-    Consistency {
-        /// The name of the file. `None` means every file.
-        file: Option<String>,
-        /// The guarantee.
-        level: Level,
-        /// Whether it must be met.
-        holds: bool,
-    },
 }
 
 impl ExpectForm {
@@ -340,7 +176,7 @@ impl ExpectForm {
                 return Err(Problem::new(field, message));
             }
             (Some(_), false) => {
-                return Err(Problem::new(field, "expected only one condition; a second one needs its own [[expect]]"));
+                return Err(Problem::new(field, "expected only one condition; a second one needs an entry of its own"));
             }
         };
         self.check_no_stray(field, &condition)?;
@@ -378,7 +214,20 @@ impl ExpectForm {
         }
         conditions.extend(self.primary.map(|PrimaryForm(primary)| Condition::Primary(primary)));
         conditions.extend(self.primaries.map(|count| Condition::Primaries(count.0)));
-        conditions.extend(self.epoch.map(|epoch| Condition::Epoch(epoch.0)));
+        conditions.extend(self.epoch.map(|Whole(epoch)| match self.server {
+            Some(ServerName(server)) => Condition::ServerEpoch { server, epoch },
+            None => Condition::Epoch(epoch),
+        }));
+        if let Some(Whole(version)) = self.version {
+            conditions.push(Condition::Version { file: file("version")?, server: server("version")?, version });
+        }
+        if let Some(terms) = &self.log {
+            conditions
+                .push(Condition::Log { server: server("log")?, terms: terms.iter().map(|term| term.0).collect() });
+        }
+        if let Some(Whole(index)) = self.committed {
+            conditions.push(Condition::Committed { server: server("committed")?, index });
+        }
         if let Some(servers) = &self.in_sync {
             let mut servers: Vec<ServerId> = servers.iter().map(|server| server.0).collect();
             servers.sort_unstable();
@@ -428,10 +277,19 @@ impl ExpectForm {
                 | Condition::Copies { .. }
                 | Condition::Health { .. }
                 | Condition::Text { .. }
+                | Condition::Version { .. }
                 | Condition::Consistency { .. }
         );
-        let of_server =
-            matches!(condition, Condition::Health { .. } | Condition::Text { .. } | Condition::Status { .. });
+        let of_server = matches!(
+            condition,
+            Condition::Health { .. }
+                | Condition::Text { .. }
+                | Condition::Status { .. }
+                | Condition::Version { .. }
+                | Condition::Log { .. }
+                | Condition::Committed { .. }
+                | Condition::ServerEpoch { .. }
+        );
         let of_latency = matches!(condition, Condition::Latency { .. });
         let of_count = matches!(condition, Condition::Count { .. });
         let strays = [

@@ -17,10 +17,11 @@ use super::error::{Problem, ScenarioError, ScenarioPlace};
 use super::expect::ExpectForm;
 use super::limits::{
     CLIENTS_LIMIT, EXPECTATIONS_LIMIT, OVERRIDES_LIMIT, PLAN_LIMIT, RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES,
-    SERVICES_LIMIT, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TRIES_LIMIT,
+    SERVICES_LIMIT, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TRIES_LIMIT, at_most,
 };
 use super::plan::AtForm;
 use super::random::ChaosForm;
+use super::step::{StepForm, steps};
 use super::tries::{TryForm, TryNumber, VARIATION};
 use super::{Presentation, SCENARIO_VERSION, Scenario, check, cluster, texts};
 use crate::TimedCommand;
@@ -84,6 +85,9 @@ struct ScenarioForm {
     /// The expectations to check.
     #[serde(default)]
     expect: Vec<ExpectForm>,
+    /// The steps of the story, which the reader follows one at a time.
+    #[serde(default)]
+    step: Vec<StepForm>,
     /// Variations that answer the invitation. Each one gets a button.
     #[serde(default, rename = "try")]
     tries: Vec<TryForm>,
@@ -162,7 +166,9 @@ impl File<'_> {
     fn check_try(self, number: usize) -> Result<(), ScenarioError> {
         let on = [Override { key: VARIATION.to_owned(), value: number.to_string() }];
         let Err(error) = self.read(&on) else { return Ok(()) };
-        if matches!(error.place, ScenarioPlace::Line(_)) && error.field.starts_with("try[") {
+        if matches!(error.place, ScenarioPlace::Line(_))
+            && ["try[", "step["].iter().any(|own| error.field.starts_with(own))
+        {
             return Err(error);
         }
         // One of its settings is invalid, or conflicts with the rest of the scenario.
@@ -220,8 +226,13 @@ impl ScenarioForm {
         let (fields, plan): (Vec<String>, Vec<TimedCommand>) = plan.into_iter().unzip();
         let scenario = self.scenario(file, overrides, plan, on)?;
         let expect = on.map_or("expect".to_owned(), |number| format!("try[{number}].expect"));
-        check::check(&scenario, &fields, &expect)?;
-        Ok((scenario, Presentation {}))
+        // The steps describe the scenario and its variations as they are written.
+        let is_as_written = overrides.iter().all(|one| one.key == VARIATION);
+        let steps = if is_as_written { steps(&self.step, self.tries.len())? } else { Vec::new() };
+        let run = on.filter(|_| !overrides.is_empty());
+        let of_this_run: Vec<_> = (1..).zip(&steps).filter(|(_, step)| step.variation == run).collect();
+        check::check(&scenario, &fields, &expect, &of_this_run)?;
+        Ok((scenario, Presentation { steps: if overrides.is_empty() { steps } else { Vec::new() } }))
     }
 
     fn scenario(
@@ -357,13 +368,5 @@ fn names_coordinator(command: &Command) -> bool {
         | Command::DropMessage { from, to, .. } => is_coordinator(from) || is_coordinator(to),
         Command::Partition { side, .. } => side.iter().any(is_coordinator),
         _ => false,
-    }
-}
-
-fn at_most(field: &str, count: usize, limit: usize) -> Result<(), Problem> {
-    if count <= limit {
-        Ok(())
-    } else {
-        Err(Problem::new(field, format!("expected at most {limit} entries, not {count}")))
     }
 }

@@ -9,6 +9,7 @@ mod chaos;
 mod check;
 mod client;
 mod cluster;
+mod condition;
 mod describe;
 mod document;
 mod encoding;
@@ -30,6 +31,7 @@ mod reader;
 mod recognise;
 mod shorthand;
 mod spread;
+mod step;
 mod texts;
 mod timed_command;
 mod times;
@@ -41,17 +43,17 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub use chaos::{CHAOS_COMMANDS_LIMIT, Chaos, ChaosError, FAULT_RATE_LIMIT_HUNDREDTHS, FaultRate};
+pub use condition::{Condition, Counted, Expectation};
 pub use document::Override;
 pub use encoding::Decoded;
 pub use error::{ScenarioError, ScenarioPlace};
-pub use expect::{Condition, Counted, Expectation};
 pub use fields::with_setting;
 #[cfg(feature = "schema")]
 pub use file::scenario_schema;
 pub use limits::{
     CLIENTS_LIMIT, EXPECTATIONS_LIMIT, OPENING_FILES_LIMIT, OPENING_SIZE_LIMIT_BYTES, OVERRIDES_LIMIT, PLAN_LIMIT,
-    RATE_LIMIT_PER_SECOND, RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, SERVICES_LIMIT, TEXT_LIMIT_CHARACTERS,
-    TITLE_LIMIT_CHARACTERS, TRIES_LIMIT,
+    RATE_LIMIT_PER_SECOND, RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, SERVICES_LIMIT, STEP_CONDITIONS_LIMIT,
+    STEP_TEXT_LIMIT_CHARACTERS, STEPS_LIMIT, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TRIES_LIMIT,
 };
 pub use loose::command_from_line;
 pub use named::{from_the_beginning, nearest_setting, override_from_line, setting_from_line};
@@ -62,6 +64,7 @@ use replicarium_engine::client::{WORKLOAD_FILES_LIMIT, workload_file_name};
 pub use replicarium_engine::notation::{exact as exact_span, shown as shown_span, span as parse_span};
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::{Command, Placement, WorldSettings};
+pub use step::{Highlight, StepEvent, StepMoment, StoryStep};
 pub use timed_command::TimedCommand;
 pub use tries::Try;
 pub use word::{Health, StatusLabel, VerdictLabel};

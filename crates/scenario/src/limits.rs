@@ -2,6 +2,8 @@
 
 use replicarium_engine::sim::Span;
 
+use super::error::Problem;
+
 /// The maximum size of a scenario's text: 256 KiB.
 pub const SCENARIO_SIZE_LIMIT_BYTES: usize = 256 * 1024;
 /// The maximum number of planned commands.
@@ -30,3 +32,18 @@ pub const TRIES_LIMIT: usize = 8;
 pub const TRY_SETTINGS_LIMIT: usize = 20;
 /// The maximum number of overrides.
 pub const OVERRIDES_LIMIT: usize = 100;
+/// The maximum number of steps.
+pub const STEPS_LIMIT: usize = 50;
+/// The maximum length of a step's text.
+pub const STEP_TEXT_LIMIT_CHARACTERS: usize = 300;
+/// The maximum number of conditions of one step.
+pub const STEP_CONDITIONS_LIMIT: usize = 20;
+
+/// Checks the length of a list.
+pub(super) fn at_most(field: &str, count: usize, limit: usize) -> Result<(), Problem> {
+    if count <= limit {
+        Ok(())
+    } else {
+        Err(Problem::new(field, format!("expected at most {limit} entries, not {count}")))
+    }
+}

@@ -1,6 +1,11 @@
 //! How a scenario is shown to a reader. Nothing here changes what happens in its run.
 
+use super::StoryStep;
+
 /// The parts of a scenario that concern only its reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Presentation {}
+pub struct Presentation {
+    /// The steps of its story. They describe the scenario as it is written, so one with overrides has none.
+    pub steps: Vec<StoryStep>,
+}

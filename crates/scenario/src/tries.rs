@@ -9,9 +9,10 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::text::quoted;
 use serde::Deserialize;
 
+use super::condition::Expectation;
 use super::document::Override;
 use super::error::Problem;
-use super::expect::{ExpectForm, Expectation};
+use super::expect::ExpectForm;
 use super::limits::{
     EXPECTATIONS_LIMIT, PLAN_LIMIT, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TRY_SETTINGS_LIMIT,
 };
@@ -22,7 +23,8 @@ use crate::TimedCommand;
 /// The key of the override that activates a variation.
 pub(super) const VARIATION: &str = "variation";
 /// The fields that a variation can't set.
-const FIXED: [&str; 9] = ["version", "title", "teaches", "story", "invitation", "expect", "at", "try", VARIATION];
+const FIXED: [&str; 10] =
+    ["version", "title", "teaches", "story", "invitation", "expect", "at", "step", "try", VARIATION];
 
 /// The limit, in the type that `Whole` needs.
 // The limit is small.

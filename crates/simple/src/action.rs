@@ -61,6 +61,7 @@ pub enum Button {
     Split,
     Variations,
     Settings,
+    Steps,
     Play,
     Timeline,
     Speed,

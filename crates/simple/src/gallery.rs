@@ -33,6 +33,12 @@ pub(crate) static GALLERY: LazyLock<Gallery> =
     LazyLock::new(|| toml::from_str(include_str!("gallery.toml")).unwrap_or_default());
 
 impl Gallery {
+    /// The example after this one.
+    pub(crate) fn after(&self, slug: &str) -> Option<&str> {
+        let mut all = self.topics.iter().flat_map(|topic| &topic.scenarios);
+        all.find(|known| *known == slug).and(all.next()).map(String::as_str)
+    }
+
     pub(crate) fn incident(&self, slug: &str) -> Option<&Incident> {
         self.incidents.iter().find(|incident| incident.scenario == slug)
     }

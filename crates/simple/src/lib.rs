@@ -19,3 +19,4 @@ mod tally;
 #[cfg(test)]
 mod tests;
 pub mod view;
+mod walkthrough;

@@ -10,7 +10,7 @@ use crate::action::Button;
 use crate::run::Run;
 use replicarium_stage::scene::Topology;
 
-const BUTTONS: [(&str, Button); 17] = [
+const BUTTONS: [(&str, Button); 18] = [
     ("write", Button::Write),
     ("read", Button::Read),
     ("add", Button::Add),
@@ -22,6 +22,7 @@ const BUTTONS: [(&str, Button); 17] = [
     ("split", Button::Split),
     ("variations", Button::Variations),
     ("settings", Button::Settings),
+    ("steps", Button::Steps),
     ("play", Button::Play),
     ("timeline", Button::Timeline),
     ("speed", Button::Speed),
@@ -29,8 +30,9 @@ const BUTTONS: [(&str, Button); 17] = [
     ("replay", Button::Replay),
     ("open", Button::Open),
 ];
-const USUAL_BUTTONS: &str = "write add kill play timeline replay open";
-const ATTRIBUTES: &str = "scenario, link, variation, seed, buttons, caption, history, autoplay, theme and site";
+const USUAL_BUTTONS: &str = "write add kill steps play timeline replay open";
+const ATTRIBUTES: &str =
+    "scenario, link, variation, seed, step, buttons, caption, history, autoplay, loop, theme and site";
 
 /// Where a run comes from.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,6 +58,7 @@ pub(crate) enum Captions {
 }
 
 #[derive(Clone, Debug, PartialEq)]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent attributes")]
 pub(crate) struct Options {
     pub(crate) source: Source,
     pub(crate) buttons: Vec<Button>,
@@ -65,6 +68,14 @@ pub(crate) struct Options {
     /// Whether the clients' history is shown below the stage.
     pub(crate) history: bool,
     pub(crate) autoplay: bool,
+    /// The index of the step at which a story opens. Without one, the narrator has the run.
+    pub(crate) step: Option<usize>,
+    /// Whether a step was named, so that a run without steps is a mistake.
+    pub(crate) requires_steps: bool,
+    /// Whether a story goes from step to step by itself.
+    pub(crate) plays_steps: bool,
+    /// Whether it starts over at its end.
+    pub(crate) loops: bool,
     /// `auto`, `light` or `dark`.
     pub(crate) theme: &'static str,
     /// The address of the page that has the lab.
@@ -99,9 +110,20 @@ impl Options {
             Some("false") => Ok(false),
             Some(_) => Err(wrong(name, "true or false")),
         };
+        let buttons = buttons(get("buttons").unwrap_or(USUAL_BUTTONS))?;
+        let index = |text: &str| text.parse::<usize>().ok()?.checked_sub(1);
+        let step =
+            get("step").map(|text| index(text).ok_or_else(|| wrong("step", "a whole number from 1"))).transpose()?;
+        // A built-in scenario is narrated unless its steps are asked for, as it was before it had any.
+        let has_story = toml.is_some() || (get("buttons").is_some() && buttons.contains(&Button::Steps));
+        let loops = switch("loop", false)?;
         Ok(Self {
+            step: step.or(has_story.then_some(0)),
+            requires_steps: step.is_some(),
+            plays_steps: switch("autoplay", loops)?,
+            loops,
             source: source((get("scenario"), get("link"), toml), number("variation")?, number("seed")?)?,
-            buttons: buttons(get("buttons").unwrap_or(USUAL_BUTTONS))?,
+            buttons,
             has_usual_buttons: get("buttons").is_none(),
             captions: match get("caption") {
                 None | Some("auto") => Captions::Narrated,
@@ -218,6 +240,7 @@ mod tests {
             (&[chain, ("link", "r3.x")], "exactly one of"),
             (&[chain, ("theme", "blue")], "must be auto, light or dark"),
             (&[chain, ("autoplay", "no")], "must be true or false"),
+            (&[chain, ("step", "0")], "must be a whole number from 1"),
             (&[chain, ("seed", "-1")], "must be a whole number"),
             (&[chain, ("variation", "9")], "There is no variation 9"),
             (&[chain, ("buttons", "write explode")], "The buttons are write, read"),

@@ -7,7 +7,7 @@ use yew::{AppHandle, Callback, Renderer};
 
 use crate::options::Options;
 use crate::view::front::Front;
-use crate::view::player::{Message, Notice, Player, Props};
+use crate::view::player::{Message, Move, Notice, Player, Props};
 use crate::view::shared_run::SharedRun;
 use crate::view::style;
 
@@ -40,7 +40,7 @@ pub struct Figure {
 
 #[wasm_bindgen]
 impl Figure {
-    /// Shows a figure. `attributes` are pairs of name and value; `notify` is called with an event's type and two details.
+    /// Shows a figure. `attributes` are pairs of name and value; `notify` is called with an event's type and details.
     ///
     /// # Errors
     /// A sentence for the page's author, if an attribute or the scenario is wrong.
@@ -57,6 +57,10 @@ impl Figure {
                 Notice::Ready => ("ready", None, None),
                 Notice::Caption(caption) => ("caption", Some(caption.text()), Some(caption.topic.name().to_owned())),
                 Notice::Action(name, server) => ("action", Some(name.to_owned()), server.map(|id| id.to_string())),
+                Notice::Step { index, count, text } => {
+                    let details: [JsValue; 4] = ["step".into(), (index + 1).into(), count.into(), text.into()];
+                    return drop(notify.apply(&JsValue::NULL, &details.iter().collect()));
+                }
                 Notice::Ended => ("end", None, None),
                 Notice::Error(message) => ("error", Some(message), None),
             };
@@ -78,6 +82,18 @@ impl Figure {
     #[wasm_bindgen(js_name = setVisible)]
     pub fn set_visible(&self, is_visible: bool) {
         self.app.send_message(Message::Visible(is_visible));
+    }
+
+    /// Goes to a step of the story, counted from 1.
+    #[wasm_bindgen(js_name = goToStep)]
+    pub fn go_to_step(&self, number: usize) {
+        self.app.send_message(Message::Story(Move::To(number.saturating_sub(1))));
+    }
+
+    /// Goes to the next step of the story, or to the previous one.
+    #[wasm_bindgen(js_name = moveStep)]
+    pub fn move_step(&self, is_forward: bool) {
+        self.app.send_message(Message::Story(if is_forward { Move::Next } else { Move::Back }));
     }
 
     /// Starts over.

@@ -4,7 +4,7 @@ use std::mem::{Discriminant, discriminant};
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, Traffic, View};
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Highlight, Scenario};
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
 use replicarium_stage::scene::{Detail, Scene};
 
@@ -60,6 +60,8 @@ pub struct Run {
     horizon: Time,
     before_actions: Vec<Session>,
     hidden: Hidden,
+    /// What a step of the story highlights.
+    highlight: Vec<Highlight>,
 }
 
 impl Run {
@@ -86,6 +88,7 @@ impl Run {
             horizon: planned_end(&session),
             before_actions: Vec::new(),
             hidden,
+            highlight: Vec::new(),
             session,
             narrator,
             view,
@@ -99,6 +102,20 @@ impl Run {
     pub fn with_history(mut self, is_shown: bool) -> Self {
         self.shown.history = is_shown.then(|| HistoryPanel::of(&self.session, &self.view, None));
         self
+    }
+
+    /// Shows a time of a story, with the step's highlights. The narrator's captions no longer hold the run up.
+    pub(crate) fn show_step(&mut self, at: Time, highlight: &[Highlight]) {
+        (self.hidden.captions, self.highlight) = (true, highlight.to_vec());
+        // A run at its horizon is over, and draws no messages.
+        self.horizon = self.horizon.max(at + Span::from_micros(1));
+        self.seek(at);
+    }
+
+    /// Hands the run back to the narrator.
+    pub(crate) fn leave_story(&mut self) {
+        (self.hidden.captions, self.highlight) = (false, Vec::new());
+        self.show_now();
     }
 
     /// The session.
@@ -219,13 +236,17 @@ impl Run {
             }
         }
         self.extend_horizon();
+        if !self.is_caption_current() {
+            // The picture waits with the caption, and `show_beat` brings both up to date.
+            return;
+        }
         let is_ending = self.is_over();
         // A lost message fades without any further event.
         if has_changed || is_ending || self.messages.iter().any(|message| message.arrives <= self.session.now()) {
             self.look();
             // A summary under a workload would change too often to be read.
             let is_due = self.caption.topic != Topic::Summary || self.written_ms >= self.caption.reading_ms();
-            if self.is_caption_current() && (is_due || is_ending) {
+            if is_due || is_ending {
                 self.write_caption();
             }
         } else if !self.scene().coordinators.is_empty() && self.session.events().len() > events {
@@ -255,6 +276,7 @@ impl Run {
         if self.hidden.acks {
             scene.waiting = None;
         }
+        highlight(&mut scene, &self.highlight, view);
         self.shown = Shown {
             scene,
             tallies: view.ledger.rows.iter().map(|row| tally(row, view)).collect(),
@@ -390,6 +412,19 @@ impl Run {
         self.horizon = self.horizon.max(self.session.now());
         self.show_now();
     }
+}
+
+fn highlight(scene: &mut Scene, all: &[Highlight], view: &View) {
+    let (mut nodes, mut files) = (Vec::new(), Vec::new());
+    for one in all {
+        match one {
+            Highlight::Node(node) => nodes.push(*node),
+            Highlight::File(name) => {
+                files.extend(view.ledger.rows.iter().find(|row| row.name == *name).map(|row| row.file));
+            }
+        }
+    }
+    scene.highlight(nodes, &files);
 }
 
 /// The end of the scenario, or of what was recorded or done since.

@@ -3,6 +3,7 @@
 mod captions;
 mod claims;
 mod quorums;
+mod steps;
 
 use std::sync::Arc;
 

@@ -6,8 +6,8 @@ use anyhow::Result;
 use clap::Args;
 use replicarium::consistency::formats::write_json_lines;
 use replicarium::report::{
-    ConsistencySummary, EventReport, ExpectationReport, LedgerReport, MetricsReport, MetricsRow, TryReport,
-    VerdictLabel, ViolationReport, figures_csv, milliseconds, span_milliseconds,
+    ConsistencySummary, EventReport, ExpectationReport, LedgerReport, MetricsReport, MetricsRow, StoryStepReport,
+    TryReport, VerdictLabel, ViolationReport, figures_csv, milliseconds, span_milliseconds,
 };
 use replicarium::session::Session;
 use replicarium::sim::{Span, Time};
@@ -100,9 +100,14 @@ pub struct RunReport {
     pub metrics: MetricsReport,
     pub consistency: ConsistencySummary,
     expectations: Vec<ExpectationReport>,
+    /// The steps of the scenario's story, if this is the run that they describe.
+    steps: Vec<StoryStepReport>,
+    /// Whether the scenario has steps that describe another run.
+    #[serde(skip)]
+    has_other_steps: bool,
     /// The invariants that did not hold.
     violations: Vec<ViolationReport>,
-    /// Whether it reached its end with no failed expectation and no violated invariant.
+    /// Whether it reached its end with no failed expectation or step, and no violated invariant.
     passed: bool,
 }
 
@@ -139,7 +144,41 @@ impl RunReport {
             consistency: ConsistencySummary::new(session),
             passed: course == RunEnd::Complete && is_well,
             expectations,
+            steps: Vec::new(),
+            has_other_steps: false,
             violations,
+        }
+    }
+
+    /// The same report with the results of the steps.
+    fn with_steps(self, session: &Session) -> Self {
+        let steps = if self.interrupted { Vec::new() } else { StoryStepReport::all(session) };
+        let has_steps = || session.scenario().as_written().is_ok_and(|own| !own.presentation().steps.is_empty());
+        Self {
+            passed: self.passed && !steps.iter().any(StoryStepReport::has_failed),
+            has_other_steps: session.steps().is_empty() && has_steps(),
+            steps,
+            ..self
+        }
+    }
+
+    fn add_steps(&self, lines: &mut Lines) {
+        if self.has_other_steps {
+            lines.blank();
+            lines.add(
+                "The steps were not checked: they describe the scenario with its own settings, seed and commands.",
+            );
+        }
+        if !self.steps.is_empty() {
+            lines.head("Steps");
+        }
+        for (number, step) in (1..).zip(&self.steps) {
+            let at = step.time_ms.map(|time_ms| format!(" at {}", seconds(time_ms))).unwrap_or_default();
+            let of = step.variation.map(|number| format!(" in variation {number}")).unwrap_or_default();
+            lines.add(format_args!("{number}. ({}{at}{of}) {}", step.fulfilment.as_str(), step.text));
+            for problem in &step.problems {
+                lines.add(format_args!("   {problem}"));
+            }
         }
     }
 
@@ -229,6 +268,7 @@ impl RunReport {
             let rows = self.expectations.iter().map(|one| (one.fulfilment.as_str().to_owned(), one.sentence.clone()));
             lines.append(&table::pairs(rows));
         }
+        self.add_steps(&mut lines);
         if self.violations.is_empty() {
             lines.blank();
             match &self.unpromised_loss {
@@ -271,7 +311,8 @@ pub fn run(arguments: &Arguments) -> Result<ExitStatus> {
         engine_notice: input.engine_notice,
         skipped_commands: skipped,
         ..RunReport::new(&session, length, course)
-    };
+    }
+    .with_steps(&session);
     if arguments.json {
         target.json(&report)?;
     } else {

@@ -73,8 +73,11 @@ fn goal(condition: &Condition) -> String {
         Condition::Primary(None) => "There should be no primary".to_owned(),
         Condition::Primaries(0) => "No server should act as primary".to_owned(),
         Condition::Primaries(count) => format!("There should be exactly {}", counted(*count, "primary", "primaries")),
-        Condition::Consistency { .. } => format!("The check expects that {}", describe(condition)),
-        Condition::Epoch(epoch) => format!("It should be {epoch}"),
+        Condition::Consistency { .. }
+        | Condition::Version { .. }
+        | Condition::Log { .. }
+        | Condition::Committed { .. } => format!("The check expects that {}", describe(condition)),
+        Condition::Epoch(epoch) | Condition::ServerEpoch { epoch, .. } => format!("It should be {epoch}"),
         Condition::InSync(servers) if servers.is_empty() => "No server should be in sync".to_owned(),
         Condition::InSync(servers) => format!("The in-sync set should be {}", list(servers)),
         Condition::Status { status, .. } => format!("It should be {}", StatusLabel::from(status).as_str()),

@@ -163,6 +163,10 @@ fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact
             let found = view.coordinator.epoch.0;
             (found == *epoch, Fact::Plain(format!("the epoch is {found}")))
         }
+        Condition::Version { server, .. }
+        | Condition::Log { server, .. }
+        | Condition::Committed { server, .. }
+        | Condition::ServerEpoch { server, .. } => examine_server(session, view, *server, condition),
         Condition::InSync(servers) => (view.coordinator.in_sync == *servers, text::in_sync(&view.coordinator.in_sync)),
         Condition::Status { server, status } => match view.servers.iter().find(|found| found.id == *server) {
             Some(found) => {
@@ -181,6 +185,29 @@ fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact
             (is_within(found, *least, *most), text::count(*counted, found))
         }
     }
+}
+
+/// Reads what the condition asks for from the server, and compares the two.
+fn examine_server(session: &Session, view: &View, server: ServerId, condition: &Condition) -> (bool, Fact) {
+    let Some(state) = view.servers.iter().find(|found| found.id == server) else {
+        return (false, Fact::Plain(format!("{server} does not exist")));
+    };
+    let member = session.consensus_view().and_then(|group| group.servers.into_iter().find(|one| one.id == server));
+    let found = match (condition, member) {
+        (Condition::Version { file, .. }, _) => {
+            let version = state.copies.iter().find(|copy| copy.name == *file).map_or(0, |copy| copy.version.0);
+            Condition::Version { file: file.clone(), server, version }
+        }
+        (Condition::ServerEpoch { .. }, member) => {
+            Condition::ServerEpoch { server, epoch: member.map_or(state.epoch, |member| member.term).0 }
+        }
+        (Condition::Log { .. }, Some(member)) => {
+            Condition::Log { server, terms: member.log.iter().map(|entry| entry.term.0).collect() }
+        }
+        (_, Some(member)) => Condition::Committed { server, index: member.commit_index },
+        (_, None) => return (false, Fact::Plain(format!("{server} is not in a group that elects its leader"))),
+    };
+    (found == *condition, Fact::Plain(describe(&found)))
 }
 
 fn is_within<T: Copy + Ord>(found: T, least: Option<T>, most: Option<T>) -> bool {

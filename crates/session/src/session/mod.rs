@@ -23,6 +23,7 @@ mod run;
 mod run_limit;
 mod saved;
 mod step;
+mod story;
 pub(crate) mod stride;
 mod visit;
 
@@ -50,6 +51,7 @@ use replicarium_scenario::{Expectation, Presentation, Scenario, TimedCommand};
 pub use run::{Run, StoredError};
 pub use run_limit::{EVENTS_LIMIT, RunIsFull};
 pub use step::Stop;
+pub use story::StepResult;
 pub use visit::Visit;
 
 use self::events::Events;

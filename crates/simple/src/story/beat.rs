@@ -157,6 +157,7 @@ pub enum Topic {
     Loss,
     Repair,
     Other,
+    Step,
 }
 
 impl Topic {
@@ -175,6 +176,7 @@ impl Topic {
             Self::Loss => "loss",
             Self::Repair => "repair",
             Self::Other => "other",
+            Self::Step => "step",
         }
     }
 }

@@ -13,6 +13,8 @@ mod shards;
 mod survival;
 mod words;
 
+use replicarium_scenario::StoryStep;
+
 pub(crate) use beat::Beat;
 pub use beat::Topic;
 pub use claim::Claim;
@@ -56,6 +58,12 @@ impl Caption {
     #[must_use]
     pub fn plain(topic: Topic, text: &str) -> Self {
         Self { topic, parts: vec![(Tone::Plain, text.to_owned())], claims: Vec::new() }
+    }
+
+    /// The text of a step of a story.
+    pub(crate) fn of_step(step: &StoryStep) -> Self {
+        let part = |(is_bold, text): &(bool, String)| (if *is_bold { Tone::Strong } else { Tone::Plain }, text.clone());
+        Self { topic: Topic::Step, parts: step.parts.iter().map(part).collect(), claims: Vec::new() }
     }
 
     /// What it states about the run.

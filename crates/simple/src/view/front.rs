@@ -17,11 +17,12 @@ use crate::options::{Captions, Options, Source, built_in};
 /// The scenario with which the page opens.
 pub(crate) const OPENING: &str = "first-look";
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
-pub(crate) const BUTTONS: [Button; 9] = [
+pub(crate) const BUTTONS: [Button; 10] = [
     Button::Write,
     Button::Add,
     Button::Picture,
     Button::Kill,
+    Button::Steps,
     Button::Play,
     Button::Timeline,
     Button::Speed,
@@ -152,6 +153,10 @@ impl Front {
             captions: Captions::Narrated,
             history: false,
             autoplay: true,
+            step: self.example().map(|_| 0),
+            requires_steps: false,
+            plays_steps: false,
+            loops: false,
             theme: "inherited",
             site: None,
         };

@@ -18,10 +18,11 @@ pub struct Chip {
     pub kind: &'static str,
     /// The content, if it is an intact picture.
     pub picture: Option<Content>,
+    pub is_highlighted: bool,
 }
 
 impl Chip {
     pub(super) fn new(file: FileId, name: String, state: &'static str) -> Self {
-        Self { file, name, state, versions: Vec::new(), remark: None, kind: "", picture: None }
+        Self { file, name, state, versions: Vec::new(), remark: None, kind: "", picture: None, is_highlighted: false }
     }
 }

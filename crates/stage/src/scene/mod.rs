@@ -72,6 +72,8 @@ pub struct Scene {
     pub rebuilt: Option<Rebuilt>,
     /// The election timers that are running.
     pub timers: Vec<(ServerId, ElectionTimer)>,
+    /// The nodes that a step of the story is about.
+    pub highlighted: Vec<NodeId>,
     /// The file whose holders are shown, where operations wait for quorums.
     featured: Option<FileId>,
 }
@@ -110,6 +112,7 @@ impl Scene {
             sets: file.as_ref().filter(|_| topology == Topology::Column).map(Sets::of),
             rebuilt,
             timers: timers.filter(|_| !is_crowd).filter_map(|server| Some((server.id, server.timer?))).collect(),
+            highlighted: Vec::new(),
             featured: file.as_ref().map(|file| file.file),
         };
         scene.links = links::all(&scene, session, view, file.as_ref());
@@ -126,6 +129,28 @@ impl Scene {
             self.detail.is_full || self.topology == Topology::Ring || carries_data(message)
         };
         is_shown && message.from != message.to && self.topology != Topology::Crowd
+    }
+
+    /// Highlights these nodes, and the copies of these files. If there are servers among the nodes, only their copies.
+    pub fn highlight(&mut self, nodes: Vec<NodeId>, files: &[FileId]) {
+        self.highlighted = nodes;
+        for index in 0..self.cards.len() {
+            let is_dimmed = self.emphasis(self.cards[index].id.into()) == Some("dimmed");
+            for chip in self.cards[index].chips.iter_mut().filter(|chip| chip.kind != "instance") {
+                chip.is_highlighted = !is_dimmed && files.contains(&chip.file);
+            }
+        }
+    }
+
+    /// `highlighted`, or `dimmed` for a server beside highlighted ones.
+    #[must_use]
+    pub fn emphasis(&self, node: NodeId) -> Option<&'static str> {
+        let is_server = |node: &NodeId| matches!(node, NodeId::Server(_));
+        if self.highlighted.contains(&node) {
+            Some("highlighted")
+        } else {
+            (is_server(&node) && self.highlighted.iter().any(is_server)).then_some("dimmed")
+        }
     }
 
     /// Leaves out which server leads.

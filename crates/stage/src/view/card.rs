@@ -37,6 +37,7 @@ pub(super) struct Props {
     pub(super) member: Option<Member>,
     pub(super) button: ServerButton,
     pub(super) is_next: bool,
+    pub(super) emphasis: Option<&'static str>,
     /// Whether its menu is open, if it has one.
     pub(super) menu: Option<bool>,
 }
@@ -66,6 +67,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         (node.style == Style::Cell && card.role.is_empty() && card.more == 0).then_some("unused"),
         (card.lag > 0 || !card.notes.is_empty()).then_some("lagging"),
         is_next.then_some("next"),
+        props.emphasis,
     );
     let is_role_hidden = node.style == Style::Line && is_narrow && card.is_notable;
     let notes = is_role_hidden.then_some(card.role).into_iter().chain(card.notes.iter().map(String::as_str));
@@ -211,6 +213,7 @@ fn chip(server: ServerId, chip: &Chip, is_named: bool) -> Html {
         chip.state,
         chip.kind,
         (chip.versions.len() > 1).then_some("siblings"),
+        chip.is_highlighted.then_some("highlighted"),
         format!("hue-{}", hue_index(chip.file))
     );
     let mark = match chip.state {

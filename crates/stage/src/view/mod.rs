@@ -180,6 +180,7 @@ fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) ->
     });
     let (button, menu) = (controls.button.and_then(|button| button(id)), controls.menu(Part::Node(id.into())));
     Some(
-        html! { <ServerCard key={id.0} card={card.clone()} {node} {member} {button} is_next={controls.next == Some(id)} {menu} /> },
+        html! { <ServerCard key={id.0} card={card.clone()} {node} {member} {button} is_next={controls.next == Some(id)}
+        emphasis={scene.emphasis(id.into())} {menu} /> },
     )
 }

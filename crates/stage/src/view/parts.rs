@@ -41,7 +41,9 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -
                     controls.has_menus.then(|| element(Part::Node(node.id), classes!("client"), tag, controls, name));
                 html! { <>{ rebuilt::draw(file, node.rect, text) }{ tag }</> }
             }
-            None => element(Part::Node(node.id), classes!("client"), node.rect, controls, name),
+            None => {
+                element(Part::Node(node.id), classes!("client", scene.emphasis(node.id)), node.rect, controls, name)
+            }
         }
     });
     all.collect()
@@ -51,7 +53,13 @@ pub(super) fn coordinators(scene: &Scene, layout: &Layout, controls: &Controls<'
     let all = scene.coordinators.iter().filter_map(|one| {
         let node = layout.node(NodeId::Coordinator(one.id))?;
         let content = html! { <><b>{ one.name.clone() }</b><small>{ one.state.clone() }</small></> };
-        Some(element(Part::Node(node.id), classes!("coordinator", one.tone), node.rect, controls, content))
+        Some(element(
+            Part::Node(node.id),
+            classes!("coordinator", one.tone, scene.emphasis(node.id)),
+            node.rect,
+            controls,
+            content,
+        ))
     });
     all.collect()
 }

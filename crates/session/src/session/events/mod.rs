@@ -24,7 +24,7 @@ use self::cache::Cache;
 pub use self::list::{EventIter, EventList};
 pub use self::subject::{Subject, leads};
 use self::summary::Summary;
-use self::traits::Traits;
+pub(crate) use self::traits::{Place, Traits};
 
 /// The number of newest blocks that stay plain: about half a million events.
 const PLAIN_BLOCKS: usize = 256;

@@ -6,12 +6,13 @@ use replicarium_stage::view as stage;
 use yew::prelude::*;
 
 use super::controls::Controls;
+use super::step_controls::{self, StepControls};
 use super::{Message, Player};
 use crate::action::{Action, Button};
 use crate::options::Captions;
 use crate::run::Run;
 use crate::story::Tone;
-use crate::suggestion::Step;
+use crate::suggestion::{Step, Suggestion};
 use crate::view::{caption, history};
 
 impl Player {
@@ -39,10 +40,61 @@ impl Player {
             click: buttons.contains(&Button::Drop).then(|| ctx.link().callback(|click| Message::Drop(Some(click)))),
             ..stage::Controls::default()
         };
-        let (send, is_playing) = (ctx.link().callback(|message| message), self.is_playing && !run.is_over());
+        let (send, story) = (ctx.link().callback(|message| message), self.story());
+        let below = match story {
+            Some(story) if buttons.contains(&Button::Steps) => {
+                StepControls { props, story, scenario: run.session().scenario(), send, is_playing: self.is_playing }
+                    .draw()
+            }
+            Some(_) => Html::default(),
+            None => {
+                let is_playing = self.is_playing && (!run.is_over() || props.options.loops && !run.can_undo());
+                let story = self
+                    .walkthrough
+                    .as_ref()
+                    .map(|_| if self.first_step.is_some() { "Back to the story" } else { "Follow the story" });
+                Controls {
+                    props,
+                    buttons,
+                    selectors: &self.selectors,
+                    run,
+                    send,
+                    next,
+                    is_playing,
+                    speed: self.speed,
+                    timeline: &self.timeline,
+                    story,
+                }
+                .draw()
+            }
+        };
+        let above = match story {
+            Some(story) if props.options.captions == Captions::Narrated => {
+                step_controls::caption(story, self.is_announced)
+            }
+            _ => self.caption(ctx, run, suggestion),
+        };
+        html! {
+            <>
+                { above }
+                { self.stage.draw(run.scene(), &controls) }
+                { history::draw(run, Some(&ctx.link().callback(Message::SeekTime))) }
+                <div class="notices" role="status">
+                    if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
+                </div>
+                { below }
+                { self.question.as_ref().map(|question| question.draw(ctx.link().callback(|()| Message::Why(None)))) }
+            </>
+        }
+    }
+
+    fn caption(&self, ctx: &Context<Self>, run: &Run, suggestion: Option<&Suggestion>) -> Html {
+        let (props, next) = (ctx.props(), suggestion.map(|suggestion| &suggestion.step));
         let text = match &props.options.captions {
             Captions::Fixed(text) => Html::from(text.clone()),
-            Captions::Narrated | Captions::Hidden => caption::parts(run.caption()),
+            Captions::Narrated | Captions::Hidden => {
+                self.drawn.as_ref().and_then(|drawn| drawn.caption.as_ref()).map(caption::parts).unwrap_or_default()
+            }
         };
         // A hidden caption still narrates to a screen reader.
         let class = if props.options.captions == Captions::Hidden { "unseen" } else { "caption" };
@@ -57,19 +109,10 @@ impl Player {
         let is_last = matches!(next, Some(Step::Press(Button::Picture | Button::Replay)));
         let way_on = if props.is_front && is_last { " Or open Examples." } else { "" };
         html! {
-            <>
-                <p {class} aria-live={if self.is_announced { "polite" } else { "off" }} aria-atomic="true">
-                    <span data-testid="caption">{ text }</span>{ " " }{ why }
-                    <strong data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()).unwrap_or_default() }{ way_on }</strong>
-                </p>
-                { self.stage.draw(run.scene(), &controls) }
-                { history::draw(run, Some(&ctx.link().callback(Message::SeekTime))) }
-                <div class="notices" role="status">
-                    if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
-                </div>
-                { Controls { props, buttons, selectors: &self.selectors, run, send, next, is_playing, speed: self.speed, timeline: &self.timeline }.draw() }
-                { self.question.as_ref().map(|question| question.draw(ctx.link().callback(|()| Message::Why(None)))) }
-            </>
+            <p {class} aria-live={if self.is_announced { "polite" } else { "off" }} aria-atomic="true">
+                <span data-testid="caption">{ text }</span>{ " " }{ why }
+                <strong data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()).unwrap_or_default() }{ way_on }</strong>
+            </p>
         }
     }
 }

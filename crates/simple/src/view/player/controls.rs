@@ -5,7 +5,7 @@ use replicarium_stage::scene::Topology;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::{Message, Props};
+use super::{Message, Move, Props};
 use crate::action::{Action, Button, MOST_SERVERS, is_service};
 use crate::run::Run;
 use crate::settings::Selector;
@@ -28,6 +28,8 @@ pub(super) struct Controls<'a> {
     pub(super) is_playing: bool,
     pub(super) speed: usize,
     pub(super) timeline: &'a NodeRef,
+    /// The label of the button that leads to the story, if there is one.
+    pub(super) story: Option<&'static str>,
 }
 
 impl Controls<'_> {
@@ -53,6 +55,9 @@ impl Controls<'_> {
         html! {
             <div class="controls">
                 <div class="actions">
+                    if let Some(label) = self.story.filter(|_| has(Button::Steps)) {
+                        { self.button("to-story", label, false, || Message::Story(Move::Return)) }
+                    }
                     if has(Button::Settings) { { self.settings() } }
                     if let Some((label, action)) = write { { act(label, action) } }
                     if has(Button::Read) && !is_service(view) { { act(read, Action::Read) } }

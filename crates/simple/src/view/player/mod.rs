@@ -2,29 +2,29 @@
 
 mod content;
 mod controls;
-
-use std::sync::Arc;
+mod opening;
+mod step_controls;
+mod story;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::{ServerId, Span};
-use replicarium_scenario::{Override, Scenario, ScenarioError};
+use replicarium_scenario::Override;
 use replicarium_session::Opening;
 use replicarium_session::analysis::Explanation;
 use replicarium_stage::geometry::Point;
 use replicarium_stage::layout::Adjustments;
 use replicarium_stage::scene::Topology;
-use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
 use replicarium_stage::view::{Stage, placed};
 use wasm_bindgen::JsCast as _;
 use web_sys::{File, FileList, HtmlInputElement};
 use yew::prelude::*;
 
 use self::controls::{SPEEDS, TIMELINE_STEPS};
+pub(crate) use self::story::Move;
 use super::pictures::{self, Upload};
 use super::shared_run::SharedRun;
-use super::time_slice::time_slice;
 use super::why::Question;
 use crate::action::{Action, Button};
 use crate::options::{Options, Source, varied};
@@ -32,6 +32,7 @@ use crate::run::{Run, Shown};
 use crate::settings::{self, Selector};
 use crate::story::Caption;
 use crate::suggestion::{Suggestion, suggest};
+use crate::walkthrough::Walkthrough;
 
 /// A frame never counts for more than this, so that a tab that slept doesn't leap.
 const LONGEST_FRAME_MS: f64 = 100.0;
@@ -44,6 +45,12 @@ pub(crate) enum Notice {
     Ready,
     Caption(Caption),
     Action(&'static str, Option<ServerId>),
+    /// The story has gone to the step with this index.
+    Step {
+        index: usize,
+        count: usize,
+        text: String,
+    },
     Ended,
     Error(String),
 }
@@ -69,6 +76,9 @@ pub(crate) enum Message {
     /// Goes to a time on the run's clock, in microseconds.
     SeekTime(u64),
     Speed(usize),
+    Story(Move),
+    /// An arrow key was pressed.
+    Key(Move),
     Act(Action),
     /// Drops the message that was clicked, or else any.
     Drop(Option<Point>),
@@ -98,7 +108,10 @@ impl Message {
 #[derive(PartialEq)]
 struct Drawn {
     shown: Shown,
-    caption: Caption,
+    /// None while a story moves to its next step.
+    caption: Option<Caption>,
+    /// The index of the step, while the story is told.
+    step: Option<usize>,
     suggestion: Option<Suggestion>,
     is_over: bool,
 }
@@ -110,6 +123,11 @@ pub(crate) struct Player {
     /// The write of the visitor's own file, with which each replay of an erasure code begins.
     own_file: Option<Action>,
     question: Option<Question>,
+    walkthrough: Option<Walkthrough>,
+    /// The step that was asked for while the run was being opened.
+    first_step: Option<usize>,
+    /// How long a narrated run that loops has rested at its end.
+    rested_ms: f64,
     drawn: Option<Drawn>,
     stage: Stage,
     timeline: NodeRef,
@@ -130,6 +148,10 @@ fn media(query: &str) -> Option<web_sys::MediaQueryList> {
 
 const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
 
+fn prefers_reduced_motion() -> bool {
+    media(REDUCED_MOTION).is_some_and(|query| query.matches())
+}
+
 impl Component for Player {
     type Message = Message;
     type Properties = Props;
@@ -142,10 +164,13 @@ impl Component for Player {
             selectors: Vec::new(),
             own_file: None,
             question: None,
+            walkthrough: None,
+            first_step: options.step,
+            rested_ms: 0.0,
             drawn: None,
             stage: Stage::default(),
             timeline: NodeRef::default(),
-            is_playing: options.autoplay && !media(REDUCED_MOTION).is_some_and(|query| query.matches()),
+            is_playing: options.autoplay && !prefers_reduced_motion(),
             is_visible: *is_front,
             is_announced: *is_front,
             speed: 1,
@@ -191,8 +216,9 @@ impl Component for Player {
                 Message::files(event.data_transfer().and_then(|data| data.files()))
             })
         });
+        let onkeydown = (!props.is_front).then(|| ctx.link().batch_callback(|event| story::key(&event)));
         html! {
-            <div class={classes!("player", props.options.theme, if props.is_front { "page" } else { "figure" })} {ondragover} {ondrop}>
+            <div {onkeydown} class={classes!("player", props.options.theme, if props.is_front { "page" } else { "figure" })} {ondragover} {ondrop}>
                 { content.unwrap_or_else(|| html! { <p class="opening" role="status">{ "Setting up the cluster…" }</p> }) }
             </div>
         }
@@ -208,7 +234,7 @@ impl Component for Player {
     }
 }
 
-/// Follows the visitor's preferences, and on the front page takes dropped files.
+/// Follows the visitor's preferences, and on the front page takes dropped files and the arrow keys.
 fn listen(ctx: &Context<Player>) -> Vec<EventListener> {
     let mut listeners = Vec::new();
     for query in ["(prefers-color-scheme: dark)", REDUCED_MOTION].into_iter().filter_map(media) {
@@ -229,6 +255,10 @@ fn listen(ctx: &Context<Player>) -> Vec<EventListener> {
             }
         }));
     }
+    if let Some(window) = web_sys::window().filter(|_| ctx.props().is_front) {
+        let key = ctx.link().batch_callback(|event| story::key(&event));
+        listeners.push(EventListener::new(&window, "keydown", move |event| key.emit(event.clone().unchecked_into())));
+    }
     listeners
 }
 
@@ -245,19 +275,23 @@ impl Player {
                 self.frame = None;
                 let frame_ms =
                     (at_ms - self.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).clamp(0.0, LONGEST_FRAME_MS);
-                run.change(|run| run.tick(frame_ms * SPEEDS[self.speed].1));
+                self.tick(ctx, frame_ms);
             }
             Message::Resized => drop(self.stage.measure()),
             Message::Visible(is_visible) => self.is_visible = is_visible,
-            Message::Play(is_playing) => {
-                (self.is_playing, self.is_announced) = (is_playing, true);
-                run.change(|run| (is_playing && run.is_over()).then(|| run.seek_share(0.0)));
+            Message::Play(is_playing) => self.play(ctx, is_playing),
+            Message::Story(to) => self.move_story(ctx, to),
+            Message::Key(to) => {
+                if self.story().is_some() && !ctx.props().is_covered {
+                    self.move_story(ctx, to);
+                }
             }
             Message::Seek(share) => {
                 self.is_playing = false;
                 run.change(|run| run.seek_share(share));
             }
             Message::SeekTime(micros) => {
+                self.leave_story(ctx);
                 self.is_playing = false;
                 run.change(|run| run.seek(run.session().start() + Span::from_micros(micros)));
             }
@@ -276,6 +310,10 @@ impl Player {
             Message::Undo => {
                 run.change(Run::undo);
                 ctx.props().notify.emit(Notice::Action("undo", None));
+            }
+            Message::Replay if self.story().is_some() => {
+                self.move_story(ctx, Move::To(0));
+                ctx.props().notify.emit(Notice::Action("replay", None));
             }
             Message::Replay => {
                 (self.is_playing, self.is_announced) = (true, true);
@@ -345,75 +383,11 @@ impl Player {
         }
     }
 
-    /// Starts over with a changed scenario.
-    fn replay_as(&mut self, ctx: &Context<Self>, change: impl FnOnce(&Scenario) -> Result<Scenario, ScenarioError>) {
-        match ctx.props().run.read(|run| (change(run.session().scenario()), run.session().seed())) {
-            Some((Ok(scenario), seed)) => {
-                self.source = Source::Scenario(Arc::new(scenario), seed);
-                (self.is_playing, self.is_announced) = (true, true);
-                self.open(ctx);
-            }
-            Some((Err(error), _)) => self.show_notice(ctx, format!("That isn't possible: {error}")),
-            None => {}
-        }
-    }
-
-    /// The seed that the figure was given, which a variation may have replaced since.
-    fn seed(ctx: &Context<Self>, run: &Run) -> u64 {
-        match ctx.props().options.source {
-            Source::Scenario(_, seed) => seed,
-            Source::Link(_) => run.session().seed(),
-        }
-    }
-
-    fn open(&mut self, ctx: &Context<Self>) {
-        match self.source.opening() {
-            Ok(opening) => {
-                self.opening = Some((opening, None));
-                self.slice(ctx);
-            }
-            Err(error) => ctx.props().notify.emit(Notice::Error(error)),
-        }
-    }
-
-    /// Continues to open the run for a moment.
-    fn slice(&mut self, ctx: &Context<Self>) {
-        let Some((mut opening, _)) = self.opening.take() else { return };
-        let Props { run, notify, .. } = ctx.props();
-        match opening.go_on(time_slice()) {
-            Ok(None) => {
-                let link = ctx.link().clone();
-                self.opening = Some((opening, Some(Timeout::new(0, move || link.send_message(Message::Slice)))));
-            }
-            Ok(Some(opened)) => {
-                let mut session = opened.session;
-                let servers = session.view().servers.len();
-                if servers > FIGURE_SERVERS_LIMIT {
-                    return notify.emit(Notice::Error(format!(
-                        "This run has {servers} servers, and the simple view shows at most {FIGURE_SERVERS_LIMIT}. Open it in the lab."
-                    )));
-                }
-                // A link names a moment. A figure that plays shows how the run got there.
-                if self.is_playing {
-                    session.seek(session.start());
-                }
-                if let Some(notice) = session.engine_notice().or_else(|| session.opening_notice()) {
-                    self.show_notice(ctx, notice);
-                }
-                self.selectors = settings::selectors(session.scenario());
-                if run.replace(Some(Run::new(session).with_history(ctx.props().options.history))).is_none() {
-                    notify.emit(Notice::Ready);
-                }
-                self.own_file.clone().into_iter().for_each(|write| self.act(ctx, write));
-            }
-            Err(error) => notify.emit(Notice::Error(format!("This link can't be opened: {error}."))),
-        }
-    }
-
     fn act(&mut self, ctx: &Context<Self>, action: Action) {
         let notice = Notice::Action(action.name(), action.server());
         match ctx.props().run.change(|run| run.act(action)) {
             Some(Ok(())) => {
+                self.leave_story(ctx);
                 (self.is_playing, self.is_announced) = (true, true);
                 ctx.props().notify.emit(notice);
             }
@@ -432,31 +406,39 @@ impl Player {
         let Props { options, run, notify, is_covered, .. } = ctx.props();
         let guard = run.borrow();
         let Some(run) = guard.as_ref() else { return false };
-        if !self.is_playing || !self.is_visible || *is_covered || self.question.is_some() || run.is_over() {
+        let story = self.walkthrough.as_ref().filter(|story| story.is_active());
+        let is_over = story.map_or_else(|| run.is_over(), Walkthrough::is_over);
+        let loops = options.loops && !run.can_undo();
+        let moves = story.is_some_and(Walkthrough::is_moving) || (self.is_playing && (!is_over || loops));
+        if !moves || !self.is_visible || *is_covered || self.question.is_some() {
             (self.frame, self.last_frame_ms) = (None, None);
         } else if self.frame.is_none() {
             let link = ctx.link().clone();
             self.frame = Some(request_animation_frame(move |at_ms| link.send_message(Message::Frame(at_ms))));
         }
         self.stage.prepare(run.scene(), &Adjustments::default());
-        let (suggestion, is_over) = (suggest(run, &options.buttons_for(run)), run.is_over());
-        let before = self.drawn.as_ref();
-        let is_same_caption = before.is_some_and(|before| before.caption == *run.caption());
+        let suggestion = story.is_none().then(|| suggest(run, &options.buttons_for(run))).flatten();
+        let caption = story.map_or_else(|| Some(run.caption().clone()), Walkthrough::caption);
+        let (step, before) = (story.map(Walkthrough::index), self.drawn.as_ref());
+        let is_same_caption = before.is_some_and(|before| before.caption == caption);
+        let is_same_step = before.and_then(|before| before.step) == step;
         let is_same = |before: &Drawn| {
             before.shown == *run.shown() && before.suggestion == suggestion && before.is_over == is_over
         };
-        if is_same_caption && before.is_some_and(is_same) {
+        if is_same_caption && is_same_step && before.is_some_and(is_same) {
             return false;
         }
-        let has_ended = is_over && before.is_some_and(|before| !before.is_over);
-        let caption = run.caption().clone();
-        self.drawn = Some(Drawn { shown: run.shown().clone(), caption: caption.clone(), suggestion, is_over });
-        drop(guard);
-        if !is_same_caption {
-            notify.emit(Notice::Caption(caption));
+        let mut notices = Vec::new();
+        if let Some(story) = story.filter(|_| !is_same_step) {
+            let (index, steps) = (story.index(), story.steps());
+            notices.push(Notice::Step { index, count: steps.len(), text: steps[index].text() });
         }
-        if has_ended {
-            notify.emit(Notice::Ended);
+        notices.extend(caption.clone().filter(|_| !is_same_caption).map(Notice::Caption));
+        notices.extend((is_over && before.is_some_and(|before| !before.is_over)).then_some(Notice::Ended));
+        self.drawn = Some(Drawn { shown: run.shown().clone(), caption, step, suggestion, is_over });
+        drop(guard);
+        for notice in notices {
+            notify.emit(notice);
         }
         true
     }

@@ -1,0 +1,87 @@
+//! Opens the player's run, in slices of a few milliseconds.
+
+use std::sync::Arc;
+
+use gloo::timers::callback::Timeout;
+use replicarium_scenario::{Scenario, ScenarioError};
+use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
+use yew::prelude::*;
+
+use super::{Message, Notice, Player, Props};
+use crate::options::Source;
+use crate::run::Run;
+use crate::settings;
+use crate::view::time_slice::time_slice;
+
+impl Player {
+    /// Starts over with a changed scenario.
+    pub(super) fn replay_as(
+        &mut self,
+        ctx: &Context<Self>,
+        change: impl FnOnce(&Scenario) -> Result<Scenario, ScenarioError>,
+    ) {
+        match ctx.props().run.read(|run| (change(run.session().scenario()), run.session().seed())) {
+            Some((Ok(scenario), seed)) => {
+                self.source = Source::Scenario(Arc::new(scenario), seed);
+                (self.is_playing, self.is_announced) = (true, true);
+                self.open(ctx);
+            }
+            Some((Err(error), _)) => self.show_notice(ctx, format!("That isn't possible: {error}")),
+            None => {}
+        }
+    }
+
+    /// The seed that the figure was given, which a variation may have replaced since.
+    pub(super) fn seed(ctx: &Context<Self>, run: &Run) -> u64 {
+        match ctx.props().options.source {
+            Source::Scenario(_, seed) => seed,
+            Source::Link(_) => run.session().seed(),
+        }
+    }
+
+    pub(super) fn open(&mut self, ctx: &Context<Self>) {
+        self.leave_story(ctx);
+        match self.source.opening() {
+            Ok(opening) => {
+                self.opening = Some((opening, None));
+                self.slice(ctx);
+            }
+            Err(error) => ctx.props().notify.emit(Notice::Error(error)),
+        }
+    }
+
+    /// Continues to open the run for a moment.
+    pub(super) fn slice(&mut self, ctx: &Context<Self>) {
+        let Some((mut opening, _)) = self.opening.take() else { return };
+        let Props { run, notify, .. } = ctx.props();
+        match opening.go_on(time_slice()) {
+            Ok(None) => {
+                let link = ctx.link().clone();
+                self.opening = Some((opening, Some(Timeout::new(0, move || link.send_message(Message::Slice)))));
+            }
+            Ok(Some(opened)) => {
+                let mut session = opened.session;
+                let servers = session.view().servers.len();
+                if servers > FIGURE_SERVERS_LIMIT {
+                    return notify.emit(Notice::Error(format!(
+                        "This run has {servers} servers, and the simple view shows at most {FIGURE_SERVERS_LIMIT}. Open it in the lab."
+                    )));
+                }
+                // A link names a moment. A figure that plays shows how the run got there.
+                if self.is_playing {
+                    session.seek(session.start());
+                }
+                if let Some(notice) = session.engine_notice().or_else(|| session.opening_notice()) {
+                    self.show_notice(ctx, notice);
+                }
+                self.selectors = settings::selectors(session.scenario());
+                if run.replace(Some(Run::new(session).with_history(ctx.props().options.history))).is_none() {
+                    notify.emit(Notice::Ready);
+                    self.open_story(ctx);
+                }
+                self.own_file.clone().into_iter().for_each(|write| self.act(ctx, write));
+            }
+            Err(error) => notify.emit(Notice::Error(format!("This link can't be opened: {error}."))),
+        }
+    }
+}

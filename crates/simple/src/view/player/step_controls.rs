@@ -1,0 +1,91 @@
+//! The caption and the controls of a story.
+
+use replicarium_scenario::Scenario;
+use yew::prelude::*;
+
+use super::{Message, Move, Props};
+use crate::action::Button;
+use crate::gallery::GALLERY;
+use crate::story::Caption;
+use crate::view::caption;
+use crate::walkthrough::Walkthrough;
+
+/// With more steps than this, only their count is shown.
+const MOST_DOTS: usize = 8;
+
+/// The step's text, on top of unseen copies of all texts, so that the stage keeps its size from step to step.
+pub(super) fn caption(story: &Walkthrough, is_announced: bool) -> Html {
+    let spacer = |step| html! { <span class="spacer">{ caption::parts(&Caption::of_step(step)) }</span> };
+    html! {
+        <div class="caption story">
+            <p aria-live={if is_announced { "polite" } else { "off" }} aria-atomic="true" data-testid="caption">
+                { story.caption().as_ref().map(caption::parts) }
+            </p>
+            { for story.steps().iter().map(spacer) }
+        </div>
+    }
+}
+
+pub(super) struct StepControls<'a> {
+    pub(super) props: &'a Props,
+    pub(super) story: &'a Walkthrough,
+    pub(super) scenario: &'a Scenario,
+    pub(super) send: Callback<Message>,
+    pub(super) is_playing: bool,
+}
+
+impl StepControls<'_> {
+    pub(super) fn draw(&self) -> Html {
+        let (index, count, is_playing) = (self.story.index(), self.story.steps().len(), self.is_playing);
+        let go = |to: Move| self.send.reform(move |_| Message::Story(to));
+        let is_last = index + 1 == count;
+        let dot = |dot| html! { <i class={(dot <= index).then_some("done")} /> };
+        let options = &self.props.options;
+        let can_try = options.buttons.iter().any(|button| ![Button::Steps, Button::Open].contains(button));
+        html! {
+            <div class="story-controls" data-testid="story" data-step={(index + 1).to_string()}
+                data-moving={self.story.is_moving().to_string()}>
+                <div class="offers">{ self.story.is_over().then(|| self.offers()) }</div>
+                <button type="button" class="play-all" data-testid="play-all"
+                    onclick={self.send.reform(move |_| if is_playing { Message::Play(false) } else { Message::Story(Move::PlayAll) })}>
+                    { if is_playing { "Pause" } else { "Play all" } }
+                </button>
+                <div class="stepper">
+                    <button type="button" data-testid="step-back" aria-disabled={(index == 0).to_string()} onclick={go(Move::Back)}>
+                        <span aria-hidden="true">{ "← " }</span>{ "Back" }
+                    </button>
+                    <span class="step-dots" aria-hidden="true">{ for (0..count).filter(|_| count <= MOST_DOTS).map(dot) }</span>
+                    <span class="step-count" data-testid="step-count">{ format!("Step {} of {count}", index + 1) }</span>
+                    <button type="button" class={(!is_last).then_some("next")} data-testid="step-next"
+                        aria-disabled={is_last.to_string()} onclick={go(Move::Next)}>
+                        { "Next" }<span aria-hidden="true">{ " →" }</span>
+                    </button>
+                </div>
+                if can_try {
+                    <button type="button" class="try" data-testid="try" onclick={go(Move::Leave)}>{ "Try it yourself" }</button>
+                }
+            </div>
+        }
+    }
+
+    /// A variation, and on the front page the next example.
+    fn offers(&self) -> Html {
+        let options = &self.props.options;
+        let can_vary = options.has_usual_buttons || options.buttons.contains(&Button::Variations);
+        let next = GALLERY.after(&self.scenario.slug).filter(|_| self.props.is_front).and_then(Scenario::by_slug);
+        html! {
+            <>
+                if let Some((number, title)) = self.story.variation().filter(|_| can_vary) {
+                    <button type="button" data-testid="offer-variation" onclick={self.send.reform(move |_| Message::Vary(Some(number)))}>
+                        <span><small>{ "Variation: " }</small>{ title.to_owned() }</span>
+                    </button>
+                }
+                if let Some(next) = next {
+                    <a class="button next" href={format!("#/example/{}", next.slug)} data-testid="offer-example">
+                        <span><small>{ "Next example: " }</small>{ next.title.clone() }</span>
+                    </a>
+                }
+            </>
+        }
+    }
+}
