@@ -6,7 +6,7 @@ pub use replicarium_report::{
     ExpectationReport, FailoverReport, FaultReport, FileCopyReport, FindingReport, FirstDifferenceReport,
     FulfilmentLabel, GradeReport, GroupReport, HarmLabel, HarmReport, Health, ImportanceLabel, JudgementLabel,
     LagReport, LandmarkLabel, LedgerReport, LedgerRowReport, LinkReport, MeasureReport, MessageLabel, MessageReport,
-    MetricsReport, MetricsRow, MoodLabel, OperationLabel, OperationReport, OperationsReport, OutcomeLabel,
+    MetricsReport, MetricsRow, MoodLabel, NameReport, OperationLabel, OperationReport, OperationsReport, OutcomeLabel,
     OutcomeReport, PartingReport, PolicyRow, ProgressReport, RemedyReport, RepairsReport, RoleLabel, ScenarioReport,
     ServerGroupReport, ServerReport, SharedReport, SiblingReport, SituationReport, StatusLabel, StepReport,
     StoryStepReport, TimesReport, ToldReport, TroubleLabel, TryReport, VerdictLabel, ViewReport, ViolationReport,

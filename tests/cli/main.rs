@@ -16,6 +16,7 @@ mod interrupted;
 mod links;
 #[cfg(unix)]
 mod lost;
+mod names;
 #[cfg(unix)]
 mod outside;
 mod package;

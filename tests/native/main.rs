@@ -11,6 +11,7 @@ mod layers;
 mod leaderless;
 mod ledger;
 mod memory;
+mod names;
 mod policy;
 mod protocols;
 mod raft;

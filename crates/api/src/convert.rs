@@ -1,6 +1,7 @@
 //! Conversions between JavaScript values and the engine's types.
 
 use js_sys::{ArrayBuffer, Error, Function, Reflect, Symbol, Uint8Array};
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::{Command, FILE_SIZE_LIMIT_BYTES};
 use replicarium_scenario::{Override, parse_command};
@@ -102,11 +103,11 @@ fn check_depth(value: &JsValue, levels: u32) -> Result<(), Error> {
 }
 
 /// Parses a command in the format of an `[[at]]` entry. `number` makes generated contents distinct.
-pub fn command(value: JsValue, number: usize) -> Result<Command, Error> {
+pub fn command(value: JsValue, number: usize, names: &Names) -> Result<Command, Error> {
     check_depth(&value, COMMAND_DEPTH)?;
     let table: toml::Table = serde_wasm_bindgen::from_value(value)
         .map_err(|cause| error(format!("a command must be an object such as {{ kill: \"S1\" }}: {cause}")))?;
-    parse_command(table, number as u64).map_err(error)
+    names.resolving(|| parse_command(table, number as u64)).map_err(error)
 }
 
 /// Parses an optional object of overrides for a scenario's settings.

@@ -9,8 +9,8 @@ use js_sys::{Error, Function};
 use replicarium_engine::sim::{Content, EventId, OperationId, Time};
 use replicarium_engine::world::{Command, Placement};
 use replicarium_report::{
-    AuditReport, ComparisonReport, EventReport, ExpectationReport, LedgerReport, MetricsReport, ProgressReport,
-    ScenarioReport, StoryStepReport, ViewReport, ViolationReport, WhyReport, milliseconds,
+    AuditReport, ComparisonReport, EventReport, ExpectationReport, LedgerReport, MetricsReport, NameReport,
+    ProgressReport, ScenarioReport, StoryStepReport, ViewReport, ViolationReport, WhyReport, milliseconds,
 };
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session as Inner;
@@ -133,8 +133,8 @@ impl Session {
         #[wasm_bindgen(unchecked_param_type = "Command")] command: JsValue,
     ) -> Result<Option<f64>, Error> {
         self.change(|session| {
-            let command = convert::command(command, session.commands().len())?;
-            session.apply(command).map(number).map_err(error)
+            let command = convert::command(command, session.commands().len(), &session.names())?;
+            session.apply(command).map(number).map_err(|reason| error(session.named(reason.to_string())))
         })
     }
 
@@ -257,6 +257,13 @@ impl Session {
         self.read(|session| Ok(session.scenario().to_toml()))
     }
 
+    /// The names that the scenario gives to its servers, zones and clients. Sentences use them and commands accept them,
+    /// but all other fields hold IDs.
+    #[wasm_bindgen(unchecked_return_type = "NameReport[]")]
+    pub fn names(&self) -> Result<JsValue, Error> {
+        self.read(|session| to_js(&NameReport::all(&session.names())))
+    }
+
     /// The survival ledger: for each file, what was acknowledged and which copies of it are left.
     #[wasm_bindgen(unchecked_return_type = "LedgerReport")]
     pub fn ledger(&self) -> Result<JsValue, Error> {
@@ -306,7 +313,7 @@ impl Session {
         let mut audit = self.read(|session| Ok(Audit::new(session, settings)))?;
         guarded(|| {
             search(on_progress.as_ref(), || audit.step())?;
-            Ok(to_js(&AuditReport::from(&audit.finish()))?)
+            Ok(to_js(&AuditReport::new(&audit.finish(), &session.names()))?)
         })
     }
 

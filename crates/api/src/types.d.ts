@@ -1,7 +1,7 @@
 // The engine's input types.
 
-/** A server, as in `S1`. */
-export type ServerName = `S${number}`;
+/** A server, as in `S1`, or by the name that the scenario gives it. */
+export type ServerName = `S${number}` | (string & {});
 
 /** A node of the coordinator. */
 export type CoordinatorName = "coordinator" | `coordinator ${number}`;
@@ -69,7 +69,7 @@ export interface Commands {
         reorder_percent?: number;
         slow_factor?: number;
     };
-    /** This zone, as in `A`, loses power: all its servers crash. */
+    /** This zone, as in `A` or by its name, loses power: all its servers crash. */
     zone_outage: string;
     /** Power returns to this zone, and its crashed servers restart. */
     zone_return: string;

@@ -49,6 +49,12 @@ pub(super) struct ExerciseForm {
     pub teacher: Option<TeacherForm>,
 }
 
+/// The scenario of an exercise, without its other fields.
+#[derive(Debug, Deserialize)]
+pub(super) struct ScenarioField {
+    pub scenario: ScenarioOfForm,
+}
+
 /// The cluster: a built-in or an inline scenario, with overrides.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table of its fields")]

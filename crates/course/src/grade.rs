@@ -1,5 +1,6 @@
 //! Grades: a function of an exercise, a submission and a secret.
 
+use replicarium_engine::notation::Names;
 use replicarium_session::analysis::Progress;
 
 use super::allowed::NotAllowed;
@@ -90,6 +91,7 @@ pub struct Grading {
     exercise: Exercise,
     submission: Submission,
     secret: Secret,
+    names: Names,
     refusal: Option<NotAllowed>,
     notes: Vec<String>,
     graded: Vec<CriterionGrade>,
@@ -116,6 +118,7 @@ impl Grading {
         }
         let (submission, secret) = (submission.clone(), secret.clone());
         Ok(Self {
+            names: exercise.scenario.names(),
             exercise,
             submission,
             secret,
@@ -172,6 +175,7 @@ impl Grading {
                 (false, criterion.because.trim(), found)
             }
         };
+        let found = self.names.apply(found);
         let of = (criterion.id.as_str(), criterion.title.as_str(), criterion.points);
         self.graded.push(graded(of, is_met, feedback.to_owned(), found));
         Ok(())

@@ -15,7 +15,7 @@ use super::error::ExerciseError;
 use super::fields::{ReadError, all, at_most, check_text, commands, expectations, overrides};
 use super::form::{
     AllowForm, AnswerForm, AuditForm, CriterionForm, ExerciseForm, LimitsForm, MomentForm, ObserveForm, QuestionForm,
-    TrialForm,
+    ScenarioField, TrialForm,
 };
 use super::id::{check_id, id_of, short_name};
 use super::lesson::LessonPlan;
@@ -96,8 +96,12 @@ impl Exercise {
         let syntax_error = || Document::parse(file, source, &[], &[]).err().map(ExerciseError::from);
         let filled = draw::fill(file, source, variant).map_err(|error| syntax_error().unwrap_or(error))?;
         let document = Document::parse(file, &filled, &[], &[])?;
-        let form: ExerciseForm = document.read()?;
-        let scenario = form.scenario.scenario(file, &filled, &document)?;
+        // The other fields may use the scenario's names. If it is missing or malformed, reading the whole says so.
+        let scenario = document.read().ok().map(|form: ScenarioField| form.scenario.scenario(file, &filled, &document));
+        let scenario = scenario.transpose()?;
+        let names = scenario.as_ref().map(|scenario| scenario.names()).unwrap_or_default();
+        let form: ExerciseForm = names.resolving(|| document.read())?;
+        let scenario = scenario.map_or_else(|| form.scenario.scenario(file, &filled, &document), Ok)?;
         let reader = Reader { file, scenario: &scenario };
         let read = reader.exercise(&form, variant, source).and_then(|exercise| {
             let plan = LessonPlan::read(&form, &exercise)?;

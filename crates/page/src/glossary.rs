@@ -23,7 +23,7 @@ enum Part<'a> {
 
 /// Renders a text with a tooltip on the first occurrence of each glossary term, for at most `most` terms.
 pub(crate) fn explained(text: &str, most: usize) -> Html {
-    html! { <Explained text={text.to_owned()} {most} /> }
+    html! { <Explained text={crate::names::text(text)} {most} /> }
 }
 
 #[derive(Clone, PartialEq, Properties)]

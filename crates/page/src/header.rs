@@ -13,6 +13,7 @@ use crate::browser::dom;
 use crate::browser::files;
 use crate::browser::theme::Theme;
 use crate::compare::Move;
+use crate::names;
 use crate::time::transport::icon;
 
 /// The list value of a scenario that is not built in. No slug contains a colon.
@@ -110,7 +111,7 @@ impl Component for Header {
         };
         let close = ctx.link().callback(|_: MouseEvent| Msg::More(false));
         let theme_label = format!("Theme: {}. Switch theme.", theme.slug());
-        html! {
+        names::shown(html! {
             <header class="bar">
                 <a key="brand" class="brand" href={front_page()} aria-label={front_page().map(|_| "Replicarium front page")} data-testid="front-page">
                     <svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">
@@ -165,7 +166,7 @@ impl Component for Header {
                         onclick={emit(|| Act::Open(Dialog::Help))}><span aria-hidden="true">{ "?" }</span><span class="word">{ "Help and shortcuts" }</span></button>
                 </div>
             </header>
-        }
+        })
     }
 }
 

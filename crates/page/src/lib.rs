@@ -18,6 +18,7 @@ mod labels;
 mod lesson;
 mod locks;
 mod markdown;
+mod names;
 mod opening;
 mod outside;
 mod panes;

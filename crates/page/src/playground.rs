@@ -30,6 +30,7 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::render::AnimationFrame;
 use gloo::timers::callback::Timeout;
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{OperationId, ServerId};
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Opening, Session, Stop};
@@ -67,6 +68,7 @@ use crate::dialogs::why::Question;
 use crate::dialogs::write::WriteDialog;
 use crate::header::Header;
 use crate::labels::Shared;
+use crate::names;
 use crate::outside;
 use crate::panes::Panes;
 use crate::panes::audit::AuditRun;
@@ -333,17 +335,20 @@ impl Component for Playground {
     }
 
     fn view(&self, _: &Context<Self>) -> Html {
+        // A comparison and a lesson have runs of their own, whose texts already have their names.
+        names::set(Names::default());
         if let Some(comparing) = &self.comparing {
             return self.comparison(comparing);
         }
         if let Some(page) = self.view_map().or_else(|| self.view_lesson()) {
             return page;
         }
+        names::set(self.session().names());
         let (calm, act) = (&self.scene.calm, &self.act);
         let scenario = self.session().scenario();
         let choices = self.attempts.choices(scenario);
         let locks = self.locked();
-        html! {
+        names::shown(html! {
             <div class="page">
                 <div key="header" class={classes!("top", self.parked.is_some().then_some("in-exercise"))}>
                 <Header key="header" scenario={scenario.clone()} seed={self.session().seed()} theme={theme::shown()} in_course={self.course.is_some()}
@@ -401,7 +406,7 @@ impl Component for Playground {
                 <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.spoken }</div>
                 <div key="dialogs">{ self.dialog() }</div>
             </div>
-        }
+        })
     }
 }
 

@@ -1,4 +1,8 @@
-//! Renders the lab for the built-in scenarios, and looks for words that belong to another protocol.
+//! Renders the lab for the built-in scenarios, and looks for words that belong to another protocol, and for IDs that have
+//! names.
+
+#[path = "../../../tests/support/naming.rs"]
+mod naming;
 
 use std::collections::BTreeSet;
 use std::pin::pin;
@@ -71,7 +75,9 @@ fn Root(props: &RootProps) -> Html {
 
 /// The texts of some HTML, including tooltips and the labels for screen readers.
 fn texts(children: Html) -> Vec<String> {
-    let rendering = yew::LocalServerRenderer::<Root>::with_props(RootProps { children }).hydratable(false).render();
+    let rendering = yew::LocalServerRenderer::<Root>::with_props(RootProps { children: crate::names::shown(children) })
+        .hydratable(false)
+        .render();
     let (mut rendering, mut context) = (pin!(rendering), Context::from_waker(Waker::noop()));
     let html = loop {
         if let Poll::Ready(html) = rendering.as_mut().poll(&mut context) {
@@ -215,4 +221,22 @@ fn the_lab_uses_no_word_of_another_protocol() {
         }
     }
     assert!(found.is_empty(), "\n{}", Vec::from_iter(found).join("\n"));
+}
+
+#[test]
+fn the_lab_shows_no_id_that_has_a_name() {
+    let mut texts = Vec::new();
+    for slug in ["ack-none", "split-brain", "stale-reads", "rot-caught", "raft-figure-8"] {
+        let scenario = naming::named(slug);
+        let mut session = Session::new(&scenario, scenario.seed);
+        crate::names::set(replicarium_engine::notation::Names::default());
+        texts.extend(comparison(&scenario));
+        crate::names::set(session.names());
+        for step in 1..=MOMENTS {
+            session.advance(session.start() + Span::from_micros(scenario.until.as_micros() * step / MOMENTS));
+            texts.extend(moment(&session));
+        }
+        texts.extend(whole_run(&session));
+    }
+    naming::assert_no_ids(texts);
 }

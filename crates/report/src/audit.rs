@@ -1,5 +1,6 @@
 //! The audit for single points of failure.
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::NodeId;
 use replicarium_session::analysis::{AuditFindings, Fault, Finding, HarmDone};
 use serde::Serialize;
@@ -85,6 +86,22 @@ pub struct ProgressReport {
     pub done: usize,
     /// The total number of steps.
     pub total: usize,
+}
+
+impl AuditReport {
+    /// The report, with names in all its descriptions.
+    #[must_use]
+    pub fn new(audited: &AuditFindings, names: &Names) -> Self {
+        let mut report = Self::from(audited);
+        let (mut faults, mut harms) = (vec![&mut report.survived, &mut report.unsettled], vec![&mut report.already]);
+        for finding in &mut report.findings {
+            faults.push(&mut finding.faults);
+            harms.push(&mut finding.harms);
+        }
+        faults.into_iter().flatten().for_each(|fault| names.apply_to(&mut fault.description));
+        harms.into_iter().flatten().for_each(|harm| names.apply_to(&mut harm.description));
+        report
+    }
 }
 
 impl From<&AuditFindings> for AuditReport {

@@ -45,7 +45,7 @@ impl ConsistencySummary {
         let file = report.worst_key().filter(|_| answer(Level::Linearizable) != "yes").map(|key| key.key.clone());
         let mut anomalies: Vec<String> = Vec::new();
         for (key, anomaly) in report.keys.iter().flat_map(|key| key.anomalies.iter().map(move |one| (key, one))) {
-            let sentence = format!("{}: {}", key.key, anomaly.sentence);
+            let sentence = format!("{}: {}", key.key, session.named(anomaly.sentence.clone()));
             if anomalies.len() < EXAMPLES_LIMIT && !anomalies.contains(&sentence) {
                 anomalies.push(sentence);
             }
@@ -54,7 +54,7 @@ impl ConsistencySummary {
             linearizable: answer(Level::Linearizable),
             read_your_writes: answer(Level::ReadYourWrites),
             monotonic_reads: answer(Level::MonotonicReads),
-            sentence: report.sentence(),
+            sentence: session.named(report.sentence()),
             promise: file.as_ref().map(|file| session.consistency_promise(file).sentence),
             file,
             stale_reads: report.anomalies().filter(|one| matches!(one.kind, AnomalyKind::StaleRead { .. })).count(),

@@ -14,6 +14,7 @@ mod labels;
 mod ledger;
 mod metrics;
 mod named;
+mod names;
 mod scenario;
 mod step;
 mod view;
@@ -39,6 +40,7 @@ pub use metrics::{
     CopiesPoint, CopiesReport, FailoverReport, LagReport, MetricsReport, MetricsRow, OperationsReport, RepairsReport,
     TimesReport,
 };
+pub use names::NameReport;
 use replicarium_engine::sim::{NodeId, Span, Time};
 pub use replicarium_scenario::{Health, StatusLabel, VerdictLabel};
 pub use scenario::{ScenarioReport, TryReport};

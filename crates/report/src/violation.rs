@@ -37,6 +37,7 @@ impl ViolationReport {
     /// All invariant violations of a session so far, oldest first.
     #[must_use]
     pub fn all(session: &Session) -> Vec<Self> {
-        session.violations().iter().map(Self::from).collect()
+        let named = |report: Self| Self { sentence: session.named(report.sentence), ..report };
+        session.violations().iter().map(Self::from).map(named).collect()
     }
 }

@@ -19,6 +19,9 @@ use super::word::{ArrivalsWord, ReadTargetWord};
 #[serde(deny_unknown_fields, expecting = "a table")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Client"))]
 pub(super) struct ClientForm {
+    /// The client's name, such as "Alice", of at most 24 characters.
+    #[expect(dead_code, reason = "the names are collected before the rest is read")]
+    name: Option<String>,
     /// The client's zone. By default it is outside all zones.
     zone: Option<ZoneName>,
     /// The timeout of an operation. Defaults to "800 ms".

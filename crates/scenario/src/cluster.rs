@@ -4,7 +4,7 @@ use core::fmt;
 use std::collections::BTreeMap;
 
 use replicarium_engine::client::content_bytes;
-use replicarium_engine::notation::{Bytes, Duration, ServerName, Whole, ZoneName, server};
+use replicarium_engine::notation::{Bytes, Duration, Named, Names, ServerName, Whole, ZoneName, server};
 use replicarium_engine::replication::{ProtocolKind, ProtocolWord, RingSettings};
 use replicarium_engine::sim::{Content, NetworkSettings, SERVERS_LIMIT, ZoneId};
 use replicarium_engine::world::{DiskSettings, FILE_SIZE_LIMIT_BYTES, Placement, ServiceSettings};
@@ -30,8 +30,12 @@ const ZONES: u16 = 26;
 #[serde(deny_unknown_fields, expecting = "a table")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Cluster"))]
 pub(super) struct ClusterForm {
-    /// The zone of each server, S1 first. Defaults to three servers in three zones.
+    /// The zone of each server, S1 first: a letter, or a name such as "Frankfurt". Defaults to three servers in three
+    /// zones.
     zones: Option<Vec<ZoneName>>,
+    /// The name of each server, S1 first, of at most 24 characters. Further names are for servers that are added later.
+    #[expect(dead_code, reason = "the names are collected before the rest is read")]
+    names: Option<Vec<String>>,
     /// The number of servers. Defaults to the length of `zones`. Additional servers are assigned to the zones
     /// round-robin.
     servers: Option<ServerCount>,
@@ -124,7 +128,8 @@ impl<'de> Deserialize<'de> for CopiesForm {
             type Value = CopiesForm;
 
             fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-                formatter.write_str("\"every server\", \"one server S1\" or a number of copies from 1 to 255")
+                formatter.write_str("\"every server\", \"one server S1\" or a number of copies from 1 to 255")?;
+                formatter.write_str(&Names::in_scope().hint(Named::is_server))
             }
 
             fn visit_str<E: Error>(self, text: &str) -> Result<CopiesForm, E> {
@@ -299,7 +304,7 @@ mod schema {
             json_schema!({
                 "description": "\"every server\", \"one server S1\", or a number of copies on the ring",
                 "anyOf": [
-                    { "type": "string", "pattern": "^(every server|one server S[1-9][0-9]*)$" },
+                    { "type": "string", "pattern": "^(every server|one server .+)$" },
                     { "type": "integer", "minimum": 1, "maximum": 255 },
                 ],
             })

@@ -3,6 +3,7 @@
 use core::fmt;
 use std::borrow::Cow;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::text::{quoted, shortened};
 use serde::de::DeserializeOwned;
 use toml::Spanned;
@@ -11,7 +12,7 @@ use toml::de::{DeArray, DeTable, DeValue};
 use super::error::{Problem, ScenarioError, ScenarioPlace};
 use super::older::{modern_key, modernise, modernise_override};
 use super::reader::{self, one_line};
-use super::{encoding, line_ends};
+use super::{encoding, line_ends, names};
 
 /// A setting that overrides the file's own: a key such as `protocol.acks` and a value such as `none`.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -53,6 +54,8 @@ pub struct Document<'a> {
     root: Spanned<DeTable<'a>>,
     /// Each override with the offset of its value, as if it were appended to the source.
     overrides: Vec<(usize, &'a Override)>,
+    /// The entries of `cluster.zones` before the overrides.
+    written_zones: Vec<String>,
 }
 
 /// The key in the one-line document that an override is parsed as.
@@ -88,7 +91,8 @@ impl<'a> Document<'a> {
             ScenarioError { file: file.to_owned(), place, field: String::new(), message }
         })?;
         modernise(root.get_mut());
-        let mut document = Self { file, source, root, overrides: Vec::new() };
+        let written_zones = names::zones(root.get_ref());
+        let mut document = Self { file, source, root, overrides: Vec::new(), written_zones };
         for (one, placed) in overrides.iter().zip(placed) {
             let value = value(placed);
             let offset = value.span().start;
@@ -108,6 +112,11 @@ impl<'a> Document<'a> {
     #[must_use]
     pub fn root(&self) -> &DeTable<'a> {
         self.root.get_ref()
+    }
+
+    /// The names that a scenario gives to its servers, zones and clients.
+    pub(super) fn names(&self) -> Result<Names, ScenarioError> {
+        names::read(self.root(), &self.written_zones).map_err(|problem| self.locate(problem))
     }
 
     /// Deserializes the document.

@@ -1,7 +1,9 @@
 //! The entries of `[[expect]]`: what should hold at a time or at the end.
 
 use replicarium_consistency::Level;
-use replicarium_engine::notation::{Count, Duration, Hundredths, Percent, ServerName, Whole, server, word, words};
+use replicarium_engine::notation::{
+    Count, Duration, Hundredths, Names, Percent, ServerName, Whole, server, word, words,
+};
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::OperationKind;
 use serde::Deserialize;
@@ -94,7 +96,10 @@ struct PrimaryForm(Option<ServerId>);
 impl<'de> Deserialize<'de> for PrimaryForm {
     fn deserialize<D: serde::de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let parse = |text: &str| if text == "none" { Some(None) } else { server(text).map(Some) };
-        word(deserializer, &["none", "S1"], parse).map(Self)
+        let names = Names::in_scope();
+        let servers = names.iter().filter(|(id, _)| id.is_server()).map(|(_, name)| name);
+        let words: Vec<&str> = ["none", "S1"].into_iter().chain(servers).collect();
+        word(deserializer, &words, parse).map(Self)
     }
 }
 
@@ -105,7 +110,7 @@ impl schemars::JsonSchema for PrimaryForm {
     }
 
     fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({ "type": "string", "pattern": "^(none|S[1-9][0-9]*)$" })
+        schemars::json_schema!({ "type": "string", "pattern": r"^\S(.*\S)?$" })
     }
 }
 

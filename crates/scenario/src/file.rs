@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::client::ClientSettings;
-use replicarium_engine::notation::{Duration, Natural, Whole};
+use replicarium_engine::notation::{Duration, Names, Natural, Whole};
 use replicarium_engine::replication::{ControlForm, ProtocolForm};
 use replicarium_engine::sim::{NodeId, Span};
 use replicarium_engine::sort;
@@ -33,7 +33,7 @@ const UNTIL: Span = Span::from_millis(5_000);
 
 /// A scenario for Replicarium: a cluster of servers that replicate files, the events that happen to it, and the
 /// expected outcome. Times are strings such as "150 ms". Servers are written "S1", zones "A", and other nodes
-/// "coordinator" or "client 1".
+/// "coordinator" or "client 1". A name from `[cluster]` or `[[clients]]` works wherever its ID does.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Scenario"))]
@@ -93,6 +93,8 @@ struct ScenarioForm {
     tries: Vec<TryForm>,
     /// The number of the active variation. By default none is active.
     variation: Option<TryNumber>,
+    #[serde(skip)]
+    names: Names,
 }
 
 /// The JSON schema of the format, as pretty JSON with a line break at its end.
@@ -130,6 +132,31 @@ pub(super) fn presentation(scenario: &Scenario) -> Presentation {
     file.read(&scenario.overrides).map(|(_, presentation)| presentation).unwrap_or_default()
 }
 
+/// The names in a scenario. One that was not parsed from its text has none.
+pub(super) fn names(scenario: &Scenario) -> Names {
+    let changes = scenario.tried().map(|tried| tried.settings.clone()).unwrap_or_default();
+    let overrides = with_variation(&scenario.overrides, changes);
+    let placed = super::document::place(&scenario.source, &overrides);
+    let document = Document::parse(&scenario.slug, &scenario.source, &overrides, &placed);
+    keeping_file_names(document.and_then(|document| document.names()).unwrap_or_default(), scenario)
+}
+
+fn keeping_file_names(mut names: Names, scenario: &Scenario) -> Names {
+    if !names.is_empty() {
+        let services = scenario.settings.services.iter().map(|service| &service.name);
+        scenario.file_names().iter().chain(services).for_each(|file| names.keep_file_name(file));
+    }
+    names
+}
+
+/// Overrides that follow the variation take precedence over its settings.
+fn with_variation(overrides: &[Override], changes: Vec<Override>) -> Vec<Override> {
+    let place = overrides.iter().rposition(|one| one.key == VARIATION).map_or(0, |index| index + 1);
+    let mut all = overrides.to_vec();
+    all.splice(place..place, changes);
+    all
+}
+
 /// The text of a file and its name.
 #[derive(Clone, Copy)]
 struct File<'a> {
@@ -142,7 +169,7 @@ impl File<'_> {
     fn read(self, overrides: &[Override]) -> Result<(Scenario, Presentation), ScenarioError> {
         let placed = super::document::place(self.source, overrides);
         let document = Document::parse(self.name, self.source, overrides, &placed)?;
-        let form: ScenarioForm = document.read()?;
+        let form = ScenarioForm::read(&document)?;
         let Some(number) = form.variation.map(|number| number.0 as usize) else {
             return form.validated(self, overrides, None).map_err(|problem| document.locate(problem));
         };
@@ -152,13 +179,10 @@ impl File<'_> {
             document.locate(Problem::new(VARIATION, message))
         };
         let changes = changes.ok_or_else(missing)?.map_err(|problem| document.locate(problem))?;
-        // Overrides that follow the variation take precedence over its settings.
-        let place = overrides.iter().rposition(|one| one.key == VARIATION).map_or(0, |index| index + 1);
-        let mut all = overrides.to_vec();
-        all.splice(place..place, changes);
+        let all = with_variation(overrides, changes);
         let placed = super::document::place(self.source, &all);
         let document = Document::parse(self.name, self.source, &all, &placed)?;
-        let form: ScenarioForm = document.read()?;
+        let form = ScenarioForm::read(&document)?;
         form.validated(self, overrides, Some(number)).map_err(|problem| document.locate(problem))
     }
 
@@ -173,7 +197,7 @@ impl File<'_> {
         }
         // One of its settings is invalid, or conflicts with the rest of the scenario.
         let document = Document::parse(self.name, self.source, &[], &[])?;
-        let form: ScenarioForm = document.read()?;
+        let form = ScenarioForm::read(&document)?;
         let settings = form.tries.get(number - 1).and_then(|form| form.settings(number).ok()).unwrap_or_default();
         let is_cause = |one: &Override| {
             let rest = error.field.strip_prefix(&one.key);
@@ -215,6 +239,12 @@ fn slug(file_name: &str) -> String {
 }
 
 impl ScenarioForm {
+    fn read(document: &Document<'_>) -> Result<Self, ScenarioError> {
+        let names = document.names()?;
+        let form = names.resolving(|| document.read())?;
+        Ok(Self { names, ..form })
+    }
+
     /// Builds and validates the scenario, with the plan and the expectations of the active variation, if any.
     fn validated(
         &self,
@@ -231,8 +261,10 @@ impl ScenarioForm {
         let steps = if is_as_written { steps(&self.step, self.tries.len())? } else { Vec::new() };
         let run = on.filter(|_| !overrides.is_empty());
         let of_this_run: Vec<_> = (1..).zip(&steps).filter(|(_, step)| step.variation == run).collect();
-        check::check(&scenario, &fields, &expect, &of_this_run)?;
-        Ok((scenario, Presentation { steps: if overrides.is_empty() { steps } else { Vec::new() } }))
+        let names = keeping_file_names(self.names.clone(), &scenario);
+        check::check(&scenario, &fields, &expect, &of_this_run)
+            .map_err(|problem| Problem::new(problem.field, names.apply(problem.message)))?;
+        Ok((scenario, Presentation { names, steps: if overrides.is_empty() { steps } else { Vec::new() } }))
     }
 
     fn scenario(

@@ -23,6 +23,7 @@ mod limits;
 mod line_ends;
 mod loose;
 mod named;
+mod names;
 mod older;
 mod plan;
 mod presentation;
@@ -36,6 +37,7 @@ mod texts;
 mod timed_command;
 mod times;
 mod tries;
+mod typed_names;
 mod word;
 mod written;
 
@@ -61,6 +63,7 @@ pub use older::modern_key;
 pub use plan::{command_from_text, parse_command};
 pub use presentation::Presentation;
 use replicarium_engine::client::{WORKLOAD_FILES_LIMIT, workload_file_name};
+use replicarium_engine::notation::Names;
 pub use replicarium_engine::notation::{exact as exact_span, shown as shown_span, span as parse_span};
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::{Command, Placement, WorldSettings};
@@ -164,6 +167,12 @@ impl Scenario {
     #[must_use]
     pub fn presentation(&self) -> Presentation {
         file::presentation(self)
+    }
+
+    /// The names of its servers, zones and clients. This is cheaper than the whole [`Self::presentation`].
+    #[must_use]
+    pub fn names(&self) -> Names {
+        file::names(self)
     }
 
     /// Advice on updating its text, if it uses an older version of the format.

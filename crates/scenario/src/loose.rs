@@ -3,6 +3,7 @@
 
 use std::borrow::Cow;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{
     ClientId, Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span, ZoneId,
 };
@@ -12,6 +13,7 @@ use replicarium_engine::world::{
 
 use super::named::{self, from_the_beginning, policy_rule, rest_after, value_of};
 use super::plan::command_from_text;
+use super::typed_names::{SEPARATORS, with_ids};
 
 /// The default duration of `chaos`.
 const CHAOS_SPAN: Span = Span::from_millis(20_000);
@@ -78,7 +80,7 @@ const FORMS: [Form; 42] = [
 ];
 
 /// Parses a command as people type it. `number` salts generated contents, and `busy` is the client whose workload
-/// `rate` and `reads` change.
+/// `rate` and `reads` change. Within [`Names::resolving`], a name works wherever its ID does.
 ///
 /// # Errors
 /// If the line doesn't parse. The message says what was expected, or suggests the closest valid line.
@@ -105,7 +107,7 @@ pub fn command_from_line(line: &str, number: u64, busy: ClientId) -> Result<Comm
         return Err(message);
     }
     if let Some((verb, _, example)) = FORMS.iter().find(|(verb, ..)| rest_after(line, verb).is_some()) {
-        return Err(format!("invalid arguments for {verb}; try {example}"));
+        return Err(format!("invalid arguments for {verb}; try {example}{}", Names::in_scope().hint(|_| true)));
     }
     Err(if line.is_empty() {
         "expected a command, such as kill S1".to_owned()
@@ -125,7 +127,9 @@ fn loose(line: &str, number: u64, busy: ClientId) -> Option<Result<Command, Stri
     let plain: Vec<&str> = line.split_whitespace().filter(|word| !word.eq_ignore_ascii_case("the")).collect();
     let plain = plain.join(" ");
     let rest = |verb: &str| rest_after(&plain, verb).map(|rest| rest.trim_start_matches(['=', ' ']));
-    FORMS.iter().find_map(|(verb, form, _)| form(&words(rest(verb)?))).map(within_limits)
+    let by_id = FORMS.iter().find_map(|(verb, form, _)| form(&words(rest(verb)?)));
+    let by_name = || FORMS.iter().find_map(|(verb, form, _)| form(&words(&with_ids(verb, rest(verb)?)?)));
+    by_id.or_else(by_name).map(within_limits)
 }
 
 fn drop_next(rest: &[&str]) -> Option<Command> {
@@ -166,7 +170,7 @@ fn rule(line: &str, number: u64, busy: ClientId) -> Option<Result<Command, Strin
 /// Splits the arguments into words, and drops filler words.
 fn words(rest: &str) -> Vec<&str> {
     let fill = ["and", "the", "to", "from", "of", "on", "at", "in", "link", "between", "server", "for", "disk"];
-    let all = rest.split([' ', ',', '\t', '–', '|']).filter(|word| !word.is_empty());
+    let all = rest.split(SEPARATORS).filter(|word| !word.is_empty());
     all.filter(|word| !fill.iter().any(|fill| word.eq_ignore_ascii_case(fill))).collect()
 }
 

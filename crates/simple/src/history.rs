@@ -34,8 +34,11 @@ impl HistoryPanel {
         whole.seek(whole.end());
         let mut recorder = HistoryRecorder::default();
         recorder.read(&whole, usize::MAX);
-        let name =
-            |node: NodeId| if let NodeId::Client(client) = node { client_name(client, view) } else { node.to_string() };
+        let names = session.names();
+        let name = |node: NodeId| match node {
+            NodeId::Client(client) => client_name(client, view, &names),
+            _ => names.label(node),
+        };
         let JudgedHistory { history, report, .. } = JudgedHistory::new(recorder.finish(&whole, &name));
         let key = report.worst_key();
         let failing = key.filter(|key| key.holds(Level::Linearizable) == Answer::No);

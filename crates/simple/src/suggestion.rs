@@ -61,7 +61,7 @@ struct Guide<'a> {
 
 impl Guide<'_> {
     fn offer(&self, button: Button, step: Step, text: &str) -> Option<Suggestion> {
-        self.buttons.contains(&button).then(|| Suggestion { text: text.to_owned(), step })
+        self.buttons.contains(&button).then(|| Suggestion { text: self.run.session().named(text.to_owned()), step })
     }
 
     fn press(&self, button: Button, text: &str) -> Option<Suggestion> {

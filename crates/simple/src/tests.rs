@@ -2,6 +2,7 @@
 
 mod captions;
 mod claims;
+mod names;
 mod quorums;
 mod steps;
 

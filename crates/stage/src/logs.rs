@@ -1,5 +1,6 @@
 //! The logs of a group that elects its own leader, side by side.
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::replication::ConsensusRole;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{ConsensusServerView, ConsensusView, LogEntryView, ServerStatus};
@@ -33,6 +34,8 @@ pub enum Cell {
 pub struct Row {
     /// The server.
     pub server: ServerId,
+    /// Its name, or else its ID.
+    pub name: String,
     /// Its role, its vote while the term has no leader, or why it doesn't run.
     pub state: String,
     /// Its current term.
@@ -85,7 +88,7 @@ fn state(server: &ConsensusServerView) -> String {
 impl Logs {
     /// The last [`MOST_COLUMNS`] indices of a group.
     #[must_use]
-    pub fn of(view: &ConsensusView) -> Self {
+    pub fn of(view: &ConsensusView, names: &Names) -> Self {
         let last_of = |server: &ConsensusServerView| server.snapshot_index + server.log.len() as u64;
         let last = view.servers.iter().map(last_of).max().unwrap_or(0);
         let first_index = last.saturating_sub(MOST_COLUMNS as u64) + 1;
@@ -94,7 +97,8 @@ impl Logs {
             let is_asking = matches!(server.role, Some(ConsensusRole::Candidate | ConsensusRole::PreCandidate));
             Row {
                 server: server.id,
-                state: state(server),
+                name: names.label(server.id),
+                state: names.apply(state(server)),
                 term: server.term.0,
                 votes: (is_up && is_asking).then_some((server.votes.len(), server.votes_needed)),
                 is_leader: is_up && server.role == Some(ConsensusRole::Leader),
@@ -113,7 +117,7 @@ impl Logs {
         let row = |row: &Row| {
             html! {
                 <tr class={row.is_leader.then_some("leading")} data-testid={format!("log-{}", row.server)}>
-                    <th scope="row">{ row.server.to_string() }</th>
+                    <th scope="row" dir="auto" title={row.name.clone()}>{ row.name.clone() }</th>
                     <td class="term">{ row.term }</td>
                     { for row.cells[skipped..].iter().map(draw) }
                 </tr>

@@ -2,11 +2,22 @@
 
 use std::fmt::Display;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId};
 use replicarium_engine::text::visible;
 use replicarium_engine::world::View;
 
 const NAME_LIMIT_CHARACTERS: usize = 22;
+/// The width of a letter in the small texts on the stage, about.
+const LETTER: f64 = 7.4;
+
+/// The width of a small text on the stage, about.
+#[must_use]
+pub fn text_width(text: &str) -> f64 {
+    // East Asian scripts and emoji are twice as wide.
+    let letters: u32 = text.chars().map(|letter| if letter >= '\u{2e80}' { 2 } else { 1 }).sum();
+    f64::from(letters) * LETTER
+}
 
 /// A file's name, shortened in the middle so that its ending stays.
 #[must_use]
@@ -32,8 +43,12 @@ pub fn list<T: Display>(items: &[T], most: usize, plural: &str) -> String {
 
 /// What the simple view calls a client.
 #[must_use]
-pub fn client_name(client: ClientId, view: &View) -> String {
-    if view.clients.len() == 1 { "Client".to_owned() } else { format!("Client {}", client.0) }
+pub fn client_name(client: ClientId, view: &View, names: &Names) -> String {
+    match names.get(client) {
+        Some(name) => name.to_owned(),
+        None if view.clients.len() == 1 => "Client".to_owned(),
+        None => format!("Client {}", client.0),
+    }
 }
 
 /// A node in one word: `S1`, `C1`, `coordinator`, `coordinator-2`.

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, bail};
 use clap::Args;
-use replicarium::report::{AuditReport, FaultReport};
+use replicarium::report::{AuditReport, FaultReport, NameReport};
 use replicarium::session::{Audit, AuditSettings, Progress};
 use replicarium::sim::Span;
 use serde::Serialize;
@@ -44,6 +44,9 @@ struct Audited {
     from: Span,
     #[serde(flatten)]
     report: AuditReport,
+    /// The names that the sentences use in place of IDs.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    names: Vec<NameReport>,
     /// Whether it was interrupted before all faults were tried.
     interrupted: bool,
     /// How many cases were tried: the cluster without a fault, the single faults, and the pairs.
@@ -69,8 +72,10 @@ pub fn audit(arguments: &Arguments) -> Result<ExitStatus> {
     }
     bar.finish_and_clear();
     let Progress { done, total } = audit.progress();
-    let report = AuditReport::from(&audit.finish());
-    let audited = Audited { from: at, interrupted: !report.is_complete, report, cases_tried: done, cases: total };
+    let report = AuditReport::new(&audit.finish(), &session.names());
+    let names = NameReport::all(&session.names());
+    let audited =
+        Audited { names, from: at, interrupted: !report.is_complete, report, cases_tried: done, cases: total };
     if arguments.json {
         target.json(&audited)?;
     } else {

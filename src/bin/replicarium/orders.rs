@@ -66,13 +66,15 @@ pub fn run(
             Due::Link(number, TimedCommand { at, command }) => {
                 if let Err(error) = session.apply(command.clone()) {
                     let label = command_label(command);
-                    skipped.push(format!("command {number} of the link ({label} at {at}) was skipped: {error}"));
+                    let note = format!("command {number} of the link ({label} at {at}) was skipped: {error}");
+                    skipped.push(session.named(note));
                 }
             }
             Due::Typed(number, order) => {
-                let command = command_from_line(&order.line, number, workload_client(session));
+                let command =
+                    session.names().resolving(|| command_from_line(&order.line, number, workload_client(session)));
                 let command = command.map_err(|reason| refusal(order, &reason))?;
-                session.apply(command).map_err(|error| refusal(order, &error.to_string()))?;
+                session.apply(command).map_err(|error| refusal(order, &session.named(error.to_string())))?;
             }
         }
     }

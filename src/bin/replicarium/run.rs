@@ -6,8 +6,8 @@ use anyhow::Result;
 use clap::Args;
 use replicarium::consistency::formats::write_json_lines;
 use replicarium::report::{
-    ConsistencySummary, EventReport, ExpectationReport, LedgerReport, MetricsReport, MetricsRow, StoryStepReport,
-    TryReport, VerdictLabel, ViolationReport, figures_csv, milliseconds, span_milliseconds,
+    ConsistencySummary, EventReport, ExpectationReport, LedgerReport, MetricsReport, MetricsRow, NameReport,
+    StoryStepReport, TryReport, VerdictLabel, ViolationReport, figures_csv, milliseconds, span_milliseconds,
 };
 use replicarium::session::Session;
 use replicarium::sim::{Span, Time};
@@ -93,6 +93,9 @@ pub struct RunReport {
     /// Set if an initial file was not acknowledged before the run began.
     opening_notice: Option<String>,
     trace_hash: String,
+    /// The names that the sentences use in place of IDs.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    names: Vec<NameReport>,
     pub ledger: LedgerReport,
     /// Why every invariant can hold although acknowledged data was lost.
     #[serde(skip)]
@@ -138,6 +141,7 @@ impl RunReport {
             chaos_notice: session.chaos_notice(session.now().since(session.start())),
             opening_notice: session.opening_notice(),
             trace_hash: session.trace_hash(),
+            names: NameReport::all(&session.names()),
             ledger: LedgerReport::from(&ledger),
             unpromised_loss: ledger.unpromised_loss(),
             metrics: MetricsReport::new(session),
@@ -247,7 +251,7 @@ impl RunReport {
         lines.blank();
         lines.add(format_args!("{} {}", self.ledger.headline, self.ledger.detail));
         lines.blank();
-        lines.append(&table::ledger(&self.ledger));
+        lines.append(&table::ledger(&self.ledger, &self.names));
         if !self.refusals.is_empty() {
             lines.head("Refused commands");
             let shown = self.refusals.iter().take(REFUSALS_SHOWN);

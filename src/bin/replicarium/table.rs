@@ -1,7 +1,7 @@
 //! Plain-text tables with columns as narrow as possible.
 
 use comfy_table::{Table, presets};
-use replicarium::report::LedgerReport;
+use replicarium::report::{LedgerReport, NameReport};
 use replicarium::text::visible;
 
 use crate::lines::Lines;
@@ -38,10 +38,11 @@ pub fn pairs(rows: impl IntoIterator<Item = (String, String)>) -> Lines {
 }
 
 /// The survival ledger.
-pub fn ledger(ledger: &LedgerReport) -> Lines {
+pub fn ledger(ledger: &LedgerReport, names: &[NameReport]) -> Lines {
+    let name = |id: &String| names.iter().find(|one| one.id == *id).map_or(id, |one| &one.name).clone();
     let rows = ledger.rows.iter().map(|row| {
         let copies: Vec<String> =
-            row.copies.iter().map(|copy| format!("{} {}", copy.server, copy.health.as_str())).collect();
+            row.copies.iter().map(|copy| format!("{} {}", name(&copy.server), copy.health.as_str())).collect();
         let acknowledged = row.acknowledged.map_or_else(|| "none".to_owned(), |version| format!("v{version}"));
         let [intact, reachable] = [row.intact, row.reachable].map(|is| if is { "yes" } else { "no" }.to_owned());
         let verdict = row.verdict.as_str().to_owned();

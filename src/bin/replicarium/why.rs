@@ -103,7 +103,7 @@ struct NoExplanation<'a> {
 fn report_healthy(arguments: &Arguments, target: Target, session: &Session, well: &WhyError) -> Result<ExitStatus> {
     let row = session.ledger().rows.into_iter().find(|row| row.name == arguments.file);
     let risk = row.and_then(|row| Some(format!(" {} {}", session.risk(row.file)?, row.reason))).unwrap_or_default();
-    report_no_explanation(arguments, target, &format!("{}.{risk}", capital(&well.to_string())), false)?;
+    report_no_explanation(arguments, target, &session.named(format!("{}.{risk}", capital(&well.to_string()))), false)?;
     Ok(ExitStatus::Success)
 }
 

@@ -112,7 +112,7 @@ fn pause(field: &str, form: &PauseForm, scenario: &Scenario) -> Result<Pause, Re
 
 /// A pause before each planned fault, so that the student causes it.
 fn before_faults(scenario: &Scenario, begins: Span, ends: Span) -> Vec<Pause> {
-    let mut pauses: Vec<Pause> = Vec::new();
+    let (mut pauses, names) = (Vec::<Pause>::new(), scenario.names());
     for timed in scenario.plan.iter().filter(|timed| timed.command.is_fault()) {
         let at = timed.at.since(Time::ZERO);
         if at == Span::ZERO || at <= begins || at > ends || pauses.iter().any(|pause| pause.at == at) {
@@ -123,6 +123,7 @@ fn before_faults(scenario: &Scenario, begins: Span, ends: Span) -> Vec<Pause> {
         if let Some(first) = action.get_mut(..1) {
             first.make_ascii_uppercase();
         }
+        let action = names.apply(action);
         let pause = Pause { at, text: String::new(), action: Some(action), commands, expectations: Vec::new() };
         pauses.insert(pauses.partition_point(|earlier| earlier.at < at), pause);
     }

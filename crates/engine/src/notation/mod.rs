@@ -1,5 +1,7 @@
 //! The notation for quantities, keywords and settings in scenarios and commands.
 
+mod mention;
+mod names;
 mod quantity;
 mod table;
 mod value;
@@ -7,6 +9,8 @@ mod wait;
 mod whole;
 mod word;
 
+pub use mention::Named;
+pub use names::{NAME_LIMIT_CHARACTERS, Names};
 pub use quantity::{
     Bytes, CoordinatorName, Duration, DurationOrNever, Hundredths, NodeName, Offset, ServerName, ZoneName, exact,
     server, shown, span,

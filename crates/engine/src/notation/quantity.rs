@@ -1,21 +1,17 @@
 //! Parses and formats times, sizes, decimal numbers and node names.
 
 use core::fmt;
-use std::borrow::Cow;
 
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
+use super::mention::{Named, number};
+use super::names::{self, Names, plain_spaces};
 use crate::sim::{ClientId, CoordinatorId, NodeId, ServerId, Span, ZoneId};
-
-/// Replaces no-break spaces, which word processors put between a number and its unit.
-pub(super) fn plain_spaces(text: &str) -> Cow<'_, str> {
-    if text.is_ascii() { text.into() } else { text.replace(['\u{a0}', '\u{2007}', '\u{202f}'], " ").into() }
-}
 
 /// Defines a newtype that is deserialized from a string with its own syntax.
 macro_rules! text {
-    ($(#[$doc:meta])* $name:ident($inner:ty), $parse:expr, $expected:literal, $pattern:literal) => {
+    ($(#[$doc:meta])* $name:ident($inner:ty), $parse:expr, $expected:literal, $pattern:literal $(, $named:expr)?) => {
         $(#[$doc])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub struct $name(#[doc = "The parsed value."] pub $inner);
@@ -28,7 +24,9 @@ macro_rules! text {
                     type Value = $name;
 
                     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-                        formatter.write_str($expected)
+                        formatter.write_str($expected)?;
+                        $(formatter.write_str(&Names::in_scope().hint($named))?;)?
+                        Ok(())
                     }
 
                     fn visit_str<E: Error>(self, text: &str) -> Result<$name, E> {
@@ -76,13 +74,15 @@ text!(
     /// A server.
     ServerName(ServerId), server,
     "a server such as \"S1\"",
-    "^S[1-9][0-9]*$"
+    r"^\S(.*\S)?$",
+    Named::is_server
 );
 text!(
     /// A zone.
     ZoneName(ZoneId), zone,
-    "a zone, one letter from \"A\" to \"Z\"",
-    "^[A-Z]$"
+    "a zone, one letter from \"A\" to \"Z\" or a name in cluster.zones",
+    r"^\S(.*\S)?$",
+    Named::is_zone
 );
 text!(
     /// A node of the coordinator.
@@ -94,7 +94,8 @@ text!(
     /// A server, a node of the coordinator or a client.
     NodeName(NodeId), node,
     "a node such as \"S1\", \"coordinator\", \"coordinator 2\" or \"client 1\"",
-    "^(S[1-9][0-9]*|coordinator( [1-9][0-9]*)?|(client |C)[1-9][0-9]*)$"
+    r"^\S(.*\S)?$",
+    |named| !named.is_zone()
 );
 
 /// A number of bytes: a whole number, or a text with a unit.
@@ -267,22 +268,16 @@ fn bytes(text: &str) -> Option<u64> {
     with_unit(text, &units)
 }
 
-/// Parses a positive number without a sign or leading zeros.
-fn number<N: core::str::FromStr>(digits: &str) -> Option<N> {
-    let starts_well = digits.as_bytes().first().is_some_and(|first| (b'1'..=b'9').contains(first));
-    starts_well.then(|| digits.parse().ok()).flatten()
-}
-
-/// Parses a server name such as `S1`.
+/// Parses a server's ID, such as `S1`, or its name within [`Names::resolving`].
 #[must_use]
 pub fn server(text: &str) -> Option<ServerId> {
-    number(text.strip_prefix('S')?).map(ServerId)
+    text.strip_prefix('S').and_then(number).map(ServerId).or_else(|| names::server(text))
 }
 
 fn zone(text: &str) -> Option<ZoneId> {
     match text.as_bytes() {
         [letter @ b'A'..=b'Z'] => Some(ZoneId(letter - b'A')),
-        _ => None,
+        _ => names::zone(text),
     }
 }
 
@@ -294,8 +289,9 @@ fn coordinator(text: &str) -> Option<CoordinatorId> {
 }
 
 fn node(text: &str) -> Option<NodeId> {
-    if let Some(digits) = text.strip_prefix("client ").or_else(|| text.strip_prefix('C')) {
-        return number(digits).map(|client| NodeId::Client(ClientId(client)));
+    let digits = text.strip_prefix("client ").or_else(|| text.strip_prefix('C'));
+    if let Some(client) = digits.and_then(number).map(ClientId).or_else(|| names::client(text)) {
+        return Some(NodeId::Client(client));
     }
     server(text).map(NodeId::Server).or_else(|| coordinator(text).map(NodeId::Coordinator))
 }

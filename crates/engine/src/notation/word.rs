@@ -138,7 +138,7 @@ pub fn word<'de, D: Deserializer<'de>, T>(
     value: impl Fn(&str) -> Option<T>,
 ) -> Result<T, D::Error> {
     let text = String::deserialize(deserializer)?;
-    value(&super::quantity::plain_spaces(&text)).ok_or_else(|| {
+    value(&super::names::plain_spaces(&text)).ok_or_else(|| {
         let quoted: Vec<String> = words.iter().map(|word| format!("\"{word}\"")).collect();
         D::Error::invalid_value(Unexpected::Str(&text), &quoted.join(" or ").as_str())
     })

@@ -17,6 +17,7 @@ use self::question::{Choice, Question};
 use crate::act::Act;
 use crate::glossary::explained;
 use crate::labels::Shared;
+use crate::names;
 use crate::time::speed::REAL_TIME;
 use crate::time::timeline::Line;
 
@@ -44,7 +45,7 @@ impl Component for Story {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let scenario = &props.scenario;
-        html! {
+        names::shown(html! {
             <section class="story" aria-label="Story">
                 <p key="kicker" class="kicker" data-testid="kicker">{ kicker(scenario) }</p>
                 <h1 key="title">{ scenario.title() }</h1>
@@ -54,7 +55,7 @@ impl Component for Story {
                 }
                 <div key="hint" class="hint">{ hint_card(props) }</div>
             </section>
-        }
+        })
     }
 }
 
@@ -114,13 +115,13 @@ impl Component for CompactStory {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        html! {
+        names::shown(html! {
             <div class="nudge">
                 if has_question(&ctx.props().scenario) {
                     <div key="card">{ question_card(ctx.props()) }</div>
                 }
                 <div key="hint" class="hint">{ hint_card(ctx.props()) }</div>
             </div>
-        }
+        })
     }
 }

@@ -3,6 +3,7 @@
 use yew::prelude::*;
 
 use crate::browser::dom;
+use crate::names;
 
 /// The outcome of running a variation.
 #[derive(Clone, Debug, PartialEq)]
@@ -70,7 +71,7 @@ impl Component for Question {
             let choose = choose.clone();
             Callback::from(move |_: MouseEvent| choose.emit(None))
         };
-        html! {
+        names::shown(html! {
             <div class="question" data-answered={answered.to_string()}>
                 <p key="invitation" class="invitation" data-testid="invitation">{ question }</p>
                 if !choices.is_empty() {
@@ -84,7 +85,7 @@ impl Component for Question {
                     </button>
                 }
             </div>
-        }
+        })
     }
 }
 

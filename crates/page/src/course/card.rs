@@ -8,6 +8,7 @@ use crate::course::CourseAct;
 use crate::course::state::Opened;
 use crate::course::{allowance, ask, graded};
 use crate::markdown::markdown;
+use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -34,7 +35,7 @@ impl Component for Card {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { opened, is_aside, name, onward, act } = ctx.props();
         let exercise = &opened.exercise;
-        html! {
+        names::shown(html! {
             <section class="story exercise" aria-label="Exercise" data-testid="exercise" data-step={opened.step.word()}>
                 <h1 key="title" tabindex="-1">{ &exercise.title }</h1>
                 <p key="goal" class="goal">{ &exercise.goal }</p>
@@ -50,7 +51,7 @@ impl Component for Card {
                 <div key="text">{ markdown(&exercise.text) }</div>
                 <div key="step" class="step-body" role="group" tabindex="-1" aria-label={opened.step.title()} data-testid="step-body">{ work(opened, name.as_deref(), onward.as_ref(), act) }</div>
             </section>
-        }
+        })
     }
 }
 

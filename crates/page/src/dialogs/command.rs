@@ -213,7 +213,7 @@ impl Component for CommandDialog {
                     field.focus().ok();
                 }
             }
-            Msg::Submit => self.submit(ctx.props()),
+            Msg::Submit => ctx.props().scenario.names().resolving(|| self.submit(ctx.props())),
         }
         true
     }

@@ -177,7 +177,7 @@ impl Component for HistoryDialog {
             (Work::Recording(_), _) => html! { <label>{ "Collecting the operations… " }<progress /></label> },
         };
         html! {
-            <Modal {title} wide=true act={act.clone()}>
+            <Modal {title} wide=true is_foreign=true act={act.clone()}>
                 <div class="history-dialog">
                     // Without keys, a new result recreates the form, and its field loses the focus.
                     <key="result">{ body }</>
@@ -223,7 +223,7 @@ impl HistoryDialog {
             match (&mut self.work, &ctx.props().source) {
                 (Work::Recording(recorder), HistorySource::Run(session)) => {
                     if recorder.read(session, EVENTS_AT_ONCE) {
-                        let history = recorder.finish(session, &|client| client.to_string());
+                        let history = recorder.finish(session, &|client| session.names().label(client));
                         self.judge(history);
                     }
                 }

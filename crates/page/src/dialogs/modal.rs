@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::browser::dom;
+use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct ModalProps {
@@ -14,6 +15,9 @@ pub(crate) struct ModalProps {
     pub(crate) children: Html,
     #[prop_or_default]
     pub(crate) wide: bool,
+    /// Whether it may be about another run, to which the names of this one don't apply.
+    #[prop_or_default]
+    pub(crate) is_foreign: bool,
 }
 
 /// A native modal dialog. It traps the focus, and Escape closes it.
@@ -57,12 +61,12 @@ impl Component for Modal {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let ModalProps { title, act, children, wide } = ctx.props();
+        let ModalProps { title, act, children, wide, is_foreign } = ctx.props();
         let close = {
             let act = act.clone();
             Callback::from(move |_: MouseEvent| act.emit(Act::CloseDialog))
         };
-        html! {
+        let dialog = html! {
             <dialog class={classes!("modal", wide.then_some("wide"))} ref={self.dialog.clone()} aria-label={title.clone()}>
                 <header>
                     <h2>{ title }</h2>
@@ -70,6 +74,7 @@ impl Component for Modal {
                 </header>
                 { children.clone() }
             </dialog>
-        }
+        };
+        if *is_foreign { dialog } else { names::shown(dialog) }
     }
 }

@@ -22,7 +22,7 @@ fn offer(candidate: &Candidate, scenario: &Arc<Scenario>, act: &Callback<Act>) -
         Callback::from(move |_: MouseEvent| act.emit(Act::RunScenario(Arc::clone(&scenario))))
     };
     html! {
-        <Modal key="scenario-file" title={format!("{} is a scenario", candidate.name)} act={act.clone()}>
+        <Modal key="scenario-file" is_foreign=true title={format!("{} is a scenario", candidate.name)} act={act.clone()}>
             <p data-testid="scenario-offer"><b>{ scenario.title() }</b><br />{ &scenario.teaches }</p>
             if let Some(note) = &candidate.note {
                 <p class="note">{ note }</p>
@@ -45,7 +45,7 @@ fn error_dialog(candidate: &Candidate, sentence: &str, act: &Callback<Act>) -> H
         })
     };
     html! {
-        <Modal key="scenario-file" title="Scenario not opened" act={act.clone()}>
+        <Modal key="scenario-file" is_foreign=true title="Scenario not opened" act={act.clone()}>
             <p class="complaint" data-testid="scenario-complaint">{ sentence }</p>
             <p class="note">{ "The current run has not changed." }</p>
             <div class="modal-actions">

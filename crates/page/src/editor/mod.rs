@@ -29,6 +29,7 @@ use self::fields::Form;
 use self::work::{AuditResults, Found, Known, Tried, Work};
 use crate::act::Act;
 use crate::browser::{dom, files, slice};
+use crate::names;
 
 /// The address of the editor.
 pub(crate) const ADDRESS: &str = "/editor";
@@ -204,7 +205,7 @@ impl Component for Editor {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let form = Form { editor: self, link: ctx.link(), props: ctx.props() };
         let has_actions = !self.draft.kind().is_of_questions();
-        html! {
+        names::shown(html! {
             <main class="editor" data-testid="editor" data-working={self.work.is_some().to_string()}>
                 <div key="sheets" class="sheets">
                     <header key="head">
@@ -225,7 +226,7 @@ impl Component for Editor {
                 </div>
                 { aside::draw(&form) }
             </main>
-        }
+        })
     }
 }
 

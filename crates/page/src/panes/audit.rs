@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::labels;
+use crate::names;
 
 /// A running or finished audit.
 pub(crate) struct AuditRun {
@@ -80,7 +81,7 @@ impl Component for AuditPane {
             let act = act.clone();
             Callback::from(move |_: MouseEvent| act.emit(make()))
         };
-        html! {
+        names::shown(html! {
             <div class="audit">
                 <p key="intro" class="pane-note">
                     { "The audit starts from the current moment and tries every single failure, then every pair of failures. It works on copies of the cluster, so your run is not affected." }
@@ -90,7 +91,7 @@ impl Component for AuditPane {
                     <div key="shown">{ result(shown, act) }</div>
                 }
             </div>
-        }
+        })
     }
 }
 

@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use crate::act::{Act, FilePreview};
 use crate::labels::{self, Shared};
+use crate::names;
 use crate::panes::ledger::open_and_download_buttons;
 
 /// The maximum number of operations listed.
@@ -39,7 +40,7 @@ impl Component for ClientPane {
             [only] => (format!("Responses to client {}", only.id), "The client hasn't sent any requests yet."),
             _ => ("Responses to all clients".to_owned(), "No client has sent a request yet."),
         };
-        html! {
+        names::shown(html! {
             <>
                 <div key="headline" class="headline plain">
                     <b>{ title }</b>
@@ -52,7 +53,7 @@ impl Component for ClientPane {
                     { for view.operations.iter().rev().take(MOST).map(|operation| item(operation, failure(operation.id), view, *start, act)) }
                 </ol>
             </>
-        }
+        })
     }
 }
 

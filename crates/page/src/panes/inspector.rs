@@ -8,6 +8,7 @@ use crate::act::Act;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
 use crate::locks::Locks;
+use crate::names;
 use crate::panes::faults;
 use crate::panes::ledger::open_and_download_buttons;
 use crate::pieces;
@@ -45,7 +46,7 @@ impl Component for Inspector {
             }
         });
         let shown = selected.and_then(|id| view.servers.iter().find(|server| server.id == id));
-        html! {
+        names::shown(html! {
             <div class="inspector">
                 if let Some(note) = locks.note() {
                     <p key="locks" id={faults::LOCKS_NOTE} class="pane-note" data-testid="pane-locks">{ note }</p>
@@ -61,7 +62,7 @@ impl Component for Inspector {
                     <div key="coordinator">{ faults::of_coordinator(view, locks, act) }</div>
                 }
             </div>
-        }
+        })
     }
 }
 

@@ -7,6 +7,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::broken::ViolationView;
 use crate::labels::{self, Shared};
+use crate::names;
 
 /// The invariants that are checked after every step, without those about roles or logs that the protocol lacks.
 fn checked(contracts: &[Contract], protocol: Description) -> impl Iterator<Item = Invariant> {
@@ -114,7 +115,7 @@ impl Component for Invariants {
                 </li>
             }
         });
-        html! {
+        names::shown(html! {
             <section class={classes!("invariants", tone)} aria-label="Invariants" data-testid="invariants"
                 data-broken={broken.len().to_string()}>
                 <ul key="broken" class="broken-list">{ for broken.iter().enumerate().map(|(index, one)| violation_item(index, one, protocol, act)) }</ul>
@@ -126,7 +127,7 @@ impl Component for Invariants {
                     <p class="pane-note">{ "Each invariant is checked against the actual contents of every disk, as far as the policy guarantees it. A fault should never violate one. Only a protocol bug can." }</p>
                 </details>
             </section>
-        }
+        })
     }
 }
 

@@ -10,6 +10,7 @@ use crate::broken::ViolationView;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
 use crate::locks::Locks;
+use crate::names;
 use crate::panes::invariants::Invariants;
 use crate::stage::service;
 
@@ -58,7 +59,7 @@ impl Component for LedgerPane {
         unpromised_loss={view.ledger.unpromised_loss()} act={act.clone()} /> };
         // The invariants go below the files, unless one is violated.
         let parts = if broken.is_empty() { [rows, invariants] } else { [invariants, rows] };
-        html! {
+        names::shown(html! {
             <>
                 <div key="headline" class={classes!("headline", headline_tone(verdict))} data-testid="headline">
                     <b>{ title }</b>
@@ -87,7 +88,7 @@ impl Component for LedgerPane {
                         { "Change…" }</button>
                 </div>
             </>
-        }
+        })
     }
 }
 

@@ -18,6 +18,7 @@ use crate::broken::ViolationView;
 use crate::browser::dom;
 use crate::labels::Shared;
 use crate::locks::Locks;
+use crate::names;
 use crate::panes::audit::{AuditPane, Shown};
 use crate::panes::client::ClientPane;
 use crate::panes::figures::{Figures, FiguresPane};
@@ -118,11 +119,11 @@ impl Component for Panes {
                 </button>
             }
         });
-        html! {
+        names::shown(html! {
             <aside class="side" aria-label="Details">
                 <div key="tabs" class="tabs" role="tablist" {onkeydown}>{ for labels }</div>
                 <div key="pane" id="pane" class="pane" role="tabpanel" aria-labelledby={format!("tab-{}", tab.slug())}>{ pane }</div>
             </aside>
-        }
+        })
     }
 }

@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use crate::act::{Act, PolicyAct};
 use crate::labels::Shared;
+use crate::names;
 use crate::time::speed::REAL_TIME;
 
 /// The fault rates on offer, per kind, server and minute.
@@ -74,7 +75,7 @@ impl Component for ChaosPanel {
             Callback::from(move |_: MouseEvent| act.emit(make()))
         };
         let since = |time: Time| time.since(*start).as_micros() / 1_000_000;
-        html! {
+        names::shown(html! {
             <div class={classes!("chaos", is_open.then_some("open"))} data-testid="chaos">
                 if *is_open {
                     { self.panel(ctx, *runs) }
@@ -92,7 +93,7 @@ impl Component for ChaosPanel {
                     </p>
                 }
             </div>
-        }
+        })
     }
 }
 

@@ -7,6 +7,7 @@ use super::reading;
 use super::rows::{Choice, Live, Look, Setting};
 use crate::browser::dom;
 use crate::glossary::explained;
+use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -39,7 +40,7 @@ pub(crate) fn Control(props: &Props) -> Html {
     let says = format!("{id}-says");
     let was = pending.as_ref().map(|_| label_of(setting, &setting.now));
     let only = pending.is_some() && setting.live == Live::Beginning;
-    html! {
+    names::shown(html! {
         <div class={classes!("control", was.is_some().then_some("changed"))} data-testid={id.clone()} data-value={value.clone()}>
             { named(setting, was.as_deref(), &id, *is_locked) }
             if *is_locked {
@@ -57,7 +58,7 @@ pub(crate) fn Control(props: &Props) -> Html {
                 }
             </p>
         </div>
-    }
+    })
 }
 
 /// The label. A native field gets a `<label>`, which focuses it on click. Other labels explain their glossary terms.

@@ -14,6 +14,7 @@ use super::protocol;
 use super::rows::{self, Live, Look, Section, Setting};
 use crate::act::{Act, PolicyAct};
 use crate::labels::Shared;
+use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -103,7 +104,7 @@ impl Component for Drawer {
                 Msg::Close
             })
         });
-        html! {
+        names::shown(html! {
             <aside class="drawer" aria-label="Policy" ref={self.root.clone()} data-testid="policy" {onkeydown}>
                 <header key="header">
                     <h2>{ "Policy" }</h2>
@@ -121,7 +122,7 @@ impl Component for Drawer {
                 </div>
                 { self.footer(ctx) }
             </aside>
-        }
+        })
     }
 }
 

@@ -6,7 +6,7 @@ use replicarium_engine::replication::Policy;
 use replicarium_engine::sim::{Latency, Span};
 use replicarium_engine::world::{Placement, WorldSettings};
 use replicarium_scenario::embedding::latency_text;
-use replicarium_scenario::{FaultRate, Scenario, parse_span};
+use replicarium_scenario::{FaultRate, Scenario, parse_span, toml_string};
 
 /// A disk capacity larger than any run can fill.
 pub(crate) const NO_LIMIT: &str = "\"1000 GB\"";
@@ -114,8 +114,12 @@ pub(crate) fn value(key: &str, settings: &WorldSettings) -> Value {
     }
     match key {
         "cluster.zones" => {
-            let letter = |zone: &replicarium_engine::sim::ZoneId| char::from(b'A' + zone.0.min(25));
-            plain(settings.servers.iter().map(|zone| letter(zone).to_string()).collect::<Vec<_>>().join(" "))
+            let names = scenario.names();
+            let label = |zone: &replicarium_engine::sim::ZoneId| {
+                names.get(*zone).map_or_else(|| char::from(b'A' + zone.0.min(25)).to_string(), str::to_owned)
+            };
+            let separator = if names.iter().any(|(id, _)| id.is_zone()) { ", " } else { " " };
+            plain(settings.servers.iter().map(label).collect::<Vec<_>>().join(separator))
         }
         "cluster.coordinators" => plain(settings.coordinators.to_string()),
         "cluster.service_time" => plain(time(settings.service_time)),
@@ -221,9 +225,15 @@ pub(crate) fn chaos_value(kind: &str, scenario: &Scenario) -> (String, String) {
     ((f64::from(rate.per_minute_hundredths) / 100.0).to_string(), time(lasts))
 }
 
-/// Converts a list of letters to a scenario's list of zones.
+/// Converts a list of letters, or of names with commas between them, to a scenario's list of zones.
 pub(crate) fn zones(text: &str) -> String {
     let letters = text.split(|letter: char| !letter.is_alphabetic()).filter(|word| !word.is_empty());
-    let quoted: Vec<String> = letters.map(|letter| format!("\"{}\"", letter.to_uppercase())).collect();
+    let zones: Vec<&str> = if letters.clone().all(|word| word.len() == 1) {
+        letters.collect()
+    } else {
+        text.split(',').map(str::trim).filter(|name| !name.is_empty()).collect()
+    };
+    let quote = |zone: &&str| toml_string(&if zone.len() == 1 { zone.to_uppercase() } else { (*zone).to_owned() });
+    let quoted: Vec<String> = zones.iter().map(quote).collect();
     format!("[{}]", quoted.join(", "))
 }

@@ -6,6 +6,7 @@ use yew::prelude::*;
 use super::options::{Filter, Options};
 use super::{SpaceTimeAct, View};
 use crate::act::Act;
+use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -42,7 +43,7 @@ pub(crate) fn ViewBar(Props { view, options, heartbeats, act, children }: &Props
             }
         })
     };
-    html! {
+    names::shown(html! {
         <div class="view-bar" role="group" aria-label="View">
             <span key="switch" class="segments" role="group" aria-label="View mode">{ for buttons }</span>
             if *view == View::SpaceTime {
@@ -66,5 +67,5 @@ pub(crate) fn ViewBar(Props { view, options, heartbeats, act, children }: &Props
                 { children.clone() }
             }
         </div>
-    }
+    })
 }

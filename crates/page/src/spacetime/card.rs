@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::SpaceTimeAct;
 use crate::act::Act;
 use crate::labels::Shared;
+use crate::names;
 
 /// The details of an event.
 #[derive(Clone, Debug, PartialEq)]
@@ -114,7 +115,7 @@ pub(crate) fn EventCard(Props { told, act }: &Props) -> Html {
             Callback::from(move |_: MouseEvent| act.emit(Act::SpaceTime(SpaceTimeAct::Why(file.clone(), at))));
         html! { <button key="why" data-testid="spacetime-why" {onclick}>{ words }</button> }
     });
-    html! {
+    names::shown(html! {
         <section class="event-card" aria-label="Selected event" data-testid="spacetime-event">
             <p key="kicker" class="kicker">{ format!("Selected · {} · event {}", told.clock, told.event.0) }</p>
             <h2 key="sentence">{ told.sentence.clone() }</h2>
@@ -137,5 +138,5 @@ pub(crate) fn EventCard(Props { told, act }: &Props) -> Html {
                 { for why }
             </div>
         </section>
-    }
+    })
 }

@@ -14,6 +14,7 @@ use super::picture::{DrawnArrow, Label, Picture};
 use super::shapes;
 use super::trace::{Rank, Trace};
 use crate::labels::Shared;
+use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -27,12 +28,12 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn BaseLayer(props: &Props) -> Html {
     let picture = &*props.picture;
-    html! {
+    names::shown(html! {
         <>
             <g key="epochs">{ epochs(picture) }</g>
             <g key="axis">{ axis(picture) }</g>
             <g key="lanes">{ lanes(picture) }</g>
-            <g key="names">{ names(picture, &props.roles) }</g>
+            <g key="names">{ lane_names(picture, &props.roles) }</g>
             <g key="waits">{ waits(picture) }</g>
             <g key="inner" clip-path="url(#spacetime-inner)">
                 <g key="arrows" class="base">{ for picture.arrows.iter().map(|drawn| arrow(drawn, None)) }</g>
@@ -44,7 +45,7 @@ pub(crate) fn BaseLayer(props: &Props) -> Html {
             <g key="labels" class="base words">{ for picture.labels.iter().map(|found| label(found, None)) }</g>
             <g key="folds">{ folds(picture) }</g>
         </>
-    }
+    })
 }
 
 /// The highlights for one event.
@@ -264,10 +265,12 @@ pub(crate) fn heads(picture: &Picture, roles: &[LaneRole]) -> Html {
     }
 }
 
-fn names(picture: &Picture, roles: &[LaneRole]) -> Html {
+fn lane_names(picture: &Picture, roles: &[LaneRole]) -> Html {
     let frame = &picture.frame;
     let drawn = roles.iter().filter_map(|LaneRole { node, name, role, change }| {
         let lane = frame.lane(*node)?;
+        let (given, room) = (names::text(name), if frame.way == Way::Right { 13 } else { 8 });
+        let name = &if given == *name { given } else { crate::labels::fit(&given, room) };
         Some(match frame.way {
             Way::Right => html! {
                 <g key={node.to_string()}>

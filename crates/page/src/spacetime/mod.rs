@@ -27,6 +27,7 @@ use crate::act::Act;
 pub(crate) use crate::act::spacetime::{Filter, SpaceTimeAct, View};
 use crate::browser::dom;
 use crate::labels::Shared;
+use crate::names;
 
 /// The heading of a lane.
 #[derive(Clone, Debug, PartialEq)]
@@ -184,7 +185,7 @@ impl Component for SpaceTime {
                 }
             })
         };
-        html! {
+        names::shown(html! {
             <div class="spacetime" ref={self.room.clone()} tabindex="0" role="group" data-testid="spacetime" {onkeydown}
                 aria-label="Space-time diagram. Left and right arrows follow cause and effect, up and down arrows change lines, Enter jumps to the moment, Escape clears the selection, and plus and minus zoom.">
                 if frame.way == Way::Down {
@@ -210,7 +211,7 @@ impl Component for SpaceTime {
                     <g key="now">{ draw::now(picture, *now) }</g>
                 </svg>
             </div>
-        }
+        })
     }
 }
 

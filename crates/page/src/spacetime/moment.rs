@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::card::EventDetails;
 use crate::act::Act;
 use crate::labels::{Shared, clock};
+use crate::names;
 use crate::stage::LabStage;
 use crate::stage::handle::{Frame, Handle};
 
@@ -106,7 +107,7 @@ pub(crate) fn MomentStage(Props { moment, act }: &Props) -> Html {
     // The present's view may be older than now, so it has no time.
     let at = event.map(|_| clock(frame.view.now, start));
     let label = at.as_ref().map_or_else(|| "The stage now".to_owned(), |at| format!("The stage at {at}"));
-    html! {
+    names::shown(html! {
         <figure class="glimpse" data-testid="glimpse">
             <div key="stage" class="glimpse-stage" role="img" aria-label={label.clone()}>
                 <div inert={true}><LabStage {frame} {handle} {marked} {start} act={act.clone()} /></div>
@@ -119,5 +120,5 @@ pub(crate) fn MomentStage(Props { moment, act }: &Props) -> Html {
                 }
             </figcaption>
         </figure>
-    }
+    })
 }

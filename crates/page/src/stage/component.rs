@@ -15,6 +15,7 @@ use super::target::Target;
 use super::walls::Walls;
 use crate::act::Act;
 use crate::locks::Locks;
+use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -153,7 +154,7 @@ impl Component for LabStage {
             matches!(key.key().as_str(), "Enter" | " ").then_some(Message::Key(key))
         });
         let class = classes!("stage-box", self.drag.as_ref().is_some_and(Drag::has_moved).then_some("arranging"));
-        html! {
+        names::shown(html! {
             <>
                 <div {class} style={format!("--wanted-height:{}px", wanted_height(scene))} {onkeydown}
                     onclick={link.callback(Message::Click)} oncontextmenu={link.callback(Message::ContextMenu)}
@@ -169,7 +170,7 @@ impl Component for LabStage {
                         go={link.callback(Message::Open)} locks={locks.clone()} act={act.clone()} />
                 }
             </>
-        }
+        })
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {

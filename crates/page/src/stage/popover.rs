@@ -10,6 +10,7 @@ use crate::browser::dom;
 use crate::geometry::{Point, Rect};
 use crate::labels;
 use crate::locks::Locks;
+use crate::names;
 use crate::stage::arrangement::Move;
 use crate::stage::handle::Frame;
 use crate::stage::menu::{self, Item, MenuContext, Section};
@@ -92,8 +93,8 @@ impl Component for Popover {
         };
         let is_locked = menu.sections.iter().flat_map(|section| &section.items).any(|item| item.is_locked);
         let server = target.server().map(|server| server.0.to_string());
-        let title = labels::fit(&menu.title, 18);
-        html! {
+        let title = labels::fit(&names::text(&menu.title), 18);
+        names::shown(html! {
             <div class="popover" role="dialog" aria-label={format!("Actions for {}", menu.title)} data-testid="popover"
                 data-actions-of={server} ref={self.frame.clone()} onkeydown={self.keys(ctx)}>
                 <header key="head">
@@ -109,7 +110,7 @@ impl Component for Popover {
                     <p key="locked" id={LOCKS_NOTE} class="locked-note" data-testid="menu-locks">{ note }</p>
                 }
             </div>
-        }
+        })
     }
 }
 

@@ -9,6 +9,7 @@ use replicarium_session::Session;
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::names;
 use crate::time::speed::{DEFAULT_SPEED, label};
 
 /// With more pending updates than this, no single step is the current one.
@@ -130,7 +131,7 @@ pub(crate) fn Steps(Props { ripple, roles, can_follow, act }: &Props) -> Html {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::SetSpeed(DEFAULT_SPEED)))
     };
-    html! {
+    names::shown(html! {
         <div class="ripple" data-testid="ripple" data-step={now.map_or_else(String::new, |step| format!("{step:?}").to_lowercase())}>
             <ol key="steps" aria-label="What happens to an update">{ for steps }</ol>
             if !*can_follow {
@@ -138,7 +139,7 @@ pub(crate) fn Steps(Props { ripple, roles, can_follow, act }: &Props) -> Html {
                     onclick={on_slow}>{ "Slow down to watch an update" }</button>
             }
         </div>
-    }
+    })
 }
 
 fn step_text(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool) -> Html {

@@ -11,6 +11,7 @@ use crate::act::{Act, Dialog, Draft, PolicyAct};
 use crate::browser::files;
 use crate::labels;
 use crate::locks::Locks;
+use crate::names;
 use crate::stage::arrangement::Move;
 use crate::stage::legend;
 
@@ -62,7 +63,7 @@ impl Component for Tools {
             })
         };
         let onchange = files::on_chosen(act, Act::Drop);
-        html! {
+        names::shown(html! {
             <div class="tools">
                 if let Some(service) = service {
                     <button key="call" data-testid="call" aria-disabled={locks.mark(&Command::Call { service: service.clone() })} onclick={call(service, act)}>
@@ -95,7 +96,7 @@ impl Component for Tools {
                     { legend::draw(*protocol, *topology) }
                 </details>
             </div>
-        }
+        })
     }
 }
 

@@ -64,7 +64,7 @@ pub(super) fn Walls(Props { view, layout, start, act }: &Props) -> Html {
             </>
         }
     });
-    walls.collect()
+    crate::names::shown(walls.collect())
 }
 
 /// In a crowd there is no room for a wall, so the nodes behind it are outlined.

@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::labels::{self, Shared};
+use crate::names;
 use crate::time::timeline::Line;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -96,7 +97,7 @@ impl Component for Log {
                 act.emit(Act::ShowAll(field.checked()));
             })
         };
-        html! {
+        names::shown(html! {
             <div class="log-box">
                 <div key="log" class="log" role="log" aria-label="Events" aria-live="off" tabindex="0" data-testid="log"
                     data-follows={self.follows.to_string()} {onscroll} ref={self.list.clone()}>
@@ -116,7 +117,7 @@ impl Component for Log {
                 }
                 <label key="all" class="all"><input type="checkbox" checked={*all} {onchange} data-testid="log-all" />{ "All messages" }</label>
             </div>
-        }
+        })
     }
 }
 

@@ -5,6 +5,7 @@ use replicarium_engine::world::Importance;
 use yew::prelude::*;
 
 use crate::labels::{self, Shared};
+use crate::names;
 use crate::time::log;
 use crate::time::timeline::Track;
 
@@ -121,7 +122,7 @@ fn Marks(MarksProps { track, scale, begin }: &MarksProps) -> Html {
             <i key={mark.id.0.to_string()} class={classes!("mark", class)} style={format!("left:{:.2}%", scale.percent(mark.at))} {title}></i>
         }
     });
-    html! { <>{ for marks }</> }
+    names::shown(html! { <>{ for marks }</> })
 }
 
 #[cfg(test)]

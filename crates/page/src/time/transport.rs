@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::labels::{self, Shared};
+use crate::names;
 use crate::time::flags::{self, Flag};
 use crate::time::outcome::BranchOutcome;
 use crate::time::speed;
@@ -73,7 +74,7 @@ impl Component for Transport {
         // All branches share one scale, which has to fit the longest.
         let longest = tree.iter().map(|twig| *start + twig.end.since(twig.start)).fold(*end, Time::max);
         let scale = Scale::of(*start, longest);
-        html! {
+        names::shown(html! {
             <>
                 <div key="controls" class="transport" role="group" aria-label="Time">
                     <Controls key="buttons" playing={*playing} speed={*speed} stop={*stop} hidden_stop={ctx.props().hidden_stop} searching={*searching} behind={*behind} act={act.clone()} />
@@ -103,7 +104,7 @@ impl Component for Transport {
                     <Tree key="tree" twigs={tree.clone()} track={track.clone()} flags={flags.clone()} end={*end} outcome={*outcome} {scale} now={*now} seek={seek(ctx.props(), scale)} act={act.clone()} />
                 }
             </>
-        }
+        })
     }
 }
 

@@ -10,6 +10,7 @@ use crate::act::{Act, BranchAct};
 use crate::browser::dismiss::Dismiss;
 use crate::browser::dom;
 use crate::labels::{self, Shared};
+use crate::names;
 use crate::time::flags::{self, Flag};
 use crate::time::outcome::BranchOutcome;
 use crate::time::timeline::Track;
@@ -108,11 +109,11 @@ impl Component for Tree {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let twigs = &ctx.props().twigs;
-        html! {
+        names::shown(html! {
             <ul class="tree" aria-label="Branches" data-testid="tree">
                 { for twigs.iter().enumerate().map(|(place, twig)| self.row(ctx, twig, place)) }
             </ul>
-        }
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use replicarium_engine::notation::{Bytes, NodeName, ServerName, server};
+use replicarium_engine::notation::{Bytes, Named, Names, NodeName, ServerName, server};
 use replicarium_engine::sim::{ClientId, NodeId};
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 use serde::Deserialize;
@@ -160,7 +160,8 @@ impl<'de> Deserialize<'de> for ReadFromForm {
             type Value = ReadFromForm;
 
             fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-                formatter.write_str("\"primary\", \"nearest\", \"any\" or a server such as \"S2\"")
+                formatter.write_str("\"primary\", \"nearest\", \"any\" or a server such as \"S2\"")?;
+                formatter.write_str(&Names::in_scope().hint(Named::is_server))
             }
 
             fn visit_str<E: Error>(self, text: &str) -> Result<ReadFromForm, E> {
@@ -185,6 +186,6 @@ impl schemars::JsonSchema for ReadFromForm {
     }
 
     fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({ "type": "string", "pattern": "^(primary|nearest|any|S[1-9][0-9]*)$" })
+        schemars::json_schema!({ "type": "string", "pattern": r"^\S(.*\S)?$" })
     }
 }

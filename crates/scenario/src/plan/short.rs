@@ -1,6 +1,6 @@
 //! The shorthands of the commands.
 
-use replicarium_engine::notation::{CoordinatorName, NodeName, ServerName, ZoneName};
+use replicarium_engine::notation::{CoordinatorName, NodeName, ServerName, ZoneName, server};
 use replicarium_engine::sim::{CoordinatorId, ServerId};
 use replicarium_engine::sort;
 use serde::Deserialize;
@@ -102,7 +102,7 @@ impl<'de> Deserialize<'de> for Process {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = String::deserialize(deserializer)?;
         let name = StrDeserializer::new(&text);
-        if text.starts_with("coordinator") {
+        if text.starts_with("coordinator") && server(&text).is_none() {
             CoordinatorName::deserialize(name).map(|node| Self::Coordinator(node.0))
         } else {
             ServerName::deserialize(name).map(|server| Self::Server(server.0))

@@ -71,7 +71,7 @@ impl Session {
                     judge(past, expectation)
                 }
             };
-            let because = expectation.because.clone();
+            let (sentence, because) = (self.named(sentence), expectation.because.clone());
             results.insert(index, ExpectationResult { at, fulfilment, sentence, because });
         }
         results.into_values().collect()

@@ -10,6 +10,7 @@ mod experiment;
 mod history;
 mod link;
 mod live_chaos;
+mod names;
 mod observer;
 mod opening;
 pub(crate) mod patience;
@@ -41,6 +42,7 @@ pub use opening::{Doing, Opened, Opening, OpeningError};
 pub use promise::ConsistencyPromise;
 pub use recording::ENGINE_VERSION;
 use replicarium_engine::check::{Ledger, Metrics, Violation};
+use replicarium_engine::notation::Names;
 use replicarium_engine::replication::Epoch;
 use replicarium_engine::sim::{FileId, GroupId, OperationId, ServerId, Span, Time};
 use replicarium_engine::sort;
@@ -80,6 +82,8 @@ pub struct Session {
     pub(crate) scenario: Arc<Scenario>,
     /// Parsed on first use, and shared by all clones.
     presentation: Arc<OnceLock<Presentation>>,
+    /// Likewise, without the cost of the rest of the presentation.
+    names: Arc<OnceLock<Names>>,
     pub(crate) seed: u64,
     /// The scenario's planned commands, sorted by their absolute times.
     pub(crate) plan: Arc<[TimedCommand]>,
@@ -125,6 +129,7 @@ impl Session {
         let mut session = Self {
             scenario,
             presentation: Arc::default(),
+            names: Arc::default(),
             seed,
             plan: Arc::from(plan),
             planned: 0,
@@ -290,7 +295,9 @@ impl Session {
     /// A snapshot of the current state.
     #[must_use]
     pub fn view(&self) -> View {
-        self.world.view()
+        let mut view = self.world.view();
+        self.name_ledger(&mut view.ledger);
+        view
     }
 
     /// The roles, votes, timers and logs of the first group that elects its own leader, if there is one.
@@ -308,7 +315,7 @@ impl Session {
     /// The protocol state of a server, as human-readable labels and values.
     #[must_use]
     pub fn server_lines(&self, server: ServerId) -> Vec<(&'static str, String)> {
-        self.world.server_lines(server)
+        self.world.server_lines(server).into_iter().map(|(label, value)| (label, self.named(value))).collect()
     }
 
     /// The messages in flight, which are also part of the view.
@@ -320,7 +327,9 @@ impl Session {
     /// The current survival ledger, which is also part of the view.
     #[must_use]
     pub fn ledger(&self) -> Ledger {
-        self.world.ledger()
+        let mut ledger = self.world.ledger();
+        self.name_ledger(&mut ledger);
+        ledger
     }
 
     /// The metrics from the start of the run until now.
@@ -369,7 +378,7 @@ impl Session {
     /// The sentence of one of this session's events.
     #[must_use]
     pub fn sentence(&self, event: &Event) -> String {
-        self.world.sentence(event)
+        self.named(self.world.sentence(event))
     }
 
     /// Whether an event is irrelevant: it is about the leadership of the file group in a world that has only services.

@@ -41,6 +41,7 @@ impl Session {
         let Saved { world, observer, live_chaos, commands, planned, refused, events: _ } = from;
         Self {
             presentation: Arc::clone(&self.presentation),
+            names: Arc::clone(&self.names),
             recording: self.recording.clone(),
             scenario: Arc::clone(&self.scenario),
             seed: self.seed,

@@ -8,7 +8,7 @@ use replicarium_stage::scene::primaries;
 
 use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, summary};
-use super::words::{client_subject, first_sentence, list, short_name, with_client_names};
+use super::words::{client_subject, first_sentence, list, short_name, with_client_names, with_names};
 use super::{Caption, Claim, Tone, answers, consensus, quorums, shards};
 use crate::action::is_service;
 
@@ -34,7 +34,11 @@ pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
         (Beat::Discarded(..), Some(_)) => writer.losses(),
         _ => {}
     }
-    writer.caption
+    let (mut caption, names) = (writer.caption, session.names());
+    if !names.is_empty() {
+        caption.parts.iter_mut().for_each(|(_, text)| *text = with_names(text, &names, view));
+    }
+    caption
 }
 
 struct Writer<'a> {

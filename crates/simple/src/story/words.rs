@@ -1,5 +1,6 @@
 //! Names and lists as a caption writes them.
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{Content, NodeId};
 use replicarium_engine::text::visible;
 use replicarium_engine::world::View;
@@ -19,7 +20,7 @@ pub(super) fn excerpt(content: &Content) -> Option<String> {
 /// A client at the start of a sentence.
 pub(super) fn client_subject(node: NodeId, view: &View) -> String {
     match node {
-        NodeId::Client(client) if view.clients.len() > 1 => client_name(client, view),
+        NodeId::Client(client) if view.clients.len() > 1 => client_name(client, view, &Names::default()),
         _ => "The client".to_owned(),
     }
 }
@@ -35,6 +36,22 @@ pub(super) fn with_client_names(text: &str, view: &View) -> String {
         format!("{}{}", if index == 0 { client } else { client.to_ascii_lowercase() }, &word[name.len()..])
     };
     text.split(' ').enumerate().map(word).collect::<Vec<_>>().join(" ")
+}
+
+/// A finished part of a caption, with the author's names. A caption calls an only client "the client".
+pub(super) fn with_names(text: &str, names: &Names, view: &View) -> String {
+    let only = if let [only] = &view.clients[..] { names.get(only.id) } else { None };
+    let Some(name) = only else { return names.apply(text.to_owned()) };
+    let (mut result, mut copied) = (String::new(), 0);
+    for (at, found) in text.match_indices("he client") {
+        let end = at + found.len();
+        if text[..at].ends_with(['T', 't']) && !text[end..].starts_with(char::is_alphanumeric) {
+            result.push_str(&text[copied..at - 1]);
+            result.push_str(name);
+            copied = end;
+        }
+    }
+    names.apply(result + &text[copied..])
 }
 
 /// The first sentence of a text.

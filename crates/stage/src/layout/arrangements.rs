@@ -67,6 +67,7 @@ struct Builder<'a> {
 
 impl<'a> Builder<'a> {
     fn new(input: &'a Input, bounds: Rect, metrics: Metrics) -> Self {
+        let metrics = Metrics { client: (input.client_width(metrics.client.0), metrics.client.1), ..metrics };
         let width = (bounds.width - 2.0 * MARGIN).min(WIDEST);
         let margin = MARGIN.max((bounds.height - 330.0) * 0.12 - input.headroom());
         let area = Rect { x: (bounds.width - width) / 2.0, y: margin, width, height: bounds.height - 2.0 * margin };

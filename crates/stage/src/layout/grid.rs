@@ -80,7 +80,7 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Are
     for (index, zone) in input.zones.iter().enumerate() {
         let x = 4.0 + number(index % across) * (area.0 + between_zones.0);
         let y = STRIP + number(index / across) * (area.1.min(area_height + 40.0) + between_zones.1);
-        areas.push(Area::new(*zone, Rect { x, y, width: area.0, height: area_height }));
+        areas.push(Area::new(input, *zone, Rect { x, y, width: area.0, height: area_height }));
         for (place, server) in members(*zone).enumerate() {
             let x = x + PADDING + number(place % columns) * (pitch.0 + gap) + (pitch.0 - width) / 2.0;
             let y = y + heading + number(place / columns) * (pitch.1 + gap);

@@ -1,9 +1,11 @@
 //! What a layout takes, and the nodes that it places.
 
+use replicarium_engine::notation::Named;
 use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
 
 use crate::geometry::{Point, Rect};
 use crate::scene::{Scene, Topology};
+use crate::words::text_width;
 
 /// A card lists at most this many copies by name.
 pub(super) const MOST_ROWS: usize = 4;
@@ -101,6 +103,10 @@ pub struct Input {
     pub(super) zones: Vec<ZoneId>,
     pub(super) offsets: Vec<(ServerId, Point)>,
     pub(super) is_heat_map: bool,
+    /// The width of the longest name that the author gave to a zone, or 0.
+    pub(super) zone_name_width: f64,
+    /// The same for the clients.
+    pub(super) client_name_width: f64,
 }
 
 impl Input {
@@ -118,7 +124,12 @@ impl Input {
         } else {
             zones.iter().flat_map(|zone| all.clone().filter(|server| server.zone == *zone)).collect()
         };
+        let widest = |is_wanted: fn(Named) -> bool| {
+            scene.names.iter().filter(|(id, _)| is_wanted(*id)).map(|(_, name)| text_width(name)).fold(0.0, f64::max)
+        };
         Self {
+            zone_name_width: widest(Named::is_zone),
+            client_name_width: widest(|id| !id.is_zone() && !id.is_server()),
             width,
             height,
             topology: scene.topology,
@@ -130,6 +141,11 @@ impl Input {
             offsets: adjustments.offsets.clone(),
             is_heat_map: adjustments.is_heat_map(scene.cards.len()),
         }
+    }
+
+    /// The width of a client's box, which grows by up to a half for a long name.
+    pub(super) fn client_width(&self, usual: f64) -> f64 {
+        (self.client_name_width * 1.1 + 10.0).clamp(usual, usual * 1.5).round()
     }
 
     /// The room that a server needs above it for the name of its zone.

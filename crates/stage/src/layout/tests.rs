@@ -10,6 +10,8 @@ const STAGES: [(f64, f64); 6] =
 fn input(topology: Topology, servers: u16, hub: u16, copies: usize, (width, height): (f64, f64)) -> Input {
     let servers = (1..=servers).map(|id| Server { id: ServerId(id), zone: ZoneId(0), copies }).collect();
     Input {
+        zone_name_width: 0.0,
+        client_name_width: 0.0,
         width,
         height,
         topology,

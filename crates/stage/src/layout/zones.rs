@@ -19,8 +19,9 @@ pub struct Area {
 }
 
 impl Area {
-    pub(super) fn new(zone: ZoneId, rect: Rect) -> Self {
-        Self { zone, rect, name: Rect { x: rect.x + 3.0, width: NAME_WIDTH, height: ZONE_NAME_HEIGHT, ..rect } }
+    pub(super) fn new(input: &Input, zone: ZoneId, rect: Rect) -> Self {
+        let width = (input.zone_name_width + 8.0).min(rect.width - 6.0).max(NAME_WIDTH);
+        Self { zone, rect, name: Rect { x: rect.x + 3.0, width, height: ZONE_NAME_HEIGHT, ..rect } }
     }
 }
 
@@ -33,7 +34,8 @@ pub(super) fn around(input: &Input, nodes: &[Node], taken: &[Rect], bounds: Rect
     let others: Vec<Rect> = others.chain(taken.iter().copied()).collect();
     if input.topology == Topology::Ring {
         let mut taken: Vec<Rect> = nodes.iter().map(|node| node.rect).chain(others).collect();
-        return servers.map(|(zone, circle)| around_circle(zone, circle, &mut taken, bounds)).collect();
+        let width = (input.zone_name_width + 8.0).clamp(NAME_WIDTH, NAME_WIDTH * 1.7);
+        return servers.map(|(zone, circle)| around_circle(zone, circle, width, &mut taken, bounds)).collect();
     }
     let with_name = |rect: Rect| Rect { y: rect.y - ZONE_NAME_HEIGHT, height: rect.height + ZONE_NAME_HEIGHT, ..rect };
     let mut areas: Vec<(ZoneId, Rect)> = servers.map(|(zone, card)| (zone, with_name(card))).collect();
@@ -49,7 +51,7 @@ pub(super) fn around(input: &Input, nodes: &[Node], taken: &[Rect], bounds: Rect
         })
     };
     let padding = [10.0, 6.0, 4.0, 2.0].into_iter().find(is_clear).unwrap_or(1.0);
-    areas.into_iter().map(|(zone, rect)| Area::new(zone, padded(rect, padding))).collect()
+    areas.into_iter().map(|(zone, rect)| Area::new(input, zone, padded(rect, padding))).collect()
 }
 
 /// Two areas of one zone whose union covers nothing that doesn't belong to it.
@@ -63,11 +65,11 @@ fn mergeable(areas: &[(ZoneId, Rect)], others: &[Rect]) -> Option<(usize, usize)
 }
 
 /// A halo, with the name on a side that is free.
-fn around_circle(zone: ZoneId, circle: Rect, taken: &mut Vec<Rect>, bounds: Rect) -> Area {
-    let at = |(x, y): (f64, f64)| Rect { x, y, width: NAME_WIDTH, height: ZONE_NAME_HEIGHT };
-    let (x, y) = (circle.centre().x - NAME_WIDTH / 2.0, circle.centre().y - ZONE_NAME_HEIGHT / 2.0);
+fn around_circle(zone: ZoneId, circle: Rect, width: f64, taken: &mut Vec<Rect>, bounds: Rect) -> Area {
+    let at = |(x, y): (f64, f64)| Rect { x, y, width, height: ZONE_NAME_HEIGHT };
+    let (x, y) = (circle.centre().x - width / 2.0, circle.centre().y - ZONE_NAME_HEIGHT / 2.0);
     let (above, below) = ((x, circle.y - ZONE_NAME_HEIGHT - 3.0), (x, circle.bottom() + 3.0));
-    let (left, right) = ((circle.x - NAME_WIDTH - 3.0, y), (circle.right() + 3.0, y));
+    let (left, right) = ((circle.x - width - 3.0, y), (circle.right() + 3.0, y));
     let sides = [above, left, right, below].map(at);
     let is_free = |name: &Rect| name.kept_in(&bounds) == *name && !taken.iter().any(|other| other.overlaps(name));
     let name = sides.into_iter().find(is_free).unwrap_or(sides[0]);

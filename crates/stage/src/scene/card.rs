@@ -1,6 +1,7 @@
 //! A server's card, with a chip for each copy.
 
 use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::notation::Names;
 use replicarium_engine::replication::Roles;
 use replicarium_engine::sim::{FileId, NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{CopyView, Duty, EventKind, FileDescription, Role, ServerStatus, ServerView, View};
@@ -22,7 +23,10 @@ const MOST_CHIPS: usize = 12;
 #[allow(missing_docs, reason = "the names say it")]
 pub struct Card {
     pub id: ServerId,
+    /// Its name, or else its ID.
+    pub name: String,
     pub zone: ZoneId,
+    pub zone_name: String,
     pub status: ServerStatus,
     pub is_leader: bool,
     /// Its role or status in a word, if the story has any use for it.
@@ -52,6 +56,7 @@ impl Card {
 /// What all cards of a scene are made from.
 pub(super) struct Cards<'a> {
     session: &'a Session,
+    names: Names,
     view: &'a View,
     topology: Topology,
     detail: Detail,
@@ -79,7 +84,17 @@ impl<'a> Cards<'a> {
         let running = view.servers.iter().filter(|server| server.status == ServerStatus::Up);
         let newest_index = running.map(|server| server.last_index).max().unwrap_or(0);
         let has_several_groups = topology == Topology::Crowd && has_several_groups(view);
-        Self { session, view, topology, detail, featured, newest_versions, newest_index, has_several_groups }
+        Self {
+            session,
+            names: session.names(),
+            view,
+            topology,
+            detail,
+            featured,
+            newest_versions,
+            newest_index,
+            has_several_groups,
+        }
     }
 
     pub(super) fn of(&self, server: &ServerView) -> Card {
@@ -97,12 +112,15 @@ impl<'a> Cards<'a> {
         if self.topology != Topology::Pair && !is_crowd {
             chips.extend(self.instances(server.id));
         }
+        chips.iter_mut().filter_map(|chip| chip.remark.as_mut()).for_each(|remark| self.names.apply_to(remark));
         let is_tail = server.station.is_some_and(|station| station.next.is_none());
         let has_epoch = self.detail.is_full && server.status == ServerStatus::Up && !role.is_empty() && !is_crowd;
         let epoch = self.view.policy.description().roles().filter(|_| has_epoch && self.topology != Topology::Pair);
         Card {
             id: server.id,
+            name: self.names.label(server.id),
             zone: server.zone,
+            zone_name: self.names.label(server.zone),
             status: server.status,
             is_leader,
             role,
@@ -169,7 +187,7 @@ impl<'a> Cards<'a> {
         let replaced = successor(server, self.view)
             .filter(|_| self.detail.is_full && self.topology != Topology::Mesh && !self.has_several_groups);
         let notes = all.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
-        replaced.map(|by| format!("replaced by {by}")).into_iter().chain(notes).collect()
+        replaced.map(|by| format!("replaced by {}", self.names.label(by))).into_iter().chain(notes).collect()
     }
 
     /// Corrupt copies come last, where they keep their names.

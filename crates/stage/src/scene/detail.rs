@@ -27,7 +27,8 @@ impl Detail {
         let text = format!("{} {}", scenario.story, scenario.teaches).to_ascii_lowercase();
         let is_named = |word: &str| text.contains(word);
         Self {
-            zones: commands.clone().any(|command| matches!(command, Command::ZoneOutage { .. })),
+            zones: session.names().iter().any(|(id, _)| id.is_zone())
+                || commands.clone().any(|command| matches!(command, Command::ZoneOutage { .. })),
             coordinator: is_named("coordinator") || is_named("heartbeat") || commands.any(strikes_coordinator),
             is_full: false,
         }

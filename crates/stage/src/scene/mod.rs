@@ -13,6 +13,7 @@ mod tests;
 mod topology;
 mod zones;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{Description, ElectionTimer};
 use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId};
 use replicarium_engine::world::{MessageKind, MessageView, Role, ServerStatus, ServerView, View};
@@ -51,6 +52,7 @@ pub struct Scene {
     pub protocol: Description,
     pub topology: Topology,
     pub detail: Detail,
+    pub names: Names,
     /// The newest primary.
     pub hub: Option<ServerId>,
     /// The members of a chain, from its head to its tail.
@@ -96,6 +98,7 @@ impl Scene {
         let coordinators = if detail.coordinator { Coordinator::all(view, detail) } else { Vec::new() };
         let shown = Detail { coordinator: !coordinators.is_empty(), ..detail };
         let cards = Cards::new(session, view, topology, shown, file.as_ref());
+        let names = session.names();
         let mut scene = Self {
             protocol: session.description(),
             topology,
@@ -103,18 +106,21 @@ impl Scene {
             hub,
             chain: if topology == Topology::Line { chain(view, hub) } else { Vec::new() },
             cards: view.servers.iter().map(|server| cards.of(server)).collect(),
-            clients: clients(view, topology, detail),
+            clients: clients(view, topology, detail, &names),
             coordinators,
             zones: if detail.zones || is_crowd { Zone::all(view, is_crowd) } else { Vec::new() },
             links: Vec::new(),
             waiting: view.servers.iter().find_map(waiting).filter(|_| group.is_none() && !is_crowd),
-            logs: group.as_ref().map(Logs::of),
+            logs: group.as_ref().map(|group| Logs::of(group, &names)),
             sets: file.as_ref().filter(|_| topology == Topology::Column).map(Sets::of),
             rebuilt,
             timers: timers.filter(|_| !is_crowd).filter_map(|server| Some((server.id, server.timer?))).collect(),
             highlighted: Vec::new(),
             featured: file.as_ref().map(|file| file.file),
+            names,
         };
+        let states = scene.coordinators.iter_mut().map(|node| &mut node.state);
+        states.chain(scene.waiting.iter_mut().map(|(_, text)| text)).for_each(|text| scene.names.apply_to(text));
         scene.links = links::all(&scene, session, view, file.as_ref());
         scene
     }
@@ -182,7 +188,7 @@ fn chain(view: &View, head: Option<ServerId>) -> Vec<ServerId> {
     chain
 }
 
-fn clients(view: &View, topology: Topology, detail: Detail) -> Vec<Client> {
+fn clients(view: &View, topology: Topology, detail: Detail, names: &Names) -> Vec<Client> {
     let most = match topology {
         Topology::Row => 1,
         Topology::Ring => MOST_CLIENTS - 1,
@@ -191,10 +197,10 @@ fn clients(view: &View, topology: Topology, detail: Detail) -> Vec<Client> {
     let client = |(index, id): (usize, ClientId)| {
         let others = if index + 1 == most { view.clients.len() - most } else { 0 };
         let name = match (detail.is_full, others) {
-            (true, 0) => id.to_string(),
-            (true, _) => format!("{id} +{others}"),
+            (true, 0) => names.label(id),
+            (true, _) => format!("{} +{others}", names.label(id)),
             (false, 1..) if index > 0 => "Others".to_owned(),
-            (false, _) => client_name(id, view),
+            (false, _) => client_name(id, view, names),
         };
         let cuts = view.client_cuts.iter().map(|link| [link.first, link.second]);
         let cuts = cuts.filter(|ends| {

@@ -1,5 +1,6 @@
 //! The brackets beside a column of servers: whom the last write reached, whom the read asked, and where they overlap.
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{NodeId, ServerId};
 use yew::prelude::*;
 
@@ -13,7 +14,7 @@ const WRITTEN_X: f64 = 15.0;
 const READ_X: f64 = 29.0;
 const LABEL_X: f64 = 35.0;
 
-pub(super) fn draw(sets: &Sets, layout: &Layout) -> Html {
+pub(super) fn draw(sets: &Sets, layout: &Layout, names: &Names) -> Html {
     if sets.written.is_empty() && sets.read.is_empty() {
         return Html::default();
     }
@@ -46,7 +47,7 @@ pub(super) fn draw(sets: &Sets, layout: &Layout) -> Html {
     });
     let cards: Vec<(ServerId, Rect)> = cards().collect();
     html! {
-        <svg class="brackets" role="img" aria-label={description(sets)} data-testid="brackets">
+        <svg class="brackets" role="img" aria-label={names.apply(description(sets))} data-testid="brackets">
             { for marks }
             { bracket("written", &sets.written, &cards, WRITTEN_X) }
             { bracket("read", &sets.read, &cards, READ_X) }

@@ -12,6 +12,7 @@ use crate::hue::hue_index;
 use crate::layout::{Node, Style};
 use crate::media::media_type;
 use crate::scene::{Card, Chip};
+use crate::words::text_width;
 
 /// The width of a copy without its name, with the gap after it.
 const MINI_WIDTH: f64 = 30.0;
@@ -79,11 +80,11 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         None => copies(props, is_narrow),
     };
     let (slug, is_cell) = (format!("server-{id}"), node.style == Style::Cell);
-    let title = is_cell.then(|| format!("{id}, {}", state(card)));
+    let title = is_cell.then(|| format!("{}, {}", card.name, state(card)));
     html! {
         <div {class} role={if menu.is_some() { "button" } else { "group" }} {title}
-            aria-label={menu.is_none().then(|| format!("Server {id}"))}
-            aria-description={menu.map(|_| format!("{}. Opens a menu.", card.zone))}
+            aria-label={menu.is_none().then(|| format!("Server {}", card.name))}
+            aria-description={menu.map(|_| format!("{}. Opens a menu.", card.zone_name))}
             aria-haspopup={menu.map(|_| "dialog")} aria-expanded={menu.map(|is_open| is_open.to_string())}
             tabindex={menu.map(|_| if is_cell { "-1" } else { "0" })} data-target={menu.map(|_| slug.clone())}
             data-testid={slug} data-server={id.0.to_string()} data-status={card.status_word()} data-role={card.role}
@@ -96,27 +97,38 @@ pub(super) fn ServerCard(props: &Props) -> Html {
     }
 }
 
-fn button(Props { card: Card { id, .. }, button, .. }: &Props) -> Option<Html> {
+/// How much wider than an ID its name is, about.
+fn name_excess(card: &Card) -> f64 {
+    (text_width(&card.name) - text_width(&card.id.to_string())).max(0.0)
+}
+
+/// A name may be cut short, so it has a tooltip.
+fn name(card: &Card) -> Html {
+    let title = (name_excess(card) > 0.0).then(|| card.name.clone());
+    html! { <b class={title.as_ref().map(|_| "given-name")} dir="auto" {title}>{ card.name.clone() }</b> }
+}
+
+fn button(Props { card: Card { id, name, .. }, button, .. }: &Props) -> Option<Html> {
     let (label, onclick) = button.as_ref()?;
     Some(html! {
-        <button type="button" class="server-button" aria-label={format!("{label} {id}")} data-testid={format!("button-{id}")} {onclick}>
+        <button type="button" class="server-button" aria-label={format!("{label} {name}")} data-testid={format!("button-{id}")} {onclick}>
             { *label }
         </button>
     })
 }
 
 fn circle(props: &Props, Member { state, votes, time_out }: &Member) -> Html {
-    let id = props.card.id;
+    let (id, label) = (props.card.id, format!("Force a timeout on {}", props.card.name));
     html! {
         <>
             <svg class="timer" viewBox="0 0 100 100" aria-hidden="true">
                 <circle cx="50" cy="50" r="47" pathLength="1" transform="rotate(-90 50 50)" />
             </svg>
-            <b>{ id.to_string() }</b>
+            { name(&props.card) }
             <span class={classes!("role", votes.map(|_| "asking"))}>{ state.clone() }</span>
             if let Some((votes, needed)) = votes { <span class="role">{ format!("{votes} of {needed}") }</span> }
             if let Some(time_out) = time_out {
-                <button type="button" class="timeout" title={format!("Force a timeout on {id}")} aria-label={format!("Force a timeout on {id}")}
+                <button type="button" class="timeout" title={label.clone()} aria-label={label}
                     data-testid={format!("timeout-{id}")} onclick={time_out.reform(move |_| id)} />
             }
             { button(props) }
@@ -140,7 +152,7 @@ fn summary(card: &Card) -> Html {
     let filled = if card.status == ServerStatus::Killed { 0 } else { BAR_UPDATES.saturating_sub(card.lag) };
     html! {
         <>
-            <b>{ card.id.to_string() }</b><span class="role">{ state(card) }</span>
+            { name(card) }<span class="role">{ state(card) }</span>
             if !card.role.is_empty() {
                 <svg class="lag" viewBox="0 0 64 1" preserveAspectRatio="none" aria-hidden="true">
                     <rect width={filled.to_string()} height="1" />
@@ -170,10 +182,12 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
     let unused = [(props.button.is_none(), 34.0), (card.role.is_empty() && !is_narrow, 56.0)];
     let unused: f64 = unused.iter().filter(|(is_unused, _)| rows == 0 && *is_unused).map(|(_, width)| width).sum();
     let room = node.rect.width - heading_width + unused;
+    // On a line, a long name takes the room of all copies but one.
+    let room = if rows == 0 { (room - name_excess(card)).max(room.min(MINI_WIDTH)) } else { room };
     html! {
         <>
             <div class="heading">
-                <b>{ card.id.to_string() }</b><span class="role">{ card.role }</span>
+                { name(card) }<span class="role">{ card.role }</span>
                 if rows == 0 && room > MINI_WIDTH * 0.8 { { minis(card, small, room) } }
                 if rows > 0 && small.is_empty() && card.more > 0 {
                     <span class="more" title="Copies of other files">{ format!("+{}", card.more) }</span>

@@ -6,19 +6,10 @@ use replicarium_engine::sim::NodeId;
 use replicarium_engine::world::{MessageKind, MessageView, OperationKind, View};
 
 use crate::geometry::{Rect, Way};
-use crate::layout::{Layout, number};
+use crate::layout::Layout;
 use crate::painter::{Extent, Surface};
 use crate::scene::{Scene, Topology};
-use crate::words::short_name;
-
-/// The width of a letter in the small texts on the stage, about.
-const LETTER: f64 = 7.4;
-
-/// The width of a small text on the stage, about.
-#[must_use]
-pub fn text_width(text: &str) -> f64 {
-    number(text.chars().count()) * LETTER
-}
+use crate::words::{short_name, text_width};
 
 /// A layout, with what the labels of messages need to know.
 pub struct Labelled<'a> {

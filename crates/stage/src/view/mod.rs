@@ -18,7 +18,7 @@ use yew::prelude::*;
 
 use self::card::{Member, ServerCard};
 pub use self::controls::{Controls, Part, ServerButton};
-pub use self::labels::{Labelled, text_width};
+pub use self::labels::Labelled;
 use self::placed::{data_box, place_all, set};
 use crate::flight::Flight;
 use crate::geometry::Point;
@@ -26,6 +26,7 @@ use crate::layout::{Adjustments, Input, Layout};
 use crate::painter::Painter;
 use crate::scene::{Card, Scene};
 use crate::size::SizeObserver;
+pub use crate::words::text_width;
 
 /// The style sheets of the stage.
 pub const STYLES: [&str; 3] = [include_str!("stage.css"), include_str!("quorums.css"), crate::logs::STYLES];
@@ -103,7 +104,7 @@ impl Stage {
                     { parts::links(scene, layout, controls) }
                     <div>{ parts::zones(scene, layout, controls) }</div>
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
-                    { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout)).unwrap_or_default() }
+                    { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout, &scene.names)).unwrap_or_default() }
                     { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)).unwrap_or_default() }
                     { waiting.unwrap_or_default() }
                     { controls.overlay.clone() }

@@ -33,13 +33,13 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -
         .filter_map(|one| Some((one, layout.nodes.iter().find(|node| node.id == NodeId::Client(one.id))?)));
     let all = placed.map(|(client, node)| {
         let name =
-            html! { <><span>{ client.name.clone() }</span>if client.is_cut_off { <small>{ "cut off" }</small> }</> };
+            html! { <><span dir="auto" title={scene.names.get(client.id).map(str::to_owned)}>{ client.name.clone() }</span>if client.is_cut_off { <small>{ "cut off" }</small> }</> };
         match scene.rebuilt.as_ref().zip(layout.file_text) {
             Some((file, text)) => {
                 let tag = Rect { x: node.rect.x - 8.0, y: node.rect.bottom() - 20.0, width: 46.0, height: 28.0 };
                 let tag =
                     controls.has_menus.then(|| element(Part::Node(node.id), classes!("client"), tag, controls, name));
-                html! { <>{ rebuilt::draw(file, node.rect, text) }{ tag }</> }
+                html! { <>{ rebuilt::draw(file, node.rect, text, &scene.names) }{ tag }</> }
             }
             None => {
                 element(Part::Node(node.id), classes!("client", scene.emphasis(node.id)), node.rect, controls, name)
@@ -75,7 +75,7 @@ pub(super) fn zones(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
                         <span class="zone-inbound">{ (!summary.inbound.is_empty()).then(|| format!("inbound: {}", summary.inbound)) }</span>
                     }
                 </div>
-                { element(Part::Zone(*zone), classes!("zone-name"), *name, controls, html! { <span>{ zone.to_string() }</span> }) }
+                { element(Part::Zone(*zone), classes!("zone-name"), *name, controls, html! { <span dir="auto" title={scene.names.get(*zone).map(str::to_owned)}>{ scene.names.label(*zone) }</span> }) }
             </>
         }
     };
@@ -96,7 +96,7 @@ pub(super) fn links(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
         let handle = controls.menu(part).filter(|_| !has_client).map(|is_open| {
             html! {
                 <path class="handle" d={way.path()} role="button" tabindex={if scene.links.len() > MOST_TAB_STOPS { "-1" } else { "0" }}
-                    aria-label={description(link)} aria-haspopup="dialog" aria-expanded={is_open.to_string()}
+                    aria-label={scene.names.apply(description(link))} aria-haspopup="dialog" aria-expanded={is_open.to_string()}
                     data-target={part.slug()} data-testid={part.slug()} data-cut={(link.state == "cut").to_string()} />
             }
         });

@@ -1,6 +1,7 @@
 //! The file below a row of shards, as a read returns it.
 
 use gloo::file::{Blob, ObjectUrl};
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::Content;
 use yew::prelude::*;
 
@@ -14,7 +15,7 @@ use crate::words::short_name;
 const PREVIEW_CHARACTERS: usize = 400;
 const TEXT_ENDINGS: [&str; 7] = ["txt", "md", "csv", "json", "log", "toml", "html"];
 
-pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect) -> Html {
+pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect, names: &Names) -> Html {
     let Rebuilt { name, reading, .. } = rebuilt;
     let (state, class) = match reading {
         Reading::BeingWritten => ("being written", "empty"),
@@ -26,7 +27,7 @@ pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect) -> Html {
     };
     let content = if let Reading::Decoded { content, .. } = reading { Some(content) } else { None };
     let reader = rebuilt.cut_reader.filter(|_| *reading == Reading::Unavailable);
-    let state = reader.map_or_else(|| state.to_owned(), |client| format!("{state} to {client}"));
+    let state = reader.map_or_else(|| state.to_owned(), |client| format!("{state} to {}", names.label(client)));
     html! {
         <>
             <div class={classes!("rebuilt", class)} data-testid="rebuilt" data-box={data_box(file)}>

@@ -10,26 +10,41 @@ use crate::geometry::Rect;
 use crate::layout::LOG_TEXT_HEIGHT;
 use crate::logs::Logs;
 use crate::scene::Scene;
+use crate::words::text_width;
 
-/// The columns of names and terms.
-const LOG_LABELS_WIDTH: f64 = 56.0;
+/// The column of terms, with the gaps around it.
+const TERM_WIDTH: f64 = 34.0;
+/// The column of names, if they are IDs.
+const ID_WIDTH: f64 = 22.0;
+
+/// The width of the column of names.
+fn name_width(logs: &Logs, area: Rect) -> f64 {
+    let widest = logs.rows.iter().map(|row| text_width(&row.name)).fold(0.0, f64::max);
+    if widest > text_width("S10") { (widest * 1.1).min(area.width * 0.3).ceil() } else { ID_WIDTH }
+}
+
+/// The width that is left for the entries.
+fn entries_width(logs: &Logs, area: Rect) -> f64 {
+    area.width - name_width(logs, area) - TERM_WIDTH
+}
 
 /// The height of a row of the logs, and the width of an entry.
 fn cell(logs: &Logs, area: Rect) -> (f64, f64) {
     let rows = f64::from(u16::try_from(logs.rows.len().max(1)).unwrap_or(u16::MAX));
     let height = ((area.height - LOG_TEXT_HEIGHT) / rows).floor().max(12.0);
-    let width = ((area.width - LOG_LABELS_WIDTH) / 8.0).clamp(22.0, 44.0).floor();
+    let width = (entries_width(logs, area) / 8.0).clamp(22.0, 44.0).floor();
     (height.min(width + 2.0), width)
 }
 
 pub(super) fn logs(logs: &Logs, area: Rect) -> Html {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a small count")]
-    let columns = ((area.width - LOG_LABELS_WIDTH) / cell(logs, area).1).max(1.0) as usize;
+    let columns = (entries_width(logs, area) / cell(logs, area).1).max(1.0) as usize;
     html! { <div class="ring-logs" data-box={data_box(area)}>{ logs.table(columns) }</div> }
 }
 
 pub(super) fn size_logs(room: &Element, logs: &Logs, area: Rect) {
     let (height, width) = cell(logs, area);
+    set(room, "--log-name", &format!("{}px", name_width(logs, area).max(32.0)));
     set(room, "--log-row", &format!("{height}px"));
     set(room, "--log-column", &format!("{width}px"));
     set(room, "--log-font", &format!("{}px", (height * 0.55).clamp(10.0, 15.0).round()));

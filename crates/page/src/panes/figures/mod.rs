@@ -13,6 +13,7 @@ use yew::prelude::*;
 
 use self::sheet::{Cell, Label, Row, Section};
 use crate::labels::{self, Shared};
+use crate::names;
 use crate::stage::service::serves_only;
 
 /// The metrics at one point in time.
@@ -74,12 +75,12 @@ impl Component for FiguresPane {
             // The charts go before the last two sections, repair and cost.
             sections.insert(sections.len() - 2, self.copies(copies::note(copies), figures, &toggle));
         }
-        html! {
+        names::shown(html! {
             <div class="figures" data-testid="figures">
                 <p key="span" class="pane-note">{ format!("Measured from {} to {}.", labels::clock(*from, *from), labels::clock(*until, *from)) }</p>
                 { for sections }
             </div>
-        }
+        })
     }
 }
 

@@ -19,6 +19,7 @@ mod trial;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{NodeId, Span};
 use replicarium_engine::world::World;
 use serde::Serialize;
@@ -87,6 +88,7 @@ pub struct Audit {
     /// The additional harms of each case that could be tried.
     tried: BTreeMap<Case, Harms>,
     notes: Vec<String>,
+    names: Names,
 }
 
 impl Audit {
@@ -116,7 +118,7 @@ impl Audit {
         let total = waiting.len() + 1;
         let initial = InitialState { topology, subjects: Arc::new(subjects), rows };
         let (trial, already, tried) = (None, None, BTreeMap::new());
-        Self { settings, world, initial, faults, waiting, trial, total, already, tried, notes }
+        Self { settings, world, initial, faults, waiting, trial, total, already, tried, notes, names: session.names() }
     }
 
     /// Tries the next case and returns the progress; none once all have been tried.
@@ -184,7 +186,7 @@ impl Audit {
         AuditFindings {
             at: self.world.now(),
             findings: findings.filter_map(|(case, harms)| self.finding(*case, harms)).collect(),
-            already: self.already.as_ref().map(by_reason).unwrap_or_default(),
+            already: self.already.as_ref().map(|harms| self.harms_done(harms)).unwrap_or_default(),
             survived,
             unsettled,
             singles_tried,
@@ -192,6 +194,12 @@ impl Audit {
             is_complete: self.already.is_some() && self.waiting.is_empty(),
             notes: self.notes.clone(),
         }
+    }
+
+    fn harms_done(&self, harms: &Harms) -> Vec<HarmDone> {
+        let mut done = by_reason(harms);
+        done.iter_mut().for_each(|one| self.names.apply_to(&mut one.reason));
+        done
     }
 
     fn faults_of(&self, (first, second): Case) -> Vec<Fault> {
@@ -206,8 +214,8 @@ impl Audit {
         if own.is_empty() {
             return None;
         }
-        let (faults, harms) = (self.faults_of(case), by_reason(&own));
-        let sentence = sentence(&faults, &harms);
+        let (faults, harms) = (self.faults_of(case), self.harms_done(&own));
+        let sentence = self.names.apply(sentence(&faults, &harms));
         Some(Finding { faults, harms, sentence })
     }
 

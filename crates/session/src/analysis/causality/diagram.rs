@@ -274,7 +274,13 @@ fn waits_of(known: Known<'_>, diagram: &Diagram) -> Vec<Wait> {
             _ => false,
         };
         let end = known.from(event.id).skip(1).take(EVENTS_BEYOND).find(ends).map_or(diagram.to, |end| end.at);
-        Some(Wait { event: event.id, node, from: event.at, to: end, label: format!("waiting: {waits_for}") })
+        Some(Wait {
+            event: event.id,
+            node,
+            from: event.at,
+            to: end,
+            label: self.session.named(format!("waiting: {waits_for}")),
+        })
     };
     known.within(diagram.from, diagram.to).filter_map(wait).collect()
 }
@@ -326,14 +332,14 @@ impl Builder<'_> {
             label: if is_idle || is_shown_by_arrows(&event.kind) {
                 String::new()
             } else {
-                self.session.reword(label(&event.kind, &names))
+                self.session.named(self.session.reword(label(&event.kind, &names)))
             },
         });
     }
 
     fn depart(&mut self, sent: &Event, message: MessageId, (from, to): (NodeId, NodeId), cargo: Cargo) {
         let label = cargo_label(&cargo, &|file| self.causality.file_name(self.session, file));
-        let label = self.session.reword(label);
+        let label = self.session.named(self.session.reword(label));
         let arrow = Arrow {
             message,
             sent: sent.id,

@@ -42,8 +42,8 @@ pub(super) fn finding(causality: &Causality, session: &Session, id: EventId) -> 
         _ => {}
     }
     details.extend(search.losses(&event));
-    let details = details.into_iter().map(|detail| session.reword(detail)).collect();
-    Conclusion { headline: search.headline(&event, root), details }
+    let details = details.into_iter().map(|detail| session.named(session.reword(detail))).collect();
+    Conclusion { headline: session.named(search.headline(&event, root)), details }
 }
 
 struct Search<'a> {

@@ -49,7 +49,7 @@ impl Setup {
         if plan_a == plan_b {
             setup.add_steps("plan", true, [plan_a.len(), plan_b.len()], || plan(a));
         } else {
-            let (a, b) = (only_in(plan_a, plan_b), only_in(plan_b, plan_a));
+            let (a, b) = (a.named(only_in(plan_a, plan_b)), b.named(only_in(plan_b, plan_a)));
             setup.different.push(Contrast { key: "plan".to_owned(), a, b });
         }
         if a.scenario().chaos.is_some() || b.scenario().chaos.is_some() {

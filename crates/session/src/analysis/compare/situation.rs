@@ -36,7 +36,12 @@ pub struct Situation {
 }
 
 pub(super) fn situation(session: &Session) -> Situation {
-    let ledger = session.ledger();
+    let Situation { mood, verdict, sentence, detail } = with_ids(session);
+    Situation { mood, verdict, sentence: session.named(sentence), detail: session.named(detail) }
+}
+
+fn with_ids(session: &Session) -> Situation {
+    let ledger = session.world.ledger();
     let worst = |verdict: Verdict| ledger.rows.iter().find(|row| row.verdict == verdict);
     if let Some(row) = worst(Verdict::LostAcknowledged) {
         return lost(session, row);
@@ -106,7 +111,7 @@ fn lost(session: &Session, row: &LedgerRow) -> Situation {
     };
     if let Some(fault) = events.iter().find(is_cause) {
         let later = fault.at.since(ack.at);
-        let first = first_sentence(&session.sentence(fault));
+        let first = first_sentence(&session.world.sentence(fault));
         let first = crate::analysis::audit::report::as_clause(&first);
         let when = if later == Span::ZERO {
             "At the same moment,".to_owned()

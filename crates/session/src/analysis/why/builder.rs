@@ -58,10 +58,11 @@ impl<'a> Steps<'a> {
             let event = self.session.events().find(*id)?;
             let sentence =
                 meanings.iter().fold(self.session.sentence(&event), |text, meaning| format!("{text} {meaning}"));
-            Some(Step { event: *id, at: event.at, sentence })
+            Some(Step { event: *id, at: event.at, sentence: self.session.named(sentence) })
         };
         let steps = self.steps.iter().filter_map(step).collect();
         let summary = if trouble == Trouble::Failed { summary.in_the_past() } else { summary.to_string() };
+        let summary = self.session.named(summary);
         Account { explanation: Explanation { file: file.to_owned(), trouble, steps, summary, causes: None }, claims }
     }
 }

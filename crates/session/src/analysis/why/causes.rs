@@ -297,7 +297,9 @@ impl Search {
             attribution.irrelevant = &events(&(0..self.faults.len()).insert_all()) - &attribution.sufficient;
         }
         let mut account = mechanism::explain(&self.session, &self.file, &self.symptom, &attribution);
-        account.explanation.causes = Some(attribution.causes(self.symptom.noun()));
+        let mut causes = attribution.causes(self.symptom.noun());
+        self.session.names().apply_to(&mut causes.sentence);
+        account.explanation.causes = Some(causes);
         account
     }
 }

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{Description, Failover, Roles};
 use replicarium_engine::sim::{EventId, Span};
 use replicarium_engine::world::Command;
@@ -76,6 +77,7 @@ struct Confirming {
 #[derive(Clone, Debug)]
 pub struct Remedies {
     scenario: Arc<Scenario>,
+    names: Names,
     seed: u64,
     /// The user's commands so far. Times count from the start, since a changed run may need longer for its opening.
     commands: Vec<TimedCommand>,
@@ -119,6 +121,7 @@ impl Remedies {
         let mut waiting = by_cost(&singles);
         waiting.reverse();
         Ok(Self {
+            names: session.names(),
             seed: session.seed(),
             until: session.now().since(session.start()),
             goal: Goal { file: file.to_owned(), symptom: Symptom::of_file(session, file)? },
@@ -309,7 +312,14 @@ impl Remedies {
             (None, false, _) => format!("None of the {} changes tested so far {prevents}.", self.progress().done),
         };
         let alternative = self.withholding.clone().filter(|_| self.remedy.is_some());
-        RemediesFound { remedy: self.remedy.clone(), alternative, runs: self.runs, is_complete, sentence }
+        let named = |mut remedy: Remedy| {
+            for text in [&mut remedy.sentence, &mut remedy.evidence.sentence, &mut remedy.confirmation] {
+                self.names.apply_to(text);
+            }
+            remedy
+        };
+        let (remedy, alternative) = (self.remedy.clone().map(named), alternative.map(named));
+        RemediesFound { remedy, alternative, runs: self.runs, is_complete, sentence: self.names.apply(sentence) }
     }
 
     /// The equivalent command in the changed run; none if it should be dropped.

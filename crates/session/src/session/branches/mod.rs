@@ -137,7 +137,7 @@ impl Branches {
             return self.apply_aside(command);
         }
         let before = self.snapshot();
-        let label = label::label(&command);
+        let label = self.session.named(label::label(&command));
         let operation = self.session.apply(command)?;
         self.history.record(label, before);
         Ok(Begun { operation, branch: None })
@@ -149,7 +149,7 @@ impl Branches {
     ///
     /// If the command is invalid in the current state or the branch limit is reached. Nothing changes in that case.
     pub fn apply_aside(&mut self, command: Command) -> Result<Begun, BranchError> {
-        let label = label::label(&command);
+        let label = self.session.named(label::label(&command));
         self.check_room()?;
         let before = self.snapshot();
         let fork = Fork::At { branch: self.current, at: self.session.now() };

@@ -1,0 +1,38 @@
+//! The names of servers, zones and clients in what a session says.
+
+use replicarium_engine::check::Ledger;
+use replicarium_engine::notation::Names;
+use replicarium_engine::world::{Command, FileRequest};
+
+use super::Session;
+
+impl Session {
+    /// The names of the scenario's servers, zones and clients.
+    #[must_use]
+    pub fn names(&self) -> Names {
+        let mut names = self.names.get_or_init(|| self.scenario.names()).clone();
+        if !names.is_empty() {
+            for timed in &self.commands {
+                if let Command::Write { file, .. }
+                | Command::ByClient { request: FileRequest::Write { file, .. }, .. } = &timed.command
+                {
+                    names.keep_file_name(file);
+                }
+            }
+        }
+        names
+    }
+
+    /// A finished text about this run, with names in place of IDs.
+    #[must_use]
+    pub fn named(&self, text: String) -> String {
+        self.names().apply(text)
+    }
+
+    pub(super) fn name_ledger(&self, ledger: &mut Ledger) {
+        let names = self.names();
+        if !names.is_empty() {
+            ledger.rows.iter_mut().for_each(|row| names.apply_to(&mut row.reason));
+        }
+    }
+}
