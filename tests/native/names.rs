@@ -45,6 +45,11 @@ time = "4 s"
 read = { file = "alice", from = "db-east", client = "Alice" }
 [[expect]]
 primary = "db-east"
+[[step]]
+text = "A step"
+event = "fault"
+node = "The old one"
+highlight = ["db-east", "Alice"]
 [[try]]
 title = "Again"
 note = "Again"
@@ -73,6 +78,7 @@ fn a_name_works_wherever_an_id_does() {
     for other in [format!("{CLUSTER}{with_ids}"), format!("{plain}{with_ids}")] {
         assert_eq!(Scenario { source: named.source.clone(), ..parse(&other).unwrap() }, named);
     }
+    assert_eq!(named.presentation().steps, parse(&format!("{plain}{with_ids}")).unwrap().presentation().steps);
     assert_eq!(named.presentation().names, named.names());
     assert_eq!(named.varied(Some(1)).unwrap().names(), named.names());
 }

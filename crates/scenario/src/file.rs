@@ -258,7 +258,8 @@ impl ScenarioForm {
         let expect = on.map_or("expect".to_owned(), |number| format!("try[{number}].expect"));
         // The steps describe the scenario and its variations as they are written.
         let is_as_written = overrides.iter().all(|one| one.key == VARIATION);
-        let steps = if is_as_written { steps(&self.step, self.tries.len())? } else { Vec::new() };
+        let steps =
+            if is_as_written { self.names.resolving(|| steps(&self.step, self.tries.len()))? } else { Vec::new() };
         let run = on.filter(|_| !overrides.is_empty());
         let of_this_run: Vec<_> = (1..).zip(&steps).filter(|(_, step)| step.variation == run).collect();
         let names = keeping_file_names(self.names.clone(), &scenario);

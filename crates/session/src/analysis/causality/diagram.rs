@@ -274,13 +274,7 @@ fn waits_of(known: Known<'_>, diagram: &Diagram) -> Vec<Wait> {
             _ => false,
         };
         let end = known.from(event.id).skip(1).take(EVENTS_BEYOND).find(ends).map_or(diagram.to, |end| end.at);
-        Some(Wait {
-            event: event.id,
-            node,
-            from: event.at,
-            to: end,
-            label: self.session.named(format!("waiting: {waits_for}")),
-        })
+        Some(Wait { event: event.id, node, from: event.at, to: end, label: format!("waiting: {waits_for}") })
     };
     known.within(diagram.from, diagram.to).filter_map(wait).collect()
 }
