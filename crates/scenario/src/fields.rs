@@ -10,8 +10,21 @@ use super::tries::VARIATION;
 use super::written::toml_string;
 
 /// The fields that don't affect a run, and those that are compared as a whole.
-const NOT_SETTINGS: [&str; 12] =
-    ["version", "title", "teaches", "story", "invitation", "seed", "until", "at", "chaos", "expect", "try", VARIATION];
+const NOT_SETTINGS: [&str; 13] = [
+    "version",
+    "title",
+    "teaches",
+    "story",
+    "invitation",
+    "show",
+    "seed",
+    "until",
+    "at",
+    "chaos",
+    "expect",
+    "try",
+    VARIATION,
+];
 
 impl Scenario {
     /// The settings in its text and its overrides, as keys such as `protocol.acks` with their values. The plan is not

@@ -23,7 +23,7 @@ use super::plan::AtForm;
 use super::random::ChaosForm;
 use super::step::{StepForm, steps};
 use super::tries::{TryForm, TryNumber, VARIATION};
-use super::{Presentation, SCENARIO_VERSION, Scenario, check, cluster, texts};
+use super::{Presentation, SCENARIO_VERSION, Scenario, StagePart, check, cluster, texts};
 use crate::TimedCommand;
 
 /// The default seed.
@@ -49,6 +49,9 @@ struct ScenarioForm {
     story: Option<String>,
     /// A question that the reader can answer with one action.
     invitation: Option<String>,
+    /// The optional parts that the stage draws. They don't change the run.
+    #[serde(default)]
+    show: Vec<StagePart>,
     /// The random seed, unless the run overrides it. Defaults to 61.
     seed: Option<Natural>,
     /// How long the run lasts, measured from the start of the scenario. Defaults to "5 s".
@@ -265,7 +268,8 @@ impl ScenarioForm {
         let names = keeping_file_names(self.names.clone(), &scenario);
         check::check(&scenario, &fields, &expect, &of_this_run)
             .map_err(|problem| Problem::new(problem.field, names.apply(problem.message)))?;
-        Ok((scenario, Presentation { names, steps: if overrides.is_empty() { steps } else { Vec::new() } }))
+        let steps = if overrides.is_empty() { steps } else { Vec::new() };
+        Ok((scenario, Presentation { names, steps, show: self.show.clone() }))
     }
 
     fn scenario(

@@ -2,7 +2,7 @@
 
 use replicarium_engine::notation::Names;
 
-use super::StoryStep;
+use super::{StagePart, StoryStep};
 
 /// The parts of a scenario that concern only its reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -12,4 +12,6 @@ pub struct Presentation {
     pub names: Names,
     /// The steps of its story. They describe the scenario as it is written, so one with overrides has none.
     pub steps: Vec<StoryStep>,
+    /// The optional parts that the stage draws.
+    pub show: Vec<StagePart>,
 }

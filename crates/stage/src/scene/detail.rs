@@ -2,6 +2,7 @@
 
 use replicarium_engine::sim::NodeId;
 use replicarium_engine::world::Command;
+use replicarium_scenario::StagePart;
 use replicarium_session::Session;
 
 /// The optional parts of a scene.
@@ -19,17 +20,17 @@ impl Detail {
     /// Everything, as in the lab.
     pub const FULL: Self = Self { zones: true, coordinator: true, is_full: true };
 
-    /// Only what the run's story is about: the parts that a fault strikes, or that the scenario's text names.
+    /// Only what the run's story is about: the parts that a fault strikes, or that the scenario lists.
     #[must_use]
     pub fn for_story(session: &Session) -> Self {
         let scenario = session.scenario();
         let mut commands = scenario.plan.iter().chain(session.commands()).map(|timed| &timed.command);
-        let text = format!("{} {}", scenario.story, scenario.teaches).to_ascii_lowercase();
-        let is_named = |word: &str| text.contains(word);
+        let is_listed = |part| session.presentation().show.contains(&part);
         Self {
-            zones: session.names().iter().any(|(id, _)| id.is_zone())
+            zones: is_listed(StagePart::Zones)
+                || session.names().iter().any(|(id, _)| id.is_zone())
                 || commands.clone().any(|command| matches!(command, Command::ZoneOutage { .. })),
-            coordinator: is_named("coordinator") || is_named("heartbeat") || commands.any(strikes_coordinator),
+            coordinator: is_listed(StagePart::Coordinator) || commands.any(strikes_coordinator),
             is_full: false,
         }
     }
