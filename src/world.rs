@@ -9,5 +9,5 @@ pub use replicarium_engine::world::{
     HolderView, Importance, InstanceView, LinkView, LogEntryView, LossReason, MAIN_GROUP, MessageKind, MessageView,
     OperationKind, OperationView, OutcomeView, Placement, QuorumView, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault,
     RandomFaultKind, ReadFrom, Ripple, RippleStep, Role, SLOW_FACTOR_LIMIT, ServerStatus, ServerView, ServiceSettings,
-    ServiceView, SpreadView, Traffic, View, WaitingView, World, WorldSettings,
+    ServiceView, SpreadView, Traffic, View, WaitingView, WindowView, World, WorldSettings,
 };

@@ -85,6 +85,7 @@ pub const EARLIER_REVISIONS: &[(&str, &str)] = &texts![
     "revisions/2/waiting-for-some",
     "revisions/2/what-an-ack-means",
     "revisions/2/zones-fail-together",
+    "revisions/3/repair",
 ];
 
 /// The text of a built-in exercise.

@@ -3,7 +3,6 @@
 use core::fmt;
 use std::collections::BTreeMap;
 
-use replicarium_engine::client::content_bytes;
 use replicarium_engine::notation::{Bytes, Duration, Named, Names, ServerName, Whole, ZoneName, server};
 use replicarium_engine::replication::{ProtocolKind, ProtocolWord, RingSettings};
 use replicarium_engine::sim::{Content, NetworkSettings, SERVERS_LIMIT, ZoneId};
@@ -12,6 +11,7 @@ use serde::Deserialize;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
 use super::error::Problem;
+use super::generated;
 use super::latency::{DistributionForm, LatencyForm};
 use super::limits::{OPENING_FILES_LIMIT, OPENING_SIZE_LIMIT_BYTES};
 use super::times::{set, setting};
@@ -239,10 +239,16 @@ impl ServiceForm {
 }
 
 /// A file's content: the given text, or generated text of the given size.
-pub(super) fn content(field: &str, text: Option<&str>, size: Option<Bytes>, salt: u64) -> Result<Content, Problem> {
+pub(super) fn content(
+    field: &str,
+    name: &str,
+    text: Option<&str>,
+    size: Option<Bytes>,
+    salt: u64,
+) -> Result<Content, Problem> {
     match (text, size) {
         (Some(text), None) => Ok(Content::new(text.as_bytes())),
-        (None, Some(Bytes(size))) if size <= FILE_SIZE_LIMIT_BYTES => Ok(Content::new(&content_bytes(salt, size))),
+        (None, Some(Bytes(size))) if size <= FILE_SIZE_LIMIT_BYTES => Ok(generated::content(name, salt, size)),
         (None, Some(Bytes(size))) => {
             let message = format!("expected at most {FILE_SIZE_LIMIT_BYTES} bytes, not {size}");
             Err(Problem::new(format!("{field}.size"), message))
@@ -277,7 +283,7 @@ pub(super) fn files(forms: &[FileForm]) -> Result<Vec<(String, Content, Placemen
         if files.iter().any(|(name, _, _)| *name == form.name) {
             return Err(Problem::new(format!("{field}.name"), format!("there is already a file named {}", form.name)));
         }
-        let content = content(&field, form.text.as_deref(), form.size, number)?;
+        let content = content(&field, &form.name, form.text.as_deref(), form.size, number)?;
         size_bytes += content.size_bytes();
         if size_bytes > OPENING_SIZE_LIMIT_BYTES {
             let message = format!("expected at most {OPENING_SIZE_LIMIT_BYTES} bytes in total across all files");

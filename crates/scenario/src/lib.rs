@@ -18,6 +18,7 @@ mod examples;
 mod expect;
 mod fields;
 mod file;
+mod generated;
 mod latency;
 mod limits;
 mod line_ends;

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use replicarium_engine::notation::Names;
-use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId};
+use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, Span};
 use replicarium_engine::text::visible;
 use replicarium_engine::world::View;
 
@@ -39,6 +39,12 @@ pub fn list<T: Display>(items: &[T], most: usize, plural: &str) -> String {
             format!("{} and {last}", first.iter().map(T::to_string).collect::<Vec<_>>().join(", "))
         }
     }
+}
+
+/// "5.80 s". The width stays the same while the time runs.
+pub(crate) fn seconds(span: Span) -> String {
+    let hundredths = span.as_micros() / 10_000;
+    format!("{}.{:02} s", hundredths / 100, hundredths % 100)
 }
 
 /// What the simple view calls a client.

@@ -270,7 +270,7 @@ texts! { names:
         "finds corruption".to_owned(),
         format!("{server} found that its copy of {} is corrupt because the checksum does not match.", names(*file));
     EventKind::RotRepaired { server, file, from } =>
-        "repairs its copy".to_owned(),
+        "repairs its data".to_owned(),
         {
             let by = if server == from { "one in its log".to_owned() } else { format!("good one from {from}") };
             format!("{server} replaced its corrupt copy of {} with the {by}.", names(*file))
@@ -376,7 +376,7 @@ texts! { names:
         format!("gives up on {server}"),
         format!("{server} has been silent for too long, so the coordinator re-replicates its data to other servers.");
     EventKind::RepairStarted { server, group } =>
-        format!("re-replicates to {server}"),
+        format!("starts a repair on {server}"),
         format!("{server} will get a copy of the files{}.", of_group(*group));
     EventKind::Trimmed { server, group } =>
         format!("{server} no longer needed"),

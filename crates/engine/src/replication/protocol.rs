@@ -1,6 +1,7 @@
 //! The interface of every protocol: a pure state machine that receives inputs and returns effects.
 
 use core::fmt::Debug;
+use core::ops::Range;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -463,6 +464,21 @@ pub trait Observed: Protocol {
     /// The members for which it keeps a file until they answer again.
     fn hints(&self, _file: FileId) -> &[ServerId] {
         &[]
+    }
+
+    /// Its latest read lease by its own clock, even if that has expired. `None` if it would serve no reads under one.
+    fn lease(&self) -> Option<Range<Time>> {
+        None
+    }
+
+    /// How many updates it may have in flight at once, if it takes the writes and has such a limit.
+    fn window(&self) -> Option<usize> {
+        None
+    }
+
+    /// The timestamp of its copy of a version, if timestamps decide between writes.
+    fn timestamp(&self, _file: FileId, _version: Version) -> Option<Time> {
+        None
     }
 
     /// The copies of a file that a message carries, each with the index of its shard, or 0 if it is whole.

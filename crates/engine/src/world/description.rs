@@ -14,6 +14,8 @@ pub struct FileDescription {
     pub file: FileId,
     /// How its protocol stores it.
     pub protocol: Description,
+    /// How its servers are chosen.
+    pub placement: GroupPlacement,
     /// The server that takes its writes now, if one leads.
     pub leader: Option<ServerId>,
     /// Its members, and the other servers that have something of it, in the order of their ids.
@@ -121,6 +123,7 @@ impl World {
         Some(FileDescription {
             file,
             protocol,
+            placement: self.catalogue.spec(group)?.placement.clone(),
             leader: self.current_primary(group).map(|(leader, _)| leader),
             last_write: write,
             last_read: read,

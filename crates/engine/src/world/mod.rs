@@ -48,6 +48,7 @@ mod records;
 mod ripple;
 mod server;
 mod server_runtime;
+mod server_state;
 mod servers;
 mod settings;
 mod traffic;
@@ -63,6 +64,7 @@ pub use engine::World;
 pub use quorums::QuorumView;
 pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 pub use ripple::{Ripple, RippleStep};
+pub use server_state::WindowView;
 pub use settings::{DiskSettings, ServiceSettings, WorldSettings};
 pub use view::{
     ClientView, CoordinatorNodeView, CoordinatorView, CopyView, Duty, GroupRoleView, GroupView, InstanceView, LinkView,

@@ -23,9 +23,14 @@ impl World {
                 self.history.on_timestamped(*file, *revision, *timestamp);
             }
             Note::DeletionForgotten { file, revision } => self.history.on_deletion_forgotten(*file, *revision),
-            Note::QuorumReached { file, is_write, version, servers, .. } => {
-                let quorum =
-                    QuorumView { coordinator: server, version: *version, servers: servers.clone(), at: self.now };
+            Note::QuorumReached { file, operation, is_write, version, servers } => {
+                let quorum = QuorumView {
+                    operation: *operation,
+                    coordinator: server,
+                    version: *version,
+                    servers: servers.clone(),
+                    at: self.now,
+                };
                 self.quorums.record(*file, *is_write, quorum);
             }
             Note::Answered { update, .. } => {

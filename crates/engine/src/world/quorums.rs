@@ -1,12 +1,14 @@
 //! The last write quorum and read quorum of each file that has no leader.
 
 use crate::replication::Version;
-use crate::sim::{FileId, ServerId, SharedMap, Time};
+use crate::sim::{FileId, OperationId, ServerId, SharedMap, Time};
 
 /// The servers that answered for one operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct QuorumView {
+    /// The operation.
+    pub operation: OperationId,
     /// The server that coordinated it.
     pub coordinator: ServerId,
     /// The version that was written or read.

@@ -1,9 +1,11 @@
 //! Descriptions of the world's protocols, files and failures.
 
+use core::ops::Range;
+
 use replicarium_engine::check::{Statement, Verdict};
 use replicarium_engine::replication::{Description, Version};
-use replicarium_engine::sim::{FileId, OperationId};
-use replicarium_engine::world::{FileDescription, SpreadView};
+use replicarium_engine::sim::{FileId, OperationId, ServerId, Time};
+use replicarium_engine::world::{FileDescription, SpreadView, WindowView};
 
 use super::Session;
 
@@ -30,6 +32,30 @@ impl Session {
     #[must_use]
     pub fn spread(&self, file: FileId) -> Option<SpreadView> {
         self.world.spread(file)
+    }
+
+    /// What a server's own clock shows.
+    #[must_use]
+    pub fn clock(&self, server: ServerId) -> Option<Time> {
+        self.world.clock(server)
+    }
+
+    /// A server's latest read lease by its own clock, even if that has expired.
+    #[must_use]
+    pub fn lease(&self, server: ServerId) -> Option<Range<Time>> {
+        self.world.lease(server)
+    }
+
+    /// The window of a server that takes writes.
+    #[must_use]
+    pub fn window(&self, server: ServerId) -> Option<WindowView> {
+        self.world.window(server)
+    }
+
+    /// The timestamp of a running server's copy, if timestamps decide between the writes of its file.
+    #[must_use]
+    pub fn timestamp(&self, server: ServerId, file: FileId, version: Version) -> Option<Time> {
+        self.world.timestamp(server, file, version)
     }
 
     /// The ledger's verdict on a file, and its reason with the claims that it makes.

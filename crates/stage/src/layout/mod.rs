@@ -7,6 +7,7 @@ mod column;
 mod coordinator;
 mod grid;
 mod node;
+mod panels;
 mod ring;
 mod route;
 mod row;
@@ -56,6 +57,10 @@ pub struct Layout {
     pub logs: Option<Rect>,
     /// The place of the text beside a rebuilt file.
     pub file_text: Option<Rect>,
+    /// The places of the scene's first panels. The others don't fit.
+    pub panels: Vec<Rect>,
+    /// The part of the stage that the panels leave to the cluster.
+    room: Rect,
     routing: Routing,
     /// By the places of their two ends in `nodes`. Each is routed when it is first needed.
     ways: Vec<OnceCell<Box<Way>>>,
@@ -65,7 +70,22 @@ impl Layout {
     /// The layout at the largest scale at which everything fits.
     #[must_use]
     pub fn new(input: &Input) -> Self {
-        let mut scale = (input.width / 1_300.0).min(input.height / 470.0).clamp(1.0, 1.8);
+        let panels::Split { panels, cluster: (width, height) } = panels::split(input);
+        let largest = (input.width / 1_300.0).min(input.height / 470.0).clamp(1.0, 1.8);
+        let mut layout = Self::of_cluster(&Input { width, height, ..input.clone() }, largest);
+        let scale = layout.scale;
+        let in_units = |Rect { x, y, width, height }| Rect {
+            x: x / scale,
+            y: y / scale,
+            width: width / scale,
+            height: height / scale,
+        };
+        layout.bounds = in_units(Rect { x: 0.0, y: 0.0, width: input.width, height: input.height });
+        layout.panels = panels.into_iter().map(in_units).collect();
+        layout
+    }
+
+    fn of_cluster(input: &Input, mut scale: f64) -> Self {
         let routing = match input.topology {
             Topology::Ring => Routing::Ring,
             Topology::Column => Routing::Column,
@@ -92,7 +112,7 @@ impl Layout {
     /// The layout at one scale, with a strip of this height kept free for the coordinator.
     fn attempt(input: &Input, routing: Routing, scale: f64, strip: f64) -> Option<Self> {
         let bounds = Rect { x: 0.0, y: 0.0, width: input.width / scale, height: input.height / scale };
-        let mut layout = Self { bounds, scale, routing, ..Self::default() };
+        let mut layout = Self { bounds, room: bounds, scale, routing, ..Self::default() };
         let is_grid = layout.arrange(input, strip)?;
         layout.forget_ways();
         let has_strip = is_grid || strip > 0.0;
@@ -187,7 +207,13 @@ impl Layout {
     /// Everything that a label must not cover.
     pub fn taken(&self) -> impl Iterator<Item = Rect> {
         let names = self.areas.iter().map(|area| area.name);
-        self.nodes.iter().map(|node| node.rect).chain(names).chain(self.logs).chain(self.file_text)
+        self.nodes
+            .iter()
+            .map(|node| node.rect)
+            .chain(names)
+            .chain(self.logs)
+            .chain(self.file_text)
+            .chain(self.panels.iter().copied())
     }
 
     fn index(&self, id: NodeId) -> Option<usize> {
@@ -218,7 +244,7 @@ impl Layout {
             Routing::Ring => ring::way(from, to),
             Routing::Row if !has_coordinator => row::way(from, to, &self.nodes),
             Routing::Column if !has_coordinator => column::way(from, to, &self.nodes),
-            _ => route::clear(from, to, &self.nodes, self.bounds).unwrap_or_else(|| route::direct(from, to)),
+            _ => route::clear(from, to, &self.nodes, self.room).unwrap_or_else(|| route::direct(from, to)),
         }
     }
 
@@ -236,7 +262,7 @@ impl Layout {
         let points: Vec<Point> = ways.flat_map(|way| way.samples().map(|(_, at)| at).collect::<Vec<_>>()).collect();
         let is_clear = |area: &Rect| self.is_free(area) && !points.iter().any(|point| area.contains(*point));
         let (width, height) = (width / 2.4, 52.0);
-        let (right, bottom) = (self.bounds.width - width - 4.0, self.bounds.height - height - 4.0);
+        let (right, bottom) = (self.room.width - width - 4.0, self.room.height - height - 4.0);
         let left = self.nodes.iter().map(|node| node.rect.x).fold(right, f64::min).min(self.bounds.width / 8.0);
         let corners = [(left, 4.0), (left, bottom), (right, 4.0), (right, bottom)];
         let lines = [at(card.bottom() + 12.0), at(card.y - 30.0)];

@@ -4,6 +4,7 @@ use replicarium_engine::notation::Named;
 use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
 
 use crate::geometry::{Point, Rect};
+use crate::scene::panels::Panel;
 use crate::scene::{Scene, Topology};
 use crate::words::text_width;
 
@@ -107,6 +108,9 @@ pub struct Input {
     pub(super) zone_name_width: f64,
     /// The same for the clients.
     pub(super) client_name_width: f64,
+    /// The sizes of the panels.
+    pub(super) panels: Vec<(f64, f64)>,
+    pub(super) is_lab: bool,
 }
 
 impl Input {
@@ -140,6 +144,8 @@ impl Input {
             zones,
             offsets: adjustments.offsets.clone(),
             is_heat_map: adjustments.is_heat_map(scene.cards.len()),
+            panels: scene.panels.iter().map(Panel::size).collect(),
+            is_lab: scene.detail.is_full,
         }
     }
 

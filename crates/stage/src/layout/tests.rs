@@ -22,6 +22,8 @@ fn input(topology: Topology, servers: u16, hub: u16, copies: usize, (width, heig
         zones: Vec::new(),
         offsets: Vec::new(),
         is_heat_map: false,
+        panels: Vec::new(),
+        is_lab: false,
     }
 }
 
@@ -202,5 +204,23 @@ fn a_dragged_server_moves_as_far_as_there_is_room() {
     assert_eq!(place(Point { x: 0.0, y: 16.0 }), home.moved(Point { x: 0.0, y: 16.0 }));
     for (x, y) in [(0.0, 330.0), (-270.0, 160.0), (9_000.0, -9_000.0)] {
         place(Point { x, y });
+    }
+}
+
+#[test]
+fn panels_cover_nothing_and_are_left_out_only_on_the_smallest_stages() {
+    use Topology::{Column, Fan, Line, Mesh, Ring, Row};
+    for topology in [Fan, Line, Mesh, Ring, Column, Row] {
+        for (index, stage) in STAGES.into_iter().enumerate() {
+            for panels in [vec![(290.0, 100.0)], vec![(350.0, 256.0)], vec![(290.0, 92.0), (290.0, 100.0)]] {
+                let input = Input { panels, ..input(topology, 5, 1, 2, stage) };
+                let layout = Layout::new(&input);
+                assert!(index == 0 || layout.panels.len() == input.panels.len(), "{input:?}");
+                for panel in &layout.panels {
+                    assert_eq!(panel.kept_in(&layout.bounds.grown(0.01)), *panel, "{input:?}");
+                    assert_eq!(layout.taken().filter(|rect| rect.overlaps(panel)).count(), 1, "{input:?}");
+                }
+            }
+        }
     }
 }

@@ -11,6 +11,7 @@ use super::chip::Chip;
 use super::detail::Detail;
 use super::holders;
 use super::topology::{Topology, has_several_groups};
+use super::values::{self, Value};
 use super::zones::status_word;
 use crate::media::media_type;
 use crate::words::short_name;
@@ -104,7 +105,7 @@ impl<'a> Cards<'a> {
             _ if is_crowd => (Vec::new(), server.copies.len()),
             Some(file) => {
                 let others = server.copies.iter().filter(|copy| copy.file != file.file).count();
-                (holders::chip(file, server, self.session.file_name(file.file)).into_iter().collect(), others)
+                (holders::chip(self.session, file, server).into_iter().collect(), others)
             }
             None if server.status == ServerStatus::Killed => self.lost_copies(server.id),
             None => self.copies(server),
@@ -174,6 +175,8 @@ impl<'a> Cards<'a> {
         let shard = chips.iter().find(|chip| ["data", "parity"].contains(&chip.kind)).map(|chip| chip.state);
         let hides_copies = matches!(self.topology, Topology::Ring | Topology::Crowd);
         let is_corrupt = hides_copies && server.copies.iter().any(|copy| copy.health == CopyHealth::Corrupt);
+        let clock = values::clock(self.session, server.id).filter(|_| is_up && self.topology != Topology::Crowd);
+        let drift = if is_up && clock.is_none() { server.clock_drift_ppm } else { 0 };
         let all = [
             (is_corrupt || shard == Some("corrupt"), "corrupt"),
             (shard == Some("stale"), "stale"),
@@ -181,13 +184,13 @@ impl<'a> Cards<'a> {
             (is_up && server.disk.slow_factor > 1, "slow disk"),
             (is_up && !self.detail.coordinator && is_blocked(), "heartbeats blocked"),
             (is_up && self.detail.coordinator && server.suspected, "suspected"),
-            (is_up && server.clock_drift_ppm < 0, "slow clock"),
-            (is_up && server.clock_drift_ppm > 0, "fast clock"),
+            (drift < 0, "slow clock"),
+            (drift > 0, "fast clock"),
         ];
         let replaced = successor(server, self.view)
             .filter(|_| self.detail.is_full && self.topology != Topology::Mesh && !self.has_several_groups);
         let notes = all.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
-        replaced.map(|by| format!("replaced by {}", self.names.label(by))).into_iter().chain(notes).collect()
+        replaced.map(|by| format!("replaced by {}", self.names.label(by))).into_iter().chain(clock).chain(notes).collect()
     }
 
     /// Corrupt copies come last, where they keep their names.
@@ -196,10 +199,10 @@ impl<'a> Cards<'a> {
         let intact = server.copies.iter().filter(|copy| !is_corrupt(copy));
         let more = server.copies.len().saturating_sub(MOST_CHIPS);
         let shown = intact.chain(server.copies.iter().filter(is_corrupt)).skip(more);
-        (shown.map(|copy| self.chip(copy)).collect(), more)
+        (shown.map(|copy| self.chip(server.id, copy)).collect(), more)
     }
 
-    fn chip(&self, copy: &CopyView) -> Chip {
+    fn chip(&self, server: ServerId, copy: &CopyView) -> Chip {
         // A replica looks behind as soon as its primary has a newer version, before that is acknowledged.
         let is_behind = self.newest_versions.get(copy.file.0 as usize).is_some_and(|newest| *newest > copy.version.0);
         let state = match copy.health {
@@ -223,7 +226,9 @@ impl<'a> Cards<'a> {
             _ => ("", None),
         };
         let is_picture = state != "corrupt" && remark != Some("shard") && media_type(copy.content.bytes()).is_some();
+        let content = Some(&copy.content).filter(|_| remark != Some("shard"));
         Chip {
+            values: Value::of(self.session, server, copy.file, copy.version, content).into_iter().collect(),
             versions: vec![copy.version.0],
             kind,
             remark: remark.map(str::to_owned),

@@ -2,6 +2,8 @@
 
 use replicarium_engine::sim::{Content, FileId};
 
+use super::values::Value;
+
 /// A copy on a server, the place of one that went with the server's disk, or an instance of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names say it")]
@@ -18,11 +20,23 @@ pub struct Chip {
     pub kind: &'static str,
     /// The content, if it is an intact picture.
     pub picture: Option<Content>,
+    /// The text and timestamp of each version, if the scenario shows them.
+    pub values: Vec<Value>,
     pub is_highlighted: bool,
 }
 
 impl Chip {
     pub(super) fn new(file: FileId, name: String, state: &'static str) -> Self {
-        Self { file, name, state, versions: Vec::new(), remark: None, kind: "", picture: None, is_highlighted: false }
+        Self {
+            file,
+            name,
+            state,
+            versions: Vec::new(),
+            remark: None,
+            kind: "",
+            picture: None,
+            values: Vec::new(),
+            is_highlighted: false,
+        }
     }
 }

@@ -3,7 +3,7 @@
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, ServerId, Span};
-use replicarium_engine::world::{FileDescription, ServerStatus, View};
+use replicarium_engine::world::{FileDescription, OperationView, OutcomeView, QuorumView, ServerStatus, View};
 use replicarium_session::Session;
 
 /// So many operations in a second are a workload.
@@ -37,11 +37,14 @@ pub struct Sets {
 }
 
 impl Sets {
-    /// The sets of a file.
+    /// The sets of a file's last quorum. They are empty once the stage has moved on to another operation.
     #[must_use]
-    pub fn of(file: &FileDescription) -> Self {
+    pub fn of(file: &FileDescription, view: &View) -> Self {
         let write = file.last_write.as_ref();
         let read = file.last_read.as_ref().filter(|read| write.is_none_or(|write| write.at <= read.at));
+        if !read.or(write).is_some_and(|quorum| is_on_screen(quorum, file.file, view)) {
+            return Self::default();
+        }
         let [written, read] = [write, read].map(|set| sorted(set.map_or(&[], |set| &set.servers)));
         Self { written, read, version: write.and_then(|write| write.version) }
     }
@@ -51,6 +54,16 @@ impl Sets {
     pub fn overlap(&self) -> Vec<ServerId> {
         self.written.iter().copied().filter(|server| self.read.contains(server)).collect()
     }
+}
+
+/// Whether a quorum's operation is in flight, or else succeeded and no other one has been in flight or failed since.
+fn is_on_screen(quorum: &QuorumView, file: FileId, view: &View) -> bool {
+    let Some(own) = view.operations.iter().find(|one| one.id == quorum.operation) else { return false };
+    let succeeded = |one: &OperationView| matches!(one.outcome, OutcomeView::Ok { .. });
+    let Some(ended) = own.ended else { return true };
+    let mut others = view.operations.iter().filter(|one| one.file == file && one.id != own.id);
+    succeeded(own)
+        && others.all(|one| one.ended.is_some_and(|at| at <= ended || (succeeded(one) && one.started <= quorum.at)))
 }
 
 /// The servers in the order of their numbers.

@@ -2,13 +2,15 @@
 
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::world::{FileDescription, HolderView, ServerStatus, ServerView};
+use replicarium_session::Session;
 
 use super::chip::Chip;
+use super::values::Value;
 use crate::shard::shard_name;
 use crate::words::{list, short_name};
 
 /// What a server has of the file, or had until it was killed.
-pub(super) fn chip(file: &FileDescription, server: &ServerView, file_name: &str) -> Option<Chip> {
+pub(super) fn chip(session: &Session, file: &FileDescription, server: &ServerView) -> Option<Chip> {
     let holder = file.holders.iter().find(|holder| holder.server == server.id)?;
     let state = match holder.health {
         _ if server.status == ServerStatus::Killed => "gone",
@@ -17,12 +19,20 @@ pub(super) fn chip(file: &FileDescription, server: &ServerView, file_name: &str)
         CopyHealth::Stale | CopyHealth::Missing => "stale",
         CopyHealth::Fresh => "fresh",
     };
-    let chip = Chip::new(file.file, short_name(file_name), state);
+    let chip = Chip::new(file.file, short_name(session.file_name(file.file)), state);
     if let Some((data, shard)) = file.protocol.shards_needed().zip(holder.shard) {
         let kind = if usize::from(shard) < data { "data" } else { "parity" };
         return Some(Chip { name: shard_name(shard, data), kind, ..chip });
     }
-    Some(Chip { versions: holder.copies.iter().map(|copy| copy.version.0).collect(), remark: remark(holder), ..chip })
+    let copies = holder.copies.iter();
+    let values =
+        copies.clone().map(|copy| Value::of(session, server.id, file.file, copy.version, copy.content.as_ref()));
+    Some(Chip {
+        versions: copies.map(|copy| copy.version.0).collect(),
+        remark: remark(holder),
+        values: values.collect::<Option<_>>().unwrap_or_default(),
+        ..chip
+    })
 }
 
 fn remark(holder: &HolderView) -> Option<String> {

@@ -7,10 +7,12 @@ mod detail;
 pub mod featured;
 mod holders;
 mod links;
+pub mod panels;
 pub mod rebuilt;
 #[cfg(test)]
 mod tests;
 mod topology;
+mod values;
 mod zones;
 
 use replicarium_engine::notation::Names;
@@ -26,8 +28,10 @@ pub use self::coordinator::Coordinator;
 pub use self::detail::Detail;
 use self::featured::{Sets, followed};
 pub use self::links::{Link, primaries};
+use self::panels::Panel;
 use self::rebuilt::Rebuilt;
 pub use self::topology::{Topology, is_service};
+pub use self::values::Value;
 pub use self::zones::Zone;
 use crate::logs::Logs;
 use crate::words::{client_name, list};
@@ -72,6 +76,8 @@ pub struct Scene {
     pub sets: Option<Sets>,
     /// The file below a row.
     pub rebuilt: Option<Rebuilt>,
+    /// What the scenario shows beside the cluster, the most important first.
+    pub panels: Vec<Panel>,
     /// The election timers that are running.
     pub timers: Vec<(ServerId, ElectionTimer)>,
     /// The nodes that a step of the story is about.
@@ -112,7 +118,12 @@ impl Scene {
             links: Vec::new(),
             waiting: view.servers.iter().find_map(waiting).filter(|_| group.is_none() && !is_crowd),
             logs: group.as_ref().map(|group| Logs::of(group, &names)),
-            sets: file.as_ref().filter(|_| topology == Topology::Column).map(Sets::of),
+            sets: file.as_ref().filter(|_| topology == Topology::Column).map(|file| Sets::of(file, view)),
+            panels: if is_crowd {
+                Vec::new()
+            } else {
+                Panel::all(session, view, before.map_or(&[], |one| &one.panels))
+            },
             rebuilt,
             timers: timers.filter(|_| !is_crowd).filter_map(|server| Some((server.id, server.timer?))).collect(),
             highlighted: Vec::new(),
@@ -161,6 +172,7 @@ impl Scene {
 
     /// Leaves out which server leads.
     pub fn hide_roles(&mut self) {
+        self.panels.retain(|panel| !panel.shows_roles());
         for card in self.cards.iter_mut().filter(|card| card.status == ServerStatus::Up) {
             (card.role, card.is_leader, card.is_notable) = ("", false, false);
         }

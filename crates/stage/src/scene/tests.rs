@@ -1,11 +1,11 @@
 use replicarium_engine::sim::{Span, ZoneId};
-use replicarium_engine::world::{Command, Placement};
+use replicarium_engine::world::{Command, Placement, ReadFrom};
 use replicarium_scenario::Scenario;
 
 use super::*;
 use crate::layout::{Adjustments, Input, Layout};
 
-fn at(slug: &str, milliseconds: u64) -> Session {
+pub(super) fn at(slug: &str, milliseconds: u64) -> Session {
     let scenario = Scenario::by_slug(slug).expect("a built-in scenario");
     let mut session = Session::new(scenario, scenario.seed);
     session.advance(session.start() + Span::from_millis(milliseconds));
@@ -14,6 +14,10 @@ fn at(slug: &str, milliseconds: u64) -> Session {
 
 fn full(session: &Session) -> Scene {
     Scene::of(session, &session.view(), Detail::FULL, None)
+}
+
+pub(super) fn story(session: &Session) -> Scene {
+    Scene::of(session, &session.view(), Detail::for_story(session), None)
 }
 
 fn roles(scene: &Scene) -> String {
@@ -146,4 +150,40 @@ fn a_client_is_linked_to_every_server_that_it_uses() {
     assert_eq!(used(""), "S1");
     assert_eq!(used("[[files]]\nname = \"b\"\ntext = \"b\"\ncopies = \"one server S3\""), "S1 S3");
     assert_eq!(used("[[clients]]\nread_from = \"any\""), "S1 S2 S3");
+}
+
+fn texts(card: &Card) -> Vec<&str> {
+    card.chips.iter().flat_map(|chip| &chip.values).filter_map(|value| value.text.as_deref()).collect()
+}
+
+#[test]
+fn a_card_shows_the_text_of_each_sibling_only_if_the_scenario_asks() {
+    assert_eq!(texts(&story(&at("quorum-cart", 590)).cards[0]), ["milk, eggs", "milk, bread"]);
+    assert_eq!(texts(&story(&at("gitlab-2017", 0)).cards[0]), ["Projects as of 17:20"]);
+    assert!(story(&at("quorum-overlap", 0)).cards.iter().all(|card| texts(card).is_empty()));
+}
+
+#[test]
+fn a_fast_clock_and_its_timestamp_are_shown() {
+    let scene = story(&at("quorum-skewed-clock", 450));
+    assert_eq!(scene.cards[0].notes, ["clock 5.45 s (5.00 s ahead)"]);
+    assert_eq!(scene.cards[1].notes, ["clock 0.45 s"]);
+    for card in &scene.cards {
+        assert!(card.chips[0].values[0].timestamp.as_ref().is_some_and(|at| at.starts_with("5.2")), "{card:?}");
+    }
+}
+
+#[test]
+fn brackets_vanish_while_another_operation_is_in_flight_or_has_failed() {
+    let mut session = at("quorum-overlap", 5_000);
+    let has_brackets = |session: &Session| story(session).sets != Some(Sets::default());
+    assert!(has_brackets(&session));
+    let file = session.file_name(FileId(0)).to_owned();
+    for server in session.view().servers.iter().skip(1) {
+        session.apply(Command::Crash { server: server.id }).expect("it runs");
+    }
+    session.apply(Command::Read { file, from: ReadFrom::Primary }).expect("a read");
+    assert!(!has_brackets(&session));
+    session.advance(session.now() + Span::from_millis(20_000));
+    assert!(session.view().operations.iter().all(|one| one.ended.is_some()) && !has_brackets(&session));
 }

@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use super::controls::ServerButton;
 use super::placed::data_box;
+use super::values;
 use crate::hue::hue_index;
 use crate::layout::{Node, Style};
 use crate::media::media_type;
@@ -196,7 +197,7 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
                 { button(props) }
             </div>
             if rows > 0 && !small.is_empty() { { minis(card, small, room) } }
-            { for named.iter().map(|one| chip(card.id, one, true)) }
+            { for named.iter().map(|one| chip(card.id, one, Some(room))) }
         </>
     }
 }
@@ -211,16 +212,18 @@ fn minis(card: &Card, chips: &[Chip], room: f64) -> Html {
     html! {
         <div class={classes!("minis", is_named.then_some("named"))}>
             if hidden + card.more > 0 && fitting > 1 { <span class="more">{ format!("+{}", hidden + card.more) }</span> }
-            { for chips[hidden..].iter().map(|one| chip(card.id, one, is_named)) }
+            { for chips[hidden..].iter().map(|one| chip(card.id, one, is_named.then_some(room))) }
         </div>
     }
 }
 
-fn chip(server: ServerId, chip: &Chip, is_named: bool) -> Html {
+/// A chip with its name has a `width`.
+fn chip(server: ServerId, chip: &Chip, width: Option<f64>) -> Html {
     let version = chip.versions.iter().map(|version| format!("v{version}")).collect::<Vec<_>>().join(", ");
     let state = if ["fresh", "behind"].contains(&chip.state) { "" } else { chip.state };
     let remark = chip.remark.as_deref().unwrap_or_default();
-    let label = [chip.name.as_str(), &version, state, remark].into_iter().filter(|part| !part.is_empty());
+    let said = values::description(chip);
+    let label = [chip.name.as_str(), &version, state, remark, &said].into_iter().filter(|part| !part.is_empty());
     let label = label.collect::<Vec<_>>().join(" ");
     let class = classes!(
         "copy",
@@ -240,7 +243,9 @@ fn chip(server: ServerId, chip: &Chip, is_named: bool) -> Html {
         <div {class} role="img" aria-label={label.clone()} title={label} data-testid={format!("copy-{server}-{}", chip.name)}
             data-file={(chip.kind != "instance").then(|| chip.file.0.to_string())} data-health={if state.is_empty() { "fresh" } else { state }}>
             if let Some(content) = chip.picture.clone() { <Thumbnail {content} /> }
-            if is_named {
+            if let Some(width) = width.filter(|_| !chip.values.is_empty()) {
+                { values::draw(chip, width) }
+            } else if width.is_some() {
                 <span class="name" dir="auto">{ chip.name.clone() }</span><i>{ chip.remark.clone().unwrap_or_else(|| state.to_owned()) }</i><b>{ version }</b>
             } else if chip.picture.is_none() {
                 <b>{ mark }</b>

@@ -5,10 +5,12 @@ mod brackets;
 mod card;
 mod controls;
 mod labels;
+mod panels;
 mod parts;
 pub mod placed;
 mod rebuilt;
 mod ring;
+mod values;
 
 use std::rc::Rc;
 
@@ -29,7 +31,8 @@ use crate::size::SizeObserver;
 pub use crate::words::text_width;
 
 /// The style sheets of the stage.
-pub const STYLES: [&str; 3] = [include_str!("stage.css"), include_str!("quorums.css"), crate::logs::STYLES];
+pub const STYLES: [&str; 3] =
+    [concat!(include_str!("stage.css"), include_str!("panels.css")), include_str!("quorums.css"), crate::logs::STYLES];
 
 /// A click this close to a message hits it.
 const REACH: f64 = 26.0;
@@ -106,6 +109,7 @@ impl Stage {
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
                     { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout, &scene.names)).unwrap_or_default() }
                     { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)).unwrap_or_default() }
+                    <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area)) }</div>
                     { waiting.unwrap_or_default() }
                     { controls.overlay.clone() }
                 </div>

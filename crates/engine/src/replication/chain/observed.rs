@@ -1,5 +1,7 @@
 //! The state of a chain member that observers can see.
 
+use core::ops::Range;
+
 use super::{Chain, Message};
 use crate::replication::{Copy, FileMap, Inquiry, Observed, Position, Rank, Station, Version, Wait, Waiting};
 use crate::sim::{FileId, ServerId, Time};
@@ -53,6 +55,15 @@ impl Observed for Chain {
 
     fn answers_reads(&self, now: Time) -> bool {
         self.may_answer_reads(now)
+    }
+
+    fn lease(&self) -> Option<Range<Time>> {
+        let length = self.identity.control.read_lease.filter(|_| self.route.reader == Some(self.identity.server))?;
+        Some(self.lease_until - length..self.lease_until)
+    }
+
+    fn window(&self) -> Option<usize> {
+        self.head.as_ref().map(|_| self.identity.settings.in_flight)
     }
 
     fn reader(&self) -> Option<ServerId> {

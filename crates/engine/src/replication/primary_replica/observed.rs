@@ -1,5 +1,7 @@
 //! The state of a primary–replica server that observers can see.
 
+use core::ops::Range;
+
 use super::peer::Peer;
 use super::{Message, PrimaryReplica};
 use crate::replication::{Copy, FileMap, Inquiry, Observed, Position, Rank, Version, Wait, Waiting};
@@ -51,6 +53,15 @@ impl Observed for PrimaryReplica {
 
     fn answers_reads(&self, now: Time) -> bool {
         self.may_answer_reads(now)
+    }
+
+    fn lease(&self) -> Option<Range<Time>> {
+        let length = self.identity.control.read_lease.filter(|_| self.is_primary())?;
+        Some(self.lease_until - length..self.lease_until)
+    }
+
+    fn window(&self) -> Option<usize> {
+        self.is_primary().then_some(self.identity.settings.window)
     }
 
     fn lines(&self) -> Vec<(&'static str, String)> {

@@ -32,8 +32,8 @@ pub use siblings::Siblings;
 use self::coordinator::Coordination;
 use super::{
     AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out,
-    Promises, Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Wait, WriteContext, WriteOrder,
-    counted,
+    Promises, Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Version, Wait, WriteContext,
+    WriteOrder, counted,
 };
 use crate::sim::{Durable as _, FileId, NodeId, OperationId, ServerId, Span, Time};
 use crate::text::listed;
@@ -323,6 +323,11 @@ impl Observed for Quorum {
 
     fn hints(&self, file: FileId) -> &[ServerId] {
         self.entries.all.get(&file).map_or(&[], |entry| &entry.hints)
+    }
+
+    fn timestamp(&self, file: FileId, version: Version) -> Option<Time> {
+        let entry = self.entries.all.get(&file).filter(|_| self.settings.conflicts == Conflicts::LastWriterWins)?;
+        entry.siblings.iter().find(|(copy, _)| copy.version == version).map(|(_, clock)| clock.timestamp)
     }
 
     fn lines(&self) -> Vec<(&'static str, String)> {

@@ -1,5 +1,6 @@
 //! Client interaction (§8, thesis §6): finding the leader, repeated requests, and linearizable reads.
 
+use core::ops::Range;
 use std::sync::Arc;
 
 use super::leadership::{Caller, Leadership, PendingRead, PendingWrite};
@@ -158,16 +159,20 @@ impl Raft {
 
     /// Whether the server answers a read as the leader without asking anyone.
     pub(super) fn reads_locally(&self, now: Time) -> bool {
-        let Some(leadership) = self.leadership().filter(|_| self.has_committed_in_term()) else { return false };
         match self.settings().read_mode {
             ReadMode::ReadIndex => false,
-            ReadMode::Local => true,
-            // Thesis §6.4.1: a majority that answered a round votes for nobody else for an election timeout.
-            ReadMode::Lease => {
-                let lease = Span::from_micros(self.settings().election_timeout_min.as_micros() * LEASE_PERCENT / 100);
-                let Round { number, began } = self.confirmed_round();
-                number > 0 && (began..began + lease).contains(&now) && !leadership.has_sent_timeout_now
-            }
+            ReadMode::Local => self.leadership().is_some() && self.has_committed_in_term(),
+            ReadMode::Lease => self.read_lease().is_some_and(|lease| lease.contains(&now)),
         }
+    }
+
+    /// The leader's lease. Thesis §6.4.1: a majority that answered a round votes for nobody else for an election timeout.
+    pub(super) fn read_lease(&self) -> Option<Range<Time>> {
+        let leadership = self
+            .leadership()
+            .filter(|_| self.settings().read_mode == ReadMode::Lease && self.has_committed_in_term())?;
+        let length = Span::from_micros(self.settings().election_timeout_min.as_micros() * LEASE_PERCENT / 100);
+        let Round { number, began } = self.confirmed_round();
+        (number > 0 && !leadership.has_sent_timeout_now).then(|| began..began + length)
     }
 }

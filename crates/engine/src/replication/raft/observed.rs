@@ -1,5 +1,7 @@
 //! What views and checks may see of a Raft server.
 
+use core::ops::Range;
+
 use super::{Entry, Message, Raft, Role, Rpc};
 use crate::replication::{
     ConsensusLog, ConsensusRole, ConsensusState, Copy, FileMap, Inquiry, Observed, Position, Rank, Version, Wait,
@@ -79,6 +81,10 @@ impl Observed for Raft {
 
     fn answers_reads(&self, now: Time) -> bool {
         self.reads_locally(now)
+    }
+
+    fn lease(&self) -> Option<Range<Time>> {
+        self.read_lease()
     }
 
     fn holds_back(&self, _: FileId) -> bool {

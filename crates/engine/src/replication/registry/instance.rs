@@ -1,5 +1,7 @@
 //! One member of a group, for any protocol.
 
+use core::ops::Range;
+
 use super::member::Member;
 use super::{Input, InstanceEffect, PeerMessage, Policy};
 use crate::replication::{
@@ -219,6 +221,21 @@ impl Instance {
     #[must_use]
     pub fn lines(&self) -> Vec<(&'static str, String)> {
         with_member!(self, member => member.state().map(Observed::lines).unwrap_or_default())
+    }
+
+    /// Its latest read lease by its own clock, while it runs.
+    pub(crate) fn lease(&self) -> Option<Range<Time>> {
+        with_member!(self, member => member.state().and_then(Observed::lease))
+    }
+
+    /// How many updates it may have in flight at once, while it takes the writes.
+    pub(crate) fn window(&self) -> Option<usize> {
+        with_member!(self, member => member.state().and_then(Observed::window))
+    }
+
+    /// The timestamp of its copy of a version, while it runs.
+    pub(crate) fn timestamp(&self, file: FileId, version: Version) -> Option<Time> {
+        with_member!(self, member => member.state().and_then(|state| state.timestamp(file, version)))
     }
 
     /// The writes that wait here, if any.

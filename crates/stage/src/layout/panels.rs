@@ -1,0 +1,51 @@
+//! The panels take a strip at the right or at the bottom, and the cluster gets the rest.
+
+use super::node::Input;
+use crate::geometry::Rect;
+
+const MARGIN: f64 = 6.0;
+/// The largest share of the stage's width or height that the strip takes.
+const WIDEST_SHARE: f64 = 0.46;
+const TALLEST_SHARE: f64 = 0.54;
+/// Below this scale their text can't be read.
+const SMALLEST_SCALE: f64 = 0.78;
+/// The room that the lab's cluster keeps for its zones and menus.
+const LAB_CLUSTER: (f64, f64) = (420.0, 340.0);
+
+/// The places of the panels and the size that is left for the cluster, in CSS pixels.
+pub(super) struct Split {
+    pub(super) panels: Vec<Rect>,
+    pub(super) cluster: (f64, f64),
+}
+
+/// Places as many of the first panels as stay readable.
+pub(super) fn split(input: &Input) -> Split {
+    let mut splits = (1..=input.panels.len()).rev().filter_map(|count| place(input, &input.panels[..count]));
+    splits.next().unwrap_or(Split { panels: Vec::new(), cluster: (input.width, input.height) })
+}
+
+fn place(input: &Input, sizes: &[(f64, f64)]) -> Option<Split> {
+    let Input { width, height, .. } = *input;
+    let widest = sizes.iter().map(|size| size.0).fold(0.0, f64::max);
+    let stacked: f64 = sizes.iter().map(|size| size.1 + MARGIN).sum();
+    let largest = (width / 1_000.0).min(height / 320.0).clamp(1.0, 2.2);
+    let kept = if input.is_lab { LAB_CLUSTER } else { (0.0, 0.0) };
+    let strip = ((width * WIDEST_SHARE).min(width - kept.0), (height * TALLEST_SHARE).min(height - kept.1));
+    let beside = ((strip.0 - MARGIN) / widest).min(height / stacked).min(largest);
+    let below = ((width - MARGIN) / widest).min(strip.1 / stacked).min(largest);
+    let is_beside = beside * if width > height * 1.6 { 1.15 } else { 0.9 } > below;
+    let scale = Some(if is_beside { beside } else { below }).filter(|scale| *scale >= SMALLEST_SCALE)?;
+    let (cluster, middle, mut y) = if is_beside {
+        let left = width - widest * scale - MARGIN;
+        ((left - MARGIN, height), left + widest * scale / 2.0, (height - (stacked - MARGIN) * scale) / 2.0)
+    } else {
+        let top = height - stacked * scale;
+        ((width, top), width / 2.0, top + MARGIN * scale / 2.0)
+    };
+    let rect = |size: &(f64, f64)| {
+        let rect = Rect { x: middle - size.0 * scale / 2.0, y, width: size.0 * scale, height: size.1 * scale };
+        y = rect.bottom() + MARGIN * scale;
+        rect
+    };
+    Some(Split { panels: sizes.iter().map(rect).collect(), cluster })
+}

@@ -1,0 +1,187 @@
+//! The panels beside the cluster, each with one mechanism that the scenario lists under `show`.
+
+mod hash_ring;
+#[cfg(test)]
+mod tests;
+
+use replicarium_engine::notation::Value;
+use replicarium_engine::replication::Version;
+use replicarium_engine::sim::{FileId, ServerId, Span};
+use replicarium_engine::world::{MAIN_GROUP, OperationKind, OperationView, OutcomeView, ServerStatus, View};
+use replicarium_scenario::StagePart;
+use replicarium_session::Session;
+
+pub use self::hash_ring::{HashRing, Holding, RingFile};
+use crate::words::short_name;
+
+/// So many of the last operations have their latency shown.
+pub(crate) const MOST_LATENCIES: usize = 12;
+
+/// A panel.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Panel {
+    /// The consistent-hash ring.
+    HashRing(HashRing),
+    /// The last operations, oldest first.
+    Latencies(Vec<Latency>),
+    /// The servers that serve reads under a lease, or did until it expired.
+    Leases(Vec<Lease>),
+    /// The fullest window; none while no server takes writes.
+    Window(Option<Window>),
+    /// The in-sync set.
+    InSync(InSync),
+}
+
+/// How long a client waited for an operation, or has been waiting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Latency {
+    pub kind: OperationKind,
+    pub span: Span,
+    /// `ok`, `pending` or `failed`.
+    pub state: &'static str,
+}
+
+/// A read lease, as its holder's clock measures it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Lease {
+    pub server: ServerId,
+    pub left: Span,
+    pub length: Span,
+}
+
+/// A server's updates in flight, and the writes that wait for room.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Window {
+    pub server: ServerId,
+    pub size: usize,
+    pub in_flight: Vec<Update>,
+    pub queued: Vec<Update>,
+}
+
+/// An update in a window. A queued one has no version yet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Update {
+    pub file: FileId,
+    pub name: String,
+    pub version: Option<Version>,
+}
+
+/// The servers of one group, inside and outside its in-sync set, each with whether it is running.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct InSync {
+    /// The file whose group this is, if that is not the group of all servers.
+    pub file: Option<String>,
+    pub inside: Vec<(ServerId, bool)>,
+    pub outside: Vec<(ServerId, bool)>,
+    /// How many servers a write needs, if more than one.
+    pub minimum: Option<usize>,
+}
+
+impl Panel {
+    /// The scenario's panels in its order, without those that its protocol and settings have no use for.
+    pub(super) fn all(session: &Session, view: &View, before: &[Self]) -> Vec<Self> {
+        let show = &session.presentation().show;
+        let parts = show.iter().enumerate().filter(|(index, part)| !show[..*index].contains(part));
+        let has_roles = session.description().roles().is_some();
+        let panel = |(_, part): (usize, &StagePart)| match part {
+            StagePart::HashRing => {
+                let before =
+                    before.iter().find_map(|one| if let Self::HashRing(ring) = one { Some(ring) } else { None });
+                Some(Self::HashRing(HashRing::of(session, view, before)))
+            }
+            StagePart::Latencies => Some(Self::Latencies(latencies(session, view))),
+            StagePart::Lease if has_roles => Some(Self::Leases(leases(session, view))),
+            StagePart::Window if session.description().roles().is_some_and(|roles| roles.is_appointed) => {
+                Some(Self::Window(window(session, view)))
+            }
+            StagePart::InSyncSet if has_roles => Some(Self::InSync(in_sync(view))),
+            _ => None,
+        };
+        parts.filter_map(panel).collect()
+    }
+
+    /// Its width and height before it is scaled.
+    #[must_use]
+    pub fn size(&self) -> (f64, f64) {
+        match self {
+            Self::HashRing(_) => (350.0, 256.0),
+            Self::Latencies(_) => (290.0, 100.0),
+            Self::Window(_) => (290.0, 92.0),
+            Self::Leases(_) | Self::InSync(_) => (290.0, 72.0),
+        }
+    }
+
+    /// Whether it gives away which server leads.
+    pub(super) fn shows_roles(&self) -> bool {
+        matches!(self, Self::Leases(_) | Self::Window(_))
+    }
+}
+
+fn latencies(session: &Session, view: &View) -> Vec<Latency> {
+    let latency = |operation: &OperationView| Latency {
+        kind: operation.kind,
+        span: operation.ended.unwrap_or(view.now).since(operation.started),
+        state: match operation.outcome {
+            OutcomeView::Ok { .. } => "ok",
+            OutcomeView::Pending => "pending",
+            OutcomeView::Refused(_) | OutcomeView::Unknown => "failed",
+        },
+    };
+    // The writes of the initial files are no part of the story.
+    let shown = view.operations.iter().rev().filter(|operation| operation.started >= session.start());
+    // In a backlog all the newest operations are pending, and only the finished ones show how long it takes.
+    let mut pending = 0;
+    let shown = shown.filter(|operation| {
+        pending += usize::from(operation.ended.is_none());
+        operation.ended.is_some() || pending <= MOST_LATENCIES / 3
+    });
+    let mut all: Vec<Latency> = shown.take(MOST_LATENCIES).map(latency).collect();
+    all.reverse();
+    all
+}
+
+fn leases(session: &Session, view: &View) -> Vec<Lease> {
+    let lease = |server: ServerId| {
+        let lease = session.lease(server)?;
+        Some(Lease { server, left: lease.end.since(session.clock(server)?), length: lease.end.since(lease.start) })
+    };
+    view.servers.iter().filter_map(|server| lease(server.id)).collect()
+}
+
+fn window(session: &Session, view: &View) -> Option<Window> {
+    let windows = view.servers.iter().filter_map(|server| Some((server, session.window(server.id)?)));
+    let (server, window) =
+        windows.max_by_key(|(server, window)| (window.in_flight.len() + window.queued.len(), server.epoch))?;
+    let update = |file, version| Update { file, name: short_name(session.file_name(file)), version };
+    Some(Window {
+        server: server.id,
+        size: window.size,
+        in_flight: window.in_flight.iter().map(|(file, version)| update(*file, Some(*version))).collect(),
+        queued: window.queued.iter().map(|file| update(*file, None)).collect(),
+    })
+}
+
+/// The set of the group whose file was used last.
+fn in_sync(view: &View) -> InSync {
+    let file = view.operations.last().map(|operation| operation.file);
+    let copy = view.servers.iter().flat_map(|server| &server.copies).find(|copy| Some(copy.file) == file);
+    let group = copy.and_then(|copy| view.coordinator.groups.iter().find(|group| group.id == copy.group));
+    let group = group.filter(|group| group.id != MAIN_GROUP);
+    let members = group.map_or(&view.coordinator.in_sync, |group| &group.in_sync);
+    let servers = view.servers.iter().map(|server| (server.id, server.status == ServerStatus::Up));
+    let is_outside = |id: &ServerId| !members.contains(id) && group.is_none_or(|group| group.joining.contains(id));
+    InSync {
+        file: group.and(copy).map(|copy| short_name(&copy.name)),
+        inside: servers.clone().filter(|(id, _)| members.contains(id)).collect(),
+        outside: servers.filter(|(id, _)| is_outside(id)).collect(),
+        minimum: match view.policy.value("min_in_sync") {
+            Some(Value::Number(minimum @ 2..)) => Some(minimum),
+            _ => None,
+        },
+    }
+}

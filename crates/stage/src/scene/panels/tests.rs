@@ -1,0 +1,128 @@
+use replicarium_engine::sim::Content;
+use replicarium_engine::world::{Command, Placement};
+use replicarium_scenario::Scenario;
+
+use super::*;
+use crate::scene::tests::{at, story};
+
+fn panel(session: &Session) -> Panel {
+    story(session).panels.swap_remove(0)
+}
+
+fn ring(session: &Session) -> HashRing {
+    let Panel::HashRing(ring) = panel(session) else { panic!("no ring") };
+    ring
+}
+
+fn write(session: &mut Session, file: String, placement: Placement) {
+    session.apply(Command::Write { file, content: Content::new(b"text"), placement }).expect("a write");
+}
+
+fn run(text: &str) -> Session {
+    Session::new(&Scenario::parse("own.toml", &format!("version = 2\n{text}")).expect("it is valid").into(), 1)
+}
+
+#[test]
+fn the_ring_lists_the_servers_that_have_each_file() {
+    for slug in ["add-server", "ring-repair"] {
+        for milliseconds in [0, 400, 4_000] {
+            let session = at(slug, milliseconds);
+            let (view, ring) = (session.view(), ring(&session));
+            assert_eq!(ring.files.len(), view.ledger.rows.len());
+            for (file, server) in ring.files.iter().flat_map(|file| view.servers.iter().map(move |one| (file, one))) {
+                let is_listed =
+                    [Holding::Kept, Holding::Arrived].iter().any(|one| file.holders.contains(&(server.id, *one)));
+                assert_eq!(is_listed, server.copies.iter().any(|copy| copy.file == file.file), "{slug}: {file:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn only_the_copies_of_a_new_server_are_marked_as_moved() {
+    assert!(!ring(&at("add-server", 400)).files.iter().any(RingFile::has_changed));
+    let mut session = at("add-server", 4_000);
+    let moved = session.view().servers[5].copies.len();
+    let after = ring(&session);
+    assert_eq!((after.count(Holding::Arrived), after.count(Holding::Gone)), (moved, moved));
+    assert!(moved > 0 && after.added == [ServerId(6)]);
+    // Files that the new server has had from their first write did not move.
+    (0..12).for_each(|number| write(&mut session, format!("later-{number}"), Placement::Ring { factor: 2 }));
+    session.advance(session.now() + Span::from_millis(2_000));
+    assert!(session.view().servers[5].copies.len() > moved);
+    assert_eq!(ring(&session).count(Holding::Arrived), moved);
+}
+
+#[test]
+fn the_copies_of_a_killed_server_are_gone_and_then_replaced() {
+    let lost = at("ring-repair", 0).view().servers[1].copies.len();
+    let counts =
+        |milliseconds| [Holding::Gone, Holding::Arrived].map(|one| ring(&at("ring-repair", milliseconds)).count(one));
+    assert_eq!([counts(400), counts(5_000)], [[lost, 0], [lost, lost]]);
+}
+
+#[test]
+fn latencies_are_those_of_the_last_operations() {
+    assert_eq!(panel(&at("chain", 0)), Panel::Latencies(Vec::new()));
+    let session = at("slow-disk", 4_000);
+    let Panel::Latencies(all) = panel(&session) else { panic!("no latencies") };
+    let view = session.view();
+    let last = view.operations.last().expect("a write");
+    assert_eq!(all.last().map(|one| one.span), last.ended.map(|ended| ended.since(last.started)));
+    assert!(all[all.len() - 1].span > all[0].span + Span::from_millis(20), "{all:?}");
+}
+
+#[test]
+fn a_slow_clock_leaves_two_servers_with_a_lease() {
+    let holders = |milliseconds| {
+        let Panel::Leases(all) = panel(&at("skewed-lease", milliseconds)) else { panic!("no leases") };
+        all.iter().filter(|lease| lease.left > Span::ZERO).map(|lease| lease.server.0).collect::<Vec<_>>()
+    };
+    assert_eq!([holders(1_000), holders(2_400), holders(2_900)], [vec![1], vec![1, 2], vec![2]]);
+}
+
+#[test]
+fn chains_and_raft_show_their_leases_too() {
+    let chain = "protocol.name = \"chain\"\npolicy.read_lease = \"1 s\"";
+    for protocol in [chain, "protocol = { name = \"raft\", read_mode = \"lease\" }"] {
+        let mut session = run(&format!("show = [\"lease\"]\n{protocol}"));
+        session.advance(session.now() + Span::from_millis(1_500));
+        let Panel::Leases(all) = panel(&session) else { panic!("no leases") };
+        assert!(matches!(all[..], [lease] if Span::ZERO < lease.left && lease.left <= lease.length), "{all:?}");
+    }
+}
+
+#[test]
+fn a_window_holds_its_size_and_queues_the_rest() {
+    for protocol in ["window = 4", "name = \"chain\", in_flight = 4"] {
+        let mut session = run(&format!("show = [\"window\"]\nprotocol = {{ {protocol} }}"));
+        (0..6).for_each(|number| write(&mut session, format!("file-{number}"), Placement::EveryServer));
+        let (mut fullest, mut last) = ((0, 0), (0, 0));
+        for _ in 0..1_000 {
+            session.advance(session.now() + Span::from_millis(1));
+            let Panel::Window(Some(window)) = panel(&session) else { panic!("no window") };
+            last = (window.in_flight.len(), window.queued.len());
+            fullest = fullest.max(last);
+        }
+        assert_eq!([fullest, last], [(4, 2), (0, 0)], "{protocol}");
+    }
+}
+
+#[test]
+fn the_in_sync_set_shrinks_to_the_leader() {
+    let set = |slug, milliseconds| {
+        let Panel::InSync(set) = panel(&at(slug, milliseconds)) else { panic!("no set") };
+        (set.inside.iter().map(|(id, _)| id.0).collect::<Vec<_>>(), set.outside.len(), set.minimum)
+    };
+    assert_eq!(set("kafka-last-replica", 0), (vec![1, 2, 3], 0, None));
+    assert_eq!(set("kafka-last-replica", 1_700), (vec![1], 2, None));
+    assert_eq!(set("min-in-sync", 0).2, Some(2));
+}
+
+#[test]
+fn a_part_that_the_protocol_lacks_or_that_is_listed_twice_adds_no_panel() {
+    let session = run(
+        "show = [\"lease\", \"window\", \"in-sync set\", \"latencies\", \"latencies\"]\nprotocol.name = \"quorum\"",
+    );
+    assert_eq!(story(&session).panels, [Panel::Latencies(Vec::new())]);
+}

@@ -1,0 +1,68 @@
+//! The texts, timestamps and clocks on the cards, for a scenario that lists them under `show`.
+
+use replicarium_engine::replication::Version;
+use replicarium_engine::sim::{Content, FileId, ServerId, Time};
+use replicarium_engine::text::visible;
+use replicarium_scenario::StagePart;
+use replicarium_session::Session;
+
+use crate::words::seconds;
+
+/// Only so much of a text is kept, from its end, where writes usually differ.
+const TEXT_LIMIT_BYTES: usize = 120;
+
+/// A copy, or one of its siblings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Value {
+    pub version: Version,
+    /// Its lines, separated by commas. None unless it is a text.
+    pub text: Option<String>,
+    pub timestamp: Option<String>,
+}
+
+pub(super) fn is_shown(session: &Session, part: StagePart) -> bool {
+    session.presentation().show.contains(&part)
+}
+
+impl Value {
+    /// None if the scenario shows nothing of it besides its version.
+    pub(super) fn of(
+        session: &Session,
+        server: ServerId,
+        file: FileId,
+        version: Version,
+        content: Option<&Content>,
+    ) -> Option<Self> {
+        let text = content.filter(|_| is_shown(session, StagePart::Contents)).and_then(text);
+        let timestamp = is_shown(session, StagePart::Timestamps).then(|| session.timestamp(server, file, version));
+        let timestamp = timestamp.flatten().map(|at| since_start(session, at));
+        (text.is_some() || timestamp.is_some()).then_some(Self { version, text, timestamp })
+    }
+}
+
+fn text(content: &Content) -> Option<String> {
+    let whole = std::str::from_utf8(content.bytes()).ok()?;
+    let from = (whole.len().saturating_sub(TEXT_LIMIT_BYTES)..=whole.len()).find(|at| whole.is_char_boundary(*at))?;
+    let lines = whole[from..].lines().map(str::trim).filter(|line| !line.is_empty());
+    let text = lines.map(|line| visible(line).to_string()).collect::<Vec<_>>().join(", ");
+    Some(match from {
+        0 if text.is_empty() => "(empty)".to_owned(),
+        0 => text,
+        _ => format!("…{text}"),
+    })
+}
+
+/// A clock's reading on the scenario's time scale, on which the initial files were written before 0.
+fn since_start(session: &Session, reading: Time) -> String {
+    let start = session.start();
+    if reading < start { format!("−{}", seconds(start.since(reading))) } else { seconds(reading.since(start)) }
+}
+
+/// "clock 5.80 s (5.00 s ahead)", if the scenario shows clocks.
+pub(super) fn clock(session: &Session, server: ServerId) -> Option<String> {
+    let (reading, now) = (session.clock(server).filter(|_| is_shown(session, StagePart::Timestamps))?, session.now());
+    let (error, side) = if reading < now { (now.since(reading), "behind") } else { (reading.since(now), "ahead") };
+    let error = if error.as_micros() < 10_000 { String::new() } else { format!(" ({} {side})", seconds(error)) };
+    Some(format!("clock {}{error}", since_start(session, reading)))
+}
