@@ -51,7 +51,7 @@ export interface FigureEventMap {
 }
 
 /**
- * A live figure. Its attributes choose the run, the buttons, the caption, autoplay and the theme.
+ * A live figure. Its attributes choose the run, the buttons, the caption, autoplay, the theme and the height.
  * The attribute `history` adds the clients' operations and says whether they are linearizable.
  */
 export class ReplicariumFigure extends HTMLElement {
@@ -69,6 +69,10 @@ export class ReplicariumFigure extends HTMLElement {
   replay(): void;
   /** The link to the run as it is now, for the `link` attribute or `Session.fromLink`; undefined until it is ready. */
   currentLink(): string | undefined;
+  /** The caption and the cluster as they are now, without buttons. It rejects until the figure is ready. */
+  toSVG(): Promise<Blob>;
+  /** The same picture, with two pixels for each one on the page. */
+  toPNG(): Promise<Blob>;
 }
 
 declare global {

@@ -4,6 +4,7 @@ import { type CaptionTopic, ReplicariumFigure } from "replicarium/figure";
 const figure: ReplicariumFigure = document.createElement("replicarium-figure");
 figure.pause();
 export const link: string | undefined = figure.currentLink();
+export const pictures: Promise<Blob>[] = [figure.toSVG(), figure.toPNG()];
 figure.addEventListener("replicarium-caption", ({ detail }) => {
   const topic: CaptionTopic = detail.topic;
   console.log(topic, detail.text.length);

@@ -1,9 +1,12 @@
 // Defines <replicarium-figure>. All figures of a page share one download of the simulator. See docs/figure.md.
 
+import { cssHeight, unknownName } from "./attributes.js";
+import { followTheme } from "./theme.js";
+
 /** @typedef {typeof import("./program.js")} Program */
 
 const NAME = "replicarium-figure";
-const ATTRIBUTES = ["scenario", "link", "variation", "seed", "step", "buttons", "caption", "history", "autoplay", "loop", "theme", "site"];
+const ATTRIBUTES = ["scenario", "link", "variation", "seed", "step", "buttons", "caption", "history", "autoplay", "loop", "theme", "site", "height"];
 /** The attributes that any element may have. Those with a hyphen or a colon in their names are left alone too. */
 const GLOBAL =
   /^(class|id|style|title|lang|dir|hidden|role|tabindex|slot|part|inert|translate|draggable|nonce|popover|is|item.*|on.*)$|[^a-z]/;
@@ -72,6 +75,12 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   #step;
   /** The moves through the story that were asked for before the figure was there. @type {(number | boolean)[]} */
   #moves = [];
+  /** The unknown attributes that have had their warning. @type {Set<string>} */
+  #warned = new Set();
+  /** Holds the attribute `height`. The page's own CSS overrides it, as it does for an image. */
+  #heightSheet = new CSSStyleSheet();
+  /** @type {(() => void) | undefined} */
+  #stopFollowingTheme;
   #shadow = this.attachShadow({ mode: "open" });
   #observer = new IntersectionObserver((entries) => {
     this.#isVisible = entries[entries.length - 1].intersectionRatio >= 0.3;
@@ -88,7 +97,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
       sheet = new CSSStyleSheet();
       sheet.replaceSync(STYLES);
     }
-    this.#shadow.adoptedStyleSheets = [sheet];
+    this.#shadow.adoptedStyleSheets = [sheet, this.#heightSheet];
   }
 
   connectedCallback() {
@@ -109,9 +118,10 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
    * @param {string | null} after
    */
   attributeChangedCallback(name, before, after) {
+    const isResized = name === "height" && this.#applyHeight() && this.#figure;
     if (name === "step" && this.#figure && /^\s*[1-9]\d{0,8}\s*$/.test(after ?? "")) {
       this.step = Number(after);
-    } else if (this.isConnected && before !== after) {
+    } else if (this.isConnected && before !== after && !isResized) {
       void this.#show();
     }
   }
@@ -154,6 +164,38 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     return this.#figure?.link();
   }
 
+  /** @returns {Promise<Blob>} the caption and the cluster as they are now */
+  toSVG() {
+    return this.#picture("svg");
+  }
+
+  /** @returns {Promise<Blob>} the same picture, with two pixels for each one on the page */
+  toPNG() {
+    return this.#picture("png");
+  }
+
+  /**
+   * @param {"svg" | "png"} format
+   * @returns {Promise<Blob>}
+   */
+  async #picture(format) {
+    // The figure first draws what it has just been told, and its cards arrive where they are going.
+    await new Promise((resolve) => setTimeout(resolve));
+    if (!this.#figure) {
+      throw new Error("The figure has no picture yet. Wait for its replicarium-ready event.");
+    }
+    this.#shadow.getAnimations().forEach((animation) => animation instanceof CSSTransition && animation.finish());
+    return this.#figure.picture(format);
+  }
+
+  /** @returns {boolean} whether the attribute `height` is valid or absent */
+  #applyHeight() {
+    const value = this.getAttribute("height");
+    const height = value === null ? undefined : cssHeight(value);
+    this.#heightSheet.replaceSync(height ? `:host { height: ${height} }` : "");
+    return value === null || height !== undefined;
+  }
+
   /** @param {boolean} isPlaying */
   #setPlaying(isPlaying) {
     this.#isPlaying = this.#figure ? undefined : isPlaying;
@@ -174,6 +216,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   #stop() {
     this.#step = undefined;
     this.#start += 1;
+    this.#stopFollowingTheme?.();
     this.#figure?.unmount();
     this.#figure = undefined;
   }
@@ -194,8 +237,13 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
       this.#fail(program ? STOPPED : NOT_LOADED);
       return;
     }
+    if (!this.#applyHeight()) {
+      this.#fail(`The attribute height is “${this.getAttribute("height")}”, but it must be a number of pixels or a CSS length such as 30em.`);
+      return;
+    }
     const root = Object.assign(document.createElement("div"), { className: "root" });
     this.#shadow.replaceChildren(root);
+    this.#stopFollowingTheme = followTheme(this, root, () => this.#figure?.restyle());
     try {
       const toml = this.querySelector('script[type="application/toml"]')?.textContent ?? undefined;
       // Listeners run after the simulator has returned, so they may call it.
@@ -218,6 +266,10 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   /** @returns {[string, string][]} */
   #attributes() {
     const own = [...this.attributes].filter(({ name }) => !GLOBAL.test(name));
+    for (const { name } of own.filter(({ name }) => !ATTRIBUTES.includes(name) && !this.#warned.has(name))) {
+      this.#warned.add(name);
+      console.warn(unknownName("attribute", name, ATTRIBUTES), this);
+    }
     const site = ownSite();
     return Object.entries({ ...(site && { site }), ...Object.fromEntries(own.map(({ name, value }) => [name, value])) });
   }

@@ -1,5 +1,7 @@
 // A figure that fills an iframe. Its attributes are the parameters of the address, after `?` or `#`.
 
+import { unknownName } from "./attributes.js";
+
 /** No other parameter becomes an attribute: an address must not set event handlers, or send "Open" to another site. */
 const KNOWN = ["scenario", "link", "variation", "seed", "step", "buttons", "caption", "history", "autoplay", "loop", "theme"];
 const EVENTS = ["ready", "caption", "action", "step", "end", "error"];
@@ -13,9 +15,7 @@ function show() {
     } else if (KNOWN.includes(name)) {
       figure.setAttribute(name, value);
     } else {
-      const textContent = `This Replicarium figure can't be shown. There is no parameter “${name}”. The parameters are ${KNOWN.join(", ")} and toml.`;
-      document.body.replaceChildren(Object.assign(document.createElement("p"), { textContent, role: "alert" }));
-      return;
+      console.warn(unknownName("parameter", name, [...KNOWN, "toml"]));
     }
   }
   document.body.replaceChildren(figure);

@@ -20,5 +20,7 @@ export class Figure {
   moveStep(isForward: boolean): void;
   replay(): void;
   link(): string | undefined;
+  restyle(): void;
+  picture(format: "svg" | "png"): Promise<Blob>;
   unmount(): void;
 }

@@ -63,13 +63,28 @@ pub fn add(project: &Project) -> Result<()> {
     };
     write(&folder.join(renamed(WASM)), &wasm)?;
     write(&folder.join(renamed(BINDINGS)), &bindings)?;
+    let sources = project.root().join("static/figure");
     for name in FILES {
-        write(&folder.join(name), with_names(&project.root().join("static/figure").join(name))?.as_bytes())?;
+        let text = inline_imports(&with_names(&sources.join(name))?, |module| with_names(&sources.join(module)))?;
+        write(&folder.join(name), text.as_bytes())?;
     }
     let index = project.dist().join("index.html");
     let page = with_names(&index)?;
     ensure!(page.matches(UNKNOWN_SIZE).count() == 1, "the built page has no place for the simple view's size");
     write(&index, page.replace(UNKNOWN_SIZE, &wasm.len().to_string()).as_bytes())
+}
+
+/// Replaces each `import { … } from "./module.js";` by that module, which must not import anything itself. A script
+/// then needs no further request before it can fetch the program, and a cache can't mix two versions of its parts.
+fn inline_imports(script: &str, module: impl Fn(&str) -> Result<String>) -> Result<String> {
+    let inlined = |line: &str| {
+        let import = line.strip_prefix("import {").and_then(|rest| rest.trim_end().strip_suffix("\";"));
+        match import.and_then(|import| import.split_once("} from \"./")) {
+            Some((_, name)) => Ok(module(name)?.replace("\nexport ", "\n")),
+            None => Ok(line.to_owned()),
+        }
+    };
+    script.split_inclusive('\n').map(inlined).collect()
 }
 
 fn read(path: &Path) -> Result<Vec<u8>> {

@@ -67,6 +67,7 @@ pub enum Button {
     Speed,
     Undo,
     Replay,
+    Save,
     Open,
 }
 

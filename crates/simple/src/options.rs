@@ -10,7 +10,7 @@ use crate::action::Button;
 use crate::run::Run;
 use replicarium_stage::scene::Topology;
 
-const BUTTONS: [(&str, Button); 18] = [
+const BUTTONS: [(&str, Button); 19] = [
     ("write", Button::Write),
     ("read", Button::Read),
     ("add", Button::Add),
@@ -28,11 +28,10 @@ const BUTTONS: [(&str, Button); 18] = [
     ("speed", Button::Speed),
     ("undo", Button::Undo),
     ("replay", Button::Replay),
+    ("save", Button::Save),
     ("open", Button::Open),
 ];
 const USUAL_BUTTONS: &str = "write add kill steps play timeline replay open";
-const ATTRIBUTES: &str =
-    "scenario, link, variation, seed, step, buttons, caption, history, autoplay, loop, theme and site";
 
 /// Where a run comes from.
 #[derive(Clone, Debug, PartialEq)]
@@ -88,10 +87,6 @@ impl Options {
     /// # Errors
     /// A sentence that names the wrong attribute and what it may be.
     pub(crate) fn parse(attributes: &[(String, String)], toml: Option<&str>) -> Result<Self, String> {
-        let is_known = |name: &str| ATTRIBUTES.split([',', ' ']).any(|known| known == name && known != "and");
-        if let Some((name, _)) = attributes.iter().find(|(name, _)| !is_known(name)) {
-            return Err(format!("There is no attribute {}. The attributes are {ATTRIBUTES}.", quoted(name)));
-        }
         let get = |name: &str| attributes.iter().find(|(known, _)| known == name).map(|(_, value)| value.trim());
         let wrong = |name: &str, allowed: &str| {
             format!("The attribute {name} is {}, but it must be {allowed}.", quoted(get(name).unwrap_or_default()))
@@ -235,7 +230,6 @@ mod tests {
         let chain = ("scenario", "chain");
         for (attributes, expected) in [
             (&[("scenario", "three-copy")][..], "Did you mean “three-copies”?"),
-            (&[("scenaro", "chain")], "The attributes are scenario, link"),
             (&[], "exactly one of"),
             (&[chain, ("link", "r3.x")], "exactly one of"),
             (&[chain, ("theme", "blue")], "must be auto, light or dark"),

@@ -1,6 +1,6 @@
 //! What `static/figure/figure.js` and the front page's loader call. `static/figure/program.d.ts` has the types.
 
-use js_sys::{Array, Function};
+use js_sys::{Array, Function, Promise};
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::{AppHandle, Callback, Renderer};
@@ -9,7 +9,7 @@ use crate::options::Options;
 use crate::view::front::Front;
 use crate::view::player::{Message, Move, Notice, Player, Props};
 use crate::view::shared_run::SharedRun;
-use crate::view::style;
+use crate::view::{save, style};
 
 /// Has a JavaScript function called if the program panics. Nothing in it may be used after that.
 #[wasm_bindgen(js_name = onPanic)]
@@ -105,6 +105,19 @@ impl Figure {
     #[must_use]
     pub fn link(&self) -> Option<String> {
         self.run.read(|run| run.session().to_link())
+    }
+
+    /// Reads the page's colours and font again.
+    pub fn restyle(&self) {
+        self.app.send_message(Message::Resized);
+    }
+
+    /// The present picture as a blob. `format` is `svg` or `png`.
+    pub fn picture(&self, format: String) -> Promise {
+        let picture = self.run.picture();
+        wasm_bindgen_futures::future_to_promise(async move {
+            save::file(picture, &format).await.map(JsValue::from).map_err(|error| JsError::new(error).into())
+        })
     }
 
     /// Removes the figure.

@@ -6,6 +6,7 @@ use replicarium_engine::world::{Command, ServerStatus, ServerView};
 use crate::action::{Action, Button, MOST_SERVERS, is_service};
 use crate::run::Run;
 use crate::story::{Topic, live_copies};
+use crate::view::front::OPENING;
 use replicarium_stage::scene::Topology;
 use replicarium_stage::scene::rebuilt::Reading;
 
@@ -14,6 +15,8 @@ use replicarium_stage::scene::rebuilt::Reading;
 pub(crate) enum Step {
     Act(Action),
     Press(Button),
+    /// Two writes at once, by the button *Write*.
+    WriteTwice,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -158,6 +161,18 @@ impl Guide<'_> {
             .or_else(|| self.press(Button::Settings, "Change N, W or R."))
     }
 
+    /// The way back to the opening's update that waits for an ack, if an early failure has cut it short.
+    fn missed_ack(&self) -> Option<Suggestion> {
+        if self.run.session().scenario().slug != OPENING || self.run.narrator().has_shown_awaited_ack() {
+            None
+        } else if self.running().count() > 1 {
+            self.offer(Button::Write, Step::WriteTwice, "Write twice: the second update waits for an ack.")
+        } else {
+            self.offer(Button::Add, Step::Act(Action::AddServer), "Add a server, so that the primary has a replica.")
+                .filter(|_| self.run.view().servers.len() < MOST_SERVERS)
+        }
+    }
+
     fn next(&self) -> Option<Suggestion> {
         let (session, view) = (self.run.session(), self.run.view());
         let given = &session.commands()[..session.given()];
@@ -180,8 +195,8 @@ impl Guide<'_> {
         let picture = self.press(Button::Picture, "Drop a picture of your own on the page.");
         let has_forced = given.iter().any(|timed| matches!(timed.command, Command::ForceTimeout { .. }));
         let timeout = self.press(Button::Timeout, "Click a follower to make its timer expire.").filter(|_| !has_forced);
-        write
-            .filter(|_| is_first_fault && !given[last_fault..].iter().any(|timed| is_request(&timed.command)))
+        self.missed_ack()
+            .or(write.filter(|_| is_first_fault && !given[last_fault..].iter().any(|timed| is_request(&timed.command))))
             .or(timeout)
             .or(add.filter(|_| is_first_fault && is_short && can_add))
             .or(picture.filter(|_| is_first_fault && !has_picture && !is_service(view)))

@@ -2,6 +2,7 @@
 
 mod captions;
 mod claims;
+mod guide;
 mod names;
 mod quorums;
 mod steps;
@@ -66,6 +67,14 @@ impl Visit {
         self.note();
     }
 
+    fn follow(&mut self, step: Step) {
+        match step {
+            Step::Act(action) => self.act(action),
+            Step::WriteTwice => (0..2).for_each(|_| self.act(Action::Write)),
+            Step::Press(button) => panic!("{button:?} is no action:\n{}", self.transcript()),
+        }
+    }
+
     fn transcript(&self) -> String {
         self.captions.iter().map(|(second, text)| format!("{second:5.1} {text}")).collect::<Vec<_>>().join("\n")
     }
@@ -84,8 +93,8 @@ fn following_the_caption_shows_the_whole_subject_within_a_minute() {
         while visit.seconds < 60.0 {
             visit.frame();
             match suggest(&visit.run, &BUTTONS).map(|suggestion| suggestion.step) {
-                Some(Step::Act(action)) if visit.seconds >= due => {
-                    visit.act(action);
+                Some(step @ (Step::Act(_) | Step::WriteTwice)) if visit.seconds >= due => {
+                    visit.follow(step);
                     due = visit.seconds + 2.0;
                 }
                 Some(_) => {}
@@ -97,7 +106,7 @@ fn following_the_caption_shows_the_whole_subject_within_a_minute() {
             "notes.txt survives on S2 and S3.",
             "takes over as the primary",
             "sends an ack back",
-            "the next update",
+            "allows the next update",
         ];
         for words in subject {
             assert!(visit.has_seen(words), "{words:?} is missing after {patience} s:\n{}", visit.transcript());
@@ -222,7 +231,7 @@ fn is_possible(step: &Step, view: &View) -> bool {
             status(id).is_some_and(|status| status != ServerStatus::Up)
         }
         Step::Act(Action::AddServer) => view.servers.len() < MOST_SERVERS,
-        Step::Act(_) => view.servers.iter().any(|server| server.status == ServerStatus::Up),
+        Step::Act(_) | Step::WriteTwice => view.servers.iter().any(|server| server.status == ServerStatus::Up),
         Step::Press(_) => true,
     }
 }

@@ -15,7 +15,7 @@ use crate::shapes::{Palette, burst, shape};
 use crate::sprites::Sprites;
 
 /// With more messages than this their labels would cover each other.
-const MOST_LABELS: usize = 40;
+pub(crate) const MOST_LABELS: usize = 40;
 /// With more messages than this each is drawn smaller, by little at a time.
 const ROOMY: u32 = 48;
 /// The smallest size of a symbol, relative to its usual one.
@@ -216,41 +216,51 @@ impl Target {
         flight
     }
 
-    /// Draws the labels that have room; an earlier one has precedence over a later one.
     fn labels(&self, surface: &dyn Surface, labels: &[(Flight, Cow<'_, str>)]) {
         if labels.is_empty() {
             return;
         }
         let (context, size) = (&self.context, surface.symbol_size());
-        context.set_font(&format!("600 {:.0}px system-ui, sans-serif", 12.0 * size));
+        context.set_font(&format!("600 {:.0}px {}", 12.0 * size, self.palette.font));
         context.set_text_align("center");
         context.set_line_join("round");
         // A rim in the colour of the ground keeps a label readable where it crosses a line.
         context.set_line_width(3.5);
         context.set_stroke_style_str(&self.palette.panel);
-        let stage = Rect { x: 0.0, y: 0.0, width: surface.extent().width, height: surface.extent().height };
-        let mut taken: Vec<Rect> = Vec::new();
-        for (flight, text) in labels {
-            let width = context.measure_text(text).map_or(20.0, |metrics| metrics.width());
-            let place = flight.label_place(width / 2.0, size);
-            let opposite = Point { x: 2.0 * flight.at.x - place.x, y: 2.0 * (flight.at.y + 4.0) - place.y };
-            let areas = [place, opposite].map(|Point { x, y }| Rect {
-                x: x - width / 2.0,
-                y: y - 11.0 * size,
-                width,
-                height: 14.0 * size,
-            });
-            let is_free = |area: &Rect| {
-                area.kept_in(&stage) == *area
-                    && surface.has_room(area)
-                    && !taken.iter().any(|other| other.overlaps(area))
-            };
-            let Some(area) = areas.into_iter().find(is_free) else { continue };
-            taken.push(area);
-            let (x, y) = (area.centre().x, area.y + 11.0 * size);
+        let measure = |text: &str| context.measure_text(text).map_or(20.0, |metrics| metrics.width());
+        for (Point { x, y }, flight, text) in place_labels(surface, labels, &measure) {
             context.set_fill_style_str(if flight.doomed { &self.palette.lost } else { &self.palette.ink });
             context.stroke_text(text, x, y).ok();
             context.fill_text(text, x, y).ok();
         }
     }
+}
+
+/// The labels that have room, each with the centre of its baseline. An earlier one has precedence over a later one.
+pub(crate) fn place_labels<'a>(
+    surface: &dyn Surface,
+    labels: &'a [(Flight, Cow<'_, str>)],
+    measure: &dyn Fn(&str) -> f64,
+) -> Vec<(Point, &'a Flight, &'a str)> {
+    let (size, mut placed) = (surface.symbol_size(), Vec::new());
+    let stage = Rect { x: 0.0, y: 0.0, width: surface.extent().width, height: surface.extent().height };
+    let mut taken: Vec<Rect> = Vec::new();
+    for (flight, text) in labels {
+        let width = measure(text);
+        let place = flight.label_place(width / 2.0, size);
+        let opposite = Point { x: 2.0 * flight.at.x - place.x, y: 2.0 * (flight.at.y + 4.0) - place.y };
+        let areas = [place, opposite].map(|Point { x, y }| Rect {
+            x: x - width / 2.0,
+            y: y - 11.0 * size,
+            width,
+            height: 14.0 * size,
+        });
+        let is_free = |area: &Rect| {
+            area.kept_in(&stage) == *area && surface.has_room(area) && !taken.iter().any(|other| other.overlaps(area))
+        };
+        let Some(area) = areas.into_iter().find(is_free) else { continue };
+        taken.push(area);
+        placed.push((Point { x: area.centre().x, y: area.y + 11.0 * size }, flight, &**text));
+    }
+    placed
 }

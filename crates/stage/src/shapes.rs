@@ -6,6 +6,7 @@ use replicarium_engine::world::MessageKind;
 use web_sys::{CanvasRenderingContext2d, Element};
 
 use crate::hue::HUES;
+use crate::view::placed;
 
 /// The colours of the style sheet, read once and again when the theme changes.
 #[allow(missing_docs, reason = "each field is the custom property that `read` names")]
@@ -18,6 +19,8 @@ pub struct Palette {
     pub lost: String,
     pub gold: String,
     pub accent: String,
+    /// The font family.
+    pub font: String,
 }
 
 impl Palette {
@@ -25,7 +28,7 @@ impl Palette {
     #[must_use]
     pub fn read(element: &Element) -> Option<Self> {
         let style = web_sys::window()?.get_computed_style(element).ok()??;
-        let colour = |name: &str| style.get_property_value(name).unwrap_or_default().trim().to_owned();
+        let colour = |name: &str| colour_of(element, name).unwrap_or_default();
         Some(Self {
             files: HUES.map(colour),
             ink: colour("--ink"),
@@ -35,7 +38,35 @@ impl Palette {
             lost: colour("--lost"),
             gold: colour("--file-e"),
             accent: colour("--accent"),
+            font: style.get_property_value("font-family").ok()?,
         })
+    }
+}
+
+/// The colour in a custom property. The browser resolves it, because a canvas or a file can't read `light-dark()`.
+pub(crate) fn colour_of(element: &Element, property: &str) -> Option<String> {
+    // This property has no effect on HTML, and forced colours leave it alone.
+    placed::set(element, "flood-color", &format!("var({property})"));
+    let colour = web_sys::window()?.get_computed_style(element).ok()??.get_property_value("flood-color").ok();
+    placed::set(element, "flood-color", "");
+    colour
+}
+
+/// The SVG path of a message that was lost.
+pub const LOST_PATH: &str = "M0 -4V-10M0 4V10M-4 0H-10M4 0H10M-3 -3L-7 -7M3 3L7 7M-3 3L-7 7M3 -3L7 -7";
+
+/// The symbol of a message as an SVG path, for legends and saved pictures.
+#[must_use]
+pub const fn path(kind: MessageKind) -> &'static str {
+    match kind {
+        MessageKind::Update => "M-8 -8 L10 0 L-8 8 Z",
+        MessageKind::Ack | MessageKind::VoteGranted => "M-8 0 a8 8 0 1 0 16 0 a8 8 0 1 0 -16 0 M-3.5 0 L-1 3 L4 -2.5",
+        MessageKind::VoteRefused => "M-8 0 a8 8 0 1 0 16 0 a8 8 0 1 0 -16 0 M-3 -3 L3 3 M-3 3 L3 -3",
+        MessageKind::Heartbeat => "M-3 0 a3 3 0 1 0 6 0 a3 3 0 1 0 -6 0",
+        MessageKind::Election | MessageKind::VoteRequest => "M0 -10 L3 -3 L10 0 L3 3 L0 10 L-3 3 L-10 0 L-3 -3 Z",
+        MessageKind::FullCopy => "M-12 0h13v10h-13z M-7 -5h13v10h-13z M-2 -10h13v10h-13z",
+        MessageKind::Request | MessageKind::Answer => "M-6 -6h12v12h-12z",
+        MessageKind::Control => "M-5 0 a5 5 0 1 0 10 0 a5 5 0 1 0 -10 0",
     }
 }
 

@@ -4,11 +4,9 @@ use std::fmt::Write as _;
 
 use gloo::file::{Blob, ObjectUrl};
 use replicarium_engine::sim::Content;
-use wasm_bindgen::JsCast;
-use web_sys::{Event, HtmlAnchorElement, HtmlInputElement};
+pub(crate) use replicarium_stage::export::download as download_blob;
+use web_sys::{Event, HtmlInputElement};
 use yew::{Callback, TargetCast};
-
-use crate::browser::dom;
 
 /// The largest accepted file.
 pub(crate) const MAX_FILE_BYTES: u64 = 4 * 1024 * 1024;
@@ -87,21 +85,6 @@ pub(crate) fn object_url(name: &str, content: &Content) -> ObjectUrl {
 /// Downloads the content under this file name.
 pub(crate) fn download(name: &str, content: &Content) -> Option<()> {
     download_blob(name, Blob::new_with_options(content.bytes(), Some("application/octet-stream")))
-}
-
-/// Downloads a blob under this file name.
-pub(crate) fn download_blob(name: &str, blob: Blob) -> Option<()> {
-    let url = ObjectUrl::from(blob);
-    let document = dom::document()?;
-    let anchor: HtmlAnchorElement = document.create_element("a").ok()?.dyn_into().ok()?;
-    anchor.set_href(&url);
-    anchor.set_download(name);
-    document.body()?.append_child(&anchor).ok()?;
-    anchor.click();
-    anchor.remove();
-    // The browser reads the URL after this call returns, so keep it valid for a while.
-    gloo::timers::callback::Timeout::new(20_000, move || drop(url)).forget();
-    Some(())
 }
 
 /// The error message for a file that is too large.

@@ -8,11 +8,9 @@ pub(crate) mod folder;
 pub(crate) mod history;
 pub(crate) mod memory;
 pub(crate) mod outlet;
-pub(crate) mod picture;
 pub(crate) mod shelf;
 pub(crate) mod slice;
 pub(crate) mod tab;
 pub(crate) mod theme;
-pub(crate) mod vector;
 
 pub(crate) use replicarium_stage::size;

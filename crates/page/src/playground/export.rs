@@ -3,13 +3,13 @@
 use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::Content;
 use replicarium_report as report;
+use replicarium_stage::export::{Drawing, Surroundings};
 
 use super::Playground;
 use super::writing::Writing;
 use crate::act::{Act, Export};
-use crate::browser::{files, picture, vector};
+use crate::browser::files;
 use crate::spacetime::{SpaceTimeAct, View, export};
-use crate::stage::picture::messages;
 
 /// How long to wait for a view to be drawn after switching to it.
 const DRAWN_AFTER_MS: u32 = 120;
@@ -42,7 +42,9 @@ impl Playground {
             Export::Png(view) => match self.picture_of(view) {
                 Some(drawing) => {
                     let (act, name) = (self.act.clone(), format!("{slug}-{}.png", name(view)));
-                    picture::png(&drawing, move |blob| act.emit(Act::Exported(name, blob)));
+                    wasm_bindgen_futures::spawn_local(
+                        async move { act.emit(Act::Exported(name, drawing.to_png().await)) },
+                    );
                 }
                 None => self.cannot(view),
             },
@@ -69,13 +71,14 @@ impl Playground {
         self.notify(format!("The browser can't export the {}.", name(view)), true);
     }
 
-    fn picture_of(&self, view: View) -> Option<picture::Drawing> {
+    fn picture_of(&self, view: View) -> Option<Drawing> {
         match view {
-            View::Stage => {
-                let stage = self.stage.stage();
-                let messages = messages(self.scene.traffic(), &stage.surface(&self.scene.scene, &self.scene.live)?);
-                vector::drawing(&stage.element()?, &messages)
-            }
+            View::Stage => self.stage.stage().picture(
+                &self.scene.scene,
+                &self.scene.live,
+                self.scene.traffic(),
+                &Surroundings::default(),
+            ),
             View::SpaceTime => export::drawing(),
         }
     }

@@ -1,9 +1,9 @@
 //! Exports the diagram as a standalone SVG with embedded styles, in light colours regardless of the theme.
 
+use replicarium_stage::export::Drawing;
 use web_sys::XmlSerializer;
 
 use crate::browser::dom;
-use crate::browser::picture::Drawing;
 
 /// The diagram's styles, shared with the page.
 const STYLES: &str = include_str!("diagram.css");

@@ -3,6 +3,7 @@
 use replicarium_engine::replication::Description;
 use replicarium_engine::world::MessageKind;
 use replicarium_stage::scene::Topology;
+use replicarium_stage::shapes::{LOST_PATH, path};
 use yew::prelude::*;
 
 use crate::glossary::explained;
@@ -24,36 +25,17 @@ const LINE: &str = "M-12 0 H12";
 const CARD: &str = "M-11 -6 h22 v12 h-22 Z";
 
 const MESSAGES: [Entry; 10] = [
-    entry("l-update", "M-8 -8 L10 0 L-8 8 Z", "update"),
-    entry("l-ack", "M-8 0 a8 8 0 1 0 16 0 a8 8 0 1 0 -16 0 M-3.5 0 L-1 3 L4 -2.5", "ack"),
-    entry("l-refused", "M-8 0 a8 8 0 1 0 16 0 a8 8 0 1 0 -16 0 M-3 -3 L3 3 M-3 3 L3 -3", "refused vote"),
-    entry("l-beat", "M-3 0 a3 3 0 1 0 6 0 a3 3 0 1 0 -6 0", "heartbeat"),
-    entry("l-vote", "M0 -10 L3 -3 L10 0 L3 3 L0 10 L-3 3 L-10 0 L-3 -3 Z", "election"),
-    entry("l-copy", "M-12 0h13v10h-13z M-7 -5h13v10h-13z M-2 -10h13v10h-13z", "full copy"),
-    entry("l-ask", "M-6 -6h12v12h-12z", "request"),
-    entry("l-answer", "M-6 -6h12v12h-12z", "reply"),
-    entry("l-control", "M-5 0 a5 5 0 1 0 10 0 a5 5 0 1 0 -10 0", "other message"),
-    entry("l-lost", LOST, "lost, or about to be (red)"),
+    entry("l-update", path(MessageKind::Update), "update"),
+    entry("l-ack", path(MessageKind::Ack), "ack"),
+    entry("l-refused", path(MessageKind::VoteRefused), "refused vote"),
+    entry("l-beat", path(MessageKind::Heartbeat), "heartbeat"),
+    entry("l-vote", path(MessageKind::Election), "election"),
+    entry("l-copy", path(MessageKind::FullCopy), "full copy"),
+    entry("l-ask", path(MessageKind::Request), "request"),
+    entry("l-answer", path(MessageKind::Answer), "reply"),
+    entry("l-control", path(MessageKind::Control), "other message"),
+    entry("l-lost", LOST_PATH, "lost, or about to be (red)"),
 ];
-
-/// The shape of a message that was lost.
-pub(super) const LOST: &str = "M0 -4V-10M0 4V10M-4 0H-10M4 0H10M-3 -3L-7 -7M3 3L7 7M-3 3L-7 7M3 -3L7 -7";
-
-/// The SVG path of a message's shape.
-pub(super) fn shape(kind: MessageKind) -> &'static str {
-    let class = match kind {
-        MessageKind::Update => "l-update",
-        MessageKind::Ack | MessageKind::VoteGranted => "l-ack",
-        MessageKind::VoteRefused => "l-refused",
-        MessageKind::Heartbeat => "l-beat",
-        MessageKind::Election | MessageKind::VoteRequest => "l-vote",
-        MessageKind::FullCopy => "l-copy",
-        MessageKind::Request => "l-ask",
-        MessageKind::Answer => "l-answer",
-        MessageKind::Control => "l-control",
-    };
-    MESSAGES.iter().find(|entry| entry.class == class).map_or("", |entry| entry.path)
-}
 
 const SERVERS: [Entry; 5] = [
     entry("l-server", CARD, "running server"),
@@ -164,7 +146,7 @@ mod tests {
             MessageKind::FullCopy,
             MessageKind::Control,
         ] {
-            assert!(!shape(kind).is_empty(), "{kind:?}");
+            assert!(MESSAGES.iter().any(|entry| entry.path == path(kind)), "{kind:?}");
         }
     }
 

@@ -7,7 +7,6 @@ mod drag;
 pub(crate) mod handle;
 mod legend;
 mod menu;
-pub(crate) mod picture;
 mod popover;
 pub(crate) mod ripple;
 pub(crate) mod service;

@@ -51,6 +51,8 @@ pub(crate) struct Narrator {
     /// The kinds of event that were reported since the last fault, and aren't again.
     reported: Vec<Discriminant<EventKind>>,
     last_ack: Option<Time>,
+    /// Whether a beat has shown that an ack allows the next update.
+    has_shown_awaited_ack: bool,
     last_answerer: Option<ServerId>,
     /// The server of the last call that was served.
     last_server: Option<ServerId>,
@@ -79,6 +81,7 @@ impl Narrator {
             faults: 0,
             reported: Vec::new(),
             last_ack: None,
+            has_shown_awaited_ack: false,
             last_answerer: None,
             last_server: None,
             acknowledged: Vec::new(),
@@ -108,6 +111,10 @@ impl Narrator {
     /// Whether an operation that the caption follows is under way.
     pub(crate) fn is_following(&self) -> bool {
         self.operations.iter().any(|operation| operation.is_followed)
+    }
+
+    pub(crate) fn has_shown_awaited_ack(&self) -> bool {
+        self.has_shown_awaited_ack
     }
 
     pub(crate) fn has_elections(&self) -> bool {
@@ -159,6 +166,7 @@ impl Narrator {
     fn report(&mut self, beat: Beat, at: Time) {
         let beat = self.beat.merged(&beat).filter(|_| at == self.at).unwrap_or(beat);
         if at > self.at || beat.rank() >= self.beat.rank() {
+            self.has_shown_awaited_ack |= matches!(beat, Beat::Update { after_ack: true, .. });
             (self.beat, self.at) = (beat, at);
             self.number += 1;
         }

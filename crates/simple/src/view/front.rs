@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::dialog::Dialog;
 use super::lab_link::LabLink;
 use super::player::{Notice, Player};
+use super::save::Save;
 use super::shared_run::SharedRun;
 use super::{examples, share};
 use crate::action::Button;
@@ -176,6 +177,7 @@ impl Front {
                 let address = location().and_then(|location| location.href().ok()).unwrap_or_default();
                 let address = address.split('#').next().unwrap_or_default();
                 let content = self.run.read(|run| share::draw(run.session(), address));
+                let content = content.map(|content| html! { <>{ content }<Save run={self.run.clone()} /></> });
                 ("Share".to_owned(), "", content.unwrap_or_else(|| html! { <p>{ "There is no run to share." }</p> }))
             }
             Sheet::Warning(text) => ("Open the lab".to_owned(), "", html! { <p>{ text.clone() }</p> }),

@@ -10,6 +10,7 @@ mod history;
 mod lab_link;
 mod pictures;
 pub(crate) mod player;
+pub(crate) mod save;
 mod share;
 pub(crate) mod shared_run;
 pub mod style;

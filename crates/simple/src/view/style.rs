@@ -4,7 +4,7 @@ use replicarium_stage::{history, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
-const STYLES: [&str; 7] = [
+const STYLES: [&str; 9] = [
     include_str!("player.css"),
     view::STYLES[0],
     view::STYLES[1],
@@ -12,6 +12,8 @@ const STYLES: [&str; 7] = [
     include_str!("front.css"),
     include_str!("steps.css"),
     history::STYLES,
+    include_str!("save.css"),
+    include_str!("variables.css"),
 ];
 
 thread_local! {

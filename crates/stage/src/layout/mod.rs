@@ -22,7 +22,7 @@ use replicarium_engine::sim::{NodeId, ServerId};
 use self::arrangements::Metrics;
 pub(crate) use self::column::BRACKETS_WIDTH;
 pub use self::node::{Adjustments, Input, MOST_BOXES, Node, Style, number};
-pub(crate) use self::ring::LOG_TEXT_HEIGHT;
+pub(crate) use self::ring::{Side, WIDE_LOGS, log_text_height};
 pub use self::zones::Area;
 use crate::geometry::{Point, Rect, Way};
 use crate::scene::Topology;
@@ -61,6 +61,8 @@ pub struct Layout {
     pub panels: Vec<Rect>,
     /// The part of the stage that the panels leave to the cluster.
     room: Rect,
+    /// The places of the buttons of a ring.
+    pub(crate) buttons: Vec<(NodeId, Side, Rect)>,
     routing: Routing,
     /// By the places of their two ends in `nodes`. Each is routed when it is first needed.
     ways: Vec<OnceCell<Box<Way>>>,
@@ -130,6 +132,9 @@ impl Layout {
                 let panels: Vec<Rect> = layout.logs.into_iter().chain(layout.file_text).collect();
                 layout.areas = zones::around(input, &layout.nodes, &panels, bounds);
             }
+        }
+        if routing == Routing::Ring {
+            layout.buttons = ring::buttons(&layout);
         }
         layout.forget_ways();
         Some(layout)

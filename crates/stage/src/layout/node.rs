@@ -54,7 +54,7 @@ pub struct Node {
     pub style: Style,
 }
 
-/// What a user changed by hand. The layout follows it as far as there is room.
+/// What a view asks for, or its user changed by hand. The layout follows it as far as there is room.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Adjustments {
     /// The order of the zones; any others follow.
@@ -63,6 +63,8 @@ pub struct Adjustments {
     pub offsets: Vec<(ServerId, Point)>,
     /// Whether a crowd is a heat map, if the user chose.
     pub heat_map: Option<bool>,
+    /// Each card has room for at least so many copies, so that it keeps its size and place while they arrive.
+    pub reserved_copies: usize,
 }
 
 impl Adjustments {
@@ -118,7 +120,11 @@ impl Input {
     #[must_use]
     pub fn of(scene: &Scene, (width, height): (f64, f64), adjustments: &Adjustments) -> Self {
         let zones = adjustments.order(scene);
-        let all = scene.cards.iter().map(|card| Server { id: card.id, zone: card.zone, copies: card.chips.len() });
+        let all = scene.cards.iter().map(|card| Server {
+            id: card.id,
+            zone: card.zone,
+            copies: card.chips.len().max(adjustments.reserved_copies),
+        });
         let servers = if zones.is_empty() || !scene.topology.groups_zones() {
             // The members of a chain take its places in their order; any other server keeps its own.
             let mut members = scene.chain.iter().filter_map(|id| all.clone().find(|server| server.id == *id));
@@ -152,6 +158,11 @@ impl Input {
     /// The width of a client's box, which grows by up to a half for a long name.
     pub(super) fn client_width(&self, usual: f64) -> f64 {
         (self.client_name_width * 1.1 + 10.0).clamp(usual, usual * 1.5).round()
+    }
+
+    /// The same input, with the server in the middle that an earlier one had.
+    pub(crate) fn with_hub_of(self, earlier: &Self) -> Self {
+        Self { hub: earlier.hub, ..self }
     }
 
     /// The room that a server needs above it for the name of its zone.

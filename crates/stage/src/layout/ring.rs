@@ -4,17 +4,35 @@ use std::f64::consts::TAU;
 
 use replicarium_engine::sim::NodeId;
 
-use super::node::{Input, Node, Style};
+use super::Layout;
+use super::node::{Input, Node, Style, number};
 use crate::geometry::{Point, Rect, Way};
 
 /// The room below the lowest circle, into which its button hangs.
 const BUTTON_OVERHANG: f64 = 18.0;
-/// The heading and the caption of the logs.
-pub(crate) const LOG_TEXT_HEIGHT: f64 = 44.0;
+/// The heading of the logs, and their caption in two lines or in one.
+const LOG_TEXT_HEIGHTS: (f64, f64) = (44.0, 31.0);
+/// Logs of this width have room for their caption in one line.
+pub(crate) const WIDE_LOGS: f64 = 230.0;
+/// On a narrower stage the logs would squeeze the ring, so they go below it if the stage has this height.
+const NARROW: (f64, f64) = (440.0, 270.0);
 /// A circle from this size on has room for the bigger type.
 const ROOMY: f64 = 84.0;
 /// Between smaller circles the names of their zones don't fit.
 const LEGIBLE: f64 = 36.0;
+
+/// Where a server's button is attached to its circle.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Side {
+    Below,
+    Above,
+    Right,
+}
+
+/// The height of the heading and the caption of logs with this width.
+pub(crate) fn log_text_height(width: f64) -> f64 {
+    if width < WIDE_LOGS { LOG_TEXT_HEIGHTS.0 } else { LOG_TEXT_HEIGHTS.1 }
+}
 
 /// The nodes, and the place of the logs; none if there is no room for the names of the zones.
 pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Rect)> {
@@ -25,7 +43,9 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Rect)> 
     // An odd ring has no server at its lowest point.
     let lowest = -(TAU * (count / 2.0).floor() / count).cos();
     let upright = (area.height - diameter - BUTTON_OVERHANG - area.height * 0.04) / (1.0 + lowest).max(1.5);
-    let across = ((area.width - diameter) / 2.0 - 2.0).min(upright * 1.45);
+    // Above its logs a small ring is short of height, so it spreads sideways.
+    let flatness = if area.width < bounds.width || diameter >= ROOMY { 1.45 } else { 2.0 };
+    let across = ((area.width - diameter) / 2.0 - 4.0).min(upright * flatness);
     let upright = upright.min(across * 1.3);
     let top = (area.height - upright * (1.0 + lowest) - diameter - BUTTON_OVERHANG) / 2.0;
     let servers = input.servers.iter().zip(0_u16..).map(|(server, place)| {
@@ -40,24 +60,57 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Rect)> 
         rect: Rect { x, y: 0.0, width, height },
         style,
     });
-    let has_room = input.zones.is_empty() || (diameter >= LEGIBLE && logs.height >= count * 16.0 + LOG_TEXT_HEIGHT);
+    let has_room =
+        input.zones.is_empty() || (diameter >= LEGIBLE && logs.height >= count * 16.0 + log_text_height(logs.width));
     has_room.then(|| (servers.chain(clients).collect(), logs))
 }
 
 fn areas(servers: f64, bounds: Rect) -> (Rect, Rect) {
-    if bounds.width > bounds.height * 1.15 {
+    let is_narrow = bounds.width < NARROW.0 && bounds.height >= NARROW.1;
+    if bounds.width > bounds.height * 1.15 && !is_narrow {
         let width = (bounds.width * 0.39).min(480.0);
         let ring_width = (bounds.width - width - 6.0).min(bounds.height * 1.6);
         let gap = ((bounds.width - width - ring_width) / 2.0).clamp(6.0, 40.0);
         let x = (bounds.width - width - ring_width - gap) / 2.0;
-        let height = (servers * 38.0 + LOG_TEXT_HEIGHT).min(bounds.height);
+        let height = (servers * 38.0 + log_text_height(width)).min(bounds.height);
         let logs = Rect { x: x + ring_width + gap, y: (bounds.height - height) / 2.0, width, height };
         (Rect { x, width: ring_width, ..bounds }, logs)
     } else {
-        let height = (servers * 24.0 + LOG_TEXT_HEIGHT).min(bounds.height * 0.45);
+        let text = log_text_height(bounds.width);
+        let row = ((bounds.height * 0.36 - text) / servers).clamp(16.0, 24.0);
+        let height = (servers * row + text).min(bounds.height * 0.45);
         let logs = Rect { y: bounds.height - height, height, ..bounds };
         (Rect { height: logs.y, ..bounds }, logs)
     }
+}
+
+/// The side and the place of each server's button, as `stage.css` draws it. Small circles have their buttons outside the
+/// ring where there is room, so that they cover no links.
+pub(super) fn buttons(layout: &Layout) -> Vec<(NodeId, Side, Rect)> {
+    let servers = || layout.nodes.iter().filter(|node| matches!(node.id, NodeId::Server(_)));
+    let middle = servers().map(|node| node.rect.y).sum::<f64>() / number(servers().count());
+    let place = |node: &Node, side| {
+        let (rect, (width, height, overlap)) =
+            (node.rect, if node.style.is_roomy() { (66.0, 28.0, 14.0) } else { (52.0, 24.0, 9.0) });
+        let (x, y) = match side {
+            Side::Below => (rect.centre().x - width / 2.0, rect.bottom() - overlap),
+            Side::Above => (rect.centre().x - width / 2.0, rect.y + overlap - height),
+            Side::Right => (rect.right() - 4.0, rect.y),
+        };
+        (node.id, side, Rect { x, y, width, height })
+    };
+    let mut buttons: Vec<_> = servers().map(|node| place(node, Side::Below)).collect();
+    for (index, node) in servers().enumerate().filter(|(_, node)| node.rect.y < middle && !node.style.is_roomy()) {
+        let is_free = |(_, _, area): &(NodeId, Side, Rect)| {
+            let other_buttons = buttons.iter().filter(|(id, ..)| *id != node.id).map(|(.., rect)| *rect);
+            let mut others = layout.taken().filter(|rect| *rect != node.rect).chain(other_buttons);
+            area.y >= 0.0 && area.right() <= layout.bounds.right() && !others.any(|other| other.overlaps(area))
+        };
+        if let Some(button) = [Side::Above, Side::Right].map(|side| place(node, side)).into_iter().find(is_free) {
+            buttons[index] = button;
+        }
+    }
+    buttons
 }
 
 /// The straight line from rim to rim.

@@ -10,7 +10,7 @@ use super::controls::ServerButton;
 use super::placed::data_box;
 use super::values;
 use crate::hue::hue_index;
-use crate::layout::{Node, Style};
+use crate::layout::{Node, Side, Style};
 use crate::media::media_type;
 use crate::scene::{Card, Chip};
 use crate::words::text_width;
@@ -30,6 +30,7 @@ pub(super) struct Member {
     /// The votes that it has and needs, while it asks for them.
     pub(super) votes: Option<(usize, usize)>,
     pub(super) time_out: Option<Callback<ServerId>>,
+    pub(super) button_side: Side,
 }
 
 #[derive(PartialEq, Properties)]
@@ -62,6 +63,11 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         "server",
         size,
         member.as_ref().map(|_| "round"),
+        member.as_ref().filter(|_| props.button.is_some()).and_then(|member| match member.button_side {
+            Side::Below => None,
+            Side::Above => Some("button-above"),
+            Side::Right => Some("button-right"),
+        }),
         is_narrow.then_some("narrow"),
         (node.style == Style::Box && node.rect.height < 40.0).then_some("low"),
         (card.status != ServerStatus::Up).then_some("down"),
@@ -118,7 +124,7 @@ fn button(Props { card: Card { id, name, .. }, button, .. }: &Props) -> Option<H
     })
 }
 
-fn circle(props: &Props, Member { state, votes, time_out }: &Member) -> Html {
+fn circle(props: &Props, Member { state, votes, time_out, .. }: &Member) -> Html {
     let (id, label) = (props.card.id, format!("Force a timeout on {}", props.card.name));
     html! {
         <>

@@ -29,7 +29,8 @@ impl Surface for Labelled<'_> {
 
     /// A label that overlaps a card by a little is still readable; the card covers the rest.
     fn has_room(&self, label: &Rect) -> bool {
-        !self.layout.taken().any(|rect| rect.overlaps(&label.grown(-2.0)))
+        let buttons = self.layout.buttons.iter().map(|(.., rect)| *rect);
+        !self.layout.taken().chain(buttons).any(|rect| rect.overlaps(&label.grown(-2.0)))
     }
 
     fn label<'a>(&self, message: &'a MessageView) -> Cow<'a, str> {

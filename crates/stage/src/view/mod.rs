@@ -4,6 +4,7 @@
 mod brackets;
 mod card;
 mod controls;
+mod hover;
 mod labels;
 mod panels;
 mod parts;
@@ -20,13 +21,16 @@ use yew::prelude::*;
 
 use self::card::{Member, ServerCard};
 pub use self::controls::{Controls, Part, ServerButton};
+use self::hover::Hover;
 pub use self::labels::Labelled;
 use self::placed::{data_box, place_all, set};
+use crate::export::{self, Drawing, Surroundings};
 use crate::flight::Flight;
 use crate::geometry::Point;
-use crate::layout::{Adjustments, Input, Layout};
+use crate::layout::{Adjustments, Input, Layout, Side};
 use crate::painter::Painter;
 use crate::scene::{Card, Scene};
+use crate::shapes::Palette;
 use crate::size::SizeObserver;
 pub use crate::words::text_width;
 
@@ -48,6 +52,7 @@ pub struct Stage {
     watched: Option<SizeObserver>,
     layout: Option<(Input, Rc<Layout>)>,
     painter: Painter,
+    hover: Hover,
 }
 
 impl Stage {
@@ -62,7 +67,10 @@ impl Stage {
 
     /// Lays the scene out, if it needs another layout than before.
     pub fn prepare(&mut self, scene: &Scene, adjustments: &Adjustments) {
-        let input = Input::of(scene, self.size, adjustments);
+        let mut input = Input::of(scene, self.size, adjustments);
+        if let Some((earlier, _)) = self.layout.as_ref().filter(|_| self.hover.is_on_button()) {
+            input = input.with_hub_of(earlier);
+        }
         if self.size.0.min(self.size.1) < 1.0 {
             self.layout = None;
         } else if self.layout.as_ref().is_none_or(|(known, _)| *known != input) {
@@ -115,13 +123,19 @@ impl Stage {
                 </div>
             }
         });
-        html! { <div class="stage" data-testid="stage" ref={self.room.clone()}>{ drawing }</div> }
+        let hover = controls.button.map(|_| self.hover.listener());
+        html! {
+            <div class="stage" data-testid="stage" ref={self.room.clone()} onpointerover={hover.clone()} onpointerout={hover}>
+                { drawing }
+            </div>
+        }
     }
 
-    /// Puts the cards in their places. `resized` is called whenever the stage gets another size.
+    /// Puts the cards in their places. `resized` is called whenever the stage may need another layout.
     pub fn rendered(&mut self, scene: &Scene, resized: &Callback<()>) {
         let Some(room) = self.element() else { return };
         if self.watched.as_ref().is_none_or(|watched| !watched.is(&room)) {
+            self.hover.left = resized.clone();
             let resized = resized.clone();
             // Not at once: a change of the layout inside the observer's callback would be reported as a loop.
             let later = move || {
@@ -163,6 +177,20 @@ impl Stage {
         Some(Labelled { layout: self.layout()?, scene, view })
     }
 
+    /// A picture of the stage as it is on screen, to be saved.
+    #[must_use]
+    pub fn picture(
+        &self,
+        scene: &Scene,
+        view: &View,
+        traffic: Traffic<'_>,
+        surroundings: &Surroundings<'_>,
+    ) -> Option<Drawing> {
+        let room = self.element()?;
+        let messages = export::messages(traffic, &self.surface(scene, view)?, &Palette::read(&room)?)?;
+        export::drawing(&room, &messages, surroundings)
+    }
+
     /// Draws the messages and the election timers as they are now.
     pub fn paint(&mut self, scene: &Scene, view: &View, traffic: Traffic<'_>) {
         let (Some(canvas), Some((_, layout))) = (self.canvas.cast(), &self.layout) else { return };
@@ -181,6 +209,11 @@ fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) ->
             state: row.map_or_else(|| card.role.to_owned(), |row| row.state.clone()),
             votes: row.and_then(|row| row.votes),
             time_out: controls.time_out.clone().filter(|_| row.is_some_and(|row| row.can_time_out)),
+            button_side: layout
+                .buttons
+                .iter()
+                .find(|(one, ..)| *one == node.id)
+                .map_or(Side::Below, |(_, side, _)| *side),
         }
     });
     let (button, menu) = (controls.button.and_then(|button| button(id)), controls.menu(Part::Node(id.into())));

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::placed::{data_box, set};
 use crate::flight::ratio;
 use crate::geometry::Rect;
-use crate::layout::LOG_TEXT_HEIGHT;
+use crate::layout::{WIDE_LOGS, log_text_height};
 use crate::logs::Logs;
 use crate::scene::Scene;
 use crate::words::text_width;
@@ -31,7 +31,7 @@ fn entries_width(logs: &Logs, area: Rect) -> f64 {
 /// The height of a row of the logs, and the width of an entry.
 fn cell(logs: &Logs, area: Rect) -> (f64, f64) {
     let rows = f64::from(u16::try_from(logs.rows.len().max(1)).unwrap_or(u16::MAX));
-    let height = ((area.height - LOG_TEXT_HEIGHT) / rows).floor().max(12.0);
+    let height = ((area.height - log_text_height(area.width)) / rows).floor().max(12.0);
     let width = (entries_width(logs, area) / 8.0).clamp(22.0, 44.0).floor();
     (height.min(width + 2.0), width)
 }
@@ -39,7 +39,8 @@ fn cell(logs: &Logs, area: Rect) -> (f64, f64) {
 pub(super) fn logs(logs: &Logs, area: Rect) -> Html {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a small count")]
     let columns = (entries_width(logs, area) / cell(logs, area).1).max(1.0) as usize;
-    html! { <div class="ring-logs" data-box={data_box(area)}>{ logs.table(columns) }</div> }
+    let class = classes!("ring-logs", (area.width >= WIDE_LOGS).then_some("wide"));
+    html! { <div {class} data-box={data_box(area)}>{ logs.table(columns) }</div> }
 }
 
 pub(super) fn size_logs(room: &Element, logs: &Logs, area: Rect) {

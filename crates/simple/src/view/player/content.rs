@@ -2,6 +2,7 @@
 
 use replicarium_engine::check::Verdict;
 use replicarium_engine::sim::ServerId;
+use replicarium_stage::layout::Adjustments;
 use replicarium_stage::view as stage;
 use yew::prelude::*;
 
@@ -13,6 +14,7 @@ use crate::options::Captions;
 use crate::run::Run;
 use crate::story::Tone;
 use crate::suggestion::{Step, Suggestion};
+use crate::view::front::OPENING;
 use crate::view::{caption, history};
 
 impl Player {
@@ -115,4 +117,10 @@ impl Player {
             </p>
         }
     }
+}
+
+/// The front page's cards have room for every file, so that their buttons stay in place while copies arrive.
+pub(super) fn adjustments(run: &Run) -> Adjustments {
+    let is_opening = run.session().scenario().slug == OPENING;
+    Adjustments { reserved_copies: if is_opening { run.view().ledger.rows.len() } else { 0 }, ..Adjustments::default() }
 }

@@ -12,6 +12,7 @@ use crate::settings::Selector;
 use crate::suggestion::Step;
 use crate::tally::Tally;
 use crate::view::lab_link::LabLink;
+use crate::view::save::Save;
 
 /// The speeds, as factors of the usual one.
 pub(super) const SPEEDS: [(&str, f64); 3] = [("Slow", 0.5), ("Normal", 1.0), ("Fast", 4.0)];
@@ -39,7 +40,6 @@ impl Controls<'_> {
             let is_next = self.next == Some(&Step::Act(action.clone()));
             self.button(action.name(), label, is_next, move || Message::Act(action.clone()))
         };
-        let can_add = view.servers.len() < MOST_SERVERS && self.run.scene().topology != Topology::Pair;
         let is_playing = self.is_playing;
         let is_next = |button| self.next == Some(&Step::Press(button));
         let site = self.props.options.site.clone().filter(|_| has(Button::Open));
@@ -59,9 +59,12 @@ impl Controls<'_> {
                         { self.button("to-story", label, false, || Message::Story(Move::Return)) }
                     }
                     if has(Button::Settings) { { self.settings() } }
-                    if let Some((label, action)) = write { { act(label, action) } }
+                    if let Some((label, action)) = write { { if self.next == Some(&Step::WriteTwice) { self.write_twice() } else { act(label, action) } } }
                     if has(Button::Read) && !is_service(view) { { act(read, Action::Read) } }
-                    if has(Button::Add) && can_add { { act("Add a server", Action::AddServer) } }
+                    if has(Button::Add) && self.run.scene().topology != Topology::Pair {
+                        // The gap keeps the next button from sliding under the pointer.
+                        if view.servers.len() < MOST_SERVERS { { act("Add a server", Action::AddServer) } } else { <span class="button gap">{ "Add a server" }</span> }
+                    }
                     if has(Button::Split) && view.servers.len() > 1 {
                         if view.links.iter().any(|link| link.cut) { { act("Heal the network", Action::Heal) } } else { { act("Split the network", Action::Split) } }
                     }
@@ -76,8 +79,11 @@ impl Controls<'_> {
                     }
                     if has(Button::Timeline) { { self.timeline() } }
                     if has(Button::Speed) { { self.speed() } }
-                    if has(Button::Undo) && self.run.can_undo() { { self.button("undo", "Undo", false, || Message::Undo) } }
+                    if has(Button::Undo) {
+                        <button type="button" class="undo" data-testid="undo" disabled={!self.run.can_undo()} onclick={self.send.reform(|_| Message::Undo)}>{ "Undo" }</button>
+                    }
                     if has(Button::Replay) { { self.button("replay", "Start over", is_next(Button::Replay), || Message::Replay) } }
+                    if has(Button::Save) { <Save run={self.props.run.clone()} notify={self.send.reform(Message::Notice)} /> }
                     if site.is_some() {
                         <LabLink run={self.props.run.clone()} {site} warn={self.send.reform(Message::Notice)}>
                             { "Open" }<span class="unseen">{ " in the lab" }</span><span aria-hidden="true">{ " ↗" }</span>
@@ -97,6 +103,12 @@ impl Controls<'_> {
     ) -> Html {
         let onclick = self.send.reform(move |_| message());
         html! { <button type="button" class={classes!(id, is_next.then_some("next"))} data-testid={id} {onclick}>{ label }</button> }
+    }
+
+    fn write_twice(&self) -> Html {
+        let send = self.send.clone();
+        let onclick = move |_| (0..2).for_each(|_| send.emit(Message::Act(Action::Write)));
+        html! { <button type="button" class="write twice next" data-testid="write" {onclick}>{ "Write twice" }</button> }
     }
 
     fn picture(&self, is_next: bool) -> Html {

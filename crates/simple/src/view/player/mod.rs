@@ -3,6 +3,7 @@
 mod content;
 mod controls;
 mod opening;
+mod picture;
 mod step_controls;
 mod story;
 
@@ -14,7 +15,6 @@ use replicarium_scenario::Override;
 use replicarium_session::Opening;
 use replicarium_session::analysis::Explanation;
 use replicarium_stage::geometry::Point;
-use replicarium_stage::layout::Adjustments;
 use replicarium_stage::scene::Topology;
 use replicarium_stage::view::{Stage, placed};
 use wasm_bindgen::JsCast as _;
@@ -180,6 +180,7 @@ impl Component for Player {
             _listeners: listen(ctx),
         };
         ctx.props().run.replace(None);
+        picture::offer(ctx);
         player.open(ctx);
         player.refresh(ctx);
         player
@@ -416,7 +417,7 @@ impl Player {
             let link = ctx.link().clone();
             self.frame = Some(request_animation_frame(move |at_ms| link.send_message(Message::Frame(at_ms))));
         }
-        self.stage.prepare(run.scene(), &Adjustments::default());
+        self.stage.prepare(run.scene(), &content::adjustments(run));
         let suggestion = story.is_none().then(|| suggest(run, &options.buttons_for(run))).flatten();
         let caption = story.map_or_else(|| Some(run.caption().clone()), Walkthrough::caption);
         let (step, before) = (story.map(Walkthrough::index), self.drawn.as_ref());

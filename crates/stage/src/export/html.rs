@@ -3,59 +3,71 @@
 use std::fmt::Write as _;
 
 use wasm_bindgen::JsCast as _;
-use web_sys::{CanvasRenderingContext2d, DomRect, Element, HtmlCanvasElement, HtmlElement, HtmlImageElement, Node};
+use web_sys::{DomRect, Element, HtmlElement, HtmlImageElement, Node};
 
-use super::dom;
-use super::picture::{Drawing, standalone, style_of, with_background};
+use super::{Drawing, Surroundings, attribute, computed, escaped, paint, style_of, svg};
+use crate::geometry::Rect;
+use crate::shapes::colour_of;
 
-/// The stage as a drawing, with the SVG elements of `over` on top.
-pub(crate) fn drawing(stage: &Element, over: &str) -> Option<Drawing> {
-    let frame = stage.get_bounding_client_rect();
-    let scale = style_of(stage)?.get_property_value("--scale").ok()?.parse().unwrap_or(1.0);
-    let mut writer = Writer { origin: (frame.x(), frame.y()), scale, layers: <_>::default() };
-    writer.element(stage, 0)?;
-    let (width, height) = (frame.width().round(), frame.height().round());
-    let head = format!(
-        r#"<svg xmlns="http://www.w3.org/2000/svg" width="{width}" height="{height}" viewBox="0 0 {width} {height}">"#
+/// The stage and its surroundings as a drawing. The SVG elements of `messages` pass behind the cards.
+pub(crate) fn drawing(stage: &Element, messages: &str, surroundings: &Surroundings<'_>) -> Option<Drawing> {
+    let Surroundings { parts, omitted, margin } = *surroundings;
+    let bounds = |element: &Element| {
+        let rect = element.get_bounding_client_rect();
+        Rect { x: rect.x(), y: rect.y(), width: rect.width(), height: rect.height() }
+    };
+    let inner = Some(bounds(stage)).filter(|inner| inner.width > 0.0)?;
+    let frame = parts.iter().fold(inner, |frame, part| frame.union(&bounds(part))).grown(margin);
+    let mut writer = Writer { origin: (frame.x, frame.y), omitted, scale: 1.0, layers: <_>::default() };
+    for part in std::iter::once(stage).chain(parts) {
+        writer.scale = computed(&style_of(part)?, "--scale").parse().unwrap_or(1.0);
+        writer.element(part, 0, 1.0)?;
+    }
+    let (x, y) = (inner.x - frame.x, inner.y - frame.y);
+    write!(writer.layers[1], r#"<g transform="translate({x:.1} {y:.1})">{messages}</g>"#).ok()?;
+    let (width, height) = (frame.width.round(), frame.height.round());
+    let ground = attribute(&colour_of(stage, "--ground, var(--paper)")?);
+    let svg = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\" viewBox=\"0 0 {width:.0} {height:.0}\">\
+         <rect width=\"100%\" height=\"100%\" fill=\"{ground}\"/>{}</svg>\n",
+        writer.layers.concat()
     );
-    Some(Drawing { svg: with_background(&format!("{head}{}</svg>", writer.layers.concat()), over)?, width, height })
+    Some(Drawing { svg, width, height })
 }
 
-/// A text as it is written in XML.
-pub(crate) fn escaped(text: &str) -> String {
-    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
-    text.replace(|letter: char| letter.is_control(), " ")
-}
-
-struct Writer {
+struct Writer<'a> {
     origin: (f64, f64),
+    omitted: Option<&'a str>,
     /// The stage's own scale, which computed lengths don't include.
     scale: f64,
     /// The elements so far, by their `z-index`.
     layers: [String; 4],
 }
 
-impl Writer {
+impl Writer<'_> {
     fn place(&self, rect: &DomRect) -> String {
         let (x, y) = (rect.x() - self.origin.0, rect.y() - self.origin.1);
         format!(r#"x="{x:.1}" y="{y:.1}" width="{:.1}" height="{:.1}""#, rect.width(), rect.height())
     }
 
-    fn element(&mut self, element: &Element, layer: usize) -> Option<()> {
+    fn element(&mut self, element: &Element, layer: usize, opacity: f64) -> Option<()> {
         let (style, rect) = (style_of(element)?, element.get_bounding_client_rect());
-        let value = |name: &str| style.get_property_value(name).unwrap_or_default();
+        let value = |name: &str| computed(&style, name);
         if rect.width() == 0.0 && element.child_element_count() == 0
             || value("display") == "none"
             || value("clip-path") != "none"
+            || self.omitted.is_some_and(|omitted| element.matches(omitted) == Ok(true))
         {
             return Some(());
         }
         let layer = value("z-index").parse().unwrap_or(layer).min(self.layers.len() - 1);
-        let place = self.place(&rect);
+        let opacity = opacity * value("opacity").parse().unwrap_or(1.0);
+        let faded = if opacity < 1.0 { format!(r#" opacity="{opacity:.2}""#) } else { String::new() };
+        let place = self.place(&rect) + &faded;
         if !element.is_instance_of::<HtmlElement>() {
             let whole = format!("0 0 {:.1} {:.1}", rect.width() / self.scale, rect.height() / self.scale);
-            let (view_box, copy) = (element.get_attribute("viewBox").unwrap_or(whole), standalone(element)?);
-            let content = copy.split_once('>')?.1.strip_suffix("</svg>").unwrap_or_default();
+            let (view_box, mut content) = (element.get_attribute("viewBox").unwrap_or(whole), String::new());
+            svg::write_children(&mut content, element)?;
             return write!(
                 self.layers[layer],
                 r#"<svg {place} viewBox="{view_box}" preserveAspectRatio="none" overflow="visible">{content}</svg>"#
@@ -76,7 +88,7 @@ impl Writer {
             write!(self.layers[layer], r#"<rect {place} rx="{radius:.1}" {looks}/>"#).ok()?;
         }
         let font = format!(
-            "font:{} {:.1}px {};fill:{}",
+            r#"font-weight="{}" font-size="{:.1}" font-family="{}" fill="{}"{faded}"#,
             value("font-weight"),
             length("font-size").ok()?,
             value("font-family"),
@@ -84,7 +96,7 @@ impl Writer {
         );
         for child in std::iter::successors(element.first_child(), Node::next_sibling) {
             match child.dyn_ref::<Element>() {
-                Some(child) => self.element(child, layer)?,
+                Some(child) => self.element(child, layer, opacity)?,
                 None => self.text(&child, (value("overflow-x") != "visible").then_some(&rect), &font, layer)?,
             }
         }
@@ -93,7 +105,7 @@ impl Writer {
 
     /// Writes a text node line by line, without the characters that are outside `clip`.
     fn text(&mut self, node: &Node, clip: Option<&DomRect>, font: &str, layer: usize) -> Option<()> {
-        let range = dom::document()?.create_range().ok()?;
+        let range = node.owner_document()?.create_range().ok()?;
         let (mut lines, mut offset) = (Vec::<(DomRect, String)>::new(), 0);
         for letter in node.text_content()?.chars() {
             range.set_start(node, offset).ok()?;
@@ -101,6 +113,8 @@ impl Writer {
             range.set_end(node, offset).ok()?;
             let rect = range.get_bounding_client_rect();
             match lines.last_mut() {
+                // Collapsed white space takes no room.
+                _ if letter.is_whitespace() && rect.width() == 0.0 => {}
                 _ if clip
                     .is_some_and(|clip| rect.right() > clip.right() + 1.0 || rect.bottom() > clip.bottom() + 4.0) => {}
                 Some((first, line)) if (first.y() - rect.y()).abs() < first.height() / 2.0 => {
@@ -116,8 +130,7 @@ impl Writer {
             let (x, y) = (rect.x() - self.origin.0, rect.y() - self.origin.1 + rect.height() * 0.79);
             write!(
                 self.layers[layer],
-                r#"<text x="{x:.1}" y="{y:.1}" style="white-space:pre;{}">{}</text>"#,
-                escaped(font),
+                r#"<text x="{x:.1}" y="{y:.1}" xml:space="preserve" {font}>{}</text>"#,
                 escaped(&line)
             )
             .ok()?;
@@ -128,12 +141,7 @@ impl Writer {
 
 /// A picture as a PNG inside an address, twice as sharp as it is shown.
 fn data_url(image: &HtmlImageElement) -> Option<String> {
-    let canvas: HtmlCanvasElement = dom::document()?.create_element("canvas").ok()?.dyn_into().ok()?;
     let height = 2 * image.height().max(1);
     let width = (height.saturating_mul(image.natural_width()) / image.natural_height().max(1)).clamp(1, 4 * height);
-    canvas.set_width(width);
-    canvas.set_height(height);
-    let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.dyn_into().ok()?;
-    context.draw_image_with_html_image_element_and_dw_and_dh(image, 0.0, 0.0, width.into(), height.into()).ok()?;
-    canvas.to_data_url().ok()
+    paint(image, width.into(), height.into())?.to_data_url().ok()
 }

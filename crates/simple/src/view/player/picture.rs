@@ -1,0 +1,25 @@
+//! The player as a picture: its caption, stage and history, without the controls.
+
+use replicarium_stage::export::{Drawing, Surroundings};
+use yew::prelude::*;
+
+use super::Player;
+use crate::run::Run;
+
+const PARTS: [&str; 2] = [".caption", ".history-panel"];
+/// The suggestion names a button, which a picture doesn't have.
+const OMITTED: &str = "button, .button, [data-testid=suggestion]";
+const MARGIN: f64 = 12.0;
+
+/// Lets everything that shares the player's run take its picture.
+pub(super) fn offer(ctx: &Context<Player>) {
+    let player = ctx.link().clone();
+    ctx.props().run.set_exporter(Box::new(move |run| take(&*player.get_component()?, run)));
+}
+
+fn take(player: &Player, run: &Run) -> Option<Drawing> {
+    let root = player.stage.element()?.closest(".player").ok()??;
+    let parts: Vec<_> = PARTS.into_iter().filter_map(|part| root.query_selector(part).ok()?).collect();
+    let surroundings = Surroundings { parts: &parts, omitted: Some(OMITTED), margin: MARGIN };
+    player.stage.picture(run.scene(), run.view(), run.traffic(), &surroundings)
+}

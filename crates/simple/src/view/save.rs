@@ -1,0 +1,99 @@
+//! Saves the picture of a run as a file.
+
+use replicarium_stage::export::{Drawing, download};
+use wasm_bindgen::JsCast as _;
+use web_sys::{Blob, Element, HtmlElement};
+use yew::prelude::*;
+
+use super::shared_run::SharedRun;
+
+const NOT_DRAWN: &str = "There is no picture to save, because the figure isn't displayed.";
+const NO_PNG: &str = "The browser can't create the PNG. A content security policy must allow img-src blob:.";
+
+/// The file of a picture. `format` is `svg` or `png`.
+pub(crate) async fn file(picture: Option<Drawing>, format: &str) -> Result<Blob, &'static str> {
+    let picture = picture.ok_or(NOT_DRAWN)?;
+    if format == "svg" { Ok(picture.to_svg().into()) } else { picture.to_png().await.ok_or(NO_PNG) }
+}
+
+/// A button for each format. `done` gets the message to show.
+fn buttons(run: &SharedRun, done: &Callback<String>) -> Html {
+    let button = |(format, label): (&'static str, &'static str)| {
+        let (run, done) = (run.clone(), done.clone());
+        let onclick = Callback::from(move |_| {
+            let slug = run.read(|run| run.session().scenario().slug.clone()).unwrap_or_default();
+            let (name, picture, done) = (format!("{slug}.{format}"), run.picture(), done.clone());
+            wasm_bindgen_futures::spawn_local(async move {
+                done.emit(match file(picture, format).await.map(|blob| download(&name, blob.into())) {
+                    Ok(Some(())) => format!("Saved {name}."),
+                    Ok(None) => format!("The browser can't save {name}."),
+                    Err(error) => error.to_owned(),
+                });
+            });
+        });
+        html! { <button type="button" data-testid={format!("save-{format}")} {onclick}>{ label }</button> }
+    };
+    [("png", "Save as PNG"), ("svg", "Save as SVG")].into_iter().map(button).collect()
+}
+
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub(super) run: SharedRun,
+    /// Gets the message to show. With it, the formats are in a menu; without, they are a row of the Share dialog.
+    #[prop_or_default]
+    pub(super) notify: Option<Callback<String>>,
+}
+
+#[function_component]
+pub(super) fn Save(Props { run, notify }: &Props) -> Html {
+    let (toggle, is_open, outcome) = (use_node_ref(), use_state(|| false), use_state(String::new));
+    let Some(notify) = notify.clone() else {
+        let status = (*outcome).clone();
+        return html! {
+            <div class="save-row" role="group" aria-labelledby="save-label">
+                <p id="save-label">{ "A picture of this moment, with its caption" }</p>
+                { buttons(run, &Callback::from(move |text| outcome.set(text))) }
+                <span role="status">{ status }</span>
+            </div>
+        };
+    };
+    let close = {
+        let (toggle, is_open) = (toggle.clone(), is_open.clone());
+        Callback::from(move |()| {
+            is_open.set(false);
+            toggle.cast::<HtmlElement>().and_then(|toggle| toggle.focus().ok());
+        })
+    };
+    let onkeydown = {
+        let close = close.clone();
+        Callback::from(move |event: KeyboardEvent| {
+            if event.key() == "Escape" {
+                close.emit(());
+            }
+        })
+    };
+    let done = Callback::from(move |text| {
+        close.emit(());
+        notify.emit(text);
+    });
+    let onfocusout = {
+        let is_open = is_open.clone();
+        Callback::from(move |event: FocusEvent| {
+            let next =
+                event.related_target().and_then(|next| next.unchecked_into::<Element>().closest(".save").ok()?);
+            if next.is_none() {
+                is_open.set(false);
+            }
+        })
+    };
+    // Safari doesn't focus a clicked button, so the menu would close before the click.
+    let onmousedown = Callback::from(|event: MouseEvent| event.prevent_default());
+    let is_shown = *is_open;
+    html! {
+        <div class="save" {onkeydown} {onfocusout}>
+            <button type="button" data-testid="save" aria-expanded={is_shown.to_string()} ref={toggle}
+                onclick={move |_| is_open.set(!is_shown)}>{ "Save" }</button>
+            <div class="save-menu" hidden={!is_shown} {onmousedown}>{ buttons(run, &done) }</div>
+        </div>
+    }
+}

@@ -1,0 +1,80 @@
+//! In-flight messages as SVG, for exports. The page itself paints them on a canvas.
+
+use std::f64::consts::PI;
+use std::fmt::Write as _;
+
+use replicarium_engine::world::{MessageKind, Traffic};
+
+use super::{attribute, escaped};
+use crate::flight::Flight;
+use crate::hue::hue_index;
+use crate::painter::{MOST_LABELS, Painter, Surface, place_labels};
+use crate::shapes::{LOST_PATH, Palette, path};
+use crate::view::text_width;
+
+/// The messages of a view as elements of an SVG file.
+pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Palette) -> Option<String> {
+    let size = Painter::size(traffic.messages.len()) * surface.symbol_size();
+    let (mut text, mut labels) = (String::new(), Vec::new());
+    for message in traffic.messages {
+        let Some(way) = surface.way(message.from, message.to) else { continue };
+        let flight = Flight::of(message, &way, traffic.now, false);
+        let Flight { at, angle, .. } = flight;
+        let colour = message.file.map_or(palette.accent.as_str(), |file| palette.files[hue_index(file)].as_str());
+        let turn = if message.kind == MessageKind::Update { angle * 180.0 / PI } else { 0.0 };
+        let shape = if message.lost.is_some() { LOST_PATH } else { path(message.kind) };
+        let (fill, stroke, width) = style(message.kind, message.lost.is_some(), message.doomed, colour, palette);
+        write!(
+            text,
+            r#"<path transform="translate({:.1} {:.1}) rotate({turn:.1}) scale({size:.2})" d="{shape}" fill="{}" stroke="{}" stroke-width="{width:.1}"/>"#,
+            at.x,
+            at.y,
+            attribute(fill),
+            attribute(stroke)
+        )
+        .ok()?;
+        if message.lost.is_none() && traffic.messages.len() <= MOST_LABELS {
+            labels.push((flight, surface.label(message)));
+        }
+    }
+    labels.retain(|(_, label)| !label.is_empty());
+    let size = surface.symbol_size();
+    for (place, flight, label) in place_labels(surface, &labels, &|label| text_width(label) * 0.9 * size) {
+        write!(
+            text,
+            r#"<text x="{:.1}" y="{:.1}" text-anchor="middle" font-weight="600" font-size="{:.0}" font-family="{}" fill="{}" stroke="{}" stroke-width="3.5" stroke-linejoin="round" paint-order="stroke">{}</text>"#,
+            place.x,
+            place.y,
+            12.0 * size,
+            attribute(&palette.font),
+            attribute(if flight.doomed { &palette.lost } else { &palette.ink }),
+            attribute(&palette.panel),
+            escaped(label)
+        )
+        .ok()?;
+    }
+    Some(format!(r#"<g class="messages" transform="scale({:.4})">{text}</g>"#, surface.extent().scale))
+}
+
+/// The fill, the stroke and the stroke's width.
+fn style<'a>(
+    kind: MessageKind,
+    is_lost: bool,
+    is_bad: bool,
+    colour: &'a str,
+    palette: &'a Palette,
+) -> (&'a str, &'a str, f64) {
+    let Palette { lost, panel, safe, gold, ink, quiet, .. } = palette;
+    let or_lost = |colour: &'a str| if is_bad { lost.as_str() } else { colour };
+    match kind {
+        _ if is_lost => ("none", lost, 2.0),
+        MessageKind::Update | MessageKind::Request => (or_lost(colour), "none", 0.0),
+        MessageKind::FullCopy => (or_lost(colour), panel, 1.5),
+        MessageKind::VoteRefused => (panel, lost, 2.0),
+        MessageKind::Ack | MessageKind::VoteGranted => (panel, or_lost(safe), 2.0),
+        MessageKind::Heartbeat => (or_lost(quiet), "none", 0.0),
+        MessageKind::Election | MessageKind::VoteRequest => (or_lost(gold), ink, 1.0),
+        MessageKind::Answer => (panel, or_lost(colour), 2.0),
+        MessageKind::Control => (panel, or_lost(quiet), 1.5),
+    }
+}

@@ -1,0 +1,135 @@
+//! Saves what is on screen as a standalone SVG or PNG file.
+//!
+//! HTML is redrawn as plain SVG, which other programs can open, with the styles that the browser computed. Messages,
+//! which the page paints on a canvas, are added as paths. A PNG is that drawing at twice the size.
+
+mod html;
+mod messages;
+mod svg;
+
+use gloo::file::{Blob, ObjectUrl};
+use gloo::timers::callback::Timeout;
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{
+    CanvasRenderingContext2d, CssStyleDeclaration, Element, HtmlAnchorElement, HtmlCanvasElement, HtmlImageElement,
+};
+
+pub(crate) use self::html::drawing;
+pub(crate) use self::messages::messages;
+
+/// Image pixels per CSS pixel, so that the image is sharp on a slide.
+const PIXEL_RATIO: f64 = 2.0;
+/// The longest side of an image in pixels. Browsers refuse much larger canvases.
+const LONGEST_SIDE: f64 = 8_000.0;
+
+/// What a picture shows around the stage; by default nothing.
+#[derive(Default)]
+pub struct Surroundings<'a> {
+    /// More elements, such as a caption. Each is drawn where it is on screen.
+    pub parts: &'a [Element],
+    /// A selector for the elements that are left out, such as buttons.
+    pub omitted: Option<&'a str>,
+    /// The free border, in CSS pixels.
+    pub margin: f64,
+}
+
+/// A picture, and its size on the page.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Drawing {
+    /// The text of an SVG file.
+    pub svg: String,
+    /// In CSS pixels.
+    pub width: f64,
+    /// In CSS pixels.
+    pub height: f64,
+}
+
+impl Drawing {
+    /// The SVG file.
+    #[must_use]
+    pub fn to_svg(&self) -> Blob {
+        Blob::new_with_options(self.svg.as_str(), Some("image/svg+xml"))
+    }
+
+    /// The PNG file, or `None` if the browser can't create it.
+    pub async fn to_png(&self) -> Option<web_sys::Blob> {
+        let (image, url) = (HtmlImageElement::new().ok()?, ObjectUrl::from(self.to_svg()));
+        image.set_src(&url);
+        JsFuture::from(image.decode()).await.ok()?;
+        let ratio = PIXEL_RATIO.min(LONGEST_SIDE / self.width.max(self.height).max(1.0));
+        let canvas = paint(&image, (self.width * ratio).round(), (self.height * ratio).round())?;
+        let encoded = js_sys::Promise::new(&mut |resolve, reject| {
+            if let Err(error) = canvas.to_blob(&resolve) {
+                reject.call1(&error, &error).ok();
+            }
+        });
+        JsFuture::from(encoded).await.ok()?.dyn_into().ok()
+    }
+}
+
+/// Downloads a blob under this file name.
+#[must_use]
+pub fn download(name: &str, blob: Blob) -> Option<()> {
+    let (url, anchor) = (ObjectUrl::from(blob), create::<HtmlAnchorElement>("a")?);
+    anchor.set_href(&url);
+    anchor.set_download(name);
+    web_sys::window()?.document()?.body()?.append_child(&anchor).ok()?;
+    anchor.click();
+    anchor.remove();
+    // The browser reads the URL after this call returns, so keep it valid for a while.
+    Timeout::new(20_000, move || drop(url)).forget();
+    Some(())
+}
+
+fn create<T: JsCast>(tag: &str) -> Option<T> {
+    web_sys::window()?.document()?.create_element(tag).ok()?.dyn_into().ok()
+}
+
+fn paint(image: &HtmlImageElement, width: f64, height: f64) -> Option<HtmlCanvasElement> {
+    let canvas: HtmlCanvasElement = create("canvas")?;
+    #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "an image has some thousand pixels")]
+    let (wide, high) = (width as u32, height as u32);
+    canvas.set_width(wide);
+    canvas.set_height(high);
+    let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.dyn_into().ok()?;
+    context.draw_image_with_html_image_element_and_dw_and_dh(image, 0.0, 0.0, width, height).ok()?;
+    Some(canvas)
+}
+
+fn style_of(element: &Element) -> Option<CssStyleDeclaration> {
+    web_sys::window()?.get_computed_style(element).ok()?
+}
+
+/// A computed value, ready for an XML attribute.
+fn computed(style: &CssStyleDeclaration, name: &str) -> String {
+    attribute(&style.get_property_value(name).unwrap_or_default())
+}
+
+/// A CSS value as an XML attribute. Browsers write a mixed colour as `color(srgb …)`, which few other programs read.
+fn attribute(value: &str) -> String {
+    let Some(channels) = value.strip_prefix("color(srgb ").and_then(|rest| rest.strip_suffix(')')) else {
+        return escaped(&value.replace('"', "'"));
+    };
+    let mut numbers = channels.split(' ').filter_map(|number| number.parse::<f64>().ok());
+    let [red, green, blue, alpha] = [255.0, 255.0, 255.0, 1.0].map(|most| numbers.next().unwrap_or(1.0) * most);
+    format!("rgba({red:.0}, {green:.0}, {blue:.0}, {alpha:.2})")
+}
+
+/// A text as it is written in XML.
+fn escaped(text: &str) -> String {
+    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
+    text.replace(|letter: char| letter.is_control(), " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mixed_colour_is_written_as_rgba() {
+        assert_eq!(attribute("color(srgb 1 0.2 0)"), "rgba(255, 51, 0, 1.00)");
+        assert_eq!(attribute("color(srgb 0 0 1 / 0.13)"), "rgba(0, 0, 255, 0.13)");
+        assert_eq!(attribute("\"A & B\", serif"), "'A &amp; B', serif");
+    }
+}
