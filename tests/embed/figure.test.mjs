@@ -1,50 +1,11 @@
 // <replicarium-figure> in a page of another origin, under the content security policy that docs/figure.md gives.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { dist, folder, serve, throttle, until, visit } from "./browser.mjs";
+import { article, close, events, figure, linkOf, requested, site } from "./article.mjs";
+import { serve, throttle, until, visit } from "./browser.mjs";
 import { assertAccessible, hasSaid, misplaced, says, tabTo } from "./simple.mjs";
-
-const files = folder(dist);
-const requested = [];
-const site = await serve({
-  "/": (path) => {
-    requested.push(path);
-    return files(path);
-  },
-});
-const documented = /^ +Content-Security-Policy: (.+)$/m.exec(readFileSync(new URL("../../docs/figure.md", import.meta.url), "utf8"))[1];
-const policy = `default-src 'none'; style-src 'self'; ${documented.replaceAll("https://example.org", site.origin)}`;
-const LOG_EVENTS = `window.events = [];
-  for (const type of ["ready", "caption", "action", "end", "error"]) {
-    addEventListener("replicarium-" + type, ({ detail }) => events.push({ type, ...detail }));
-  }`;
-
-/** Opens an article with this HTML and CSS. */
-async function article(body, { css = "", width = 800, height = 600, reducedMotion = "no-preference" } = {}) {
-  const html = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Article</title><link rel="stylesheet" href="/a.css">
-    <script type="module" src="${site.origin}/figure/figure.js"></script><main>${body}</main>`;
-  const blog = await serve({
-    "/a.css": (_request, response) => response.writeHead(200, { "Content-Type": "text/css" }).end(`body { margin: 0 } ${css}`),
-    "/": (_request, response) => response.writeHead(200, { "Content-Type": "text/html", "Content-Security-Policy": policy }).end(html),
-  });
-  const page = await visit("about:blank", { width, height });
-  await page.emulateMedia({ reducedMotion });
-  await page.addInitScript(LOG_EVENTS);
-  await page.goto(blog.origin);
-  return page;
-}
-
-const figure = (attributes, content = "") => `<replicarium-figure ${attributes}>${content}</replicarium-figure>`;
-const events = (page, type) => page.evaluate((type) => window.events.filter((event) => event.type === type), type);
-const linkOf = (locator) => locator.evaluate((element) => element.currentLink());
-
-async function close(page) {
-  assert.deepEqual(page.complaints, []);
-  await page.context().close();
-}
 
 /** Whether a figure's time moves within some frames. */
 async function moves(locator) {
@@ -157,7 +118,7 @@ test("with reduced motion a figure waits to be played", async () => {
 test("a wrong attribute gives a message in the figure's place, and spares the other figures", async () => {
   const wrong = [
     [figure('scenario="three-copy"'), /There is no scenario .three-copy.\. Did you mean .three-copies/],
-    [figure('scenaro="chain"'), /There is no attribute .scenaro/],
+    [figure('scenario="chain" height="tall"'), /The attribute height is .tall., but it must be a number of pixels/],
     [figure('link="r3.AAAA"'), /link is damaged/],
     [figure("", '<script type="application/toml">version = 2\nuntil = 3 s</script>'), /figure.toml.*2/],
     [figure("", '<script type="application/toml">version = 2\ncluster.servers = 13</script>'), /13 servers.*at most 12/],
@@ -171,7 +132,7 @@ test("a wrong attribute gives a message in the figure's place, and spares the ot
   await close(page);
 });
 
-test("the iframe takes the same parameters, posts its events, and refuses any other parameter", async () => {
+test("the iframe takes the same parameters, posts its events, and ignores any other parameter with a warning", async () => {
   const frame = (parameters) => `<iframe width="340" height="400" src="${site.origin}/figure/index.html?${parameters}"></iframe>`;
   const listen = "<script>events = []; onmessage = ({ data }) => events.push(data)</script>";
   const blog = await serve({ "/": () => listen + frame("scenario=chain&buttons=kill") + frame("scenario=chain&onclick=alert(1)") });
@@ -180,7 +141,9 @@ test("the iframe takes the same parameters, posts its events, and refuses any ot
   await good.getByRole("button", { name: "Kill S5" }).click();
   await until(async () => (await events(page, "replicarium-action"))[0]?.detail.server === "S5", "the page hears of the kill");
   assert.deepEqual(await misplaced(good.locator("replicarium-figure")), []);
-  await says(bad.getByRole("alert"), /There is no parameter .onclick/);
+  await bad.getByTestId("server-S5").waitFor();
+  assert.equal(await bad.locator("replicarium-figure").getAttribute("onclick"), null);
+  assert.match(page.complaints.pop(), /unknown parameter .onclick/);
   await close(page);
 });
 

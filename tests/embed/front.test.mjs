@@ -1,6 +1,7 @@
 // The front page, as a newcomer uses it. The timing and the truth of its captions are tested in crates/simple.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
@@ -259,5 +260,61 @@ test("without its program the front page still shows the cluster, and reports th
   await says(page.getByRole("alert"), /could not be loaded/);
   await page.getByRole("img", { name: /a primary server and two replicas/ }).waitFor();
   await page.getByRole("button", { name: "Try again" }).waitFor();
+  await close(page);
+});
+
+/** The right end and the middle of each button, which stay when its label changes. */
+const places = (page, selector) =>
+  page.locator(selector).evaluateAll(async (buttons) => {
+    await globalThis.probe.settled();
+    return buttons.map((button) => button.getBoundingClientRect()).map(({ right, top, bottom }) => [right, (top + bottom) / 2].map(Math.round));
+  });
+
+test("after an early kill the guide returns to the ack, buttons stay in place, and file names stay readable", async () => {
+  for (const [width, height] of [[1366, 768], [900, 700], [390, 844]]) {
+    const page = await open("", { width, height });
+    const [caption, suggestion] = [page.getByTestId("caption"), page.getByTestId("suggestion")];
+    const controls = () => places(page, ".controls :is(button, .button, .timeline)");
+    const cards = () => places(page, ".server-button");
+    await page.getByTestId("timeline").press("Home");
+    await page.getByTestId("speed").evaluate((speed) => Object.assign(speed, { selectedIndex: 2 }).dispatchEvent(new Event("change", { bubbles: true })));
+    const [firstControls, firstCards] = [await controls(), await cards()];
+    await page.getByTestId("button-S1").click();
+    await says(suggestion, /^Write twice/);
+    assert.deepEqual([await controls(), await cards()], [firstControls, firstCards], `after a failover at ${width}`);
+
+    await page.getByTestId("write").click();
+    await page.getByTestId("tally-todo.txt").waitFor();
+    const beforeCopies = await cards();
+    await hasSaid(caption, /allows the next update/);
+    await says(suggestion, /^Add a server/);
+    assert.deepEqual(await cards(), beforeCopies, `after the copies have arrived at ${width}`);
+
+    await page.getByTestId("add").click();
+    await page.getByTestId("picture").setInputFiles({ name: "my holiday photos of 2024.zip", mimeType: "application/zip", buffer: Buffer.alloc(900) });
+    await says(suggestion, /^Kill S2/);
+    const cut = (names) => names.filter((name) => /\.txt$/.test(name.textContent) && name.scrollWidth > name.clientWidth).map((name) => name.textContent);
+    assert.deepEqual(await page.locator(".tallies li > :first-child, .copy .name").evaluateAll(cut), [], `at ${width}`);
+
+    const beforeFailover = await cards();
+    await page.getByTestId("button-S2").click();
+    await until(async () => /^S[34]/.test(await page.locator(".server.leader:not(.down)").innerText()), "another server leads");
+    assert.deepEqual(await cards(), beforeFailover, `with the pointer on a button at ${width}`);
+    for (let servers = 5; servers <= 8; servers++) {
+      await page.getByTestId("add").click();
+    }
+    await page.getByTestId("button-S8").waitFor();
+    assert.deepEqual(await controls(), firstControls, `with eight servers at ${width}`);
+    await close(page);
+  }
+});
+
+test("Share saves the picture with its caption", async () => {
+  const page = await open();
+  await page.getByTestId("share").click();
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("save-svg").click()]);
+  const svg = readFileSync(await download.path(), "utf8");
+  const text = [...svg.matchAll(/>([^<]*)<\/text>/g)].map(([, text]) => text).join("").replaceAll(" ", "");
+  assert.ok(text.includes((await page.getByTestId("caption").textContent()).replaceAll(" ", "")), text);
   await close(page);
 });

@@ -55,6 +55,7 @@ impl Writer<'_> {
         let value = |name: &str| computed(&style, name);
         if rect.width() == 0.0 && element.child_element_count() == 0
             || value("display") == "none"
+            || value("visibility") == "hidden"
             || value("clip-path") != "none"
             || self.omitted.is_some_and(|omitted| element.matches(omitted) == Ok(true))
         {

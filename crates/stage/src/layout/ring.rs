@@ -106,7 +106,9 @@ pub(super) fn buttons(layout: &Layout) -> Vec<(NodeId, Side, Rect)> {
             let mut others = layout.taken().filter(|rect| *rect != node.rect).chain(other_buttons);
             area.y >= 0.0 && area.right() <= layout.bounds.right() && !others.any(|other| other.overlaps(area))
         };
-        if let Some(button) = [Side::Above, Side::Right].map(|side| place(node, side)).into_iter().find(is_free) {
+        let is_top = servers().all(|other| other.rect.y >= node.rect.y);
+        let sides = [Some(Side::Above), is_top.then_some(Side::Right)].into_iter().flatten();
+        if let Some(button) = sides.map(|side| place(node, side)).find(is_free) {
             buttons[index] = button;
         }
     }
