@@ -310,10 +310,10 @@ impl Session {
         let on_progress = convert::function(on_progress)?;
         let settings = AuditSettings { pairs, ..AuditSettings::default() };
         // Release the session before the callback runs.
-        let mut audit = self.read(|session| Ok(Audit::new(session, settings)))?;
+        let (mut audit, names) = self.read(|session| Ok((Audit::new(session, settings), session.names())))?;
         guarded(|| {
             search(on_progress.as_ref(), || audit.step())?;
-            Ok(to_js(&AuditReport::new(&audit.finish(), &session.names()))?)
+            Ok(to_js(&AuditReport::new(&audit.finish(), &names))?)
         })
     }
 

@@ -21,6 +21,11 @@ pub(crate) fn set(names: Names) {
     NAMES.set(names);
 }
 
+/// The names of the run on display.
+pub(crate) fn current() -> Names {
+    NAMES.with_borrow(Names::clone)
+}
+
 /// A text with names in place of IDs.
 pub(crate) fn text(text: &str) -> String {
     NAMES.with_borrow(|names| names.apply(text.to_owned()))

@@ -114,7 +114,7 @@ pub(crate) fn value(key: &str, settings: &WorldSettings) -> Value {
     }
     match key {
         "cluster.zones" => {
-            let names = scenario.names();
+            let names = crate::names::current();
             let label = |zone: &replicarium_engine::sim::ZoneId| {
                 names.get(*zone).map_or_else(|| char::from(b'A' + zone.0.min(25)).to_string(), str::to_owned)
             };

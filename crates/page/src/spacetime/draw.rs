@@ -259,7 +259,7 @@ pub(crate) fn heads(picture: &Picture, roles: &[LaneRole]) -> Html {
     html! {
         <>
             <rect key="back" class="back" width="100%" height="100%" />
-            { names(picture, roles) }
+            { lane_names(picture, roles) }
             { unit(&picture.frame) }
         </>
     }

@@ -112,7 +112,8 @@ fn name_excess(card: &Card) -> f64 {
 /// A name may be cut short, so it has a tooltip.
 fn name(card: &Card) -> Html {
     let title = (name_excess(card) > 0.0).then(|| card.name.clone());
-    html! { <b class={title.as_ref().map(|_| "given-name")} dir="auto" {title}>{ card.name.clone() }</b> }
+    let class = title.is_some().then_some("given-name");
+    html! { <b {class} dir="auto" {title}>{ card.name.clone() }</b> }
 }
 
 fn button(Props { card: Card { id, name, .. }, button, .. }: &Props) -> Option<Html> {
