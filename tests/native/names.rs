@@ -5,7 +5,7 @@ mod naming;
 
 use std::sync::Arc;
 
-use replicarium::course::Exercise;
+use replicarium::exercise::Exercise;
 use replicarium::report::{AuditReport, ComparisonReport, ConsistencySummary, LedgerReport, MetricsReport, WhyReport};
 use replicarium::session::{
     Audit, AuditSettings, Causality, Comparison, Contender, Remedies, Scenario, Session, command_from_line,

@@ -10,7 +10,7 @@ use super::tries::VARIATION;
 use super::written::toml_string;
 
 /// The fields that don't affect a run, and those that are compared as a whole.
-const NOT_SETTINGS: [&str; 13] = [
+const NOT_SETTINGS: [&str; 14] = [
     "version",
     "title",
     "teaches",
@@ -22,6 +22,7 @@ const NOT_SETTINGS: [&str; 13] = [
     "at",
     "chaos",
     "expect",
+    "step",
     "try",
     VARIATION,
 ];

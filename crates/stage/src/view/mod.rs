@@ -117,7 +117,7 @@ impl Stage {
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
                     { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout, &scene.names)).unwrap_or_default() }
                     { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)).unwrap_or_default() }
-                    <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area)) }</div>
+                    <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area, &scene.names)) }</div>
                     { waiting.unwrap_or_default() }
                     { controls.overlay.clone() }
                 </div>

@@ -2,6 +2,7 @@
 
 use std::f64::consts::TAU;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::ServerId;
 use yew::prelude::*;
 
@@ -42,13 +43,13 @@ fn circle(drawing: &mut Drawing, class: String, centre: Point, radius: f64) {
     drawing.elements.push(html! { <circle {class} cx={px(centre.x)} cy={px(centre.y)} r={px(radius)} /> });
 }
 
-pub(super) fn draw(drawing: &mut Drawing, ring: &HashRing) {
+pub(super) fn draw(drawing: &mut Drawing, ring: &HashRing, names: &Names) {
     drawing.description.push("Hash ring".to_owned());
     circle(drawing, "rim".to_owned(), CENTRE, RADIUS);
-    positions(drawing, ring);
+    positions(drawing, ring, names);
     let (right, left) = ring.files.split_at(ring.files.partition_point(|file| file.position < 1 << 63));
-    labels(drawing, right.iter().collect(), 1.0);
-    labels(drawing, left.iter().rev().collect(), -1.0);
+    labels(drawing, right.iter().collect(), 1.0, names);
+    labels(drawing, left.iter().rev().collect(), -1.0, names);
     for file in ring.files.iter().step_by(ring.files.len() / MOST_DOTS + 1) {
         let radius = if file.has_changed() { 5.0 } else { 3.5 };
         circle(drawing, format!("dot hue-{}", hue_index(file.file)), at(file.position, RADIUS + 6.0), radius);
@@ -65,7 +66,7 @@ pub(super) fn draw(drawing: &mut Drawing, ring: &HashRing) {
     drawing.text("middle muted", CENTRE.x, CENTRE.y + 14.0, what.to_owned());
 }
 
-fn positions(drawing: &mut Drawing, HashRing { ring, added, down, .. }: &HashRing) {
+fn positions(drawing: &mut Drawing, HashRing { ring, added, down, .. }: &HashRing, names: &Names) {
     let class = |server: ServerId| match () {
         () if down.contains(&server) => "tick lost",
         () if added.contains(&server) => "tick new",
@@ -79,10 +80,10 @@ fn positions(drawing: &mut Drawing, HashRing { ring, added, down, .. }: &HashRin
     if ring.virtual_nodes().count() <= MOST_NAMED_POSITIONS {
         for (position, server) in ring.virtual_nodes() {
             let Point { x, y } = at(position, RADIUS - 19.0);
-            drawing.text("middle", x, y + 4.0, fitted(&server.to_string(), 40.0));
+            drawing.text("middle", x, y + 4.0, fitted(&names.label(server), 40.0));
         }
     }
-    let named = |servers: &[ServerId]| fitted(&list(servers, 2, "servers"), 70.0);
+    let named = |servers: &[ServerId]| fitted(&names.apply(list(servers, 2, "servers")), 70.0);
     let each = ring.settings().virtual_nodes;
     drawing.text("muted", 10.0, 248.0, format!("Ticks: server positions, {each} each"));
     let keys = [("end new", added), ("end lost", down)].into_iter().filter(|(_, servers)| !servers.is_empty());
@@ -92,7 +93,7 @@ fn positions(drawing: &mut Drawing, HashRing { ring, added, down, .. }: &HashRin
 }
 
 /// The labels of one side, from the top. If not all fit, those of changed files are kept.
-fn labels(drawing: &mut Drawing, mut files: Vec<&RingFile>, side: f64) {
+fn labels(drawing: &mut Drawing, mut files: Vec<&RingFile>, side: f64, names: &Names) {
     let mut spare = MOST_LABELS.saturating_sub(files.iter().filter(|file| file.has_changed()).count());
     files.retain(|file| file.has_changed() || spare.checked_sub(1).map(|left| spare = left).is_some());
     files.truncate(MOST_LABELS);
@@ -110,10 +111,10 @@ fn labels(drawing: &mut Drawing, mut files: Vec<&RingFile>, side: f64) {
         };
         drawing.text(class, x, y - 1.0, fitted(&file.name, LABEL_WIDTH));
         let holder = |(server, holding): &(ServerId, Holding)| match holding {
-            Holding::Kept => ("muted", server.to_string()),
-            Holding::Gone => ("gone", server.to_string()),
-            Holding::Arrived => ("new", format!("→{server}")),
-            Holding::Arriving => ("new", format!("→{server}…")),
+            Holding::Kept => ("muted", names.label(*server)),
+            Holding::Gone => ("gone", names.label(*server)),
+            Holding::Arrived => ("new", format!("→{}", names.label(*server))),
+            Holding::Arriving => ("new", format!("→{}…", names.label(*server))),
         };
         let holders: Vec<_> = file.holders.iter().map(holder).collect();
         let present: Vec<&str> = holders.iter().filter(|one| one.0 != "gone").map(|one| one.1.as_str()).collect();

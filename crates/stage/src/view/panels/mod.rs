@@ -2,6 +2,7 @@
 
 mod hash_ring;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::OperationKind;
 use yew::prelude::*;
@@ -64,16 +65,16 @@ fn fitted(text: &str, width: f64) -> String {
     kept.map(|(_, letter)| letter).chain((width >= 2.0 * LETTER).then_some('…')).collect()
 }
 
-pub(super) fn draw(panel: &Panel, area: Rect) -> Html {
+pub(super) fn draw(panel: &Panel, area: Rect, names: &Names) -> Html {
     let mut drawing = Drawing::default();
     let (width, height) = panel.size();
     drawing.rect("frame", Rect { x: 0.5, y: 0.5, width: width - 1.0, height: height - 1.0 });
     let (slug, ()) = match panel {
-        Panel::HashRing(ring) => ("hash-ring", hash_ring::draw(&mut drawing, ring)),
+        Panel::HashRing(ring) => ("hash-ring", hash_ring::draw(&mut drawing, ring, names)),
         Panel::Latencies(all) => ("latencies", latencies(&mut drawing, all)),
-        Panel::Leases(all) => ("leases", leases(&mut drawing, all)),
-        Panel::Window(one) => ("window", window(&mut drawing, one.as_ref())),
-        Panel::InSync(set) => ("in-sync-set", in_sync(&mut drawing, set)),
+        Panel::Leases(all) => ("leases", leases(&mut drawing, all, names)),
+        Panel::Window(one) => ("window", window(&mut drawing, one.as_ref(), names)),
+        Panel::InSync(set) => ("in-sync-set", in_sync(&mut drawing, set, names)),
     };
     html! {
         <svg class="stage-panel" role="img" aria-label={drawing.description.join(". ")} data-testid={format!("panel-{slug}")}
@@ -119,12 +120,12 @@ fn latencies(drawing: &mut Drawing, all: &[Latency]) {
     }
 }
 
-fn leases(drawing: &mut Drawing, all: &[Lease]) {
+fn leases(drawing: &mut Drawing, all: &[Lease], names: &Names) {
     drawing.title("Read lease".to_owned(), "by the holder's own clock".to_owned());
     if all.is_empty() {
         drawing.placeholder("No server holds a lease");
     }
-    let names: Vec<String> = all.iter().map(|lease| fitted(&lease.server.to_string(), 90.0)).collect();
+    let names: Vec<String> = all.iter().map(|lease| fitted(&names.label(lease.server), 90.0)).collect();
     let indent = number(names.iter().map(|name| name.chars().count()).max().unwrap_or(0)) * LETTER + 12.0;
     // More than two leases share the same height, in two columns.
     let columns = if all.len() > 2 { 2 } else { 1 };
@@ -146,13 +147,13 @@ fn leases(drawing: &mut Drawing, all: &[Lease]) {
     }
 }
 
-fn window(drawing: &mut Drawing, window: Option<&Window>) {
+fn window(drawing: &mut Drawing, window: Option<&Window>, names: &Names) {
     let Some(Window { server, size, in_flight, queued }) = window else {
         drawing.title("Window".to_owned(), String::new());
         return drawing.placeholder("No server takes writes");
     };
     let count = format!("{} of {size} in flight", in_flight.len());
-    drawing.title(format!("Window of {}", fitted(&server.to_string(), 90.0)), count.clone());
+    drawing.title(format!("Window of {}", fitted(&names.label(*server), 90.0)), count.clone());
     drawing.description.extend([count, format!("{} queued", queued.len())]);
     slots(drawing, in_flight, (*size).max(in_flight.len()), Rect { x: LEFT, y: 26.0, width: WIDTH, height: 26.0 });
     drawing.text("muted", LEFT, 76.0, format!("{} queued", queued.len()));
@@ -184,10 +185,10 @@ fn slots(drawing: &mut Drawing, updates: &[Update], count: usize, row: Rect) {
     }
 }
 
-fn in_sync(drawing: &mut Drawing, InSync { file, inside, outside, minimum }: &InSync) {
+fn in_sync(drawing: &mut Drawing, InSync { file, inside, outside, minimum }: &InSync, names: &Names) {
     let title = file.as_ref().map_or_else(|| "In-sync set".to_owned(), |file| format!("In sync: {file}"));
     drawing.title(title, minimum.map(|minimum| format!("minimum {minimum}")).unwrap_or_default());
-    let names = |servers: &[(ServerId, bool)]| servers.iter().map(|(id, _)| id.to_string()).collect::<Vec<_>>();
+    let names = |servers: &[(ServerId, bool)]| servers.iter().map(|(id, _)| names.label(*id)).collect::<Vec<_>>();
     let (inner, outer) = (names(inside), names(outside));
     drawing.description.push(if inner.is_empty() { "Empty".to_owned() } else { list(&inner, usize::MAX, "") });
     let places = inside.len().max(1);
