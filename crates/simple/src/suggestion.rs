@@ -6,9 +6,11 @@ use replicarium_engine::world::{Command, ServerStatus, ServerView};
 use crate::action::{Action, Button, MOST_SERVERS, is_service};
 use crate::run::Run;
 use crate::story::{Topic, live_copies};
-use crate::view::front::OPENING;
 use replicarium_stage::scene::Topology;
 use replicarium_stage::scene::rebuilt::Reading;
+
+/// The scenario with which the front page opens.
+pub(crate) const OPENING: &str = "first-look";
 
 /// What to press.
 #[derive(Clone, Debug, PartialEq)]

@@ -20,8 +20,8 @@ use replicarium_stage::logs::Cell;
 use crate::action::{Action, Button, MOST_SERVERS};
 use crate::run::Run;
 use crate::story::{Tone, Topic};
-use crate::suggestion::{Step, suggest};
-use crate::view::front::{BUTTONS, OPENING};
+use crate::suggestion::{OPENING, Step, suggest};
+use crate::view::front::BUTTONS;
 
 const FRAME_MS: f64 = 1_000.0 / 60.0;
 

@@ -3,10 +3,10 @@
 use std::f64::consts::TAU;
 
 use replicarium_engine::world::MessageKind;
-use web_sys::{CanvasRenderingContext2d, Element};
+use wasm_bindgen::JsCast as _;
+use web_sys::{CanvasRenderingContext2d, Element, HtmlElement};
 
 use crate::hue::HUES;
-use crate::view::placed;
 
 /// The colours of the style sheet, read once and again when the theme changes.
 #[allow(missing_docs, reason = "each field is the custom property that `read` names")]
@@ -46,9 +46,10 @@ impl Palette {
 /// The colour in a custom property. The browser resolves it, because a canvas or a file can't read `light-dark()`.
 pub(crate) fn colour_of(element: &Element, property: &str) -> Option<String> {
     // This property has no effect on HTML, and forced colours leave it alone.
-    placed::set(element, "flood-color", &format!("var({property})"));
+    let style = element.dyn_ref::<HtmlElement>()?.style();
+    style.set_property("flood-color", &format!("var({property})")).ok()?;
     let colour = web_sys::window()?.get_computed_style(element).ok()??.get_property_value("flood-color").ok();
-    placed::set(element, "flood-color", "");
+    style.remove_property("flood-color").ok();
     colour
 }
 

@@ -14,9 +14,8 @@ use super::shared_run::SharedRun;
 use super::{examples, share};
 use crate::action::Button;
 use crate::options::{Captions, Options, Source, built_in};
+use crate::suggestion::OPENING;
 
-/// The scenario with which the page opens.
-pub(crate) const OPENING: &str = "first-look";
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
 pub(crate) const BUTTONS: [Button; 10] = [
     Button::Write,

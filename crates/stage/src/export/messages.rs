@@ -10,7 +10,7 @@ use crate::flight::Flight;
 use crate::hue::hue_index;
 use crate::painter::{MOST_LABELS, Painter, Surface, place_labels};
 use crate::shapes::{LOST_PATH, Palette, path};
-use crate::view::text_width;
+use crate::words::text_width;
 
 /// The messages of a view as elements of an SVG file.
 pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Palette) -> Option<String> {

@@ -13,8 +13,7 @@ use crate::action::{Action, Button};
 use crate::options::Captions;
 use crate::run::Run;
 use crate::story::Tone;
-use crate::suggestion::{Step, Suggestion};
-use crate::view::front::OPENING;
+use crate::suggestion::{OPENING, Step, Suggestion};
 use crate::view::{caption, history};
 
 impl Player {
