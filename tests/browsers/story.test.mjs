@@ -141,8 +141,12 @@ async function followTheCaptions(browser) {
 async function rebuildFromShards(browser) {
   const page = await open(browser, "#/example/erasure-any-two");
   const decoded = ["S1", "S3", "S5", "S6"];
+  await page.says(byId("try"), /Try it yourself/);
+  await browser.evaluate(() => globalThis.front.root.querySelector("[data-testid=try]").click());
+  await page.says(byId("play"), /Play/);
   // A real click repaints the stage, which would hide a stale line.
   const togglePlay = () => browser.evaluate(() => globalThis.front.root.querySelector("[data-testid=play]").click());
+  await togglePlay();
   // Check before the read too, since its messages can also cause a repaint.
   await page.hasSaid(/^S4 is gone/);
   await togglePlay();

@@ -16,7 +16,7 @@ export const site = await serve({
 const documented = /^ +Content-Security-Policy: (.+)$/m.exec(readFileSync(new URL("../../docs/figure.md", import.meta.url), "utf8"))[1];
 const policy = `default-src 'none'; style-src 'self'; ${documented.replaceAll("https://example.org", site.origin)}`;
 const LOG_EVENTS = `window.events = [];
-  for (const type of ["ready", "caption", "action", "end", "error"]) {
+  for (const type of ["ready", "caption", "action", "step", "end", "error"]) {
     addEventListener("replicarium-" + type, ({ detail }) => events.push({ type, ...detail }));
   }`;
 

@@ -198,7 +198,7 @@ test("the gallery has a thumbnail for each example, and incidents name their sou
   const page = await open();
   await page.getByTestId("examples").click();
   const examples = page.locator(".gallery li");
-  await until(async () => (await examples.filter({ has: page.locator("svg .server") }).count()) >= 58, "the thumbnails are drawn");
+  await until(async () => (await examples.filter({ has: page.locator("svg .server") }).count()) >= Math.max(50, await examples.count()), "the thumbnails are drawn");
   assert.equal(await examples.filter({ hasNot: page.locator("svg .server") }).count(), 0);
   assert.equal(await examples.filter({ hasText: /Source: .+ Simplified: .+/ }).count(), 4);
   await assertAccessible(page);

@@ -35,7 +35,7 @@ const KEYWORDS: [(&str, StagePart); 9] = [
     ("hash ring", StagePart::HashRing),
     ("latencies", StagePart::Latencies),
     ("lease", StagePart::Lease),
-    ("window", StagePart::Window),
+    ("updates in flight", StagePart::Window),
     ("in-sync set", StagePart::InSyncSet),
 ];
 

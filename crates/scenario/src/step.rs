@@ -52,7 +52,7 @@ words!(
     "election" => StepEvent::Election,
     "new leader" | "new primary" => StepEvent::NewLeader,
     "step down" => StepEvent::StepDown,
-    "fencing" => StepEvent::Fencing,
+    "fenced" => StepEvent::Fencing,
     "truncation" => StepEvent::Truncation,
     "in-sync change" => StepEvent::InSyncChange,
     "corruption found" => StepEvent::CorruptionFound,

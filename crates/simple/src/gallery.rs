@@ -7,6 +7,8 @@ use serde::Deserialize;
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Gallery {
+    #[cfg_attr(not(test), expect(dead_code, reason = "a test checks that no scenario is forgotten"))]
+    unlisted: Vec<String>,
     #[serde(rename = "topic")]
     pub(crate) topics: Vec<Topic>,
     #[serde(rename = "incident")]
@@ -51,9 +53,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_built_in_scenario_is_in_one_topic() {
-        let mut shown: Vec<&str> =
-            GALLERY.topics.iter().flat_map(|topic| &topic.scenarios).map(String::as_str).collect();
+    fn every_built_in_scenario_is_in_one_topic_or_unlisted() {
+        let mut shown: Vec<&str> = GALLERY
+            .topics
+            .iter()
+            .flat_map(|topic| &topic.scenarios)
+            .chain(&GALLERY.unlisted)
+            .map(String::as_str)
+            .collect();
         let mut built_in: Vec<&str> = Scenario::listed().iter().map(|(slug, _)| *slug).collect();
         shown.sort_unstable();
         built_in.sort_unstable();

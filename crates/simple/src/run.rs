@@ -238,6 +238,7 @@ impl Run {
         self.extend_horizon();
         if !self.is_caption_current() {
             // The picture waits with the caption, and `show_beat` brings both up to date.
+            self.view = self.session.view();
             return;
         }
         let is_ending = self.is_over();
@@ -370,6 +371,10 @@ impl Run {
         }
         if let Err(error) = self.session.apply(command) {
             self.session = before;
+            // The picture may be waiting for its caption, and not show the reason yet.
+            if !self.is_caption_current() {
+                self.show_now();
+            }
             return Err(error);
         }
         if self.before_actions.len() == UNDO_LIMIT {

@@ -190,7 +190,12 @@ impl<'a> Cards<'a> {
         let replaced = successor(server, self.view)
             .filter(|_| self.detail.is_full && self.topology != Topology::Mesh && !self.has_several_groups);
         let notes = all.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
-        replaced.map(|by| format!("replaced by {}", self.names.label(by))).into_iter().chain(clock).chain(notes).collect()
+        replaced
+            .map(|by| format!("replaced by {}", self.names.label(by)))
+            .into_iter()
+            .chain(clock)
+            .chain(notes)
+            .collect()
     }
 
     /// Corrupt copies come last, where they keep their names.

@@ -276,7 +276,7 @@ impl Player {
                 self.frame = None;
                 let frame_ms =
                     (at_ms - self.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).clamp(0.0, LONGEST_FRAME_MS);
-                self.tick(ctx, frame_ms);
+                self.tick(ctx, frame_ms, SPEEDS[self.speed].1);
             }
             Message::Resized => drop(self.stage.measure()),
             Message::Visible(is_visible) => self.is_visible = is_visible,

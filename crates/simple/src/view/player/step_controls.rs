@@ -8,6 +8,7 @@ use crate::action::Button;
 use crate::gallery::GALLERY;
 use crate::story::Caption;
 use crate::view::caption;
+use crate::view::save::Save;
 use crate::walkthrough::Walkthrough;
 
 /// With more steps than this, only their count is shown.
@@ -41,11 +42,17 @@ impl StepControls<'_> {
         let is_last = index + 1 == count;
         let dot = |dot| html! { <i class={(dot <= index).then_some("done")} /> };
         let options = &self.props.options;
-        let can_try = options.buttons.iter().any(|button| ![Button::Steps, Button::Open].contains(button));
+        let can_try =
+            options.buttons.iter().any(|button| ![Button::Steps, Button::Open, Button::Save].contains(button));
         html! {
             <div class="story-controls" data-testid="story" data-step={(index + 1).to_string()}
                 data-moving={self.story.is_moving().to_string()}>
-                <div class="offers">{ self.story.is_over().then(|| self.offers()) }</div>
+                <div class="offers">
+                    { self.story.is_over().then(|| self.offers()).unwrap_or_default() }
+                    if options.buttons.contains(&Button::Save) {
+                        <Save run={self.props.run.clone()} notify={self.send.reform(Message::Notice)} />
+                    }
+                </div>
                 <button type="button" class="play-all" data-testid="play-all"
                     onclick={self.send.reform(move |_| if is_playing { Message::Play(false) } else { Message::Story(Move::PlayAll) })}>
                     { if is_playing { "Pause" } else { "Play all" } }

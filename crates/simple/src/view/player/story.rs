@@ -4,7 +4,6 @@ use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::controls::SPEEDS;
 use super::{Message, Notice, Player, prefers_reduced_motion};
 use crate::settings;
 use crate::walkthrough::Walkthrough;
@@ -118,8 +117,8 @@ impl Player {
         (self.is_playing, self.is_announced) = (is_playing, true);
     }
 
-    /// Lets a frame of so many milliseconds pass.
-    pub(super) fn tick(&mut self, ctx: &Context<Self>, frame_ms: f64) {
+    /// Lets a frame of so many milliseconds pass. A narrated run plays at this speed.
+    pub(super) fn tick(&mut self, ctx: &Context<Self>, frame_ms: f64, speed: f64) {
         let is_animated = !prefers_reduced_motion();
         ctx.props().run.change(|run| match self.walkthrough.as_mut().filter(|story| story.is_active()) {
             Some(story) => {
@@ -135,7 +134,7 @@ impl Player {
                     run.seek_share(0.0);
                 }
             }
-            None => run.tick(frame_ms * SPEEDS[self.speed].1),
+            None => run.tick(frame_ms * speed),
         });
     }
 }

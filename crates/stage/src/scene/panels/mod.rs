@@ -4,7 +4,6 @@ mod hash_ring;
 #[cfg(test)]
 mod tests;
 
-use replicarium_engine::notation::Value;
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, ServerId, Span};
 use replicarium_engine::world::{MAIN_GROUP, OperationKind, OperationView, OutcomeView, ServerStatus, View};
@@ -78,8 +77,6 @@ pub struct InSync {
     pub file: Option<String>,
     pub inside: Vec<(ServerId, bool)>,
     pub outside: Vec<(ServerId, bool)>,
-    /// How many servers a write needs, if more than one.
-    pub minimum: Option<usize>,
 }
 
 impl Panel {
@@ -179,9 +176,5 @@ fn in_sync(view: &View) -> InSync {
         file: group.and(copy).map(|copy| short_name(&copy.name)),
         inside: servers.clone().filter(|(id, _)| members.contains(id)).collect(),
         outside: servers.filter(|(id, _)| is_outside(id)).collect(),
-        minimum: match view.policy.value("min_in_sync") {
-            Some(Value::Number(minimum @ 2..)) => Some(minimum),
-            _ => None,
-        },
     }
 }

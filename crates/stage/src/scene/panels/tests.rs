@@ -112,11 +112,11 @@ fn a_window_holds_its_size_and_queues_the_rest() {
 fn the_in_sync_set_shrinks_to_the_leader() {
     let set = |slug, milliseconds| {
         let Panel::InSync(set) = panel(&at(slug, milliseconds)) else { panic!("no set") };
-        (set.inside.iter().map(|(id, _)| id.0).collect::<Vec<_>>(), set.outside.len(), set.minimum)
+        (set.inside.iter().map(|(id, _)| id.0).collect::<Vec<_>>(), set.outside.len())
     };
     assert_eq!(set("kafka-last-replica", 0), (vec![1, 2, 3], 0, None));
     assert_eq!(set("kafka-last-replica", 1_700), (vec![1], 2, None));
-    assert_eq!(set("min-in-sync", 0).2, Some(2));
+    assert_eq!(set("min-in-sync", 0).2);
 }
 
 #[test]

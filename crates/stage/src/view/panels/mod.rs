@@ -73,7 +73,7 @@ pub(super) fn draw(panel: &Panel, area: Rect, names: &Names) -> Html {
         Panel::HashRing(ring) => ("hash-ring", hash_ring::draw(&mut drawing, ring, names)),
         Panel::Latencies(all) => ("latencies", latencies(&mut drawing, all)),
         Panel::Leases(all) => ("leases", leases(&mut drawing, all, names)),
-        Panel::Window(one) => ("window", window(&mut drawing, one.as_ref(), names)),
+        Panel::Window(one) => ("updates-in-flight", window(&mut drawing, one.as_ref(), names)),
         Panel::InSync(set) => ("in-sync-set", in_sync(&mut drawing, set, names)),
     };
     html! {
@@ -185,15 +185,15 @@ fn slots(drawing: &mut Drawing, updates: &[Update], count: usize, row: Rect) {
     }
 }
 
-fn in_sync(drawing: &mut Drawing, InSync { file, inside, outside, minimum }: &InSync, names: &Names) {
+fn in_sync(drawing: &mut Drawing, InSync { file, inside, outside }: &InSync, names: &Names) {
     let title = file.as_ref().map_or_else(|| "In-sync set".to_owned(), |file| format!("In sync: {file}"));
-    drawing.title(title, minimum.map(|minimum| format!("minimum {minimum}")).unwrap_or_default());
+    drawing.title(title, String::new());
     let names = |servers: &[(ServerId, bool)]| servers.iter().map(|(id, _)| names.label(*id)).collect::<Vec<_>>();
     let (inner, outer) = (names(inside), names(outside));
     drawing.description.push(if inner.is_empty() { "Empty".to_owned() } else { list(&inner, usize::MAX, "") });
     let places = inside.len().max(1);
     let pitch = ((WIDTH - 22.0) / number(places + outside.len())).min(84.0);
-    let is_short = inside.len() < minimum.unwrap_or(1);
+    let is_short = inside.is_empty();
     let set = Rect { x: LEFT, y: 26.0, width: pitch * number(places) + 6.0, height: 37.0 };
     drawing.rect(if is_short { "set short" } else { "set" }, set);
     if inside.is_empty() {
