@@ -95,7 +95,7 @@ fn chains_and_raft_show_their_leases_too() {
 #[test]
 fn a_window_holds_its_size_and_queues_the_rest() {
     for protocol in ["window = 4", "name = \"chain\", in_flight = 4"] {
-        let mut session = run(&format!("show = [\"window\"]\nprotocol = {{ {protocol} }}"));
+        let mut session = run(&format!("show = [\"updates in flight\"]\nprotocol = {{ {protocol} }}"));
         (0..6).for_each(|number| write(&mut session, format!("file-{number}"), Placement::EveryServer));
         let (mut fullest, mut last) = ((0, 0), (0, 0));
         for _ in 0..1_000 {
@@ -114,15 +114,14 @@ fn the_in_sync_set_shrinks_to_the_leader() {
         let Panel::InSync(set) = panel(&at(slug, milliseconds)) else { panic!("no set") };
         (set.inside.iter().map(|(id, _)| id.0).collect::<Vec<_>>(), set.outside.len())
     };
-    assert_eq!(set("kafka-last-replica", 0), (vec![1, 2, 3], 0, None));
-    assert_eq!(set("kafka-last-replica", 1_700), (vec![1], 2, None));
-    assert_eq!(set("min-in-sync", 0).2);
+    assert_eq!(set("kafka-last-replica", 0), (vec![1, 2, 3], 0));
+    assert_eq!(set("kafka-last-replica", 1_700), (vec![1], 2));
 }
 
 #[test]
 fn a_part_that_the_protocol_lacks_or_that_is_listed_twice_adds_no_panel() {
     let session = run(
-        "show = [\"lease\", \"window\", \"in-sync set\", \"latencies\", \"latencies\"]\nprotocol.name = \"quorum\"",
+        "show = [\"lease\", \"updates in flight\", \"in-sync set\", \"latencies\", \"latencies\"]\nprotocol.name = \"quorum\"",
     );
     assert_eq!(story(&session).panels, [Panel::Latencies(Vec::new())]);
 }
