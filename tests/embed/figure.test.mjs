@@ -177,6 +177,53 @@ test("each figure of the article shows what its text says", async () => {
   await close(page);
 });
 
+for (const [width, height] of [[1366, 768], [390, 844]]) {
+  const isInWindow = async (locator) => {
+    const box = await locator.boundingBox();
+    return box.y >= -1 && box.y + box.height <= height + 1 && box.x >= 0 && box.x + box.width <= width;
+  };
+
+  test(`both parts of the article start with a figure and link to each other, at ${width}×${height}`, async () => {
+    const page = await visit(`${site.origin}/article.html`, { width, height });
+    for (const [link, next] of [["Part 2", "article-2.html"], ["Part 1", "article.html"]]) {
+      const first = page.locator("replicarium-figure").first();
+      await first.getByTestId("stage").waitFor();
+      assert.ok(await isInWindow(first), page.url());
+      await page.getByRole("link", { name: link, exact: true }).click();
+      await page.waitForURL(`${site.origin}/${next}`);
+    }
+    await page.getByTestId("stage").first().waitFor();
+    await close(page);
+  });
+
+  test(`the figures of the article's second part follow the scroll, at ${width}×${height}`, async () => {
+    const page = await visit("about:blank", { width, height });
+    await page.addInitScript(`addEventListener("replicarium-step", ({ target, detail }) => Object.assign(target.dataset, detail))`);
+    await page.goto(`${site.origin}/article-2.html`);
+    const stories = await page.locator("article > .story").all();
+    // The step changes at once, and its caption appears when the run has reached it.
+    const isAt = (element, step) =>
+      element.step === step && element.shadowRoot.querySelector("[data-testid=caption]").textContent.includes(element.dataset.text);
+    const reaches = (one, step) => until(() => one.evaluate(isAt, step), `step ${step} is shown`);
+    assert.equal(stories.length, 3);
+    for (const story of stories) {
+      const one = story.locator("replicarium-figure");
+      const paragraphs = await story.locator("p[data-step]").all();
+      for (const [index, paragraph] of paragraphs.entries()) {
+        const top = height * (width < 900 ? 0.7 : 0.4);
+        await paragraph.evaluate((element, top) => scrollBy(0, element.getBoundingClientRect().top - top), top);
+        await reaches(one, index + 1);
+        assert.ok(await isInWindow(one), `the figure is in view at step ${index + 1}`);
+      }
+      assert.equal(Number(await one.getAttribute("data-steps")), paragraphs.length, "each step has a paragraph");
+    }
+    await page.evaluate(() => scrollTo(0, 0));
+    await reaches(stories[0].locator("replicarium-figure"), 1);
+    await assertAccessible(page);
+    await close(page);
+  });
+}
+
 test("a figure with a history draws the operations, and names the anomaly once it happens", async () => {
   const page = await article(figure('scenario="stale-reads" history autoplay buttons="speed"'), { height: 800 });
   await page.getByTestId("speed").selectOption("Fast");
