@@ -19,7 +19,7 @@ fn the_text_reports_have_no_ids() {
         &["run", "ack-none"][..],
         &["run", "stale-reads"],
         &["run", "three-copies", "--do", "0.5 s: kill db-1", "--do", "1 s: power cut in Site no. 1"],
-        &["why", "ack-none", "notes.txt"],
+        &["why", "rot-unseen", "notes.txt"],
         &["audit", "three-copies"],
     ] {
         let ended = with_names(arguments);

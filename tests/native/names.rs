@@ -150,7 +150,7 @@ fn typed_commands_take_names() {
         ("read alice from db-east", "read alice from S1"),
         ("rot alice on db-east", "rot alice on S1"),
         ("slow disk of db-east 5x", "slow disk S1 5x"),
-        ("delete Alice", "delete = \"Alice\""),
+        ("delete Alice", "delete Alice"),
     ] {
         assert_eq!(read(by_name), Ok(command_from_line(by_id, 1, ClientId(1)).unwrap()), "{by_name}");
     }

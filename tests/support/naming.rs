@@ -10,10 +10,14 @@ pub fn settings(scenario: &Scenario) -> Vec<Override> {
     let list = |names: Vec<String>| format!("{names:?}");
     let settings = &scenario.settings;
     let servers = (1..=settings.servers.len() + 20).map(|number| format!("db-{number}"));
-    let zones = settings.servers.iter().map(|zone| format!("Site no. {}", zone.0));
+    let zones: Vec<String> =
+        ('A'..='Z').zip(0..).map(|(letter, index)| format!("{letter} = \"Site no. {index}\"")).collect();
     let clients =
         (1..=settings.clients.len()).map(|number| set(&format!("clients[{number}].name"), format!("app{number}")));
-    let cluster = [set("cluster.names", list(servers.collect())), set("cluster.zones", list(zones.collect()))];
+    let cluster = [
+        set("cluster.names", list(servers.collect())),
+        set("cluster.zone_names", format!("{{ {} }}", zones.join(", "))),
+    ];
     cluster.into_iter().chain(clients).collect()
 }
 

@@ -36,6 +36,9 @@ pub(super) struct ClusterForm {
     /// The name of each server, S1 first, of at most 24 characters. Further names are for servers that are added later.
     #[expect(dead_code, reason = "the names are collected before the rest is read")]
     names: Option<Vec<String>>,
+    /// Names for zones that keep their letters, such as { E = "East Coast" }.
+    #[expect(dead_code, reason = "the names are collected before the rest is read")]
+    zone_names: Option<BTreeMap<String, String>>,
     /// The number of servers. Defaults to the length of `zones`. Additional servers are assigned to the zones
     /// round-robin.
     servers: Option<ServerCount>,

@@ -33,6 +33,18 @@ pub(super) fn read(root: &DeTable<'_>, written_zones: &[String]) -> Result<Names
         Ok(names) if is_rearranged => names,
         _ => zone_names(&zones)?,
     };
+    let by_letter = root.get("cluster").and_then(|cluster| cluster.get_ref().get("zone_names")?.get_ref().as_table());
+    for (letter, name) in by_letter.into_iter().flatten() {
+        let (letter, field) = (letter.get_ref(), format!("cluster.zone_names.{}", letter.get_ref()));
+        let zone = is_letter(letter).then(|| ZoneId(letter.as_bytes()[0] - b'A'));
+        let Some(zone) = zone.filter(|zone| names.get(*zone).is_none()) else {
+            return Err(Problem::new(
+                field,
+                "expected the letter of a zone that has no name yet, as in A = \"Frankfurt\"",
+            ));
+        };
+        insert(&mut names, zone.into(), name, field)?;
+    }
     let servers = cluster_list(root, "names");
     if servers.len() > SERVERS_LIMIT {
         let message = format!("expected at most {SERVERS_LIMIT} names, not {}", servers.len());

@@ -60,8 +60,8 @@ pub struct Run {
     horizon: Time,
     before_actions: Vec<Session>,
     hidden: Hidden,
-    /// What a step of the story highlights.
-    highlight: Vec<Highlight>,
+    /// What the step highlights, while a story is told.
+    highlight: Option<Vec<Highlight>>,
 }
 
 impl Run {
@@ -88,7 +88,7 @@ impl Run {
             horizon: planned_end(&session),
             before_actions: Vec::new(),
             hidden,
-            highlight: Vec::new(),
+            highlight: None,
             session,
             narrator,
             view,
@@ -106,7 +106,7 @@ impl Run {
 
     /// Shows a time of a story, with the step's highlights. The narrator's captions no longer hold the run up.
     pub(crate) fn show_step(&mut self, at: Time, highlight: &[Highlight]) {
-        (self.hidden.captions, self.highlight) = (true, highlight.to_vec());
+        (self.hidden.captions, self.highlight) = (true, Some(highlight.to_vec()));
         // A run at its horizon is over, and draws no messages.
         self.horizon = self.horizon.max(at + Span::from_micros(1));
         self.seek(at);
@@ -114,7 +114,7 @@ impl Run {
 
     /// Hands the run back to the narrator.
     pub(crate) fn leave_story(&mut self) {
-        (self.hidden.captions, self.highlight) = (false, Vec::new());
+        (self.hidden.captions, self.highlight) = (false, None);
         self.show_now();
     }
 
@@ -277,7 +277,10 @@ impl Run {
         if self.hidden.acks {
             scene.waiting = None;
         }
-        highlight(&mut scene, &self.highlight, view);
+        if let Some(all) = &self.highlight {
+            highlight(&mut scene, all, view);
+            scene.show_results(view, session.start());
+        }
         self.shown = Shown {
             scene,
             tallies: view.ledger.rows.iter().map(|row| tally(row, view)).collect(),

@@ -55,11 +55,12 @@ impl Walkthrough {
         self.untouched.steps()
     }
 
-    /// The number and the title of a variation to offer at the end, preferably one that no step has shown.
-    pub(crate) fn variation(&self) -> Option<(usize, &str)> {
+    /// A variation to offer at the end, preferably a new one: its number, its title, and whether a step has shown it.
+    pub(crate) fn variation(&self) -> Option<(usize, &str, bool)> {
         let is_told = |number: usize| self.steps().iter().any(|step| step.variation == Some(number));
         let all = (1..).zip(&self.untouched.scenario().tries);
-        all.min_by_key(|(number, _)| is_told(*number)).map(|(number, tried)| (number, tried.title.as_str()))
+        all.min_by_key(|(number, _)| is_told(*number))
+            .map(|(number, tried)| (number, tried.title.as_str(), is_told(number)))
     }
 
     /// The index of the step that is shown, that the run moves to, or that the reader left.

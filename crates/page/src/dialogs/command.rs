@@ -40,10 +40,7 @@ const COMMANDS: [Example; 32] = [
         "write = { file = \"two.txt\", size = \"64 KiB\", copies = 2 }",
         "Writes a file with two copies, placed by the hash ring",
     ),
-    (
-        "read = { file = \"notes.txt\", from = \"nearest\" }",
-        "Reads from \"nearest\", \"any\" or a server such as \"S2\"",
-    ),
+    ("read = { file = \"notes.txt\", from = \"nearest\" }", "Reads from \"nearest\", \"any\" or a given server"),
     ("delete = \"notes.txt\"", "Deletes a file"),
     ("call = \"search\"", "Calls a service, if the scenario has one"),
     ("crash = \"S1\"", "Stops a server and keeps its disk"),

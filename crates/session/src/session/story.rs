@@ -141,7 +141,12 @@ fn matches(kind: StepEvent, node: Option<NodeId>, event: &Event) -> bool {
                 E::UpdateAnswered { .. } | E::Committed { .. } | E::QuorumReached { is_write: true, .. }
             )
         }
-        StepEvent::Fault => Stop::Fault.is_at(event) && !matches!(event.kind, E::Suspected { .. }),
+        StepEvent::Fault => match event.kind {
+            E::CopyRotted { .. } => true,
+            // These only notice a fault.
+            E::Suspected { .. } | E::RotFound { .. } => false,
+            _ => Stop::Fault.is_at(event),
+        },
         StepEvent::MessageLost => matches!(event.kind, E::MessageLost { .. }),
         StepEvent::Suspicion => matches!(event.kind, E::Suspected { .. }),
         StepEvent::Election => matches!(event.kind, E::ElectionStarted { .. } | E::BecameCandidate { .. }),

@@ -101,6 +101,19 @@ fn going_back_and_returning_after_an_action_show_the_step_as_it_was() {
 }
 
 #[test]
+fn a_story_shows_each_client_what_became_of_its_last_operation() {
+    let text = r#"version = 2
+        at = [{ time = "1 s", write = { file = "a.txt", text = "a" } }, { time = "2 s", read = "a.txt" }]
+        step = [{ text = "a", time = "0 s" }, { text = "b", event = "request" }, { text = "c", event = "response" },
+            { text = "d", event = "response" }]"#;
+    let (mut story, mut run) = open(&parse(text)).unwrap();
+    for (index, expected) in [None, Some("waiting"), Some("v1 ok"), Some("read v1")].into_iter().enumerate() {
+        story.go_to(&mut run, index, false);
+        assert_eq!(run.scene().clients[0].result.as_deref(), expected);
+    }
+}
+
+#[test]
 fn a_false_story_is_not_told() {
     let error = open(&parse(&STORY.replace("primary = \"S2\"", "primary = \"S3\""))).err().unwrap();
     assert!(error.starts_with("Step 3 of the story does not hold.") && error.contains("should be S3"), "{error}");

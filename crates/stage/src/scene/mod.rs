@@ -17,8 +17,10 @@ mod zones;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{Description, ElectionTimer};
-use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId};
-use replicarium_engine::world::{MessageKind, MessageView, Role, ServerStatus, ServerView, View};
+use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId, Time};
+use replicarium_engine::world::{
+    MessageKind, MessageView, OperationKind, OperationView, OutcomeView, Role, ServerStatus, ServerView, View,
+};
 use replicarium_session::Session;
 
 use self::card::Cards;
@@ -47,6 +49,8 @@ pub struct Client {
     pub name: String,
     /// Whether it reaches no server.
     pub is_cut_off: bool,
+    /// What became of its last operation, where a story shows that.
+    pub result: Option<String>,
 }
 
 /// Everything on the stage except the messages.
@@ -170,12 +174,35 @@ impl Scene {
         }
     }
 
+    /// Adds to each client the result of its last operation since `start`.
+    pub fn show_results(&mut self, view: &View, start: Time) {
+        // The last box may stand for several clients.
+        let shown = self.clients.len();
+        let is_own_box = |index: usize| index + 1 < shown || view.clients.len() == shown;
+        for (_, client) in self.clients.iter_mut().enumerate().filter(|(index, _)| is_own_box(*index)) {
+            let last = view.operations.iter().rfind(|one| one.client == client.id && one.started >= start);
+            client.result = last.map(result);
+        }
+    }
+
     /// Leaves out which server leads.
     pub fn hide_roles(&mut self) {
         self.panels.retain(|panel| !panel.shows_roles());
         for card in self.cards.iter_mut().filter(|card| card.status == ServerStatus::Up) {
             (card.role, card.is_leader, card.is_notable) = ("", false, false);
         }
+    }
+}
+
+fn result(operation: &OperationView) -> String {
+    match (&operation.outcome, operation.kind) {
+        (OutcomeView::Pending, _) => "waiting".to_owned(),
+        (OutcomeView::Ok { version: Some(version), .. }, OperationKind::Read) => format!("read {version}"),
+        (OutcomeView::Ok { .. }, OperationKind::Read) => "read nothing".to_owned(),
+        (OutcomeView::Ok { version: Some(version), .. }, OperationKind::Write) => format!("{version} ok"),
+        (OutcomeView::Ok { .. }, _) => "ok".to_owned(),
+        (OutcomeView::Refused(_), _) => "refused".to_owned(),
+        (OutcomeView::Unknown, _) => "no answer".to_owned(),
     }
 }
 
@@ -218,7 +245,7 @@ fn clients(view: &View, topology: Topology, detail: Detail, names: &Names) -> Ve
         let cuts = cuts.filter(|ends| {
             ends.contains(&NodeId::Client(id)) && ends.iter().any(|end| matches!(end, NodeId::Server(_)))
         });
-        Client { id, name, is_cut_off: cuts.count() == view.servers.len().max(1) }
+        Client { id, name, result: None, is_cut_off: cuts.count() == view.servers.len().max(1) }
     };
     view.clients.iter().map(|client| client.id).take(most).enumerate().map(client).collect()
 }

@@ -32,8 +32,13 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -
         .iter()
         .filter_map(|one| Some((one, layout.nodes.iter().find(|node| node.id == NodeId::Client(one.id))?)));
     let all = placed.map(|(client, node)| {
-        let name =
-            html! { <><span dir="auto" title={scene.names.get(client.id).map(str::to_owned)}>{ client.name.clone() }</span>if client.is_cut_off { <small>{ "cut off" }</small> }</> };
+        let note = client.result.clone().or_else(|| client.is_cut_off.then(|| "cut off".to_owned()));
+        let name = html! {
+            <>
+                <span dir="auto" title={scene.names.get(client.id).map(str::to_owned)}>{ client.name.clone() }</span>
+                if let Some(note) = note { <small>{ note }</small> }
+            </>
+        };
         match scene.rebuilt.as_ref().zip(layout.file_text) {
             Some((file, text)) => {
                 let tag = Rect { x: node.rect.x - 8.0, y: node.rect.bottom() - 20.0, width: 46.0, height: 28.0 };

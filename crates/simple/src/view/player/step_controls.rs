@@ -44,19 +44,22 @@ impl StepControls<'_> {
         let options = &self.props.options;
         let can_try =
             options.buttons.iter().any(|button| ![Button::Steps, Button::Open, Button::Save].contains(button));
+        let try_it = can_try.then(|| {
+            html! { <button type="button" class="try" data-testid="try" onclick={go(Move::Leave)}>{ "Try it yourself" }</button> }
+        });
+        let onclick =
+            self.send.reform(move |_| if is_playing { Message::Play(false) } else { Message::Story(Move::PlayAll) });
+        let play_all = html! {
+            <button type="button" class="play-all" data-testid="play-all" {onclick}>{ if is_playing { "Pause" } else { "Play all" } }</button>
+        };
+        // The last step's offers take the places of those two, so that the stage keeps its size.
         html! {
             <div class="story-controls" data-testid="story" data-step={(index + 1).to_string()}
                 data-moving={self.story.is_moving().to_string()}>
-                <div class="offers">
-                    { self.story.is_over().then(|| self.offers()).unwrap_or_default() }
-                    if options.buttons.contains(&Button::Save) {
-                        <Save run={self.props.run.clone()} notify={self.send.reform(Message::Notice)} />
-                    }
-                </div>
-                <button type="button" class="play-all" data-testid="play-all"
-                    onclick={self.send.reform(move |_| if is_playing { Message::Play(false) } else { Message::Story(Move::PlayAll) })}>
-                    { if is_playing { "Pause" } else { "Play all" } }
-                </button>
+                if options.buttons.contains(&Button::Save) {
+                    <div class="story-save"><Save run={self.props.run.clone()} notify={self.send.reform(Message::Notice)} /></div>
+                }
+                { self.variation().unwrap_or(play_all) }
                 <div class="stepper">
                     <button type="button" data-testid="step-back" aria-disabled={(index == 0).to_string()} onclick={go(Move::Back)}>
                         <span aria-hidden="true">{ "← " }</span>{ "Back" }
@@ -68,31 +71,31 @@ impl StepControls<'_> {
                         { "Next" }<span aria-hidden="true">{ " →" }</span>
                     </button>
                 </div>
-                if can_try {
-                    <button type="button" class="try" data-testid="try" onclick={go(Move::Leave)}>{ "Try it yourself" }</button>
-                }
+                { self.next_example().or(try_it).unwrap_or_default() }
             </div>
         }
     }
 
-    /// A variation, and on the front page the next example.
-    fn offers(&self) -> Html {
+    fn variation(&self) -> Option<Html> {
         let options = &self.props.options;
         let can_vary = options.has_usual_buttons || options.buttons.contains(&Button::Variations);
-        let next = GALLERY.after(&self.scenario.slug).filter(|_| self.props.is_front).and_then(Scenario::by_slug);
-        html! {
-            <>
-                if let Some((number, title)) = self.story.variation().filter(|_| can_vary) {
-                    <button type="button" data-testid="offer-variation" onclick={self.send.reform(move |_| Message::Vary(Some(number)))}>
-                        <span><small>{ "Variation: " }</small>{ title.to_owned() }</span>
-                    </button>
-                }
-                if let Some(next) = next {
-                    <a class="button next" href={format!("#/example/{}", next.slug)} data-testid="offer-example">
-                        <span><small>{ "Next example: " }</small>{ next.title.clone() }</span>
-                    </a>
-                }
-            </>
-        }
+        let (number, title, is_told) =
+            self.story.variation().filter(|_| can_vary && self.story.is_over() && !self.is_playing)?;
+        Some(html! {
+            <button type="button" class="offer" data-testid="offer-variation" title={title.to_owned()}
+                onclick={self.send.reform(move |_| Message::Vary(Some(number)))}>
+                <span><b>{ if is_told { "Watch in full: " } else { "Variation: " } }</b>{ title.to_owned() }</span>
+            </button>
+        })
+    }
+
+    fn next_example(&self) -> Option<Html> {
+        let next = GALLERY.after(&self.scenario.slug).filter(|_| self.props.is_front && self.story.is_over())?;
+        let title = Scenario::by_slug(next)?.title.clone();
+        Some(html! {
+            <a class="button next offer" href={format!("#/example/{next}")} data-testid="offer-example" title={title.clone()}>
+                <span><b>{ "Next example: " }</b>{ title }</span>
+            </a>
+        })
     }
 }
