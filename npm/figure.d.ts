@@ -58,7 +58,7 @@ export class ReplicariumFigure extends HTMLElement {
   /** Plays while the figure is on screen; from the start if the run is over. */
   play(): void;
   pause(): void;
-  /** The step of the story that was shown last, counted from 1. Setting it goes to a step. */
+  /** The step that the story is at or is moving to, counted from 1. Setting it goes to a step. */
   get step(): number | undefined;
   set step(number: number);
   /** Goes to the next step of the story. */

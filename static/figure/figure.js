@@ -71,7 +71,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   #isVisible = false;
   /** What `play` or `pause` asked for before the figure was there. @type {boolean | undefined} */
   #isPlaying;
-  /** The step that was shown last. @type {number | undefined} */
+  /** The step that the story is at, or is moving to. @type {number | undefined} */
   #step;
   /** The moves through the story that were asked for before the figure was there. @type {(number | boolean)[]} */
   #moves = [];
@@ -134,7 +134,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     this.#setPlaying(false);
   }
 
-  /** @returns {number | undefined} the step of the story that was shown last, counted from 1 */
+  /** @returns {number | undefined} the step that the story is at or is moving to, counted from 1 */
   get step() {
     return this.#step;
   }

@@ -12,7 +12,9 @@ fn the_guide_returns_to_the_ack_after_any_early_kill() {
             while visit.seconds < seconds {
                 visit.frame();
             }
-            victims.iter().for_each(|server| visit.act(Action::Kill(ServerId(*server))));
+            for server in victims {
+                visit.act(Action::Kill(ServerId(*server)));
+            }
             for _ in 0..2 {
                 visit.watch_to_the_end();
                 if !visit.has_seen(AWAITED_ACK) {

@@ -82,8 +82,8 @@ impl Layout {
             width: width / scale,
             height: height / scale,
         };
-        layout.bounds = in_units(Rect { x: 0.0, y: 0.0, width: input.width, height: input.height });
         layout.panels = panels.into_iter().map(in_units).collect();
+        layout.bounds = Rect { x: 0.0, y: 0.0, width: input.width / scale, height: input.height / scale };
         layout
     }
 

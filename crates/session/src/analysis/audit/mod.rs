@@ -198,7 +198,9 @@ impl Audit {
 
     fn harms_done(&self, harms: &Harms) -> Vec<HarmDone> {
         let mut done = by_reason(harms);
-        done.iter_mut().for_each(|one| self.names.apply_to(&mut one.reason));
+        for one in &mut done {
+            self.names.apply_to(&mut one.reason);
+        }
         done
     }
 
