@@ -73,6 +73,8 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   #isPlaying;
   /** The step that the story is at, or is moving to. @type {number | undefined} */
   #step;
+  /** How many steps the story has, once it has begun. */
+  #steps = 0;
   /** The moves through the story that were asked for before the figure was there. @type {(number | boolean)[]} */
   #moves = [];
   /** The unknown attributes that have had their warning. @type {Set<string>} */
@@ -206,7 +208,14 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   #move(to) {
     if (!this.#figure) {
       this.#moves.push(to);
-    } else if (typeof to === "number") {
+      return;
+    }
+    // The simulator answers later, and a script may read the step at once.
+    if (this.#step !== undefined) {
+      const wanted = typeof to === "number" ? to : this.#step + (to ? 1 : -1);
+      this.#step = Math.max(1, Math.min(wanted, this.#steps));
+    }
+    if (typeof to === "number") {
       this.#figure.goToStep(to);
     } else {
       this.#figure.moveStep(to);
@@ -249,7 +258,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
       // Listeners run after the simulator has returned, so they may call it.
       this.#figure = new program.Figure(root, this.#attributes(), toml, (type, ...details) => {
         if (type === "step") {
-          this.#step = Number(details[0]);
+          [this.#step, this.#steps] = details.map(Number);
         }
         queueMicrotask(() => start === this.#start && this.#notify(type, details));
       });

@@ -62,7 +62,7 @@ test("a page drives a story with the attribute, the property and the methods", a
   const page = await article(figure('step="2" buttons="none"', toml(STORY)));
   const [element, caption] = [page.locator("replicarium-figure"), page.getByTestId("caption")];
   await says(caption, /^S1 dies/);
-  await element.evaluate((figure) => figure.next());
+  assert.equal(await element.evaluate((figure) => [figure.next(), figure.step][1]), 3);
   await says(caption, /^S2 takes over/);
   await element.evaluate((figure) => figure.back());
   await says(caption, /^S1 dies/);
@@ -86,5 +86,6 @@ test("a false story, or a step of a run without steps, is reported to the author
   const page = await article(figure("", toml(STORY.replace('primary = "S2"', 'primary = "S3"'))) + figure('scenario="chain" seed="7" step="1"'));
   await says(page.getByRole("alert").first(), /Step 3 of the story does not hold.*should be S3/);
   await says(page.getByRole("alert").last(), /This run has no steps/);
+  assert.deepEqual(await events(page, "ready"), []);
   await close(page);
 });

@@ -214,7 +214,9 @@ fn names_change_no_event_and_leave_no_id() {
         let session = run(&naming::named(&plain.slug));
         assert_eq!(session.trace_hash(), run(plain).trace_hash(), "{}", plain.slug);
         texts.extend(session.events().into_iter().map(|event| session.sentence(&event)));
-        texts.extend(session.check_expectations().into_iter().map(|result| result.sentence));
+        // A file's contents are quoted as they are.
+        let before_quote = |sentence: String| sentence.split(" contains \"").next().unwrap().to_owned();
+        texts.extend(session.check_expectations().into_iter().map(|result| before_quote(result.sentence)));
         let reports =
             (LedgerReport::from(&session.ledger()), ConsistencySummary::new(&session), MetricsReport::new(&session));
         gather(&serde_json::to_value(reports).unwrap(), &mut texts);

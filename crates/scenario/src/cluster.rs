@@ -241,17 +241,20 @@ impl ServiceForm {
     }
 }
 
-/// A file's content: the given text, or generated text of the given size.
+/// A file's content: the given text, or generated contents of the given size. Only an initial file can become a
+/// picture, because a command must remain writable as text.
 pub(super) fn content(
     field: &str,
-    name: &str,
+    initial_name: Option<&str>,
     text: Option<&str>,
     size: Option<Bytes>,
     salt: u64,
 ) -> Result<Content, Problem> {
     match (text, size) {
         (Some(text), None) => Ok(Content::new(text.as_bytes())),
-        (None, Some(Bytes(size))) if size <= FILE_SIZE_LIMIT_BYTES => Ok(generated::content(name, salt, size)),
+        (None, Some(Bytes(size))) if size <= FILE_SIZE_LIMIT_BYTES => {
+            Ok(generated::content(initial_name.unwrap_or_default(), salt, size))
+        }
         (None, Some(Bytes(size))) => {
             let message = format!("expected at most {FILE_SIZE_LIMIT_BYTES} bytes, not {size}");
             Err(Problem::new(format!("{field}.size"), message))
@@ -286,7 +289,7 @@ pub(super) fn files(forms: &[FileForm]) -> Result<Vec<(String, Content, Placemen
         if files.iter().any(|(name, _, _)| *name == form.name) {
             return Err(Problem::new(format!("{field}.name"), format!("there is already a file named {}", form.name)));
         }
-        let content = content(&field, &form.name, form.text.as_deref(), form.size, number)?;
+        let content = content(&field, Some(&form.name), form.text.as_deref(), form.size, number)?;
         size_bytes += content.size_bytes();
         if size_bytes > OPENING_SIZE_LIMIT_BYTES {
             let message = format!("expected at most {OPENING_SIZE_LIMIT_BYTES} bytes in total across all files");

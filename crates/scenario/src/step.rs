@@ -50,7 +50,8 @@ words!(
     "message lost" => StepEvent::MessageLost,
     "suspicion" => StepEvent::Suspicion,
     "election" => StepEvent::Election,
-    "new leader" | "new primary" => StepEvent::NewLeader,
+    "new leader" => StepEvent::NewLeader,
+    "new primary" => StepEvent::NewLeader,
     "step down" => StepEvent::StepDown,
     "fenced" => StepEvent::Fencing,
     "truncation" => StepEvent::Truncation,
@@ -163,7 +164,7 @@ pub(super) fn steps(forms: &[StepForm], variations: usize) -> Result<Vec<StorySt
         let field = format!("step[{number}]");
         let step = form.step(&field)?;
         if let Some(missing) = step.variation.filter(|variation| *variation > variations) {
-            let message = format!("there is no [[try]] {missing}; there are {variations}");
+            let message = format!("there is no [[try]] {missing}; the scenario has {variations}");
             return Err(Problem::new(format!("{field}.variation"), message));
         }
         if steps.last().is_some_and(|previous| previous.variation != step.variation) {

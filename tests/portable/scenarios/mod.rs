@@ -77,7 +77,7 @@ fn errors_name_the_file_line_and_field() {
     let cases = [
         (
             "[cluster]\nzones = [\"A\", \"b\"]\n",
-            "line 7, cluster.zones[2]: invalid value: string \"b\", expected a zone",
+            "line 7, cluster.zones[2]: \"b\" could be mistaken for a number or an ID",
         ),
         ("[cluster]\nzone = \"A\"\n", "line 7, cluster.zone: unknown field `zone`, expected one of"),
         (

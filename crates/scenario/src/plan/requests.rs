@@ -98,7 +98,7 @@ impl WriteForm {
     pub fn command(&self, field: &str, number: u64) -> Result<Command, Problem> {
         let field = format!("{field}.write");
         // Use different salts than the initial files, so that a write changes the content.
-        let content = content(&field, &self.file, self.text.as_deref(), self.size, 1_000_000 + number)?;
+        let content = content(&field, None, self.text.as_deref(), self.size, 1_000_000 + number)?;
         let placement = self.copies.map_or(Placement::EveryServer, |copies| copies.0);
         command(&field, self.client, self.via, FileRequest::Write { file: self.file.clone(), content, placement })
     }

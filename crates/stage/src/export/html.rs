@@ -104,10 +104,11 @@ impl Writer<'_> {
         Some(())
     }
 
-    /// Writes a text node line by line, without the characters that are outside `clip`.
+    /// Writes a text node line by line, with an ellipsis for the characters that are outside `clip`.
     fn text(&mut self, node: &Node, clip: Option<&DomRect>, font: &str, layer: usize) -> Option<()> {
         let range = node.owner_document()?.create_range().ok()?;
         let (mut lines, mut offset) = (Vec::<(DomRect, String)>::new(), 0);
+        let mut is_cut = false;
         for letter in node.text_content()?.chars() {
             range.set_start(node, offset).ok()?;
             offset += if letter.len_utf16() == 1 { 1 } else { 2 };
@@ -117,7 +118,10 @@ impl Writer<'_> {
                 // Collapsed white space takes no room.
                 _ if letter.is_whitespace() && rect.width() == 0.0 => {}
                 _ if clip
-                    .is_some_and(|clip| rect.right() > clip.right() + 1.0 || rect.bottom() > clip.bottom() + 4.0) => {}
+                    .is_some_and(|clip| rect.right() > clip.right() + 1.0 || rect.bottom() > clip.bottom() + 4.0) =>
+                {
+                    is_cut |= !letter.is_whitespace()
+                }
                 Some((first, line)) if (first.y() - rect.y()).abs() < first.height() / 2.0 => {
                     line.push(letter);
                     if rect.x() < first.x() {
@@ -126,6 +130,10 @@ impl Writer<'_> {
                 }
                 _ => lines.push((rect, letter.into())),
             }
+        }
+        if let Some((_, line)) = lines.last_mut().filter(|_| is_cut) {
+            line.pop();
+            line.push('…');
         }
         for (rect, line) in lines {
             let (x, y) = (rect.x() - self.origin.0, rect.y() - self.origin.1 + rect.height() * 0.79);

@@ -76,8 +76,7 @@ impl Player {
                 }
                 self.selectors = settings::selectors(session.scenario());
                 if run.replace(Some(Run::new(session).with_history(ctx.props().options.history))).is_none() {
-                    notify.emit(Notice::Ready);
-                    self.open_story(ctx);
+                    notify.emit(self.open_story(ctx).map_or_else(Notice::Error, |()| Notice::Ready));
                 }
                 self.own_file.clone().into_iter().for_each(|write| self.act(ctx, write));
             }

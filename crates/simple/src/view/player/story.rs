@@ -4,7 +4,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{Message, Notice, Player, prefers_reduced_motion};
+use super::{Message, Player, prefers_reduced_motion};
 use crate::settings;
 use crate::walkthrough::Walkthrough;
 
@@ -47,17 +47,17 @@ impl Player {
     }
 
     /// Finds the story of the first run, and starts it if a step was asked for.
-    pub(super) fn open_story(&mut self, ctx: &Context<Self>) {
+    pub(super) fn open_story(&mut self, ctx: &Context<Self>) -> Result<(), String> {
         let props = ctx.props();
         match props.run.read(|run| Walkthrough::of(run.session())) {
             Some(Ok(Some(story))) => self.walkthrough = Some(story),
-            Some(Err(error)) if self.first_step.is_some() => return props.notify.emit(Notice::Error(error)),
+            Some(Err(error)) if self.first_step.is_some() => return Err(error),
             _ if props.options.requires_steps => {
                 let error = "This run has no steps. Add [[step]] to its scenario, or remove the attribute step. \
                              Steps don't apply to a variation, another seed or a link with actions.";
-                return props.notify.emit(Notice::Error(error.to_owned()));
+                return Err(error.to_owned());
             }
-            _ => return,
+            _ => return Ok(()),
         }
         if let Some(index) = self.first_step {
             let is_announced = self.is_announced;
@@ -65,6 +65,7 @@ impl Player {
             (self.is_playing, self.is_announced) =
                 (props.options.plays_steps && !prefers_reduced_motion(), is_announced);
         }
+        Ok(())
     }
 
     pub(super) fn move_story(&mut self, ctx: &Context<Self>, to: Move) {

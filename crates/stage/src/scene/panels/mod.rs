@@ -6,7 +6,7 @@ mod tests;
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, ServerId, Span};
-use replicarium_engine::world::{MAIN_GROUP, OperationKind, OperationView, OutcomeView, ServerStatus, View};
+use replicarium_engine::world::{EventKind, MAIN_GROUP, OperationKind, OperationView, OutcomeView, ServerStatus, View};
 use replicarium_scenario::StagePart;
 use replicarium_session::Session;
 
@@ -96,7 +96,7 @@ impl Panel {
             StagePart::Window if session.description().roles().is_some_and(|roles| roles.is_appointed) => {
                 Some(Self::Window(window(session, view)))
             }
-            StagePart::InSyncSet if has_roles => Some(Self::InSync(in_sync(view))),
+            StagePart::InSyncSet if has_roles => Some(Self::InSync(in_sync(session, view))),
             _ => None,
         };
         parts.filter_map(panel).collect()
@@ -164,12 +164,19 @@ fn window(session: &Session, view: &View) -> Option<Window> {
 }
 
 /// The set of the group whose file was used last.
-fn in_sync(view: &View) -> InSync {
+fn in_sync(session: &Session, view: &View) -> InSync {
     let file = view.operations.last().map(|operation| operation.file);
     let copy = view.servers.iter().flat_map(|server| &server.copies).find(|copy| Some(copy.file) == file);
     let group = copy.and_then(|copy| view.coordinator.groups.iter().find(|group| group.id == copy.group));
     let group = group.filter(|group| group.id != MAIN_GROUP);
-    let members = group.map_or(&view.coordinator.in_sync, |group| &group.in_sync);
+    // During an election the view still has the set of the last epoch.
+    let id = group.map_or(MAIN_GROUP, |group| group.id);
+    let announced = session.events().incidents().iter().rev().find_map(|event| match &event.kind {
+        EventKind::InSyncChanged { group, servers } if *group == id => Some(servers),
+        _ => None,
+    });
+    let decided = group.map_or(&view.coordinator.in_sync, |group| &group.in_sync);
+    let members = announced.filter(|_| view.coordinator.electing).unwrap_or(decided);
     let servers = view.servers.iter().map(|server| (server.id, server.status == ServerStatus::Up));
     let is_outside = |id: &ServerId| !members.contains(id) && group.is_none_or(|group| group.joining.contains(id));
     InSync {
