@@ -116,7 +116,7 @@ fn the_in_sync_set_shrinks_to_the_leader() {
     };
     assert_eq!(set("kafka-last-replica", 0), (vec![1, 2, 3], 0));
     assert_eq!(set("kafka-last-replica", 1_700), (vec![1], 2));
-    assert_eq!(set("unclean-election", 1_220), (Vec::new(), 3), "the only member was wiped");
+    assert_eq!(set("unclean-election", 1_020), (Vec::new(), 3), "the only member was wiped");
 }
 
 #[test]
