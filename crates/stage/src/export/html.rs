@@ -120,7 +120,7 @@ impl Writer<'_> {
                 _ if clip
                     .is_some_and(|clip| rect.right() > clip.right() + 1.0 || rect.bottom() > clip.bottom() + 4.0) =>
                 {
-                    is_cut |= !letter.is_whitespace()
+                    is_cut |= !letter.is_whitespace();
                 }
                 Some((first, line)) if (first.y() - rect.y()).abs() < first.height() / 2.0 => {
                     line.push(letter);
