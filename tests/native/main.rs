@@ -11,6 +11,7 @@ mod layers;
 mod leaderless;
 mod ledger;
 mod memory;
+#[cfg(feature = "report")]
 mod names;
 mod policy;
 mod protocols;

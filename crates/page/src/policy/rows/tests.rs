@@ -11,6 +11,9 @@ use super::*;
 
 /// The settings that have no control, and why.
 const WITHOUT: &[(&str, &str)] = &[
+    ("cluster.names", "a name changes nothing in the run"),
+    ("cluster.zone_names", "a name changes nothing in the run"),
+    ("clients[#].name", "a name changes nothing in the run"),
     ("cluster.servers", "the list of zones says it"),
     ("cluster.ring", "two numbers of the ring that nothing on the stage shows"),
     ("protocol.chain", "the rules of single files that run another protocol than the rest"),
