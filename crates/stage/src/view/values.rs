@@ -21,8 +21,11 @@ pub(super) fn draw(chip: &Chip, width: f64) -> Html {
         html! {
             <div class={classes!("value", is_long.then_some("long"))}>
                 <span class="text" dir="auto">
-                    if shown.len() == 1 && !is_long && text != chip.name { <small>{ chip.name.clone() }</small> }
-                    { text }
+                    if shown.len() == 1 && !is_long && text != chip.name {
+                        <small>{ chip.name.clone() }</small><span class="below">{ text }</span>
+                    } else {
+                        { text }
+                    }
                 </span>
                 <i>{ hidden.map(|hidden| format!("+{hidden}")) }</i>
                 <time>{ timestamp.as_ref().map(|at| format!("at {at}")) }</time>
