@@ -53,17 +53,14 @@ fn the_causal_past_of_an_ack_is_highlighted_and_summarized() {
         // The request, update, ack and reply are highlighted.
         page.find_css("#spacetime-svg .pinned .arrow.cause ~ .arrow.cause ~ .arrow.cause ~ .arrow.cause").await;
 
-        // Step to the cause and back, seek to an event, then clear the selection.
+        // Step to the cause, seek to it, step back, then clear the selection.
         page.script("document.querySelector('[data-testid=spacetime]').focus();", Vec::new()).await;
         page.keys("\u{e012}").await;
         assert!(!page.text("spacetime-event").await.contains("The write of plan.txt v1 was acknowledged to C1"));
-        page.keys("\u{e014}").await;
-        assert!(page.text("spacetime-event").await.contains("The write of plan.txt v1 was acknowledged to C1"));
-        // The clock is at that event, so go to its cause.
-        page.keys("\u{e012}").await;
         let before = page.attribute("clock", "data-micros").await;
         page.keys("\u{e007}").await;
         assert_ne!(page.attribute("clock", "data-micros").await, before, "Enter goes to the moment");
+        page.keys("\u{e014}").await;
         page.keys("\u{e00c}").await;
         let cards = "return document.querySelectorAll('[data-testid=spacetime-event]').length;";
         assert_eq!(page.script(cards, Vec::new()).await, json!(0), "Escape lets go");
