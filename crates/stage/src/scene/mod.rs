@@ -197,6 +197,9 @@ impl Scene {
 fn result(operation: &OperationView) -> String {
     match (&operation.outcome, operation.kind) {
         (OutcomeView::Pending, _) => "waiting".to_owned(),
+        (OutcomeView::Ok { .. }, OperationKind::Read) if operation.siblings.len() > 1 => {
+            format!("{} siblings", operation.siblings.len())
+        }
         (OutcomeView::Ok { version: Some(version), .. }, OperationKind::Read) => format!("read {version}"),
         (OutcomeView::Ok { .. }, OperationKind::Read) => "read nothing".to_owned(),
         (OutcomeView::Ok { version: Some(version), .. }, OperationKind::Write) => format!("{version} ok"),
