@@ -58,6 +58,7 @@
         score: record?.score ?? 0,
         complete: record?.isComplete ?? false,
         passed: record?.hasPassed ?? false,
+        tries: record?.tries ?? {},
         submissions: record?.submissions ?? [],
       });
     },

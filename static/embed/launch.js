@@ -30,9 +30,10 @@ export function show(record, { onChange, onResult }) {
       onChange();
     },
     onResult(result) {
-      record.take(result);
-      onResult?.(result);
-      onChange();
+      if (record.take(result)) {
+        onResult?.(result);
+        onChange();
+      }
     },
     onProblem: notice,
   });

@@ -169,8 +169,9 @@ const soon = () => setTimeout(tellHeight, 50);
 addEventListener("message", hear);
 addEventListener("replicarium-progress", ({ detail }) => tell(progress(detail)));
 addEventListener("replicarium-result", ({ detail }) => {
-  const { grade, submission, revealed } = JSON.parse(detail);
-  lastResult = { ...grade, submission, revealed };
+  const { grade, ...rest } = JSON.parse(detail);
+  // A try whose answers had been shown is practice, and has no result.
+  lastResult = { ...grade, ...rest, revealed: false };
   tell({ event: "result", result: lastResult });
 });
 for (const event of ["resize", "hashchange", "replicarium-opened", "replicarium-progress", "replicarium-result"]) {

@@ -8,6 +8,12 @@ const HEADING = /^\[exercise\.(".*")\]$/m;
 
 const isDone = (block) => /^done = true$/m.test(block);
 
+const STREAK = /^streak = .*\n/m;
+const TRIES = /^tries = (\d+)$/m;
+
+/** @param {string} block */
+const triesOf = (block) => Number(TRIES.exec(block)?.[1] ?? 0);
+
 /** The text in pieces: what stands before the first exercise, and each exercise with its short name. */
 function pieces(text) {
   const [beginning, ...blocks] = text.split(/\n(?=\[exercise\.")/);
@@ -22,14 +28,17 @@ export function standings(text) {
   return Object.fromEntries(pieces(text).exercises.map(standing));
 }
 
-/** A text with what stands in either; of what was done in both the newer counts, but what is solved stays solved. */
+/**
+ * A text with what stands in either; of what was done in both the newer counts, but what is solved stays solved
+ * and no try is forgotten.
+ */
 export function merged(newer, older) {
   const [one, other] = [pieces(newer || NOTHING_DONE), pieces(older || NOTHING_DONE)];
   const blocks = new Map(one.exercises.map(({ id, block }) => [id, block]));
   for (const { id, block } of other.exercises) {
-    if (!blocks.has(id) || (isDone(block) && !isDone(blocks.get(id)))) {
-      blocks.set(id, block);
-    }
+    const own = blocks.get(id) ?? block;
+    const kept = isDone(block) && !isDone(own) ? block : own;
+    blocks.set(id, kept.replace(TRIES, `tries = ${Math.max(triesOf(own), triesOf(block))}`));
   }
   // It says which exercise was open last, if one was.
   const beginning = one.beginning.includes("last = ") ? one.beginning : other.beginning;
@@ -38,7 +47,8 @@ export function merged(newer, older) {
 
 /**
  * Shorter and shorter texts, for a place that is too small for all of it: first without what was done to the clusters of
- * solved exercises, then to those of the others, then without the answers. What is solved stays solved.
+ * solved exercises, then to those of the others, then without the answers, and last without the streaks of solved exercises.
+ * What is solved stays solved.
  */
 export function* shortened(text) {
   yield text;
@@ -46,8 +56,8 @@ export function* shortened(text) {
   const joined = () => [beginning, ...exercises.map(({ block }) => block)].join("\n");
   const isLast = ({ id }) => beginning.includes(`last = ${JSON.stringify(id)}`);
   const inOrder = [...exercises].sort((one, other) => isDone(other.block) - isDone(one.block) || isLast(one) - isLast(other));
-  for (const [part, instead] of [[/^attempt = .*\n/m, ""], [/^answers = .*$/m, "answers = {  }"]]) {
-    for (const exercise of inOrder) {
+  for (const [part, instead] of [[/^attempt = .*\n/m, ""], [/^answers = .*$/m, "answers = {  }"], [STREAK, ""]]) {
+    for (const exercise of inOrder.filter(({ block }) => part !== STREAK || isDone(block))) {
       const shorter = exercise.block.replace(part, instead);
       if (shorter !== exercise.block) {
         exercise.block = shorter;

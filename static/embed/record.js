@@ -94,14 +94,20 @@ export class Record {
     this.#progress = merged(text, this.#progress);
   }
 
-  /** Takes a result of the page; a worse try than an earlier one changes nothing, nor does one with known answers. */
-  take({ exercise, score, maximum, submission, revealed }) {
-    if (revealed && exercise in this.#best) {
-      return;
+  /**
+   * Takes a result of the page, and returns whether it counts. A worse try than an earlier one changes nothing. Where only the
+   * first answer counts, the page sends a second result only after the student has erased the progress.
+   * @param {{ exercise: string, score: number, maximum: number, submission: ?string, final: boolean }} result
+   * @returns {boolean}
+   */
+  take({ exercise, score, maximum, submission, final }) {
+    if (final && exercise in this.#best) {
+      return false;
     }
     const share = maximum > 0 ? score / maximum : 0;
     this.#improve(exercise, share);
     this.#keep(exercise, { share, text: submission });
+    return true;
   }
 
   #keep(exercise, submission) {
@@ -113,6 +119,12 @@ export class Record {
   /** The text of the best submission of each exercise. */
   get submissions() {
     return Object.values(this.#submissions ?? {}).map(({ text }) => text);
+  }
+
+  /** @returns {{ [exercise: string]: number }} The number of tries at each exercise, on all variants. */
+  get tries() {
+    const known = standings(this.#progress);
+    return Object.fromEntries(this.exercises.map((id) => [id, known[id]?.tries ?? 0]));
   }
 
   /** Whether every exercise has a result. A lesson is done a moment before it has one. */

@@ -200,7 +200,7 @@ async function launch() {
         page.result().catch(() => {}).then(() => complete(false));
       }
     },
-    onResult({ exercise, title, score, maximum, passed, submission }) {
+    onResult({ exercise, title, score, maximum, passed, submission, tries, streak }) {
       if (!record.exercises.includes(exercise)) {
         return;
       }
@@ -210,9 +210,14 @@ async function launch() {
         completion: record.isDone(exercise),
         duration: duration(Date.now() - began),
         // With it anybody can grade the attempt again.
-        ...(submission && { extensions: { "urn:replicarium:submission": submission } }),
+        extensions: { ...(submission && { "urn:replicarium:submission": submission }), "urn:replicarium:tries": tries },
       };
-      say(passed ? "passed" : "failed", { exercise, title, result });
+      if (!passed && streak?.length > 0) {
+        // A right answer in an incomplete streak has neither passed nor failed.
+        say("answered", { exercise, title, result: { ...result, score: undefined, success: undefined } });
+      } else {
+        say(passed ? "passed" : "failed", { exercise, title, result });
+      }
     },
   });
   addEventListener("pagehide", () => {

@@ -142,7 +142,8 @@ fn an_assignment_key_ties_each_variant_to_a_student() {
     );
     let roster = file("assigned.csv", b"id\ns1\ns2\ns3\n");
     let checked = rows(&[id, &class, "--assignment-key", "week-3", "--roster", &roster]);
-    assert_eq!((&checked[0]["grade"]["passed"], &checked[0]["notes"]), (&true.into(), &Value::Array(Vec::new())));
+    assert_eq!(checked[0]["grade"]["passed"], true);
+    assert!(!checked[0]["notes"].to_string().contains("variant"), "{}", checked[0]);
     assert!(
         checked[1]["error"].as_str().unwrap().contains("the variant of the ID \"s1\", but this student's ID is \"s2\"")
     );

@@ -101,6 +101,17 @@ fn a_moodle_gradebook_without_a_worksheet_comes_with_a_warning() {
 }
 
 #[test]
+fn a_total_row_and_a_group_in_full_width_letters_are_reported() {
+    let roster = worksheet(&["Red", "Ｒｅｄ"]) + "Total,2,,,,\n";
+    let ended = run("notes", &roster, &[("Red_12_assignsubmission_file/a.toml", PASS)], &["--format", "json"]);
+    assert_eq!(results(&ended.json(), "moodleId"), ["11 3", "12 missing"]);
+    assert_mentions(&ended.json()[0]["notes"], "also has a group");
+    for note in ["line 3: the group \"Ｒｅｄ\" differs from \"Red\"", "line 4: skipped the row \"Total\""] {
+        assert!(ended.err.contains(note), "{}", ended.err);
+    }
+}
+
+#[test]
 fn the_members_in_an_own_roster_do_not_inherit_the_number_in_the_path() {
     let roster = "name,id,group\nStudent A,1,Red\nStudent B,2,Red\nStudent C,3,Blue\nStudent D,4,Blue\n";
     for (field, paths) in [

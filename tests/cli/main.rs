@@ -12,6 +12,7 @@ mod full;
 mod grade;
 mod gradebook;
 mod groups;
+mod guessing;
 mod input;
 #[cfg(unix)]
 mod interrupted;

@@ -36,9 +36,12 @@ pub struct Arguments {
     /// Grade only the variant that the link `?assignment=KEY` gives each student.
     #[arg(long, value_name = "KEY")]
     assignment_key: Option<String>,
-    /// Don't grade a submission that was made after the page had shown its variant's answers.
+    /// Don't grade a submission that came after a miss or a practice try, on any variant.
     #[arg(long)]
     first_try: bool,
+    /// Don't grade a submission that doesn't record its tries, such as one from an earlier release.
+    #[arg(long)]
+    require_tries: bool,
     /// Don't grade submissions to revisions of the exercise before this one.
     #[arg(long, value_name = "N")]
     min_revision: Option<u32>,
@@ -135,9 +138,13 @@ pub fn grade(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         Some(path) => Some(Roster::read(&quoted_path(path), &read_bytes(host, path, ROSTER_SIZE_LIMIT_BYTES)?)?),
         None => None,
     };
+    for note in roster.iter().flat_map(|roster| &roster.notes) {
+        host.note(note);
+    }
     let rules = Rules {
         assignment_key: arguments.assignment_key.clone(),
         is_first_try_only: arguments.first_try,
+        requires_tries: arguments.require_tries,
         min_revision: arguments.min_revision,
     };
     let grader = Grader::new(&revisions, secret, rules, arguments.format == Format::Html)?;

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use replicarium_course::{
-    COURSE_FILE, Complaint, Course, EXERCISE_SIZE_LIMIT_BYTES, Exercise, ExerciseError, Kind, Lint, REVISIONS_FOLDER,
-    short_name,
+    COURSE_FILE, Complaint, Course, EXERCISE_SIZE_LIMIT_BYTES, Exercise, ExerciseError, GUESSES, GUESSING_LIMIT,
+    Guessing, Kind, Lint, REVISIONS_FOLDER, short_name,
 };
 use serde::Serialize;
 
@@ -32,6 +32,41 @@ struct FileReport {
     /// Only for a build challenge.
     #[serde(skip_serializing_if = "Option::is_none")]
     designs: Option<DesignsReport>,
+    /// Only for an exercise with questions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    guessing: Option<GuessingReport>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct GuessingReport {
+    chance: f64,
+    per_try: f64,
+    streak: Option<u32>,
+    advised_streak: Option<u32>,
+}
+
+impl From<Guessing> for GuessingReport {
+    fn from(Guessing { per_try, streak, chance, advised, .. }: Guessing) -> Self {
+        Self { chance, per_try, streak, advised_streak: advised }
+    }
+}
+
+impl GuessingReport {
+    fn sentence(&self) -> String {
+        let [chance, per_try, limit] = [self.chance, self.per_try, GUESSING_LIMIT].map(|share| 100.0 * share);
+        let Some(streak) = self.streak else {
+            return format!("chance of guessing: {chance:.1} % at random (no streak, so only the first try counts)");
+        };
+        let advice = match self.advised_streak {
+            Some(advised) => format!("; set streak = {advised} to get below {limit:.0} %"),
+            None if chance >= limit => "; let the right answers vary more between variants".to_owned(),
+            None => String::new(),
+        };
+        format!(
+            "chance of guessing: {chance:.1} % in {GUESSES} tries ({per_try:.0} % per try, {streak} in a row){advice}"
+        )
+    }
 }
 
 #[derive(Serialize)]
@@ -109,13 +144,15 @@ fn report(file: &str, text: &str, known: &[String]) -> FileReport {
         ..Lint::default()
     });
     let complaints = lint.complaints.into_iter().map(|one| ComplaintReport { part: one.part, message: one.message });
-    let build = Exercise::parse(file, text).ok().filter(|exercise| exercise.kind == Kind::Build);
+    let exercise = Exercise::parse(file, text).ok();
     FileReport {
         file: file.to_owned(),
         variants: lint.variants,
         graded: lint.graded,
         complaints: complaints.collect(),
-        designs: build.as_ref().map(designs),
+        designs: exercise.as_ref().filter(|exercise| exercise.kind == Kind::Build).map(designs),
+        // A variant that is invalid is among the complaints.
+        guessing: exercise.and_then(|exercise| exercise.guessing().ok()?).map(GuessingReport::from),
     }
 }
 
@@ -146,7 +183,7 @@ fn check(file: &str, text: &str, is_known: &dyn Fn(&str) -> bool) -> Result<Lint
 
 fn lines(reports: &[FileReport]) -> String {
     let mut lines = Lines::default();
-    for FileReport { file, variants, graded, complaints, designs } in reports {
+    for FileReport { file, variants, graded, complaints, designs, guessing } in reports {
         match complaints.len() {
             0 => {
                 lines
@@ -156,6 +193,9 @@ fn lines(reports: &[FileReport]) -> String {
         }
         for complaint in complaints {
             lines.add(format_args!("    {}: {}", complaint.part, complaint.message));
+        }
+        if let Some(guessing) = guessing {
+            lines.add(format_args!("    {}", guessing.sentence()));
         }
         match designs {
             Some(DesignsReport::Listed { allowed, passing }) => {

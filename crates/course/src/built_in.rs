@@ -73,6 +73,8 @@ pub const EARLIER_REVISIONS: &[(&str, &str)] = &texts![
     "revisions/1/archive-on-a-budget",
     "revisions/1/get-a-stale-read",
     "revisions/1/longest-log-wins",
+    "revisions/1/miss-the-quorum",
+    "revisions/1/no-rotten-read",
     "revisions/1/size-the-quorums",
     "revisions/1/survive-any-server",
     "revisions/1/survive-any-zone",

@@ -146,6 +146,11 @@ impl<'a> Choices<'a> {
         counts.filter_map(|(name, count)| Some((name.as_str(), index(self.file, name, *count, variant)?))).collect()
     }
 
+    /// How many different variants there are.
+    pub(super) fn combinations(&self) -> usize {
+        self.counts.iter().fold(1, |product, (_, count)| product.saturating_mul(*count))
+    }
+
     /// Every pair of a name and the index of one of its values.
     pub(super) fn all(&self) -> Vec<(&str, usize)> {
         self.counts.iter().flat_map(|(name, count)| (0..*count).map(|index| (name.as_str(), index))).collect()

@@ -19,6 +19,7 @@ pub(super) struct ExerciseForm {
     pub part: Option<String>,
     pub minutes: Whole<u8, 1, 60>,
     pub seed: Option<Natural>,
+    pub streak: Option<Whole<u32, 1, 10>>,
     pub text: String,
     #[expect(dead_code, reason = "`draw::fill` has already consumed it")]
     pub draw: Option<IgnoredAny>,

@@ -67,7 +67,8 @@ impl CriterionGrade {
     }
 }
 
-/// Grades a submission in the variant of its own seed. `exercise` may be in any variant.
+/// Grades a submission in the variant of its own seed. `exercise` may be in any variant. To check its streak too, use
+/// [`grade_with_provenance`](crate::grade_with_provenance).
 ///
 /// # Errors
 /// If the submission belongs to another exercise, or has invalid settings.

@@ -15,6 +15,7 @@ use super::limits::COMMANDS_LIMIT;
 use super::question::{Question, Right};
 use super::run::Attempt;
 use super::secret::Secret;
+use super::streak::VARIANTS_MIN;
 use super::submission::Submission;
 use super::task::{Exercise, Kind, Trial};
 use super::{allowed_names, lesson, lint_links, neighbours};
@@ -90,6 +91,11 @@ impl Linting {
         let mut findings = Findings::default();
         lint_links::check(&exercise, is_known, &mut findings);
         allowed_names::check(&exercise, &mut findings);
+        if exercise.rubric().streak.is_some() && exercise.streak().is_none() {
+            let message =
+                format!("only a diagnose or order challenge with at least {VARIANTS_MIN} variants has a streak");
+            findings.add("streak", message);
+        }
         let mut tasks = Vec::new();
         if !exercise.criteria.is_empty() {
             tasks.push(Task::EmptyAttempt);

@@ -62,9 +62,9 @@ impl Exercise {
         Self::read(&self.file, &self.source, self.variant(self.seed)).map(|(_, plan, _)| plan)
     }
 
-    /// The further rules of its criteria. An exercise that a program assembled without a `source` has none.
+    /// Its further grading rules. An exercise that a program assembled without a `source` has none.
     pub(super) fn rubric(&self) -> Rubric {
-        if self.criteria.is_empty() {
+        if self.criteria.is_empty() && !self.source.contains("streak") {
             return Rubric::default();
         }
         Self::read(&self.file, &self.source, self.variant(self.seed)).map(|(.., rubric)| rubric).unwrap_or_default()
@@ -114,7 +114,7 @@ impl Exercise {
         let reader = Reader { file, scenario: &scenario };
         let read = reader.exercise(&form, variant, source).and_then(|exercise| {
             let plan = LessonPlan::read(&form, &exercise)?;
-            Ok((exercise, plan, Rubric::read(&form.criterion)?))
+            Ok((exercise, plan, Rubric::read(&form)?))
         });
         read.map_err(|wrong| match wrong {
             ReadError::Field(problem) => document.locate(problem).into(),

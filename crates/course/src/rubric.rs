@@ -1,16 +1,18 @@
-//! The parts of a criterion that were added after `Criterion` was released with all its fields public.
+//! The grading rules that were added after `Exercise` and `Criterion` were released with all their fields public.
 
 use replicarium_engine::text::quoted;
 use replicarium_scenario::embedding::Problem;
 use replicarium_session::analysis::SearchSettings;
 
 use super::fields::{ReadError, all};
-use super::form::CriterionForm;
+use super::form::{CriterionForm, ExerciseForm};
 
-/// The further rules of each criterion of an exercise.
+/// The further rules of an exercise and of its criteria.
 #[derive(Default)]
 pub(super) struct Rubric {
     criteria: Vec<CriterionRules>,
+    /// The streak that the file asks for.
+    pub streak: Option<u32>,
 }
 
 struct CriterionRules {
@@ -20,13 +22,14 @@ struct CriterionRules {
 }
 
 impl Rubric {
-    pub fn read(forms: &[CriterionForm]) -> Result<Self, ReadError> {
+    pub fn read(exercise: &ExerciseForm) -> Result<Self, ReadError> {
+        let forms = &exercise.criterion;
         let criteria = all("criterion", forms, |field, form| {
             check_counts_with(&format!("{field}.counts_with"), form, forms)?;
             let search = form.search.as_ref().map(|search| search.settings(&format!("{field}.search"))).transpose()?;
             Ok(CriterionRules { id: form.id.clone(), counts_with: form.counts_with.clone(), search })
         })?;
-        Ok(Self { criteria })
+        Ok(Self { criteria, streak: exercise.streak.map(|streak| streak.0) })
     }
 
     /// The criteria of which one must be met before this one earns points. Empty if it names none.

@@ -14,6 +14,7 @@ use serde::Deserialize;
 use super::error::ExerciseError;
 use super::fields;
 use super::limits::{COMMANDS_LIMIT, QUESTIONS_LIMIT, SUBMISSION_SIZE_LIMIT_BYTES};
+use super::streak::Streak;
 use super::task::{Exercise, Trial};
 
 /// The version of the format.
@@ -50,6 +51,10 @@ pub struct Provenance {
     pub student: Option<String>,
     /// Whether the page had already shown the answers of this variant.
     pub is_revealed: bool,
+    /// How many tries the student had made on all variants, including this one. Earlier releases didn't record it.
+    pub tries: Option<u32>,
+    /// The tries that count, of which this one is the last.
+    pub streak: Option<Streak>,
 }
 
 #[derive(Deserialize)]
@@ -65,6 +70,8 @@ struct SubmissionForm {
     student: Option<String>,
     #[serde(default)]
     revealed: bool,
+    tries: Option<Natural>,
+    streak: Option<Streak>,
     #[serde(default)]
     set: Vec<String>,
     #[serde(default)]
@@ -143,7 +150,8 @@ impl Submission {
             commands: fields::commands("at", &form.at).map_err(locate)?,
             answers: form.answers,
         };
-        Ok((submission, Provenance { student: form.student, is_revealed: form.revealed }))
+        let tries = form.tries.map(|tries| tries.0);
+        Ok((submission, Provenance { student: form.student, is_revealed: form.revealed, tries, streak: form.streak }))
     }
 
     /// A one-line warning if it was made with another engine version. It is still graded.
@@ -202,6 +210,12 @@ impl Submission {
         }
         if provenance.is_revealed {
             text.push_str("revealed = true\n");
+        }
+        if let Some(tries) = provenance.tries {
+            let _ = writeln!(text, "tries = {tries}");
+        }
+        if let Some(streak) = &provenance.streak {
+            let _ = writeln!(text, "streak = {}", streak.text());
         }
         if !self.overrides.is_empty() {
             let lines: Vec<String> =

@@ -54,6 +54,17 @@ fn a_stale_read_after_two_writes_earns_all_points() {
 }
 
 #[test]
+fn each_step_toward_a_missed_quorum_earns_a_point() {
+    let exercise = current("miss-the-quorum");
+    let scores = |graded: &Exercise| -> Vec<u32> {
+        let trials = exercise.wrong.iter().chain(&exercise.solutions);
+        trials.map(|trial| grade(graded, &Submission::of(graded, Some(trial))).expect("it is graded").score).collect()
+    };
+    assert_eq!(scores(&exercise), [1, 2, 3, 3]);
+    assert_eq!(scores(&first_revision("miss-the-quorum")), [0, 0, 3, 3]);
+}
+
+#[test]
 fn three_of_four_criteria_score_more_than_two() {
     let scores = |exercise: Exercise| {
         [(4, 2), (5, 1)].map(|(w, r)| {

@@ -8,6 +8,8 @@ mod credit;
 #[cfg(not(target_arch = "wasm32"))]
 mod files;
 #[cfg(not(target_arch = "wasm32"))]
+mod guessing;
+#[cfg(not(target_arch = "wasm32"))]
 mod lessons;
 mod rules;
 #[cfg(not(target_arch = "wasm32"))]

@@ -1,10 +1,10 @@
 //! A criterion with a search is met only by a design that the search can't break.
 
 use replicarium::check::Verdict;
-use replicarium::exercise::{Exercise, Grading, Secret};
+use replicarium::exercise::{Exercise, Grading, Secret, Submission, grade};
 use replicarium::sim::Time;
 
-use super::credit::{current, graded, submission};
+use super::credit::{current, first_revision, graded, submission};
 
 /// Its script never kills S1 at the one moment that loses a write.
 const SCRIPTED: &str = r#"version = 1
@@ -72,6 +72,26 @@ fn the_search_gives_a_design_the_same_grade_under_every_seed() {
         |seed| graded(&exercise.drawn(seed).expect("it parses"), "set = ['policy.failover = automatic']").criteria;
     assert!(under(1).iter().any(|one| one.found.starts_with("With 1 fault")), "{:?}", under(1));
     assert_eq!(under(1), under(2));
+}
+
+#[test]
+fn scrubbing_does_not_make_up_for_asynchronous_replication() {
+    let design = "set = ['policy.checksums = true', 'policy.scrub_every = 100 ms', 'protocol.acks = none']";
+    assert!(graded(&current("no-rotten-read"), design).criteria[1].found.starts_with("With 1 fault"));
+    assert!(graded(&first_revision("no-rotten-read"), design).passed);
+}
+
+/// Its faults take more schedules than a page can wait for, so the exercise itself has no search.
+#[test]
+fn the_search_cannot_break_the_only_passing_design_for_quorums() {
+    let search = "search = { kinds = ['crash', 'partition'], faults = 4, schedules = 600 }\n[[solution]]";
+    let text = current("size-the-quorums").source.replacen("\n[[solution]]", search, 1);
+    let exercise = Exercise::parse("size-the-quorums.toml", &text).expect("it parses");
+    let of = |trial| grade(&exercise, &Submission::of(&exercise, trial)).expect("it is graded");
+    let solved = of(exercise.solutions.first());
+    assert!(solved.passed && solved.criteria[3].found.contains("600 schedules"), "{solved:?}");
+    let broken = of(exercise.wrong.iter().find(|trial| trial.misses == [solved.criteria[3].id.as_str()]));
+    assert!(broken.criteria[3].found.starts_with("With"), "the search finds the flaw of a near miss: {broken:?}");
 }
 
 #[test]

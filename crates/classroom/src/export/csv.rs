@@ -11,7 +11,8 @@ pub const BYTE_ORDER_MARK: &str = "\u{feff}";
 pub fn csv(class: &Class<'_>) -> Result<String> {
     let ids: Vec<&str> = class.criteria().into_iter().map(|(id, _)| id).collect();
     // A criterion's ID has no underscore, so it can't be the name of one of the last columns.
-    let last = ["error", "notes", "student_name", "student_id", "student_email", "submission_status"];
+    let last =
+        ["error", "notes", "student_name", "student_id", "student_email", "submission_status", "submission_tries"];
     let header = [&["submission", "name", "seed", "score", "maximum", "passed"], ids.as_slice(), &last].concat();
     let mut records = vec![header.into_iter().map(str::to_owned).collect()];
     for row in class.rows {
@@ -25,7 +26,8 @@ pub fn csv(class: &Class<'_>) -> Result<String> {
         record.resize(6 + ids.len(), String::new());
         let (student, notes) = (&row.student, row.all_notes().collect::<Vec<_>>().join(" "));
         let problem = row.problem().unwrap_or_default();
-        let rest = [problem, &notes, &student.name, student.any_id(), &student.email, row.status.into()];
+        let tries = row.tries.map(|tries| tries.to_string()).unwrap_or_default();
+        let rest = [problem, &notes, &student.name, student.any_id(), &student.email, row.status.into(), &tries];
         record.extend(rest.map(str::to_owned));
         records.push(record);
     }

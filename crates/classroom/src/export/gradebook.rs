@@ -146,7 +146,9 @@ fn feedback(row: &Row) -> String {
     };
     let missed = row.missed().map(|one| format!("Missed: {}. {}", one.title.trim_end_matches('.'), one.feedback));
     let score = format!("{} of {} points.", grade.score, grade.maximum);
-    [score].into_iter().chain(grade.refusal.clone()).chain(missed).collect::<Vec<_>>().join(" ")
+    let tries = row.tries.filter(|tries| *tries > 1).map(|tries| format!("Tries: {tries}."));
+    let remarks = grade.refusal.iter().chain(&grade.notes).chain(&tries).cloned();
+    [score].into_iter().chain(missed).chain(remarks).collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]

@@ -3,23 +3,33 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, bail, ensure};
-use replicarium_course::{Provenance, Submission, assigned_seed};
+use replicarium_course::{Exercise, Provenance, Streak, Submission, assigned_seed};
 use replicarium_engine::text::quoted;
 
 use crate::students::Student;
 use crate::text::list;
+
+const UNKNOWN_TRIES: &str = "The number of tries is unknown, as in a submission from an earlier release, so this may \
+                             not be a first try; --require-tries refuses it.";
 
 /// The teacher's requirements for a submission, in addition to the exercise's criteria.
 #[derive(Default)]
 pub struct Rules {
     pub assignment_key: Option<String>,
     pub is_first_try_only: bool,
+    pub requires_tries: bool,
     pub min_revision: Option<u32>,
 }
 
 impl Rules {
     /// Rejects a submission that breaks a rule, or returns the notes for the teacher.
-    pub fn check(&self, submission: &Submission, provenance: &Provenance, authors: &[Student]) -> Result<Vec<String>> {
+    pub fn check(
+        &self,
+        exercise: &Exercise,
+        submission: &Submission,
+        provenance: &Provenance,
+        authors: &[Student],
+    ) -> Result<Vec<String>> {
         let mut notes = Vec::new();
         if let Some(least) = self.min_revision {
             let revision = submission.revision;
@@ -35,10 +45,24 @@ impl Rules {
             );
             notes.push("Not a first try: the page had already shown this variant's answers.".to_owned());
         }
+        notes.extend(self.check_tries(exercise, provenance)?);
         if let Some(key) = &self.assignment_key {
             notes.extend(check_variant(key, submission, provenance, authors)?);
         }
         Ok(notes)
+    }
+
+    fn check_tries(&self, exercise: &Exercise, provenance: &Provenance) -> Result<Option<String>> {
+        let Some(tries) = provenance.tries else {
+            ensure!(!self.requires_tries, "it doesn't record its tries; solve the exercise again on the current page");
+            let matters = self.is_first_try_only || exercise.streak().is_some();
+            return Ok(matters.then(|| UNKNOWN_TRIES.to_owned()));
+        };
+        if provenance.is_first_try() == Some(true) {
+            return Ok(None);
+        }
+        ensure!(!self.is_first_try_only, "it is not a first try, but try {tries}");
+        Ok(Some(format!("Submitted on try {tries}.")))
     }
 }
 
@@ -50,7 +74,9 @@ fn check_variant(
     provenance: &Provenance,
     authors: &[Student],
 ) -> Result<Option<String>> {
-    let is_assigned_to = |id: &str| assigned_seed(key, id, &submission.exercise) == submission.seed;
+    // Grading checks that the streak leads from its first seed to the submission's.
+    let seed = provenance.streak.as_ref().map_or(submission.seed, Streak::first_seed);
+    let is_assigned_to = |id: &str| assigned_seed(key, id, &submission.exercise) == seed;
     let mut known: Vec<&str> = authors.iter().flat_map(|one| [one.id.as_str(), &one.login, &one.email]).collect();
     known.retain(|id| !id.is_empty());
     if known.iter().any(|id| is_assigned_to(id)) {

@@ -50,6 +50,9 @@ pub struct Row {
     pub status: Status,
     pub student: Student,
     pub late: bool,
+    /// How many tries the submission records.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tries: Option<u32>,
     pub other_files: Vec<String>,
     /// Notes for the teacher. Those in the grade are for the student too.
     pub notes: Vec<String>,
@@ -78,6 +81,7 @@ impl Row {
             status: Status::Ungradable,
             student: Student::default(),
             late: false,
+            tries: None,
             other_files: Vec::new(),
             notes: Vec::new(),
             review: Review::default(),
@@ -227,16 +231,17 @@ impl Grader {
     ) -> Result<Row> {
         let exercise = self.exercise(submission);
         submission.check_belongs(upload.place.name(), exercise)?;
-        let mut notes = self.rules.check(submission, provenance, authors)?;
+        let mut notes = self.rules.check(exercise, submission, provenance, authors)?;
         let current = self.exercises[0].revision;
         if exercise.revision != current {
             notes.push(format!("Graded against revision {}; the current revision is {current}.", exercise.revision));
         }
-        let (grade, review) = self.grade(exercise, submission)?;
+        let (grade, review) = self.grade(exercise, submission, provenance)?;
         Ok(Row {
             grade: Some(grade),
             error: None,
             status: Status::Graded,
+            tries: provenance.tries,
             notes,
             review,
             fingerprint: integrity::fingerprint(submission),
@@ -244,11 +249,18 @@ impl Grader {
         })
     }
 
-    fn grade(&self, exercise: &Exercise, submission: &Submission) -> Result<(GradeReport, Review)> {
+    fn grade(
+        &self,
+        exercise: &Exercise,
+        submission: &Submission,
+        provenance: &Provenance,
+    ) -> Result<(GradeReport, Review)> {
         let mut grading = Grading::new(exercise, submission, &self.secret)?;
         while grading.step()?.is_some() {}
         let counterexamples = grading.take_counterexamples();
-        let grade = GradeReport::from(&grading.finish());
+        let mut grade = grading.finish();
+        grade.check_streak(exercise, submission, provenance)?;
+        let grade = GradeReport::from(&grade);
         let mut review = Review::default();
         if self.with_review && grade.refusal.is_none() {
             let variant = exercise.drawn(submission.seed)?;

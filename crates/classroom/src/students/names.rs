@@ -1,4 +1,4 @@
-//! Compares names regardless of case, accents, punctuation and whether the family name comes first.
+//! Compares names regardless of case, accents, width, punctuation and whether the family name comes first.
 
 use unicode_normalization::UnicodeNormalization as _;
 use unicode_normalization::char::is_combining_mark;
@@ -8,7 +8,7 @@ const WORDS_LIMIT: usize = 16;
 
 pub fn words(text: &str) -> Vec<String> {
     // Only the accents of Latin, Greek and Cyrillic letters are dropped. In other scripts, marks tell names apart.
-    let plain: String = text.nfd().filter(|letter| !('\u{300}'..='\u{36f}').contains(letter)).collect();
+    let plain: String = text.nfkd().filter(|letter| !('\u{300}'..='\u{36f}').contains(letter)).collect();
     let is_separator = |letter: char| !letter.is_alphanumeric() && !is_combining_mark(letter);
     plain.split(is_separator).filter(|word| !word.is_empty()).take(WORDS_LIMIT).map(str::to_lowercase).collect()
 }
@@ -37,7 +37,9 @@ mod tests {
     #[test]
     fn a_name_matches_however_it_is_written() {
         let known = keys("Zoë Anne O'Sample");
-        for written in ["O’Sample, Zoe\u{308} Anne", "osamplezoëanne", "ZOE-ANNE_OSAMPLE"] {
+        for written in
+            ["O’Sample, Zoe\u{308} Anne", "osamplezoëanne", "ZOE-ANNE_OSAMPLE", "Ｚｏｅ Ａｎｎｅ ＯＳａｍｐｌｅ"]
+        {
             assert!(known.contains(&key(written)), "{written}");
         }
         assert!(!known.contains(&key("Zoë O'Sample")));

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::{Context as _, Result, bail, ensure};
 use replicarium_engine::text::quoted;
 use replicarium_scenario::Decoded;
+use unicode_normalization::UnicodeNormalization as _;
 
 use super::{Student, names};
 use crate::text::is_number;
@@ -13,6 +14,8 @@ pub const ROSTER_SIZE_LIMIT_BYTES: usize = 16 << 20;
 const STUDENTS_LIMIT: usize = 20_000;
 /// How many rows are searched for the header.
 const HEADER_ROWS: usize = 20;
+/// How the summary rows of a spreadsheet begin, as [`names::key`] writes it.
+const SUMMARIES: [&str; 5] = ["total", "totals", "subtotal", "grandtotal", "average"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Column {
@@ -53,6 +56,8 @@ pub struct Roster {
     pub scale: Option<String>,
     /// The headings of a Canvas gradebook, each with its `Points Possible`.
     pub assignments: Vec<(String, String)>,
+    /// What the teacher should check in the file.
+    pub notes: Vec<String>,
 }
 
 /// What the roster says about a student's part in the assignment.
@@ -96,10 +101,15 @@ impl Roster {
         header.check().with_context(|| format!("{file}, line {}", records[at].line))?;
         let mut roster = Self::default();
         let mut seen: BTreeMap<(&str, String), usize> = BTreeMap::new();
+        let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for record in &records[at + 1..] {
             let place = || format!("{file}, line {}", record.line);
             if record.cells.first().is_some_and(|first| first == "Points Possible") {
                 roster.assignments = header.cells.iter().cloned().zip(record.cells.iter().cloned()).collect();
+                continue;
+            }
+            if let Some(label) = record.summary_label() {
+                roster.notes.push(format!("{}: skipped the row {}, which is not a student", place(), quoted(label)));
                 continue;
             }
             let Some(student) = header.student(&record.cells).with_context(place)? else { continue };
@@ -117,7 +127,22 @@ impl Roster {
             if roster.scale.is_none() && !scale.is_empty() && !student.moodle_id.is_empty() {
                 roster.scale = Some(scale.lines().map(str::trim).collect::<Vec<_>>().join(", "));
             }
-            roster.enrollments.push(header.enrollment(&record.cells, &student));
+            let enrollment = header.enrollment(&record.cells, &student);
+            let spellings = groups.entry(enrollment.group.nfkc().collect()).or_default();
+            let spelling: String = enrollment.group.nfc().collect();
+            if !spellings.contains(&spelling) {
+                roster.notes.extend(spellings.first().map(|other| {
+                    format!(
+                        "{}: the group {} differs from {} only in the form of its characters, such as full-width \
+                         letters; if they are one group, spell them alike",
+                        place(),
+                        quoted(&spelling),
+                        quoted(other)
+                    )
+                }));
+                spellings.push(spelling);
+            }
+            roster.enrollments.push(enrollment);
             roster.students.push(student);
         }
         ensure!(!roster.students.is_empty(), "{file} lists no students below its header");
@@ -127,6 +152,15 @@ impl Roster {
             "{file} lists more than {STUDENTS_LIMIT} students, the limit"
         );
         Ok(roster)
+    }
+}
+
+impl Record {
+    /// The first cell of a row such as `Total,60`. A row with an email address is a student's, whatever the name.
+    fn summary_label(&self) -> Option<&str> {
+        let first = self.cells.iter().find(|cell| !cell.is_empty())?;
+        let has_email = self.cells.iter().any(|cell| cell.contains('@'));
+        (SUMMARIES.contains(&names::key(first).as_str()) && !has_email).then_some(first)
     }
 }
 

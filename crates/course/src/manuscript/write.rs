@@ -32,7 +32,7 @@ const SECTIONS: [&str; 18] = [
 ];
 
 /// The order of a section's fields, as in the built-in exercises.
-const ORDER: [&str; 37] = [
+const ORDER: [&str; 38] = [
     "version",
     "revision",
     "kind",
@@ -48,6 +48,7 @@ const ORDER: [&str; 37] = [
     "goal",
     "minutes",
     "seed",
+    "streak",
     "ask",
     "time",
     "text",

@@ -7,6 +7,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::act::course::CourseAct;
 use crate::browser::dom;
+use crate::course::progress::Kept;
 
 /// Random seeds are below this, so that one can be read aloud.
 const SEEDS: f64 = 100_000.0;
@@ -39,14 +40,24 @@ pub(crate) fn random_seed() -> u64 {
     (js_sys::Math::random() * SEEDS) as u64
 }
 
-/// The seed with which an exercise opens; `kept` is the seed saved with its progress.
-pub(crate) fn seed(exercise: &Exercise, typed_student: Option<&str>, kept: Option<u64>) -> u64 {
-    if let Some((key, student)) = key().zip(student(typed_student)) {
-        return assigned_seed(&key, &student, &exercise.id);
-    }
-    kept.unwrap_or_else(|| {
-        if parameter("variant").as_deref() == Some("first") { exercise.first_seed } else { random_seed() }
-    })
+/// The seed that an assignment gives the student, if there is an assignment.
+pub(crate) fn assigned(exercise: &Exercise, typed_student: Option<&str>) -> Option<u64> {
+    key().zip(student(typed_student)).map(|(key, student)| assigned_seed(&key, &student, &exercise.id))
+}
+
+/// The seed with which an exercise opens, given its saved progress.
+pub(crate) fn seed(exercise: &Exercise, typed_student: Option<&str>, kept: Option<&Kept>) -> u64 {
+    let Some(assigned) = assigned(exercise, typed_student) else {
+        let is_first = parameter("variant").as_deref() == Some("first");
+        return kept.map_or_else(|| if is_first { exercise.first_seed } else { random_seed() }, |kept| kept.seed);
+    };
+    let Some(Kept { streak: Some(streak), seed, .. }) = kept.filter(|kept| kept.revision == Some(exercise.revision))
+    else {
+        return assigned;
+    };
+    // A reload stays on the variant that was just answered, so that its explanation can still be read.
+    let last = streak.last(exercise).filter(|_| streak.first_seed() == assigned).map(|last| last.seed);
+    last.filter(|last| last == seed).or_else(|| streak.next_seed(exercise, Some(assigned))).or(last).unwrap_or(assigned)
 }
 
 /// The form that asks for the student's ID.

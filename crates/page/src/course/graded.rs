@@ -20,16 +20,25 @@ pub(super) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, 
         return html! {
             <div class="grading" data-testid="grading">
                 <label>{ "Running your attempt…" }<progress max={total.to_string()} value={done.to_string()}></progress></label>
-                <button data-testid="grading-stop" onclick={emit(|| CourseAct::StopGrading)}>{ "Cancel" }</button>
+                // Answers count once they are locked in, so cancelling would only lose their grade.
+                if opened.counting.streak.is_none() {
+                    <button data-testid="grading-stop" onclick={emit(|| CourseAct::StopGrading)}>{ "Cancel" }</button>
+                }
             </div>
         };
     }
-    let Some(grade) = &opened.grade else { return Html::default() };
+    let Some(grade) = &opened.grade else { return standing(opened, act) };
+    let is_right = is_right(grade);
     let exercise = &opened.exercise;
+    // The standing replaces the note on the streak, which comes last.
+    let notes = &grade.notes[..grade.notes.len().saturating_sub(usize::from(opened.open_streak().is_some()))];
+    let can_vary =
+        opened.counting.next_seed.is_some() || (assignment::key().is_none() && exercise.another(0).is_some());
     let takeaway = exercise.explain.as_ref().or(exercise.teacher.as_ref().map(|teacher| &teacher.teaches));
     html! {
-        <section class={classes!("grade", if grade.passed { "passed" } else { "missed" })} aria-label="Your result" data-testid="grade" data-passed={grade.passed.to_string()}>
-            <h2 key="score" tabindex="-1">{ headline(grade) }</h2>
+        <section class={classes!("grade", if is_right { "passed" } else { "missed" })} aria-label="Your result" data-testid="grade" data-passed={grade.passed.to_string()}>
+            <h2 key="score" tabindex="-1">{ opened.headline(grade) }</h2>
+            <div key="standing">{ standing(opened, act) }</div>
             if let Some(refusal) = &grade.refusal {
                 <p key="refusal" class="refusal" data-testid="refusal">{ refusal }</p>
             }
@@ -37,7 +46,9 @@ pub(super) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, 
                 { for grade.criteria.iter().filter(|_| grade.refusal.is_none()).map(|one| html! {
                     <li key={one.id.clone()} class={if one.passed { "met" } else { "unmet" }}>
                         <b key="title">{ if one.passed { "✓ " } else { "✕ " } }{ &one.title }</b>
-                        <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
+                        if grade.passed || opened.counting.needed.is_none() {
+                            <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
+                        }
                         if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) {
                             <p key="feedback">{ with_non_breaking_units(&one.feedback) }</p>
                         }
@@ -48,10 +59,7 @@ pub(super) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, 
                     </li>
                 }) }
             </ul>
-            { for grade.notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="quiet-note">{ note }</p> }) }
-            if opened.is_revealed {
-                <p key="revealed" class="quiet-note" data-testid="revealed">{ "You had already seen this variant's answers, so this doesn't count as a first try." }</p>
-            }
+            { for notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="quiet-note">{ note }</p> }) }
             if let Some(takeaway) = takeaway.filter(|_| grade.passed) {
                 <div key="teaches" data-testid="teaches">{ markdown(takeaway) }</div>
             }
@@ -63,7 +71,7 @@ pub(super) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, 
                 <label key="name" class="own-name">{ "Your name (optional)" }
                     <input type="text" maxlength="80" autocomplete="name" value={name.unwrap_or_default().to_owned()} data-testid="submission-name" onchange={named(act)} /></label>
                 <button key="download" data-testid="submission" onclick={emit(|| CourseAct::Download)}>{ "Save the submission" }</button>
-                if assignment::key().is_none() && exercise.another(0).is_some() {
+                if opened.open_streak().is_none() && can_vary {
                     <button key="variant" data-testid="variant" onclick={emit(|| CourseAct::Variant)}>{ "Another variant" }</button>
                 }
             </div>
@@ -91,8 +99,68 @@ fn counterexample(id: &str, act: &Callback<Act>) -> Html {
     html! { <button key="show" data-testid={format!("show-{id}")} {onclick}>{ "Show me the run" }</button> }
 }
 
-fn headline(grade: &Grade) -> String {
-    let points = if grade.maximum == 1 { "point" } else { "points" };
-    let word = if grade.passed { "Solved" } else { "Not solved yet" };
-    format!("{word}: {} of {} {points}", grade.score, grade.maximum)
+/// Whether every answer is right, or every criterion met.
+fn is_right(grade: &Grade) -> bool {
+    grade.criteria.iter().all(|one| one.passed)
+}
+
+/// Where the student stands in the streak, whether this try counts, and the way to the variant that counts next.
+fn standing(opened: &Opened, act: &Callback<Act>) -> Html {
+    let counting = &opened.counting;
+    let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::Variant));
+    let can_continue = opened.grade.is_some() || counting.is_practice;
+    let streak = opened.open_streak().map(|(length, needed)| {
+        let advice = match &opened.grade {
+            Some(grade) if !counting.is_practice && !is_right(grade) => "A wrong answer starts the count again.",
+            Some(_) | None => "The points count once all are right.",
+        };
+        html! {
+            <p key="streak" data-testid="streak"><b>{ format!("{length} of {needed} variants right in a row.") }</b>{ " " }{ advice }</p>
+        }
+    });
+    let remark = match counting.needed {
+        Some(_) if opened.submitted.is_some() => {
+            Some("This is the submission's last variant. The grade command also checks its streak.")
+        }
+        _ if !counting.is_practice || opened.was_solved_without_streak() => None,
+        None => Some("This try is practice. Only your first answer counts."),
+        Some(_) if streak.is_some() => Some("This try is practice, and doesn't count toward your streak."),
+        Some(_) => Some("This try is practice. You have solved the challenge, and your submission keeps that result."),
+    };
+    html! {
+        <>
+            if let Some(remark) = remark {
+                <p key="practice" class="quiet-note" data-testid="practice">{ remark }</p>
+            }
+            if let Some(streak) = streak {
+                { streak }
+                if can_continue {
+                    <button key="variant" class="primary" data-testid="variant" {onclick}>{ "Next variant" }</button>
+                }
+            }
+        </>
+    }
+}
+
+impl Opened {
+    /// The length of the student's streak and the length needed, until the challenge is solved.
+    fn open_streak(&self) -> Option<(u32, u32)> {
+        let needed = self.counting.needed.filter(|_| self.submitted.is_none() && !self.was_solved_without_streak())?;
+        Some((self.counting.length(), needed)).filter(|(length, needed)| length < needed)
+    }
+
+    /// The result of a try, in a few words.
+    pub(crate) fn headline(&self, grade: &Grade) -> String {
+        let verdict = if is_right(grade) { "Correct" } else { "Not correct" };
+        match self.open_streak() {
+            Some((length, needed)) if !self.counting.is_practice => format!("{verdict}: {length} of {needed} in a row"),
+            _ if self.counting.is_practice && !self.was_solved_without_streak() => format!("{verdict}, as practice"),
+            _ if self.counting.needed.is_some() && self.submitted.is_some() => format!("{verdict} on this variant"),
+            _ => {
+                let points = if grade.maximum == 1 { "point" } else { "points" };
+                let word = if grade.passed { "Solved" } else { "Not solved yet" };
+                format!("{word}: {} of {} {points}", grade.score, grade.maximum)
+            }
+        }
+    }
 }

@@ -4,6 +4,7 @@ mod allowance;
 pub(crate) mod ask;
 pub(crate) mod assignment;
 pub(crate) mod card;
+mod counting;
 mod graded;
 pub(crate) mod load;
 mod locked;
@@ -15,6 +16,7 @@ mod released_progress;
 pub(crate) mod source;
 pub(crate) mod state;
 pub(crate) mod steps;
+mod streak;
 pub(crate) mod unreadable;
 
 pub(crate) use crate::act::course::CourseAct;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use replicarium_course::Streak;
 use replicarium_scenario::embedding::Document;
 use replicarium_scenario::toml_string;
 use serde::Deserialize;
@@ -29,8 +30,11 @@ pub(crate) struct Kept {
     pub(crate) step: String,
     #[serde(default)]
     pub(crate) done: bool,
+    /// How many tries were submitted, on all variants.
     #[serde(default)]
     pub(crate) tries: u32,
+    /// The latest tries at its questions that count.
+    pub(crate) streak: Option<Streak>,
     /// How many hints were opened.
     #[serde(default)]
     pub(crate) hints: usize,
@@ -127,6 +131,9 @@ impl Progress {
             if !kept.revealed.is_empty() {
                 let _ = writeln!(text, "revealed = {:?}", kept.revealed);
             }
+            if let Some(streak) = &kept.streak {
+                let _ = writeln!(text, "streak = {}", streak.text());
+            }
             if kept.hints > 0 {
                 let _ = writeln!(text, "hints = {}", kept.hints);
             }
@@ -152,15 +159,16 @@ impl Progress {
         ids.filter(|id| self.kept.get(*id).is_some_and(|kept| kept.done)).count()
     }
 
-    /// Merges in other progress, exercise by exercise. A completed exercise stays completed.
+    /// Merges in other progress, exercise by exercise. A completed exercise stays completed, and an older file undoes
+    /// no try.
     pub(crate) fn merge(&mut self, other: Self) {
         for (id, theirs) in other.kept {
-            match self.kept.get(&id) {
-                Some(own) if own.done && !theirs.done => {}
-                Some(_) | None => {
-                    self.kept.insert(id, theirs);
-                }
+            let own = self.kept.entry(id).or_default();
+            let tries = own.tries.max(theirs.tries);
+            if (theirs.done, theirs.tries) >= (own.done, own.tries) {
+                *own = theirs;
             }
+            own.tries = tries;
         }
         self.last = self.last.take().or(other.last);
         self.name = self.name.take().or(other.name);
@@ -188,6 +196,7 @@ mod tests {
             step: "why".to_owned(),
             done: true,
             tries: 2,
+            streak: Some(Streak::new(7, true)),
             hints: 1,
             right: 1,
             asked: 3,
@@ -210,11 +219,15 @@ mod tests {
     }
 
     #[test]
-    fn merging_keeps_completed_exercises() {
+    fn merging_keeps_completed_exercises_and_every_try() {
         let of = |done, tries| Kept { done, tries, step: "work".to_owned(), ..Kept::default() };
         let mut own = Progress { kept: BTreeMap::from([("a".to_owned(), of(true, 1))]), ..Progress::default() };
         let other = BTreeMap::from([("a".to_owned(), of(false, 9)), ("b".to_owned(), of(false, 3))]);
         own.merge(Progress { kept: other, ..Progress::default() });
-        assert_eq!((own.kept["a"].tries, own.kept["b"].tries), (1, 3));
+        assert_eq!((own.kept["a"].tries, own.kept["b"].tries), (9, 3));
+        assert!(own.kept["a"].done);
+        let older = Kept { seed: 5, ..of(false, 2) };
+        own.merge(Progress { kept: BTreeMap::from([("b".to_owned(), older)]), ..Progress::default() });
+        assert_eq!(own.kept["b"], of(false, 3));
     }
 }

@@ -8,6 +8,7 @@ use super::progress::{Kept, Progress};
 
 const VERSION_1: &str = include_str!("../../../../tests/fixtures/released/fa610d4f/progress.toml");
 const WITH_REVISIONS: &str = include_str!("../../../../tests/fixtures/released/44d605f6/progress.toml");
+const WITH_STREAK: &str = include_str!("../../../../tests/fixtures/released/formats/progress-with-streak.toml");
 
 #[test]
 fn version_1_keeps_every_step_answer_and_attempt() {
@@ -81,5 +82,13 @@ fn version_1_keeps_the_student_the_revisions_and_the_revealed_seeds() {
     assert_eq!(progress.kept, BTreeMap::from(expected.map(|(id, kept)| (id.to_owned(), kept))));
     assert_eq!(Submission::read("attempt.toml", attempt).expect("the attempt opens").commands.len(), 1);
 
+    assert_eq!(Progress::read(&progress.text()), Ok(progress));
+}
+
+#[test]
+fn version_1_keeps_a_streak() {
+    let progress = Progress::read(WITH_STREAK).expect("it opens");
+    let streak = progress.kept["who-wins-the-vote"].streak.as_ref().expect("it has a streak");
+    assert_eq!((streak.first_seed(), streak.length(), streak.tries()), (5, 2, 3));
     assert_eq!(Progress::read(&progress.text()), Ok(progress));
 }

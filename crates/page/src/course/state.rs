@@ -13,6 +13,7 @@ use replicarium_scenario::{TimedCommand, shown_span};
 use replicarium_session::{Branches, Session};
 
 pub(crate) use crate::act::course::Step;
+use crate::course::counting::Counting;
 use crate::course::progress::{Kept, Progress};
 use crate::course::progress_store::ProgressStore;
 use crate::course::source::Source;
@@ -78,6 +79,7 @@ pub(crate) struct Opened {
     /// A counterexample for each criterion that the last attempt failed in a run.
     pub(crate) counterexamples: Shared<BTreeMap<String, Counterexample>>,
     pub(crate) tries: u32,
+    pub(crate) counting: Counting,
     /// A graded lesson's number of correct answers, and its number of questions.
     pub(crate) right: (u32, u32),
     /// Whether the exercise has been completed, in this attempt or an earlier one.
@@ -100,6 +102,7 @@ impl PartialEq for Opened {
         self.exercise == other.exercise
             && (self.step, self.reached, self.hints, self.graded, self.tries, self.done)
                 == (other.step, other.reached, other.hints, other.graded, other.tries, other.done)
+            && self.counting == other.counting
             && self.picked == other.picked
             && self.answers == other.answers
             && self.verdicts == other.verdicts
@@ -123,6 +126,7 @@ impl Opened {
             grade: None,
             counterexamples: Shared::new(BTreeMap::new()),
             tries: 0,
+            counting: Counting::default(),
             right: (0, 0),
             done: false,
             last_submission: None,
@@ -168,7 +172,7 @@ impl Opened {
     }
 
     /// Whether the saved answers belong to this revision. Earlier releases didn't store the revision.
-    fn fits(&self, kept: &Kept) -> bool {
+    pub(super) fn fits(&self, kept: &Kept) -> bool {
         let exists = |(id, answer): (&String, &String)| {
             let question = self.questions().find(|question| question.id == *id);
             question.is_some_and(|one| one.moment.is_some() || one.answers.iter().any(|option| option.id == *answer))
@@ -215,6 +219,7 @@ impl Opened {
             step: self.reached.word().to_owned(),
             done: self.done,
             tries: self.tries,
+            streak: self.counting.streak.clone(),
             hints: self.hints,
             right: self.right.0,
             asked: self.right.1,

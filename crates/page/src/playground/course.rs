@@ -25,7 +25,7 @@ use crate::browser::{dom, files, history};
 use crate::course::progress::{Kept, Progress};
 use crate::course::source::Source;
 use crate::course::state::{CourseState, JUST_AFTER, Opened};
-use crate::course::{CourseAct, Place, addressed, assignment};
+use crate::course::{CourseAct, Place, addressed};
 use crate::locks::is_command;
 
 /// The element that gets the focus once the map is shown.
@@ -151,11 +151,7 @@ impl Playground {
                 self.with_course(|course| course.grading = None);
                 self.with_opened(|opened| opened.graded = None);
             }
-            CourseAct::Variant => {
-                let seed = assignment::random_seed();
-                let other = self.opened().and_then(|opened| opened.exercise.another(seed));
-                self.draw_variant(other.unwrap_or(seed));
-            }
+            CourseAct::Variant => self.next_variant(),
             act => self.in_exercise(act),
         }
     }

@@ -11,6 +11,7 @@ use replicarium_session::{Branches, Opening, Session};
 use super::show_from_the_top;
 use crate::act::{Act, Tab};
 use crate::browser::{dom, outlet};
+use crate::course::assignment;
 use crate::course::state::Opened;
 use crate::labels::Shared;
 use crate::playground::opening::Trigger;
@@ -49,6 +50,7 @@ impl Playground {
             (InitialState::Fresh, Some(kept)) => opened.follow(kept),
             (InitialState::Saved | InitialState::Fresh, None) => {}
         }
+        opened.resume_streak(kept, assignment::assigned(&opened.exercise, course.progress.student.as_deref()));
         let (opening, last) = resume(&opened, attempt);
         let title = opened.exercise.title.clone();
         self.open_session(&title, opening, move |page, session| page.show_exercise(opened, session, last));

@@ -1,6 +1,6 @@
 //! Grades an attempt in slices, and saves it as a submission.
 
-use replicarium_course::{Grading, Provenance, Secret, Submission};
+use replicarium_course::{Grading, Secret, Submission};
 use replicarium_engine::sim::Content;
 use replicarium_report::GradeReport;
 use serde::Serialize;
@@ -8,7 +8,7 @@ use serde::Serialize;
 use crate::act::Act;
 use crate::browser::{dom, files, outlet};
 use crate::course::state::CourseState;
-use crate::course::{CourseAct, assignment};
+use crate::course::{CourseAct, assignment, progress_store};
 use crate::labels::Shared;
 use crate::playground::Playground;
 
@@ -20,8 +20,16 @@ const SLICE_MS: f64 = 8.0;
 struct SubmissionResult {
     grade: GradeReport,
     submission: Option<String>,
-    /// Whether the answers of this variant had been shown, although the student could have taken another one.
-    revealed: bool,
+    tries: u32,
+    streak: Option<StreakResult>,
+    /// Whether no later try can change this result.
+    r#final: bool,
+}
+
+#[derive(Serialize)]
+struct StreakResult {
+    length: u32,
+    needed: u32,
 }
 
 impl Playground {
@@ -36,16 +44,17 @@ impl Playground {
         }
     }
 
-    fn provenance(&self) -> Provenance {
-        let mut provenance = Provenance::default();
-        provenance.student =
-            self.course.as_ref().and_then(|course| assignment::student(course.progress.student.as_deref()));
-        provenance.is_revealed = self.opened().is_some_and(|opened| opened.is_revealed);
-        provenance
+    /// What to hand in after this try, and its text.
+    fn to_hand_in(&self, latest: Submission) -> Option<(Submission, String)> {
+        let (submission, mut provenance) = self.opened()?.to_hand_in(latest);
+        provenance.student = assignment::student(self.course.as_ref()?.progress.student.as_deref());
+        let text = submission.text_with_provenance(&provenance)?;
+        Some((submission, text))
     }
 
     fn grade_attempt(&mut self) {
         if let Some(submission) = self.submission() {
+            self.with_opened(|opened| opened.count_answers(&submission));
             self.grade(&submission);
         }
     }
@@ -115,34 +124,38 @@ impl Playground {
     pub(super) fn graded(&mut self) {
         let Some(mut grading) = self.course.as_mut().and_then(|course| course.grading.take()) else { return };
         let counterexamples = grading.take_counterexamples().into_iter().collect();
-        let submission = grading.submission().text_with_provenance(&self.provenance());
-        let grade = grading.finish();
-        let revealed = self.opened().is_some_and(|opened| opened.is_revealed && opened.exercise.another(0).is_some());
-        let result = SubmissionResult { grade: GradeReport::from(&grade), submission, revealed };
-        let is_lesson = self.opened().is_some_and(|opened| !opened.exercise.is_challenge());
-        let is_own = self.opened().is_some_and(|opened| opened.submitted.is_none());
-        let is_regrade = self.opened().is_some_and(|opened| opened.is_regrade);
-        let message = if grade.passed { "Solved" } else { "Not solved yet" };
-        let message = format!("{message}: {} of {} points.", grade.score, grade.maximum);
-        self.with_opened(|opened| {
-            opened.graded = None;
-            opened.tries += u32::from(!is_regrade);
-            opened.is_regrade = false;
-            opened.done |= grade.passed;
-            if is_lesson && !opened.is_revealed {
-                opened.right = (grade.score, grade.maximum);
-            }
-            opened.grade = Some(Shared::new(grade));
-            opened.counterexamples = Shared::new(counterexamples);
-        });
+        let submission = grading.submission().clone();
+        let mut grade = grading.finish();
+        let Some(opened) = self.course.as_mut().and_then(|course| course.opened.as_mut()) else { return };
+        let is_new = opened.count_grade(&submission, &mut grade);
+        let (is_lesson, is_regrade) = (!opened.exercise.is_challenge(), std::mem::take(&mut opened.is_regrade));
+        let counting = opened.counting.clone();
+        let mut result = SubmissionResult {
+            grade: GradeReport::from(&grade),
+            submission: None,
+            tries: opened.tries,
+            streak: counting.needed.map(|needed| StreakResult { length: counting.length(), needed }),
+            r#final: counting.streak.is_some() && counting.needed.is_none(),
+        };
+        let message = format!("{}.", opened.headline(&grade));
+        opened.graded = None;
+        opened.done |= grade.passed;
+        if is_lesson && is_new {
+            opened.right = (grade.score, grade.maximum);
+        }
+        opened.grade = Some(Shared::new(grade));
+        opened.counterexamples = Shared::new(counterexamples);
         self.save_course();
-        if let (true, Ok(text)) = (is_own && !is_regrade, serde_json::to_string(&result)) {
+        result.submission = self.to_hand_in(submission).map(|(_, text)| text);
+        if let (true, Ok(text)) = (is_new, serde_json::to_string(&result)) {
             outlet::emit("replicarium-result", &text);
         }
         // A lesson explains its answers one by one instead.
         if !is_lesson && !is_regrade {
             self.announce_text(&message);
             dom::focus_and_scroll_later("[data-testid='grade'] h2");
+        } else if is_lesson && counting.is_practice && progress_store::is_held() {
+            self.notify("This try is practice. Only your first answer counts for the score.".to_owned(), false);
         }
     }
 
@@ -162,8 +175,8 @@ impl Playground {
         let last_submission = self.opened().and_then(|opened| opened.last_submission.as_deref().cloned());
         let Some(mut submission) = last_submission.or_else(|| self.submission()) else { return };
         submission.name = self.course.as_ref().and_then(|course| course.progress.name.clone());
-        match submission.text_with_provenance(&self.provenance()) {
-            Some(text) => {
+        match self.to_hand_in(submission) {
+            Some((submission, text)) => {
                 files::download(&file_name(&submission), &Content::new(text.as_bytes()));
             }
             None => self.notify("A submission can't contain manually started chaos or binary files.".to_owned(), true),

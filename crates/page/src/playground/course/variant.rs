@@ -36,7 +36,7 @@ impl Playground {
         let drawn = read.and_then(|exercise| {
             let seed = match &submitted {
                 Some(submission) => submission.check_belongs("the submission", &exercise).map(|()| submission.seed),
-                None => Ok(assignment::seed(&exercise, typed, course.progress.kept.get(id).map(|kept| kept.seed))),
+                None => Ok(assignment::seed(&exercise, typed, course.progress.kept.get(id))),
             };
             seed.and_then(|seed| exercise.drawn(seed)).map_err(|error| error.to_string())
         });
@@ -52,6 +52,14 @@ impl Playground {
                 self.close_exercise();
             }
         }
+    }
+
+    /// Opens the variant that counts next, or else a random one for practice.
+    pub(super) fn next_variant(&mut self) {
+        let Some(opened) = self.opened() else { return };
+        let random = assignment::random_seed();
+        let next = opened.counting.next_seed.filter(|seed| *seed != opened.exercise.seed);
+        self.draw_variant(next.or_else(|| opened.exercise.another(random)).unwrap_or(random));
     }
 
     pub(super) fn ask_student(&mut self) {
