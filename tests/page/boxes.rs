@@ -217,13 +217,13 @@ fn nothing_overlaps_in_the_course_at_any_size() {
         found.extend(problems(&page, "what happened").await);
         answer(&page, "happened", "waiting-for-some").await;
         found.extend(problems(&page, "why").await);
-        page.script("location.hash = '#/course/lose-an-ok'", Vec::new()).await;
+        page.script("location.hash = '#/course/lose-an-ok/lab'", Vec::new()).await;
         page.find("hand-in").await;
         found.extend(problems(&page, "a challenge").await);
         page.click("hand-in").await;
         page.find("grade").await;
         found.extend(problems(&page, "a grade").await);
-        page.script("location.hash = '#/course/which-event-doomed-it'", Vec::new()).await;
+        page.script("location.hash = '#/course/which-event-doomed-it/lab'", Vec::new()).await;
         page.find_css("[data-testid=exercise] form.ask").await;
         found.extend(problems(&page, "a question").await);
         assert!(found.is_empty(), "{}", found.join("\n"));

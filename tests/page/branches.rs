@@ -52,7 +52,7 @@ const SLOW_FRAME: &str = "let now_ms = Date.now();
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_action_just_before_a_reload_is_kept_on_a_slow_machine() {
-    for (fragment, view) in [("", "stage"), ("#/course/lose-an-ok", "exercise")] {
+    for (fragment, view) in [("", "stage"), ("#/course/lose-an-ok/lab", "exercise")] {
         with_page(DESKTOP, fragment, async |page| {
             page.find(view).await;
             page.click("server-S1").await;

@@ -1,13 +1,10 @@
 //! The course map and the challenges, including their state after a reload.
 
-use replicarium::exercise::{Course, Entry, Kind};
+use replicarium::exercise::{Course, Entry};
 use serde_json::json;
 
-use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
+use crate::browser::{DESKTOP, PHONE, Page, with_page};
 use crate::wait::eventually;
-
-/// A typical student laptop.
-const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
 
 /// The built-in course.
 pub fn course() -> Course {
@@ -54,7 +51,7 @@ pub async fn observe(page: &Page) {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_challenge_is_solved_and_a_reload_loses_nothing() {
-    with_page(DESKTOP, "#/course/lose-an-ok", async |page| {
+    with_page(DESKTOP, "#/course/lose-an-ok/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.click("hand-in").await;
         page.expect("grade", "data-passed", "false").await;
@@ -92,7 +89,6 @@ fn an_answered_challenge_survives_a_reload() {
             page.expect("grade", "data-passed", "false").await;
             page.client.refresh().await.expect("the page loads again");
             page.expect("grade", "data-passed", "false").await;
-            page.expect("clock", "data-micros", "700000").await;
             assert!(page.text("correct-wait").await.starts_with("✓ Correct answer: "));
             page.click("variant").await;
             page.click("answer-first").await;
@@ -102,28 +98,8 @@ fn an_answered_challenge_survives_a_reload() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn challenges_can_be_submitted_without_scrolling() {
-    with_page(LAPTOP, "#/course", async |page| {
-        page.find("course").await;
-        let mut hidden = Vec::new();
-        for entry in course().entries.iter().filter(|entry| entry.kind != Kind::Lesson) {
-            open(&page, entry).await;
-            let below = "const card = document.querySelector('[data-testid=exercise]');
-                const button = card.querySelector('form.ask [type=submit], [data-testid=hand-in]');
-                return Math.round(button.getBoundingClientRect().bottom - card.getBoundingClientRect().bottom);";
-            let below = page.measure(below, vec![]).await;
-            if below.as_i64().is_none_or(|pixels| pixels > 0) {
-                hidden.push(format!("{}: {below} pixels below", entry.id));
-            }
-        }
-        assert!(hidden.is_empty(), "{}", hidden.join("\n"));
-    });
-}
-
-#[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_run_in_which_an_attempt_fails_is_one_click_away() {
-    with_page(DESKTOP, "#/course/survive-any-server", async |page| {
+    with_page(DESKTOP, "#/course/survive-any-server/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.click("hand-in").await;
         page.expect("grade", "data-passed", "false").await;
@@ -175,7 +151,7 @@ fn a_dropped_folder_opens_as_a_course() {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn flags_are_hidden_until_the_questions_are_answered() {
-    with_page(DESKTOP, "#/course/certain-from-when", async |page| {
+    with_page(DESKTOP, "#/course/certain-from-when/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         let flags = "return document.querySelectorAll('.flag').length;";
         assert_eq!(page.script(flags, vec![]).await, json!(0));

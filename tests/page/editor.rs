@@ -105,7 +105,8 @@ fn a_teacher_makes_an_exercise_from_a_run_and_a_learner_solves_it() {
         page.expect("exercise", "data-step", "work").await;
         page.click("hand-in").await;
         page.expect("grade", "data-passed", "false").await;
-        kill_the_first_server(&page).await;
+        page.click("aside-end").await;
+        crate::challenge::press_on_stage(&page, "button-S1").await;
         page.click("hand-in").await;
         page.expect("grade", "data-passed", "true").await;
         let (_, submission) = saved(&page, "submission").await;

@@ -1,4 +1,4 @@
-//! Exercises as a student sees them: the run starts paused, the task is visible, locked controls are marked, and a
+//! Challenges in the lab: the run starts paused, the task is visible, locked controls are marked, and a
 //! submission can be reopened.
 
 use serde_json::{Value, json};
@@ -39,7 +39,7 @@ async fn below(page: &Page, selector: &str) -> f64 {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_challenge_starts_paused_and_offers_to_rewind_after_a_late_command() {
-    with_page(DESKTOP, "#/course/serve-rot", async |page| {
+    with_page(DESKTOP, "#/course/serve-rot/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.expect("play", "data-playing", "false").await;
         let began = page.clock().await;
@@ -63,7 +63,7 @@ fn a_challenge_starts_paused_and_offers_to_rewind_after_a_late_command() {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_run_stops_at_the_last_moment_for_a_command() {
-    with_page(DESKTOP, "#/course/stop-all-writes", async |page| {
+    with_page(DESKTOP, "#/course/stop-all-writes/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         let began = page.clock().await;
         page.speed("2×").await;
@@ -83,7 +83,7 @@ fn a_run_stops_at_the_last_moment_for_a_command() {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_phone_shows_the_task_and_the_primary() {
-    with_page(PHONE, "#/course/survive-any-server", async |page| {
+    with_page(PHONE, "#/course/survive-any-server/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         for task in ["[data-testid=exercise] .prose", "[data-testid=server-S1]"] {
             let task = below(&page, task).await;
@@ -122,13 +122,13 @@ fn any_file_input_opens_a_submission() {
 async fn expect_submission_open(page: &Page) {
     page.expect("grade", "data-passed", "true").await;
     assert!(page.text("submitted").await.contains("Ann Lee"));
-    page.expect("server-S1", "data-status", "killed").await;
+    page.expect_text("conclusion", "lost").await;
 }
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_name_is_remembered_and_part_of_the_submission() {
-    with_page(DESKTOP, "#/course/lose-an-ok", async |page| {
+    with_page(DESKTOP, "#/course/lose-an-ok/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.click("hand-in").await;
         page.find("submission-name").await.send_keys("Zoë Lee\t").await.expect("a name can be typed");
@@ -150,7 +150,7 @@ fn a_name_is_remembered_and_part_of_the_submission() {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn locked_settings_have_no_control_and_allowed_ones_are_linked() {
-    with_page(LAPTOP, "#/course/survive-any-server", async |page| {
+    with_page(LAPTOP, "#/course/survive-any-server/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         let links =
             "return [...document.querySelectorAll('[data-testid=allowance] button')].map(one => one.textContent);";
@@ -173,7 +173,7 @@ fn locked_settings_have_no_control_and_allowed_ones_are_linked() {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_solved_challenge_shows_its_result_and_links_to_the_next() {
-    with_page(LAPTOP, "#/course/stop-all-writes", async |page| {
+    with_page(LAPTOP, "#/course/stop-all-writes/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         // Nothing has been written in this run, so there is no update to show.
         let ripples = "return document.querySelectorAll('[data-testid=ripple]').length;";
@@ -197,7 +197,7 @@ fn a_solved_challenge_shows_its_result_and_links_to_the_next() {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_locked_control_looks_locked_and_says_why() {
-    with_page(LAPTOP, "#/course/stop-all-writes", async |page| {
+    with_page(LAPTOP, "#/course/stop-all-writes/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.expect("add-server", "aria-disabled", "true").await;
         page.click("server-S1").await;

@@ -12,7 +12,7 @@ async fn saved_submission(page: &Page, id: &str) -> String {
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_design_is_attacked_by_hand_and_submitted_without_being_applied() {
-    with_page(DESKTOP, "#/course/through-the-storm", async |page| {
+    with_page(DESKTOP, "#/course/through-the-storm/lab", async |page| {
         page.click("server-S1").await;
         page.click("action-kill").await;
         page.expect("server-S1", "data-status", "killed").await;

@@ -9,7 +9,7 @@ use crate::course::course;
 /// A small laptop.
 const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
 
-/// A challenge starts with its task. After scrolling past it, each question must fit below the stage.
+/// In the lab, a challenge starts with its task. After scrolling past it, each question must fit below the stage.
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
 fn each_question_of_a_challenge_fits_a_phone_beside_the_stage() {
@@ -19,7 +19,7 @@ fn each_question_of_a_challenge_fits_a_phone_beside_the_stage() {
         for challenge in challenges {
             page.script("location.hash = '#/course';", Vec::new()).await;
             page.find("course").await;
-            page.script("location.hash = '#/course/' + arguments[0];", vec![json!(challenge.id)]).await;
+            page.script("location.hash = '#/course/' + arguments[0] + '/lab';", vec![json!(challenge.id)]).await;
             page.find_css("[data-testid=exercise][data-step=work] form.ask").await;
             let too_high = "const footer = document.querySelector('footer');
                 const bottom = footer.checkVisibility() ? footer.getBoundingClientRect().top : innerHeight;

@@ -4,6 +4,7 @@
 mod boxes;
 mod branches;
 mod browser;
+mod challenge;
 mod commands;
 mod compare;
 mod course;

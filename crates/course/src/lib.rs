@@ -11,6 +11,7 @@ mod assignment;
 mod built_in;
 mod criterion;
 mod deciding;
+mod decisive;
 mod designs;
 mod draw;
 mod error;

@@ -4,6 +4,7 @@ mod act;
 mod broken;
 mod browser;
 mod card;
+mod challenge;
 mod compare;
 mod course;
 mod dialogs;

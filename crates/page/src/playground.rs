@@ -340,7 +340,7 @@ impl Component for Playground {
         if let Some(comparing) = &self.comparing {
             return self.comparison(comparing);
         }
-        if let Some(page) = self.view_map().or_else(|| self.view_lesson()) {
+        if let Some(page) = self.view_map().or_else(|| self.view_simple()) {
             return page;
         }
         names::set(self.session().names());

@@ -7,6 +7,7 @@
 pub mod action;
 mod gallery;
 mod history;
+pub mod moments;
 mod options;
 mod pace;
 #[cfg(feature = "program")]

@@ -20,6 +20,12 @@ const AFTER_ACTION: Span = Span::from_millis(1_000);
 /// A caption of a kind that was shown before stays for half its reading time, but at least this long.
 const REPEATED_MS: f64 = 1_500.0;
 const UNDO_LIMIT: usize = 30;
+/// A run moves to a step this much faster than it is narrated, at first.
+const HURRIED_SPEED: f64 = 1.5;
+/// That speed doubles in this time, so that even a distant step is reached in a few seconds.
+const HURRY_DOUBLING_MS: f64 = 800.0;
+/// After this long, the rest of the way is skipped.
+const LONGEST_HURRY_MS: f64 = 4_000.0;
 
 /// What a lesson leaves out, because it has its own captions or hasn't introduced it yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -60,6 +66,8 @@ pub struct Run {
     horizon: Time,
     before_actions: Vec<Session>,
     hidden: Hidden,
+    /// What is shown even if the story doesn't need it.
+    detail: Detail,
     /// What the step highlights, while a story is told.
     highlight: Option<Vec<Highlight>>,
 }
@@ -88,6 +96,7 @@ impl Run {
             horizon: planned_end(&session),
             before_actions: Vec::new(),
             hidden,
+            detail: Detail::default(),
             highlight: None,
             session,
             narrator,
@@ -104,8 +113,16 @@ impl Run {
         self
     }
 
+    /// The same run, with these parts on the stage from the start.
+    #[must_use]
+    pub fn with_detail(mut self, detail: Detail) -> Self {
+        self.detail = detail;
+        self.look();
+        self
+    }
+
     /// Shows a time of a story, with the step's highlights. The narrator's captions no longer hold the run up.
-    pub(crate) fn show_step(&mut self, at: Time, highlight: &[Highlight]) {
+    pub fn show_step(&mut self, at: Time, highlight: &[Highlight]) {
         (self.hidden.captions, self.highlight) = (true, Some(highlight.to_vec()));
         // A run at its horizon is over, and draws no messages.
         self.horizon = self.horizon.max(at + Span::from_micros(1));
@@ -217,6 +234,15 @@ impl Run {
         self.is_caption_current() && (self.session.now() >= target || self.session.check_room().is_err())
     }
 
+    /// The same, ever faster, for a run that has been on its way for `moved_ms`. Returns whether to show the target.
+    pub fn hurry_to(&mut self, frame_ms: f64, moved_ms: f64, target: Time) -> bool {
+        let speed = HURRIED_SPEED * (moved_ms / HURRY_DOUBLING_MS).exp2();
+        // The run stops at each beat, so a fast one needs several ticks for a frame.
+        let ticks = speed.ceil();
+        let mut parts = (0_u8..).take_while(|part| f64::from(*part) < ticks);
+        moved_ms >= LONGEST_HURRY_MS || parts.any(|_| self.play_to(frame_ms * speed / ticks, target))
+    }
+
     /// Advances in small steps, and stops early at a new beat or at the first message after a wait.
     fn advance(&mut self, until: Time) {
         let step = Span::from_micros((until.since(self.session.now()).as_micros() / 32).max(500));
@@ -269,7 +295,8 @@ impl Run {
         self.view = self.session.view();
         let (session, view) = (&self.session, &self.view);
         let detail = Detail::for_story(session);
-        let detail = Detail { coordinator: detail.coordinator && !self.hidden.roles, ..detail };
+        let coordinator = (detail.coordinator || self.detail.coordinator) && !self.hidden.roles;
+        let detail = Detail { coordinator, zones: detail.zones || self.detail.zones, ..detail };
         let mut scene = Scene::of(session, view, detail, Some(&self.shown.scene));
         if self.hidden.roles {
             scene.hide_roles();

@@ -7,12 +7,6 @@ use replicarium_session::{Fulfilment, Session};
 use crate::run::Run;
 use crate::story::Caption;
 
-/// The run moves to the next step this much faster than it is narrated, at first.
-const SPEED: f64 = 1.5;
-/// That speed doubles in this time, so that even a distant step is reached in a few seconds.
-const DOUBLING_MS: f64 = 800.0;
-/// After this long, the rest of the way is skipped.
-const LONGEST_MOVE_MS: f64 = 4_000.0;
 /// The time to look at the picture, beyond that to read the caption.
 const LOOKING_MS: f64 = 1_500.0;
 
@@ -123,11 +117,7 @@ impl Walkthrough {
         match self.phase {
             Phase::Moving(moved_ms) => {
                 self.phase = Phase::Moving(moved_ms + frame_ms);
-                let speed = SPEED * (moved_ms / DOUBLING_MS).exp2();
-                // The run stops at each beat, so a fast one needs several ticks for a frame.
-                let (ticks, target) = (speed.ceil(), run.session().start() + self.moments[self.index]);
-                let mut parts = (0_u8..).take_while(|part| f64::from(*part) < ticks);
-                if moved_ms >= LONGEST_MOVE_MS || parts.any(|_| run.play_to(frame_ms * speed / ticks, target)) {
+                if run.hurry_to(frame_ms, moved_ms, run.session().start() + self.moments[self.index]) {
                     self.arrive(run);
                 }
                 false

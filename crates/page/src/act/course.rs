@@ -2,6 +2,7 @@
 
 use replicarium_course::Course;
 use replicarium_engine::sim::Span;
+use replicarium_session::Session;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Source {
@@ -89,6 +90,10 @@ pub(crate) enum CourseAct {
     Back(Step),
     /// Seeks to a time in the run.
     See(Span),
+    /// The student's run, after a change in the simple view.
+    Attempt(Box<Session>),
+    /// Moves a challenge into the lab (`true`), or back into the simple view.
+    InLab(bool),
     /// Shows the next hint.
     Hint,
     /// Grades the attempt.

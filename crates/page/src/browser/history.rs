@@ -32,6 +32,15 @@ pub(crate) fn clear_link(branch: BranchId) {
     }
 }
 
+/// Changes the address within the current entry, without an event.
+pub(crate) fn replace_fragment(fragment: &str) {
+    if let Some(window) = dom::window()
+        && let Ok(history) = window.history()
+    {
+        history.replace_state_with_url(&history.state().unwrap_or(JsValue::NULL), "", Some(fragment)).ok();
+    }
+}
+
 /// The current entry's branch, if it has one.
 pub(crate) fn present() -> Option<BranchId> {
     let state = dom::window()?.history().ok()?.state().ok()?.as_f64()?;

@@ -12,5 +12,6 @@ pub(crate) mod shelf;
 pub(crate) mod slice;
 pub(crate) mod tab;
 pub(crate) mod theme;
+pub(crate) mod ticker;
 
 pub(crate) use replicarium_stage::size;

@@ -1,4 +1,4 @@
-//! The challenge card beside the stage: its text, its questions or criteria, and the result.
+//! The challenge card in the lab: its text, its questions or criteria, and the result.
 
 use replicarium_course::{Entry, Submission};
 use yew::prelude::*;
@@ -56,7 +56,7 @@ impl Component for Card {
 }
 
 /// The note shown while someone else's submission is open.
-fn submitted(submission: &Submission, act: &Callback<Act>) -> Html {
+pub(crate) fn submitted(submission: &Submission, act: &Callback<Act>) -> Html {
     let whose = submission.name.as_ref().map_or_else(String::new, |name| format!(" from {name}"));
     html! {
         <div key="submitted" class="card aside" role="note" data-testid="submitted">
@@ -66,7 +66,13 @@ fn submitted(submission: &Submission, act: &Callback<Act>) -> Html {
     }
 }
 
-fn button(label: &str, test: &'static str, class: &'static str, make: fn() -> CourseAct, act: &Callback<Act>) -> Html {
+pub(crate) fn button(
+    label: &str,
+    test: &'static str,
+    class: &'static str,
+    make: fn() -> CourseAct,
+    act: &Callback<Act>,
+) -> Html {
     let act = act.clone();
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Course(make())));
     html! { <button key={test} {class} data-testid={test} {onclick}>{ label }</button> }
@@ -91,11 +97,7 @@ fn work(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callb
             } else {
                 <div key="criteria" class="card">
                     <h2 key="head">{ "Grading criteria" }</h2>
-                    <ul key="list" class="criteria">
-                        { for exercise.criteria.iter().map(|criterion| html! {
-                            <li key={criterion.id.clone()}>{ &criterion.title }<span class="points">{ points(criterion.points) }</span></li>
-                        }) }
-                    </ul>
+                    { criteria(opened) }
                     { allowance::draw(opened, act) }
                     if opened.graded.is_none() {
                         { button("Submit", "hand-in", "primary", || CourseAct::Submit, act) }
@@ -104,15 +106,34 @@ fn work(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callb
                 </div>
             }
             <div key="grade">{ graded::draw(opened, name, onward, act) }</div>
-            if !exercise.hints.is_empty() {
-                <div key="hints" class="hints">
-                    <ol key="list">{ for exercise.hints.iter().take(opened.hints).enumerate().map(|(index, hint)| html! { <li key={index}>{ hint }</li> }) }</ol>
-                    if opened.hints < exercise.hints.len() && opened.grade.as_ref().is_none_or(|grade| !grade.passed) {
-                        { button(if opened.hints == 0 { "Show a hint" } else { "Show another hint" }, "hint-more", "quiet", || CourseAct::Hint, act) }
-                    }
-                </div>
-            }
+            { hints(opened, act) }
         </>
+    }
+}
+
+/// The criteria, with their points.
+pub(crate) fn criteria(opened: &Opened) -> Html {
+    html! {
+        <ul key="list" class="criteria" aria-label="Grading criteria">
+            { for opened.exercise.criteria.iter().map(|criterion| html! {
+                <li key={criterion.id.clone()}>{ &criterion.title }<span class="points">{ points(criterion.points) }</span></li>
+            }) }
+        </ul>
+    }
+}
+
+/// The hints so far, and the button for the next one.
+pub(crate) fn hints(opened: &Opened, act: &Callback<Act>) -> Html {
+    let all = &opened.exercise.hints;
+    html! {
+        <div key="hints" class="hints">
+            if opened.hints > 0 {
+                <ol key="list">{ for all.iter().take(opened.hints).enumerate().map(|(index, hint)| html! { <li key={index}>{ hint }</li> }) }</ol>
+            }
+            if opened.hints < all.len() && opened.grade.as_ref().is_none_or(|grade| !grade.passed) {
+                { button(if opened.hints == 0 { "Show a hint" } else { "Show another hint" }, "hint-more", "quiet", || CourseAct::Hint, act) }
+            }
+        </div>
     }
 }
 

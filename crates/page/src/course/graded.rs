@@ -11,7 +11,7 @@ use crate::course::{address, assignment};
 use crate::markdown::{markdown, with_non_breaking_units};
 
 /// The grade, or the grading progress.
-pub(super) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callback<Act>) -> Html {
+pub(crate) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callback<Act>) -> Html {
     let emit = |make: fn() -> CourseAct| {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::Course(make())))

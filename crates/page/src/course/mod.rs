@@ -5,7 +5,7 @@ pub(crate) mod ask;
 pub(crate) mod assignment;
 pub(crate) mod card;
 mod counting;
-mod graded;
+pub(crate) mod graded;
 pub(crate) mod load;
 mod locked;
 pub(crate) mod map;
@@ -13,6 +13,7 @@ pub(crate) mod progress;
 pub(crate) mod progress_store;
 #[cfg(test)]
 mod released_progress;
+pub(crate) mod slider;
 pub(crate) mod source;
 pub(crate) mod state;
 pub(crate) mod steps;
@@ -24,6 +25,9 @@ use crate::editor;
 
 /// The address of the map, and the prefix of each exercise's address.
 pub(crate) const ADDRESS: &str = "/course";
+
+/// Follows a challenge's address to open it in the lab.
+const IN_LAB: &str = "/lab";
 
 /// The page that a course address refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +49,7 @@ pub(crate) fn addressed(fragment: &str) -> Option<Place> {
     }
     let rest = fragment.strip_prefix(ADDRESS)?;
     match rest.strip_prefix('/') {
-        Some(id) if !id.is_empty() => Some(Place::Exercise(id.to_owned())),
+        Some(id) if !id.is_empty() => Some(Place::Exercise(id.strip_suffix(IN_LAB).unwrap_or(id).to_owned())),
         Some(_) => Some(Place::Map),
         None => rest.is_empty().then_some(Place::Map),
     }
@@ -54,6 +58,16 @@ pub(crate) fn addressed(fragment: &str) -> Option<Place> {
 /// The address of an exercise, or of the map.
 pub(crate) fn address(id: Option<&str>) -> String {
     id.map_or_else(|| format!("#{ADDRESS}"), |id| format!("#{ADDRESS}/{id}"))
+}
+
+/// The address of a challenge in the lab.
+pub(crate) fn lab_address(id: &str) -> String {
+    address(Some(id)) + IN_LAB
+}
+
+/// Whether a fragment is such an address.
+pub(crate) fn is_lab_address(fragment: &str) -> bool {
+    matches!(addressed(fragment), Some(Place::Exercise(id)) if lab_address(&id)[1..] == *fragment)
 }
 
 #[cfg(test)]
@@ -66,6 +80,11 @@ mod tests {
         assert_eq!(addressed("/course/"), Some(Place::Map));
         let lesson = Some(Place::Exercise("one-copy".to_owned()));
         assert_eq!(addressed("/course/one-copy"), lesson);
+        assert_eq!(addressed("/course/one-copy/lab"), lesson);
+        assert_eq!(
+            ["/course/one-copy/lab", "/course/one-copy", "/course/lab"].map(is_lab_address),
+            [true, false, false]
+        );
         assert_eq!((addressed("/editor"), addressed("/editor/preview")), (Some(Place::Editor), Some(Place::Preview)));
         assert_eq!((addressed("/courses"), addressed("r1-abc"), addressed("")), (None, None, None));
         assert_eq!(addressed(address(Some("one-copy")).trim_start_matches('#')), lesson);

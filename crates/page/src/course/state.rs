@@ -338,7 +338,7 @@ impl Opened {
     }
 
     /// Whether the attempt is unchanged since it was submitted.
-    fn is_unchanged_since_submission(&self, session: &Session) -> bool {
+    pub(crate) fn is_unchanged_since_submission(&self, session: &Session) -> bool {
         let Some(last_submission) = &self.last_submission else { return false };
         let now = self.submission(session);
         (&now.answers, &now.overrides, &now.commands)
@@ -404,6 +404,10 @@ pub(crate) struct CourseState {
     pub(crate) deciding: Deciding,
     /// The learner's own runs, while a counterexample is shown in their place.
     pub(crate) aside: Option<Branches>,
+    /// Whether challenges open in the lab.
+    pub(crate) is_in_lab: bool,
+    /// The run that the simple view was given, while it shows the exercise.
+    pub(crate) simple: Option<Shared<Session>>,
     /// The last lesson opened. Its challenge links to the following lesson.
     pub(crate) lesson: Option<String>,
     /// A submission whose exercise is still loading.
@@ -439,6 +443,8 @@ impl CourseState {
             grading: None,
             deciding: Deciding::default(),
             aside: None,
+            is_in_lab: false,
+            simple: None,
             lesson: None,
             submitted: None,
             awaited: None,

@@ -9,7 +9,13 @@ use crate::course::locked::Locked;
 use crate::course::state::{Opened, Step};
 
 /// The bar. For a draft, it links back to the editor.
-pub(crate) fn draw(opened: &Opened, course: Option<&Course>, is_draft: bool, act: &Callback<Act>) -> Html {
+pub(crate) fn draw(
+    opened: &Opened,
+    course: Option<&Course>,
+    is_draft: bool,
+    is_in_lab: bool,
+    act: &Callback<Act>,
+) -> Html {
     let emit = |make: fn() -> CourseAct| act.reform(move |_: MouseEvent| Act::Course(make()));
     let exercise = &opened.exercise;
     let back = |label: &'static str| if is_draft { "Back to the editor" } else { label };
@@ -37,6 +43,16 @@ pub(crate) fn draw(opened: &Opened, course: Option<&Course>, is_draft: bool, act
         Kind::Diagnose => "Diagnose it",
         Kind::Order => "Order it",
     };
+    if !is_in_lab {
+        return html! {
+            <header key="simple" class="lesson-head" data-testid="steps">
+                <b>{ "Replicarium" }</b>
+                <span>{ format!("Challenge · {place}") }</span>
+                <button data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back("All challenges") }</button>
+                <button class="outlined" data-testid="open-lab" onclick={emit(|| CourseAct::InLab(true))}>{ "Open the lab" }</button>
+            </header>
+        };
+    }
     html! {
         <nav key="challenge" class="lesson-bar" aria-label="Challenge" data-testid="steps">
             <span key="place" class="place">{ place }</span>
@@ -46,7 +62,7 @@ pub(crate) fn draw(opened: &Opened, course: Option<&Course>, is_draft: bool, act
                 <Locked key="locked" />
             }
             <button key="map" data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back("Overview") }</button>
-            <button key="leave" data-testid="course-leave" onclick={emit(|| CourseAct::Leave)}>{ "Leave" }</button>
+            <button key="simple" data-testid="close-lab" onclick={emit(|| CourseAct::InLab(false))}>{ "Simple view" }</button>
         </nav>
     }
 }

@@ -3,25 +3,21 @@
 mod panel;
 mod playback;
 
-use gloo::render::{AnimationFrame, request_animation_frame};
 use replicarium_course::{Entry, Pause};
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::{Command, ServerStatus};
-use replicarium_scenario::{exact_span, shown_span};
+use replicarium_scenario::exact_span;
 use replicarium_simple::view::caption;
 use replicarium_simple::view::embedded::EmbeddedStage;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use self::playback::{Outcome, Playback};
 use crate::act::Act;
+use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
-use crate::course::CourseAct;
 use crate::course::state::{JUST_AFTER, Opened, Step};
+use crate::course::{CourseAct, slider};
 use crate::markdown::{markdown, with_non_breaking_units};
-
-/// The longest that a frame counts for, so that a suspended tab doesn't jump ahead.
-const LONGEST_FRAME_MS: f64 = 100.0;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -53,8 +49,7 @@ pub(crate) enum Message {
 pub(crate) struct Lesson {
     playback: Playback,
     stage: EmbeddedStage,
-    frame: Option<AnimationFrame>,
-    last_frame_ms: Option<f64>,
+    ticker: Ticker,
     /// The last caption that was rendered.
     narration: String,
     shows_hint: bool,
@@ -69,8 +64,7 @@ impl Component for Lesson {
         let mut lesson = Self {
             playback: Playback::new(&opened.exercise),
             stage: EmbeddedStage::new("lesson-stage"),
-            frame: None,
-            last_frame_ms: None,
+            ticker: Ticker::default(),
             narration: String::new(),
             shows_hint: false,
         };
@@ -121,7 +115,7 @@ impl Component for Lesson {
                 <section class="lesson-view" aria-label="Stage">
                     <div class="lesson-caption" aria-live="polite" aria-atomic="true" data-testid="caption">{ self.caption(&props.opened) }</div>
                     { self.stage.draw(&self.playback.run, &button, highlighted, seek.as_ref()) }
-                    if is_review { { self.timeline(&send) } }
+                    if is_review { { slider::draw("Replay", self.playback.now(), self.playback.end(), &send.reform(Message::Seek)) } }
                 </section>
             </main>
         }
@@ -169,11 +163,7 @@ impl Lesson {
     fn handle(&mut self, Props { opened, act, .. }: &Props, message: Message) {
         let (playback, exercise) = (&mut self.playback, &*opened.exercise);
         match message {
-            Message::Frame(at_ms) => {
-                self.frame = None;
-                playback
-                    .tick((at_ms - self.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).clamp(0.0, LONGEST_FRAME_MS));
-            }
+            Message::Frame(at_ms) => playback.tick(self.ticker.frame(at_ms)),
             Message::Resized => self.stage.measure(),
             Message::Proceed if opened.step == Step::Predict => {
                 exercise
@@ -207,15 +197,10 @@ impl Lesson {
 
     /// Asks for the next frame while the run moves; returns whether more than the messages changed.
     fn refresh(&mut self, ctx: &Context<Self>) -> bool {
-        if self.playback.is_moving() && dom::media("(prefers-reduced-motion: reduce)") {
+        if self.playback.is_moving() && Ticker::is_motion_reduced() {
             self.playback.skip();
         }
-        if !self.playback.is_moving() {
-            (self.frame, self.last_frame_ms) = (None, None);
-        } else if self.frame.is_none() {
-            let link = ctx.link().clone();
-            self.frame = Some(request_animation_frame(move |at_ms| link.send_message(Message::Frame(at_ms))));
-        }
+        self.ticker.keep_going(self.playback.is_moving(), ctx.link().callback(Message::Frame));
         let narration = self.playback.run.caption().text();
         let is_new = std::mem::replace(&mut self.narration, narration) != self.narration;
         self.stage.update(&self.playback.run) || is_new
@@ -269,24 +254,6 @@ impl Lesson {
                 (None, None) => Html::default(),
             },
             Step::Happened | Step::Why => text(playback.reviewed_caption()),
-        }
-    }
-
-    fn timeline(&self, send: &Callback<Message>) -> Html {
-        let milliseconds = |span: Span| span.as_micros().div_ceil(1_000).to_string();
-        let oninput = send.reform(|event: InputEvent| {
-            Message::Seek(Span::from_millis(
-                event.target_unchecked_into::<HtmlInputElement>().value().parse().unwrap_or(0),
-            ))
-        });
-        let now = self.playback.now();
-        let shown = shown_span(Span::from_millis(now.as_micros() / 1_000));
-        html! {
-            <label class="lesson-time">
-                { "Replay" }
-                <input type="range" min="0" max={milliseconds(self.playback.end())} value={milliseconds(now)} aria-valuetext={shown.clone()} data-testid="seek" {oninput} />
-                <span aria-hidden="true">{ shown }</span>
-            </label>
         }
     }
 }

@@ -8,6 +8,7 @@ mod counterexample;
 mod grading;
 mod lesson;
 mod locks;
+mod simple;
 mod sources;
 mod submitted;
 mod variant;
@@ -25,7 +26,7 @@ use crate::browser::{dom, files, history};
 use crate::course::progress::{Kept, Progress};
 use crate::course::source::Source;
 use crate::course::state::{CourseState, JUST_AFTER, Opened};
-use crate::course::{CourseAct, Place, addressed};
+use crate::course::{CourseAct, Place, addressed, is_lab_address};
 use crate::locks::is_command;
 
 /// The element that gets the focus once the map is shown.
@@ -50,8 +51,8 @@ impl Playground {
             self.leave(false);
             return Err(act);
         }
-        // A lesson plays its own run, so like the map it ignores the lab's actions.
-        let Some(opened) = course.opened.as_ref().filter(|opened| opened.exercise.is_challenge()) else {
+        // The simple view plays its own run, so like the map it ignores the lab's actions.
+        let Some(opened) = course.opened.as_ref().filter(|_| course.simple.is_none()) else {
             return match act {
                 Act::Measure => {
                     self.with_course(|course| course.measurements = course.measurements.wrapping_add(1));
@@ -143,7 +144,12 @@ impl Playground {
             CourseAct::OpenBuiltIn => self.change_course(Source::BuiltIn),
             CourseAct::AskStudent => self.ask_student(),
             CourseAct::Student(typed) => self.take_student(&typed),
-            CourseAct::GradeSlice => self.grade_further(),
+            CourseAct::GradeSlice => {
+                self.grade_further();
+                self.show_deciding_moment();
+            }
+            CourseAct::Attempt(session) => self.take_attempt(*session),
+            CourseAct::InLab(is_in_lab) => self.switch_view(is_in_lab),
             CourseAct::DecideSlice => self.decide_further(),
             CourseAct::ShowCounterexample(criterion) => self.show_counterexample(&criterion),
             CourseAct::EndCounterexample => self.end_counterexample(),
@@ -210,6 +216,8 @@ impl Playground {
             | CourseAct::TextLoaded(..)
             | CourseAct::Leave
             | CourseAct::GradeSlice
+            | CourseAct::Attempt(_)
+            | CourseAct::InLab(_)
             | CourseAct::DecideSlice
             | CourseAct::StopGrading
             | CourseAct::ShowCounterexample(_)
@@ -266,6 +274,7 @@ impl Playground {
         self.with_course(|course| {
             (course.erasing, course.asks_student, course.awaits_revision) = (false, false, false);
             course.is_writing = place == Place::Editor;
+            course.is_in_lab = is_lab_address(fragment);
         });
         self.fetch_map();
         match place {
@@ -361,6 +370,7 @@ impl Playground {
             course.opened = None;
             course.grading = None;
             course.aside = None;
+            course.simple = None;
         });
         if let Some(runs) = self.parked.take() {
             self.close_overlays();
@@ -425,7 +435,7 @@ fn is_one_text(list: &[web_sys::File]) -> bool {
 /// Scrolls to the top of the exercise, once it is drawn.
 fn show_from_the_top() {
     show_stage();
-    gloo::timers::callback::Timeout::new(0, || dom::scroll_to_top(".exercise")).forget();
+    gloo::timers::callback::Timeout::new(0, || dom::scroll_to_top(".exercise, .lesson-panel")).forget();
 }
 
 /// Brings the stage into view: on a phone it is above the exercise, and the page itself scrolls.

@@ -8,12 +8,12 @@ use replicarium_engine::world::Command;
 use replicarium_scenario::embedding::without_entry;
 use replicarium_scenario::{Scenario, ScenarioError};
 
-use super::{protocol, reading, relevance, rows};
+use super::rows::{self, ZONES};
+use super::{protocol, reading, relevance};
 use crate::labels;
 
 type Change = (String, String);
 
-const ZONES: &str = "cluster.zones";
 const SERVERS: &str = "cluster.servers";
 const COORDINATORS: &str = "cluster.coordinators";
 /// More files than this are counted instead of named.

@@ -13,6 +13,9 @@ use super::table::{CHAOS, CLIENT, FILE, GROUPS, Group, PER_MINUTE, Row, brief, r
 pub(crate) use super::table::{Live, Look};
 use crate::labels;
 
+/// The key of the servers' zones.
+pub(crate) const ZONES: &str = "cluster.zones";
+
 /// A value that can be chosen.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Choice {

@@ -187,7 +187,8 @@ impl Narrator {
         Some(self.operations.swap_remove(index))
     }
 
-    fn follows(&self, id: OperationId) -> bool {
+    /// Whether the caption follows this operation, which is under way.
+    pub(crate) fn follows(&self, id: OperationId) -> bool {
         self.operations.iter().any(|operation| operation.id == id && operation.is_followed)
     }
 

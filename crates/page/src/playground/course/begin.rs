@@ -78,6 +78,7 @@ impl Playground {
             // A command that fails now also failed originally.
             self.runs.apply(command).ok();
         }
+        self.hand_over();
         self.surveys = crate::playground::Surveys::default();
         self.close_overlays();
         self.tab = Tab::Ledger;

@@ -41,7 +41,7 @@ impl Playground {
         dom::focus_later(":is([data-testid='grade'] h2, .step-body)".to_owned());
     }
 
-    fn show_run(&mut self) {
+    pub(super) fn show_run(&mut self) {
         self.surveys = Surveys::default();
         self.close_overlays();
         self.reset_views();

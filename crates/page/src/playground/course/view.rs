@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use crate::act::Dialog;
 use crate::browser::theme;
+use crate::challenge::Challenge;
 use crate::course::card::Card;
 use crate::course::source::Source;
 use crate::course::state::CourseState;
@@ -15,6 +16,7 @@ use crate::dialogs;
 use crate::editor::{Editor, LabRun};
 use crate::header::Header;
 use crate::lesson::Lesson;
+use crate::names;
 use crate::playground::Playground;
 
 impl Playground {
@@ -50,7 +52,7 @@ impl Playground {
         let map = course.map.as_ref();
         html! {
             <>
-                { steps::draw(opened, map.map(|course| &**course), course.source == Source::Draft, &self.act) }
+                { steps::draw(opened, map.map(|course| &**course), course.source == Source::Draft, course.simple.is_none(), &self.act) }
                 if let Some(origin) = course.source.origin() {
                     <p key="origin" class="origin" data-testid="origin">{ format!("This exercise is not part of Replicarium. It comes from {origin}.") }</p>
                 }
@@ -60,14 +62,24 @@ impl Playground {
         }
     }
 
-    /// The lesson, if one is open.
-    pub(in crate::playground) fn view_lesson(&self) -> Option<Html> {
+    /// The exercise, if one is open in the simple view.
+    pub(in crate::playground) fn view_simple(&self) -> Option<Html> {
         let course = self.course.as_ref()?;
-        let opened = course.opened.as_ref().filter(|opened| !opened.exercise.is_challenge())?;
+        let (opened, attempt) = course.opened.as_ref().zip(course.simple.as_ref())?;
+        let (onward, measurements, act) = (course.onward().cloned(), course.measurements, self.act.clone());
+        let exercise = if opened.exercise.is_challenge() {
+            names::set(attempt.names());
+            html! {
+                <Challenge key="challenge" opened={opened.clone()} attempt={attempt.clone()} name={course.progress.name.clone()} {onward}
+                    history={self.view_asked_history()} {measurements} {act} />
+            }
+        } else {
+            html! { <Lesson key="lesson" opened={opened.clone()} {onward} {measurements} {act} /> }
+        };
         Some(html! {
             <div class="page on-lesson">
                 <div key="lesson-top" class="top">{ self.view_steps() }</div>
-                <Lesson key="lesson" opened={opened.clone()} onward={course.onward().cloned()} measurements={course.measurements} act={self.act.clone()} />
+                { exercise }
                 <div key="waiting" class="waiting">{ self.waiting() }</div>
                 <div key="toasts" class="toasts course-toasts">{ self.toast() }</div>
                 <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.spoken }</div>

@@ -1,0 +1,76 @@
+//! The moment of a run that decides a criterion.
+
+use replicarium_engine::sim::Span;
+use replicarium_scenario::Expectation;
+use replicarium_session::{ExpectationResult, Fulfilment, Session};
+
+use super::criterion::Criterion;
+use super::error::ExerciseError;
+use super::run::Attempt;
+use super::submission::Submission;
+use super::task::Exercise;
+
+/// A condition may come and go, so the run is sampled at this many times before it is bisected.
+const SAMPLES: u64 = 8;
+
+impl Exercise {
+    /// The finished run in which a criterion without seeds of its own is judged.
+    ///
+    /// # Errors
+    /// If the submission's settings are invalid.
+    pub fn graded_run(&self, submission: &Submission, criterion: &Criterion) -> Result<Session, ExerciseError> {
+        let scenario = self.varied(&[submission.overrides.as_slice(), &criterion.overrides].concat())?;
+        let commands = [submission.commands.as_slice(), &criterion.commands].concat();
+        Ok(Attempt::run(&scenario, self.grading_seed(), &commands).session)
+    }
+}
+
+impl Criterion {
+    /// The moment at which a finished run came to miss or to meet this criterion, and what is true then. `None` if
+    /// neither an expectation nor an invariant decides it.
+    #[must_use]
+    pub fn deciding_moment(&self, session: &Session) -> Option<(Span, String)> {
+        let results = session.judge(&self.expectations);
+        let judged = || self.expectations.iter().zip(&results);
+        let missed = judged().find(|(_, result)| result.fulfilment == Fulfilment::Failed);
+        let violation = session.violations().first().filter(|_| self.invariants);
+        let (at, expectation) = match (missed, violation) {
+            (Some((expectation, result)), _) => (settled_at(session, expectation, result), expectation),
+            (None, Some(violation)) => {
+                let sentence = session.named(format!("An invariant is violated: {}.", violation.sentence));
+                return Some((violation.at.since(session.start()), sentence));
+            }
+            (None, None) => judged()
+                .filter(|(_, result)| result.fulfilment == Fulfilment::Met)
+                .map(|(expectation, result)| (settled_at(session, expectation, result), expectation))
+                .max_by_key(|(at, _)| *at)?,
+        };
+        Some((at, judge_at(&mut session.clone(), expectation, at)?.sentence))
+    }
+}
+
+/// When a condition last changed to its final result. If it never did, only the time of its check decides.
+fn settled_at(session: &Session, expectation: &Expectation, last: &ExpectationResult) -> Span {
+    let mut session = session.clone();
+    let mut differs = |micros: u64| {
+        judge_at(&mut session, expectation, Span::from_micros(micros))
+            .is_some_and(|one| one.fulfilment != last.fulfilment)
+    };
+    let sample = |number: u64| expectation.at.as_micros() * number / SAMPLES;
+    let Some(number) = (0..SAMPLES).rev().find(|number| differs(sample(*number))) else { return expectation.at };
+    let (mut before, mut after) = (sample(number), sample(number + 1));
+    while after - before > 1 {
+        let middle = before.midpoint(after);
+        if differs(middle) {
+            before = middle;
+        } else {
+            after = middle;
+        }
+    }
+    Span::from_micros(after)
+}
+
+fn judge_at(session: &mut Session, expectation: &Expectation, at: Span) -> Option<ExpectationResult> {
+    session.seek(session.start() + at);
+    session.judge(&[Expectation { at, ..expectation.clone() }]).pop()
+}

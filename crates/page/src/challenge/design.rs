@@ -1,0 +1,86 @@
+//! The settings that a challenge allows, and the student's choice of them.
+
+use std::sync::Arc;
+
+use replicarium_course::Exercise;
+use replicarium_scenario::Scenario;
+
+use crate::labels;
+use crate::policy::fit::fit;
+use crate::policy::rows::{self, Setting};
+use crate::policy::{control, protocol};
+
+pub(super) struct Design {
+    /// The last design that could run.
+    pub(super) scenario: Arc<Scenario>,
+    /// Its allowed settings.
+    pub(super) settings: Vec<Setting>,
+    /// The later choices, as keys and values. One of them may be waiting for another to fit.
+    pending: Vec<(String, String)>,
+    /// Why they can't run.
+    pub(super) conflict: Option<String>,
+}
+
+fn settings(exercise: &Exercise, scenario: &Scenario) -> Vec<Setting> {
+    let all = rows::sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings);
+    let (mut own, other): (Vec<_>, Vec<_>) =
+        all.filter(|setting| exercise.allowed.allows_setting(&setting.key)).partition(|one| one.key != protocol::KEY);
+    // Another protocol is rarely the answer, unless the author names that setting.
+    let place = if exercise.allowed.settings.iter().any(|key| key == protocol::KEY) { 0 } else { own.len() };
+    own.splice(place..place, other);
+    for setting in own.iter_mut().filter(|setting| setting.key.starts_with("files[")) {
+        setting.label = format!("Copies of {}", setting.label);
+    }
+    own
+}
+
+impl Design {
+    pub(super) fn new(exercise: &Exercise, scenario: &Arc<Scenario>) -> Self {
+        Self {
+            scenario: Arc::clone(scenario),
+            settings: settings(exercise, scenario),
+            pending: Vec::new(),
+            conflict: None,
+        }
+    }
+
+    pub(super) fn pending(&self, key: &str) -> Option<&String> {
+        self.pending.iter().find(|(pending, _)| pending == key).map(|(_, value)| value)
+    }
+
+    /// The allowed settings that have no control here.
+    pub(super) fn only_in_lab(&self, exercise: &Exercise) -> Vec<String> {
+        let has_control = |key: &&String| self.settings.iter().any(|setting| setting.key.starts_with(key.as_str()));
+        let others = exercise.allowed.settings.iter().filter(|key| !has_control(key) && *key != "policy");
+        others.cloned().collect()
+    }
+
+    /// Chooses a value; returns whether that gives a design that can run.
+    pub(super) fn change(&mut self, exercise: &Exercise, key: String, value: String) -> bool {
+        self.pending.retain(|(pending, _)| *pending != key);
+        self.pending.push((key, value));
+        match self.with_pending(exercise) {
+            Ok(scenario) => *self = Self::new(exercise, &Arc::new(scenario)),
+            Err(conflict) => self.conflict = Some(conflict),
+        }
+        self.conflict.is_none()
+    }
+
+    fn with_pending(&self, exercise: &Exercise) -> Result<Scenario, String> {
+        let (original, given) = (settings(exercise, &exercise.scenario), exercise.scenario.overrides.len());
+        let mut changes: Vec<(String, String)> =
+            self.scenario.overrides.iter().skip(given).map(|one| (one.key.clone(), one.value.clone())).collect();
+        for (key, value) in &self.pending {
+            // The rules of one protocol mean nothing to another.
+            changes.retain(|(other, _)| other != key && !(key == protocol::KEY && other.starts_with("protocol.")));
+            let is_original = original.iter().any(|setting| setting.key == *key && setting.now == *value);
+            let setting = self.settings.iter().find(|setting| setting.key == *key).filter(|_| !is_original);
+            changes.extend(setting.map(|setting| (key.clone(), control::written(setting, value))));
+        }
+        let scenario = fit(&exercise.scenario, &changes, &|key| exercise.allowed.allows_setting(key))?.scenario;
+        let overrides = scenario.overrides.get(given..).unwrap_or_default();
+        let checked = exercise.allowed.check(exercise.limits, &scenario, overrides, &[]);
+        checked.map_err(|refusal| labels::sentence(&refusal.0))?;
+        Ok(scenario)
+    }
+}

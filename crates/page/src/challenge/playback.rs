@@ -1,0 +1,156 @@
+//! A challenge's run, which moves from moment to moment and then waits. Nothing here depends on the browser.
+
+use replicarium_course::Exercise;
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{Command, CommandError};
+use replicarium_scenario::TimedCommand;
+use replicarium_session::Session;
+use replicarium_simple::moments::{Moment, moments};
+use replicarium_simple::run::{Hidden, Run};
+use replicarium_stage::scene::Detail;
+
+use crate::policy::rows;
+
+/// The narrator takes what happens in the first milliseconds for part of the set-up, and would not report it.
+const FIRST_COMMAND_AT: Span = Span::from_millis(5);
+/// While a student can act, a step lets no more than this time pass.
+const LONGEST_STEP: Span = Span::from_millis(500);
+/// The same for letting the cluster settle.
+const LONGEST_WAIT: Span = Span::from_millis(2_000);
+
+/// Where the run goes next.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Stride {
+    Back,
+    Next,
+    /// To the next moment at which nothing has happened for a while.
+    Settle,
+}
+
+/// A run, which may be on its way to a time.
+pub(super) struct Playback {
+    pub(super) run: Run,
+    /// Where the run is going, and for how many milliseconds it has been moving.
+    target: Option<(Time, f64)>,
+    /// The moment that the last stride led to.
+    moment: Option<Moment>,
+}
+
+impl Playback {
+    pub(super) fn new(exercise: &Exercise, session: Session) -> Self {
+        let shows_history = exercise.lesson_plan().is_ok_and(|plan| plan.details.shows_history);
+        let run = Run::without(session, Hidden { captions: true, ..Hidden::default() })
+            .with_history(shows_history)
+            .with_detail(detail(exercise));
+        Self { run, target: None, moment: None }
+    }
+
+    pub(super) fn session(&self) -> &Session {
+        self.run.session()
+    }
+
+    /// The time on the challenge's clock.
+    pub(super) fn now(&self) -> Span {
+        self.session().now().since(self.session().start())
+    }
+
+    pub(super) fn is_moving(&self) -> bool {
+        self.target.is_some()
+    }
+
+    /// What has just happened, unless the narrator's caption says it.
+    pub(super) fn sentence(&self) -> Option<&str> {
+        self.moment.as_ref().filter(|moment| moment.at == self.session().now())?.sentence.as_deref()
+    }
+
+    /// Advances by one frame.
+    pub(super) fn tick(&mut self, frame_ms: f64) {
+        let Some((target, moved_ms)) = self.target else { return };
+        self.target = Some((target, moved_ms + frame_ms));
+        if self.run.hurry_to(frame_ms, moved_ms, target) {
+            self.arrive();
+        }
+    }
+
+    /// Jumps to where the run is going.
+    pub(super) fn arrive(&mut self) {
+        if let Some((target, _)) = self.target.take() {
+            self.run.seek(target);
+        }
+    }
+
+    pub(super) fn seek(&mut self, to: Span) {
+        self.target = None;
+        self.run.seek(self.session().start() + to);
+    }
+
+    /// Plays forwards to a time, or jumps back to it.
+    pub(super) fn move_to(&mut self, to: Span) {
+        if to > self.now() {
+            self.target = Some((self.session().start() + to, 0.0));
+        } else {
+            self.seek(to);
+        }
+    }
+
+    /// Takes a stride, but not past `limit`. If the student `can_act`, quiet times pass in parts.
+    pub(super) fn stride(&mut self, stride: Stride, limit: Span, can_act: bool) {
+        self.arrive();
+        let (start, now) = (self.session().start(), self.session().now());
+        let until = match stride {
+            Stride::Back => now,
+            Stride::Next if can_act => (now + LONGEST_STEP).min(start + limit),
+            Stride::Settle => (now + LONGEST_WAIT).min(start + limit),
+            Stride::Next => start + limit,
+        };
+        let mut all = moments(self.session(), until).into_iter();
+        // A moment ends up to a millisecond after its events, which the stage may be showing already.
+        let (earlier, later) = (now - Span::from_millis(1), now + Span::from_millis(1));
+        self.moment = match stride {
+            Stride::Back => all.rfind(|moment| moment.at <= earlier),
+            Stride::Next => all.find(|moment| moment.at > later),
+            Stride::Settle => all.find(|moment| moment.at > later && moment.is_quiet),
+        };
+        let otherwise = if stride == Stride::Back { start } else { until.max(now) };
+        self.move_to(self.moment.as_ref().map_or(otherwise, |moment| moment.at).since(start));
+    }
+
+    /// Gives a command. In the past, it replaces the later ones.
+    pub(super) fn apply(&mut self, command: Command) -> Result<(), CommandError> {
+        self.arrive();
+        if self.now() < FIRST_COMMAND_AT {
+            self.seek(FIRST_COMMAND_AT);
+        }
+        self.moment = None;
+        self.run.apply(command)
+    }
+
+    /// Takes back the last command, and returns to its time.
+    pub(super) fn undo(&mut self, exercise: &Exercise) {
+        let mut session = self.session().clone();
+        let mut commands = session.commands().to_vec();
+        if let Some(last) = commands.pop() {
+            session.retrace(&commands, last.at, last.at);
+            *self = Self::new(exercise, session);
+        }
+    }
+
+    /// The commands so far, on the challenge's clock.
+    pub(super) fn given(&self) -> Vec<TimedCommand> {
+        let session = self.session();
+        let on_clock =
+            |timed: &TimedCommand| TimedCommand { at: Time::ZERO + timed.at.since(session.start()), ..timed.clone() };
+        session.commands().iter().take(session.given()).map(on_clock).collect()
+    }
+}
+
+/// The parts of the stage that the student can change or strike.
+fn detail(exercise: &Exercise) -> Detail {
+    let allowed = &exercise.allowed;
+    let is_zoned = |key: &str| allowed.settings.iter().any(|allowed| allowed == key);
+    Detail {
+        zones: is_zoned(rows::ZONES) || allowed.allows_command("zone_outage"),
+        coordinator: allowed.allows_command("crash_coordinator") || exercise.text.contains("(term:coordinator)"),
+        is_full: false,
+    }
+}

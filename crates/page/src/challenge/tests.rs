@@ -1,0 +1,204 @@
+//! The challenges are solved with nothing but the simple view's controls.
+
+use replicarium_course::{BUILT_IN, Exercise, Grade, Grading, Kind, Secret, Submission};
+use replicarium_engine::sim::NodeId;
+use replicarium_session::Session;
+
+use super::design::Design;
+use super::moves::{Choice, Moves};
+use super::playback::{Playback, Stride};
+use super::review::{Review, decisive};
+use crate::course::state::Opened;
+
+fn challenges(kind: Kind) -> Vec<Exercise> {
+    let all = BUILT_IN.iter().map(|(id, text)| Exercise::parse(&format!("{id}.toml"), text).unwrap());
+    all.filter(|exercise| exercise.kind == kind).collect()
+}
+
+fn challenge(id: &str) -> Exercise {
+    let (_, text) = BUILT_IN.iter().find(|(other, _)| *other == id).unwrap();
+    Exercise::parse(&format!("{id}.toml"), text).unwrap()
+}
+
+fn caption(playback: &Playback) -> String {
+    playback.sentence().map_or_else(|| playback.run.caption().text(), str::to_owned)
+}
+
+/// Presses buttons: a verb and its targets, `settle`, or `next: WORDS` until the caption has those words.
+fn play(exercise: &Exercise, script: &[&str]) -> Submission {
+    let mut playback = Playback::new(exercise, Session::new(&exercise.scenario, exercise.seed));
+    let limit = exercise.limits.time.unwrap_or(exercise.scenario.until);
+    for line in script {
+        if *line == "settle" {
+            playback.stride(Stride::Settle, limit, true);
+            playback.arrive();
+        } else if let Some(words) = line.strip_prefix("next: ") {
+            let mut seen = Vec::new();
+            while !seen.last().is_some_and(|last: &String| last.contains(words)) {
+                assert!(seen.len() < 12, "{}: {line}: {seen:#?}", exercise.id);
+                playback.stride(Stride::Next, limit, true);
+                playback.arrive();
+                seen.push(caption(&playback));
+            }
+        } else {
+            let moves = Moves { exercise, playback: &playback, is_testing: false };
+            let mut presses = line.split(" > ");
+            let label = presses.next().unwrap();
+            let verb = moves.verbs().into_iter().find(|verb| verb.label == label);
+            let verb = verb.unwrap_or_else(|| panic!("{}: no {label} at {:?}", exercise.id, playback.now()));
+            let (mut command, mut picked) = (moves.only_command(verb), Vec::<NodeId>::new());
+            for press in presses {
+                let choices = moves.targets(verb, &picked).choices;
+                match choices.iter().find(|(label, _)| label.ends_with(press)) {
+                    Some((_, Choice::Give(given))) => command = Some(given.clone()),
+                    Some((_, Choice::Pick(node))) => picked.push(*node),
+                    None => panic!("{}: no {press} in {choices:?}", exercise.id),
+                }
+            }
+            playback.apply(command.unwrap()).unwrap();
+        }
+    }
+    Opened::new(exercise.clone()).submission(playback.session())
+}
+
+/// The grade, and the run that the stage shows with it.
+fn submit(exercise: &Exercise, submission: &Submission) -> (Grade, Option<Review>) {
+    let mut grading = Grading::new(exercise, submission, &Secret::default()).unwrap();
+    while grading.step().unwrap().is_some() {}
+    let runs = grading.take_counterexamples();
+    let grade = grading.finish();
+    let run_of = |id: &str| runs.iter().find(|(other, _)| other == id).map(|(_, run)| run);
+    let review = decisive(exercise, &grade, |id| run_of(id).is_some()).and_then(|criterion| {
+        let found = &grade.criteria.iter().find(|one| one.id == criterion.id).unwrap().found;
+        match run_of(&criterion.id) {
+            Some(run) => Some(Review::of_missed(exercise, criterion, run, found)),
+            None => Review::of_met(exercise, criterion, submission),
+        }
+    });
+    (grade, review)
+}
+
+fn solution(id: &str) -> &'static [&'static str] {
+    match id {
+        "lose-an-ok" => &["Write", "Write", "next: v3 is", "Kill > S1"],
+        "get-a-stale-read" => &["Write", "next: C1's", "Read > from S3"],
+        "read-back-in-time" => {
+            &["Cut a link > S1 > S2", "Cut a link > S1 > S3", "Write", "settle", "settle", "Kill > S1"]
+        }
+        "two-primaries-one-cut" => &["Partition > S1 > C1 > Cut them off", "Write"],
+        "serve-rot" => {
+            &["Flip a bit > on S1", "Partition > S2 > S3 > Cut them off", "settle", "settle", "Restore all links"]
+        }
+        "stop-all-writes" => &["Slow or fill a disk > Fill the disk of S1"],
+        "lose-it-despite-three" => &["Partition > S2 > S3 > Cut them off", "settle", "Write", "settle", "Kill > S1"],
+        "longest-log-wins" => &[
+            "Partition > S2 > S3 > Cut them off",
+            "Write",
+            "Write",
+            "Write",
+            "settle",
+            "Crash > S1",
+            "Restore all links",
+            "Time out > S2",
+            "settle",
+            "Write",
+            "settle",
+            "Crash > S2",
+            "Restart > S1",
+            "Time out > S1",
+            "settle",
+            "Time out > S1",
+            "settle",
+            "Restart > S2",
+        ],
+        "miss-the-quorum" => {
+            &["Partition > S4 > S5 > Cut them off", "Write", "settle", "Restore a link > S4 and C1", "Read > from S4"]
+        }
+        "two-disks-too-many" => &["Crash > S6", "Write"],
+        _ => panic!("{id} needs a solution here"),
+    }
+}
+
+#[test]
+fn every_break_challenge_is_solved_without_hitting_a_millisecond() {
+    for exercise in challenges(Kind::Break) {
+        let (grade, review) = submit(&exercise, &play(&exercise, solution(&exercise.id)));
+        assert!(grade.passed, "{grade:#?}");
+        let review = review.unwrap();
+        println!(
+            "{} {:?} {:?}: {} ** {:?}",
+            exercise.id,
+            review.place(),
+            review.playback.now(),
+            caption(&review.playback),
+            review.conclusion()
+        );
+        assert!(review.is_met && review.conclusion().is_some(), "{}", exercise.id);
+    }
+}
+
+#[test]
+fn a_solved_challenge_shows_the_loss_that_came_after_the_last_command() {
+    let exercise = challenge("two-disks-too-many");
+    let (_, review) = submit(&exercise, &play(&exercise, solution(&exercise.id)));
+    let mut review = review.unwrap();
+    let is_lost = |review: &Review| !review.playback.run.view().ledger.rows[0].verdict.is_intact();
+    assert_eq!((review.playback.now().as_micros(), is_lost(&review)), (10_000_000, true));
+    review.turn(false);
+    assert_eq!((review.conclusion(), is_lost(&review)), (None, false));
+}
+
+#[test]
+fn an_untouched_design_is_shown_the_run_that_fails_it() {
+    for exercise in challenges(Kind::Build) {
+        let (grade, review) = submit(&exercise, &Submission::new(&exercise));
+        let review = review.unwrap_or_else(|| panic!("{grade:#?}"));
+        println!(
+            "{} {:?} {:?}: {} ** {:?}",
+            exercise.id,
+            review.place(),
+            review.playback.now(),
+            review.text().map_or_else(|| caption(&review.playback), str::to_owned),
+            review.conclusion()
+        );
+        assert!(!review.is_met && review.conclusion().is_some_and(|text| !text.is_empty()), "{}", exercise.id);
+    }
+}
+
+#[test]
+fn every_allowed_setting_and_command_has_a_control() {
+    for exercise in [challenges(Kind::Build), challenges(Kind::Break)].concat() {
+        let playback = Playback::new(&exercise, Session::new(&exercise.scenario, exercise.seed));
+        let moves = Moves { exercise: &exercise, playback: &playback, is_testing: false };
+        let design = Design::new(&exercise, &exercise.scenario);
+        assert_eq!([moves.only_in_lab(), design.only_in_lab(&exercise)].concat(), [""; 0], "{}", exercise.id);
+    }
+}
+
+#[test]
+fn a_command_past_a_limit_is_not_offered() {
+    let exercise = challenge("lose-an-ok");
+    let mut playback = Playback::new(&exercise, Session::new(&exercise.scenario, exercise.seed));
+    let verbs = |playback: &Playback| -> Vec<&str> {
+        Moves { exercise: &exercise, playback, is_testing: false }.verbs().iter().map(|verb| verb.name).collect()
+    };
+    let before = verbs(&playback);
+    assert_eq!(before, ["write", "read", "kill", "crash", "cut"]);
+    playback.apply(replicarium_scenario::command_from_text("kill = \"S2\"", 0).unwrap()).unwrap();
+    assert_eq!(verbs(&playback), ["write", "read", "restart"]);
+    playback.undo(&exercise);
+    assert_eq!((verbs(&playback), playback.session().commands().len()), (before, 0));
+}
+
+#[test]
+fn a_choice_waits_until_it_fits_and_an_original_value_is_no_change() {
+    let exercise = challenge("archive-on-a-budget");
+    let mut design = Design::new(&exercise, &exercise.scenario);
+    let original: Vec<_> = design.settings.iter().map(|setting| (setting.key.clone(), setting.now.clone())).collect();
+    let mut change = |key: &str, value: &str| design.change(&exercise, key.to_owned(), value.to_owned());
+    assert!(change("protocol.data_shards", "2") && change("protocol.parity_shards", "4"));
+    assert!(!change("protocol.data_shards", "6"), "ten shards don't fit on nine servers");
+    assert!(change("protocol.parity_shards", "3"));
+    assert!(original.iter().rev().fold(false, |_, (key, value)| change(key, value)));
+    assert_eq!(design.scenario.overrides, exercise.scenario.overrides);
+}

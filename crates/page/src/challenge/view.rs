@@ -1,0 +1,116 @@
+//! A challenge's stage, with its caption above and the controls of time below.
+
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_simple::view::caption;
+use yew::prelude::*;
+
+use super::moves::Choice;
+use super::playback::Stride;
+use super::review::Review;
+use super::{Challenge, Message, Props};
+use crate::course::slider;
+use crate::course::state::Opened;
+use crate::markdown::with_non_breaking_units;
+
+impl Challenge {
+    pub(super) fn view_stage(&self, Props { opened, history, .. }: &Props, send: &Callback<Message>) -> Html {
+        if let Some(history) = history {
+            return html! { <section key="history" class="lesson-view" aria-label="Stage">{ history.clone() }</section> };
+        }
+        let moves = self.moves(opened);
+        let button = |server: ServerId| {
+            let (label, command) = moves.as_ref()?.on_card(server)?;
+            Some((label, send.reform(move |_| Message::Choose(Choice::Give(command.clone())))))
+        };
+        let shown = self.shown();
+        html! {
+            <section key="stage" class="lesson-view" aria-label="Stage" data-moving={shown.is_moving().to_string()}>
+                <div class="lesson-caption" aria-live="polite" aria-atomic="true" data-testid="caption">{ self.caption(opened) }</div>
+                { self.stage.draw(&shown.run, &button, None, None) }
+                <div class="challenge-time">
+                    { match &self.review {
+                        Some(review) => steps(review, send),
+                        None => self.strides(opened, send),
+                    } }
+                </div>
+            </section>
+        }
+    }
+
+    fn caption(&self, opened: &Opened) -> Html {
+        let shown = self.shown();
+        let text = |text: &str| Html::from(with_non_breaking_units(text));
+        let narration = |own: Option<&str>| own.map_or_else(|| caption::parts(shown.run.caption()), text);
+        if let Some(review) = &self.review {
+            let class = if review.is_met { "good" } else { "bad" };
+            return match review.conclusion() {
+                Some(conclusion) => {
+                    html! { <>{ narration(review.text()) }{ " " }<b {class} data-testid="conclusion">{ text(conclusion) }</b></> }
+                }
+                None => narration(review.text()),
+            };
+        }
+        if let Some(notice) = &self.notice {
+            return text(notice);
+        }
+        if self.supposed.is_some() {
+            return html! { <><b>{ "This is the run that your answer supposes. " }</b>{ narration(shown.sentence()) }</> };
+        }
+        if shown.now() == Span::ZERO {
+            return text(&opened.exercise.goal);
+        }
+        narration(shown.sentence())
+    }
+
+    fn strides(&self, opened: &Opened, send: &Callback<Message>) -> Html {
+        let can_act = self.moves(opened).is_some();
+        if !can_act && !opened.exercise.kind.is_of_questions() && self.own.session().commands().is_empty() {
+            return Html::default();
+        }
+        let (now, end) = (self.shown().now(), self.end(opened));
+        let is_held = now >= end && end < opened.exercise.scenario.until;
+        html! {
+            <>
+                <div class="stepper">
+                    { stride("← Back", "step-back", "", Stride::Back, now > Span::ZERO, send) }
+                    { stride("Next moment →", "step-next", if now < end { "next" } else { "" }, Stride::Next, now < end, send) }
+                    if can_act { { stride("Let it settle", "step-settle", "", Stride::Settle, now < end, send) } }
+                    if is_held { <span class="quiet-note">{ opened.pause_reason() }</span> }
+                    if self.supposed.is_some() {
+                        <button data-testid="aside-end" onclick={send.reform(|_| Message::EndReview)}>{ "Back to the real run" }</button>
+                    }
+                </div>
+                { slider::draw("Time", now, end, &send.reform(Message::Seek)) }
+            </>
+        }
+    }
+}
+
+fn steps(review: &Review, send: &Callback<Message>) -> Html {
+    let (number, count) = review.place();
+    html! {
+        <>
+            <div class="stepper" data-testid="review" data-step={number.to_string()} data-met={review.is_met.to_string()}>
+                { stride("← Back", "step-back", "", Stride::Back, number > 1, send) }
+                <span class="step-count">{ format!("Step {number} of {count}") }</span>
+                { stride("Next →", "step-next", if number < count { "next" } else { "" }, Stride::Next, number < count, send) }
+            </div>
+            <p class="quiet-note" data-testid="aside">
+                { format!("The run that {} “{}”", if review.is_met { "meets" } else { "misses" }, review.title) }
+            </p>
+        </>
+    }
+}
+
+/// The button stays when it can't be used, so that it keeps the focus.
+fn stride(
+    label: &str,
+    test: &'static str,
+    class: &'static str,
+    to: Stride,
+    is_possible: bool,
+    send: &Callback<Message>,
+) -> Html {
+    let onclick = is_possible.then(|| send.reform(move |_| Message::Stride(to)));
+    html! { <button {class} data-testid={test} aria-disabled={(!is_possible).to_string()} {onclick}>{ label }</button> }
+}

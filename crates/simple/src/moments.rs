@@ -1,0 +1,47 @@
+//! The moments of a run that matter, at which a reader can stop it.
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::EventKind;
+use replicarium_session::Session;
+
+use crate::story::{Beat, Narrator};
+
+/// Events within this time share a moment, because messages on a link are microseconds apart.
+const RESOLUTION: Span = Span::from_millis(1);
+
+/// A moment that matters.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Moment {
+    /// Its time.
+    pub at: Time,
+    /// What happens, unless the narrator's caption says it.
+    pub sentence: Option<String>,
+    /// Whether nothing has happened for a while.
+    pub is_quiet: bool,
+}
+
+/// The moments from the start of a run up to `until`: the narrator's beats, and the acks that reach a client.
+#[must_use]
+pub fn moments(session: &Session, until: Time) -> Vec<Moment> {
+    let mut session = session.clone();
+    session.seek(session.start());
+    session.stop_saving_worlds();
+    let mut narrator = Narrator::new(&session);
+    let mut moments = Vec::new();
+    while session.now() < until && session.check_room().is_ok() {
+        let (known, number) = (session.events().len(), narrator.number());
+        session.advance((session.now() + RESOLUTION).min(until));
+        let ack = session.events().skip(known).iter().find(
+            |event| matches!(event.kind, EventKind::OperationDone { operation, .. } if narrator.follows(operation)),
+        );
+        let sentence = ack.map(|event| session.sentence(&event));
+        narrator.read(&session);
+        let is_beat = narrator.number() != number;
+        if is_beat || sentence.is_some() {
+            let is_quiet = is_beat && *narrator.beat() == Beat::Summary;
+            moments.push(Moment { at: session.now(), sentence: sentence.filter(|_| !is_beat), is_quiet });
+        }
+    }
+    moments
+}
