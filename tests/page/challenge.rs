@@ -67,7 +67,7 @@ fn a_write_is_lost_on_a_phone_by_stopping_at_its_ack() {
     with_page(PHONE, "#/course/lose-an-ok", async |page| {
         page.click("move-write").await;
         page.click("move-write").await;
-        step_until(&page, "v3 is").await;
+        step_until(&page, "confirms notes.txt v3").await;
         press_on_stage(&page, "button-S1").await;
         page.expect_text("allowance", "Faults: 1 of 1").await;
         page.client.refresh().await.expect("the page loads again");

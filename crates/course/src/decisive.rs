@@ -1,7 +1,8 @@
 //! The moment of a run that decides a criterion.
 
 use replicarium_engine::sim::Span;
-use replicarium_scenario::Expectation;
+use replicarium_engine::world::EventKind;
+use replicarium_scenario::{Condition, Expectation};
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
 
 use super::criterion::Criterion;
@@ -49,7 +50,7 @@ impl Criterion {
     }
 }
 
-/// When a condition last changed to its final result. If it never did, only the time of its check decides.
+/// When a condition last changed to its final result. If it never did, a failed request or its check decides.
 fn settled_at(session: &Session, expectation: &Expectation, last: &ExpectationResult) -> Span {
     let mut session = session.clone();
     let mut differs = |micros: u64| {
@@ -57,7 +58,9 @@ fn settled_at(session: &Session, expectation: &Expectation, last: &ExpectationRe
             .is_some_and(|one| one.fulfilment != last.fulfilment)
     };
     let sample = |number: u64| expectation.at.as_micros() * number / SAMPLES;
-    let Some(number) = (0..SAMPLES).rev().find(|number| differs(sample(*number))) else { return expectation.at };
+    let Some(number) = (0..SAMPLES).rev().find(|number| differs(sample(*number))) else {
+        return failed_request(session, expectation, last).unwrap_or(expectation.at);
+    };
     let (mut before, mut after) = (sample(number), sample(number + 1));
     while after - before > 1 {
         let middle = before.midpoint(after);
@@ -68,6 +71,21 @@ fn settled_at(session: &Session, expectation: &Expectation, last: &ExpectationRe
         }
     }
     Span::from_micros(after)
+}
+
+/// The last request that failed, if the condition needed requests to succeed.
+fn failed_request(mut session: Session, expectation: &Expectation, last: &ExpectationResult) -> Option<Span> {
+    use Condition::{Acknowledged, Availability, Read};
+    let needs_answers = matches!(expectation.condition, Acknowledged { .. } | Read { .. } | Availability { .. });
+    if !needs_answers || last.fulfilment != Fulfilment::Failed {
+        return None;
+    }
+    session.seek(last.at);
+    let events = session.events();
+    let failures = events
+        .iter()
+        .filter(|event| matches!(event.kind, EventKind::OperationRefused { .. } | EventKind::OperationUnknown { .. }));
+    Some(failures.last().filter(|event| event.at >= session.start())?.at.since(session.start()))
 }
 
 fn judge_at(session: &mut Session, expectation: &Expectation, at: Span) -> Option<ExpectationResult> {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_course::Exercise;
+use replicarium_engine::sort;
 use replicarium_scenario::Scenario;
 
 use crate::labels;
@@ -23,11 +24,12 @@ pub(super) struct Design {
 
 fn settings(exercise: &Exercise, scenario: &Scenario) -> Vec<Setting> {
     let all = rows::sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings);
-    let (mut own, other): (Vec<_>, Vec<_>) =
-        all.filter(|setting| exercise.allowed.allows_setting(&setting.key)).partition(|one| one.key != protocol::KEY);
-    // Another protocol is rarely the answer, unless the author names that setting.
-    let place = if exercise.allowed.settings.iter().any(|key| key == protocol::KEY) { 0 } else { own.len() };
-    own.splice(place..place, other);
+    let mut own: Vec<Setting> = all.filter(|setting| exercise.allowed.allows_setting(&setting.key)).collect();
+    // In the author's order. Another protocol is rarely the answer, unless the author names that setting.
+    sort::by_key(&mut own, |setting| {
+        let place = exercise.allowed.settings.iter().position(|key| setting.key == *key);
+        (place.unwrap_or(usize::MAX), setting.key == protocol::KEY)
+    });
     for setting in own.iter_mut().filter(|setting| setting.key.starts_with("files[")) {
         setting.label = format!("Copies of {}", setting.label);
     }

@@ -142,7 +142,8 @@ impl Moves<'_> {
 
     pub(super) fn targets(&self, verb: Verb, picked: &[NodeId]) -> Targets {
         let name = |node: NodeId| labels::node_name(node, self.view());
-        let pick = |node: NodeId| (name(node), Choice::Pick(node));
+        let label = |node: NodeId| capitalised(name(node).trim_start_matches("the "));
+        let pick = |node: NodeId| (label(node), Choice::Pick(node));
         let (prompt, choices) = match (verb.name, picked) {
             ("partition", side) => {
                 let mut choices: Vec<_> = self.nodes().map(pick).collect();
@@ -156,14 +157,11 @@ impl Moves<'_> {
                 ("From which node?".to_owned(), self.nodes().map(pick).collect())
             }
             ("cut" | "cut_one_way" | "drop_message", [from, ..]) => {
-                let give = |to| Some((name(to), Choice::Give(on_link(verb.name, *from, to)?)));
+                let give = |to| Some((label(to), Choice::Give(on_link(verb.name, *from, to)?)));
                 (format!("From {} to which node?", name(*from)), self.nodes().filter_map(give).collect())
             }
             _ => {
-                let give = |command| {
-                    let label = labels::sentence(&command_label(&command));
-                    (label.trim_end_matches('.').to_owned(), Choice::Give(command))
-                };
+                let give = |command| (capitalised(&command_label(&command)), Choice::Give(command));
                 ("Which one?".to_owned(), self.commands(verb.name).into_iter().map(give).collect())
             }
         };
@@ -261,6 +259,10 @@ impl Moves<'_> {
             .map(|(file, placement)| Command::Write { file, content: content.clone(), placement })
             .collect()
     }
+}
+
+fn capitalised(text: &str) -> String {
+    labels::sentence(text).trim_end_matches('.').to_owned()
 }
 
 fn on_server(name: &str, server: ServerId, status: ServerStatus) -> Option<Command> {

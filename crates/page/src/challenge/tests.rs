@@ -2,6 +2,7 @@
 
 use replicarium_course::{BUILT_IN, Exercise, Grade, Grading, Kind, Secret, Submission};
 use replicarium_engine::sim::NodeId;
+use replicarium_engine::world::OutcomeView;
 use replicarium_session::Session;
 
 use super::design::Design;
@@ -80,8 +81,8 @@ fn submit(exercise: &Exercise, submission: &Submission) -> (Grade, Option<Review
 
 fn solution(id: &str) -> &'static [&'static str] {
     match id {
-        "lose-an-ok" => &["Write", "Write", "next: v3 is", "Kill > S1"],
-        "get-a-stale-read" => &["Write", "next: C1's", "Read > from S3"],
+        "lose-an-ok" => &["Write", "Write", "next: confirms notes.txt v3", "Kill > S1"],
+        "get-a-stale-read" => &["Write", "next: acknowledged to C1", "Read > from S3"],
         "read-back-in-time" => {
             &["Cut a link > S1 > S2", "Cut a link > S1 > S3", "Write", "settle", "settle", "Kill > S1"]
         }
@@ -125,14 +126,6 @@ fn every_break_challenge_is_solved_without_hitting_a_millisecond() {
         let (grade, review) = submit(&exercise, &play(&exercise, solution(&exercise.id)));
         assert!(grade.passed, "{grade:#?}");
         let review = review.unwrap();
-        println!(
-            "{} {:?} {:?}: {} ** {:?}",
-            exercise.id,
-            review.place(),
-            review.playback.now(),
-            caption(&review.playback),
-            review.conclusion()
-        );
         assert!(review.is_met && review.conclusion().is_some(), "{}", exercise.id);
     }
 }
@@ -153,16 +146,17 @@ fn an_untouched_design_is_shown_the_run_that_fails_it() {
     for exercise in challenges(Kind::Build) {
         let (grade, review) = submit(&exercise, &Submission::new(&exercise));
         let review = review.unwrap_or_else(|| panic!("{grade:#?}"));
-        println!(
-            "{} {:?} {:?}: {} ** {:?}",
-            exercise.id,
-            review.place(),
-            review.playback.now(),
-            review.text().map_or_else(|| caption(&review.playback), str::to_owned),
-            review.conclusion()
-        );
         assert!(!review.is_met && review.conclusion().is_some_and(|text| !text.is_empty()), "{}", exercise.id);
     }
+}
+
+#[test]
+fn a_request_that_should_have_succeeded_is_shown_failing() {
+    let exercise = challenge("archive-on-a-budget");
+    let review = submit(&exercise, &Submission::new(&exercise)).1.unwrap();
+    let outcome = &review.playback.run.view().operations.last().unwrap().outcome;
+    let said = caption(&review.playback);
+    assert!(!matches!(outcome, OutcomeView::Pending) && !said.contains("is intact"), "{outcome:?}: {said}");
 }
 
 #[test]
