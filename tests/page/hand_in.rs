@@ -1,6 +1,6 @@
 //! What a student submits: the design on the screen, in the student's own variant.
 
-use replicarium::exercise::{Exercise, Submission, assigned_seed};
+use replicarium::exercise::{Attempt, Exercise, Submission, assigned_seed, grade};
 
 use crate::browser::{DESKTOP, Page, with_page};
 
@@ -31,7 +31,7 @@ fn a_design_is_attacked_by_hand_and_submitted_without_being_applied() {
 
 #[test]
 #[ignore = "needs the built page: run `cargo xtask test`"]
-fn an_assignment_gives_each_student_id_its_variant_and_a_second_try_is_marked() {
+fn an_assignment_gives_each_student_id_its_variant_and_counts_a_second_try() {
     with_page(DESKTOP, "?assignment=week-3#/course/how-long-it-waits", async |page| {
         page.find("student-id").await.send_keys("S1042").await.expect("an ID can be typed");
         page.check_accessibility().await;
@@ -49,11 +49,12 @@ fn an_assignment_gives_each_student_id_its_variant_and_a_second_try_is_marked() 
             page.find("lock-wait").await;
         }
         answer_all().await;
-        page.find("revealed").await;
         let (submission, provenance) =
             Submission::read_with_provenance("a.toml", &saved_submission(&page, "how-long").await).expect("it reads");
-        assert_eq!(submission.seed, assigned_seed("week-3", "s1042", "how-long-it-waits"));
-        assert_eq!((provenance.student.as_deref(), provenance.is_revealed), (Some("S1042"), true));
+        let first = assigned_seed("week-3", "s1042", "how-long-it-waits");
+        assert_eq!(provenance.streak.map(|streak| streak.first_seed()), Some(first));
+        assert_ne!(submission.seed, first, "its answer has been shown");
+        assert_eq!((provenance.student.as_deref(), provenance.tries), (Some("S1042"), Some(2)));
     });
 }
 
@@ -77,5 +78,44 @@ fn every_browser_draws_its_own_variant_and_gets_no_solution() {
         let served = Exercise::parse("lose-an-ok.toml", text.expect("it is served").as_str().expect("a text"))
             .expect("it reads");
         assert!(served.solutions.is_empty() && served.wrong.is_empty() && served.teacher.is_none());
+    });
+}
+
+#[test]
+#[ignore = "needs the built page: run `cargo xtask test`"]
+fn questions_pass_only_after_a_streak_and_every_try_is_counted() {
+    let text = include_str!("../../exercises/how-long-it-waits.toml");
+    let exercise = Exercise::parse("how-long-it-waits.toml", text).expect("it reads");
+    let needed = exercise.streak().expect("it has few options");
+    with_page(DESKTOP, "#/course/how-long-it-waits", async |page| {
+        let answer = async |is_right: bool| {
+            page.find("lock-wait").await;
+            let seed = "return /^seed = \"?(\\d+)/m.exec(localStorage.getItem('replicarium-course'))[1];";
+            let seed = page.script(seed, vec![]).await.as_str().and_then(|seed| seed.parse().ok()).expect("a seed");
+            let variant = exercise.drawn(seed).expect("a variant");
+            let (question, run) = (&variant.questions[0], Attempt::run(&variant.scenario, seed, &[]));
+            let right =
+                question.solution(&question.right(&variant, &run).expect("it is judged")).expect("one is right");
+            let chosen = question.answers.iter().find(|one| (one.id == right) == is_right).expect("an option");
+            page.click(&format!("answer-{}", chosen.id)).await;
+            page.click("lock-wait").await;
+            page.find("grade").await;
+        };
+        for (is_right, length) in [(true, 1), (false, 0)].into_iter().chain((1..needed).map(|length| (true, length))) {
+            answer(is_right).await;
+            page.expect_text("streak", &format!("{length} of {needed}")).await;
+            page.expect("grade", "data-passed", "false").await;
+            if length == 2 {
+                page.client.refresh().await.expect("the page loads again");
+                page.find("grade").await;
+            }
+            page.click("variant").await;
+        }
+        answer(true).await;
+        page.expect("grade", "data-passed", "true").await;
+        let (submission, provenance) =
+            Submission::read_with_provenance("a.toml", &saved_submission(&page, "how-long").await).expect("it reads");
+        assert_eq!(provenance.tries, Some(needed + 2));
+        assert!(grade(&exercise, &submission).expect("it is graded").passed);
     });
 }
