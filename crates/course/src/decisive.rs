@@ -1,8 +1,8 @@
 //! The moment of a run that decides a criterion.
 
-use replicarium_engine::sim::Span;
-use replicarium_engine::world::EventKind;
-use replicarium_scenario::{Condition, Expectation};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{Event, EventKind};
+use replicarium_scenario::{Condition, Counted, Expectation};
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
 
 use super::criterion::Criterion;
@@ -70,7 +70,21 @@ fn settled_at(session: &Session, expectation: &Expectation, last: &ExpectationRe
             after = middle;
         }
     }
-    Span::from_micros(after)
+    let at = Span::from_micros(after);
+    discard(session, expectation, at, last.at).unwrap_or(at)
+}
+
+/// A write counts as lost once a newer primary lacks it, but it stays in sight until its server discards it.
+fn discard(mut session: Session, expectation: &Expectation, from: Span, until: Time) -> Option<Span> {
+    let is_loss = match expectation.condition {
+        Condition::Verdict { verdict, .. } => !verdict.is_intact(),
+        Condition::Count { counted, .. } => counted == Counted::LostFiles,
+        _ => false,
+    };
+    session.seek(until);
+    let (events, start) = (session.events(), session.start());
+    let is_discard = |event: &Event| event.at >= start + from && matches!(event.kind, EventKind::Truncated { .. });
+    Some(events.iter().find(is_discard).filter(|_| is_loss)?.at.since(start))
 }
 
 /// The last request that failed, if the condition needed requests to succeed.

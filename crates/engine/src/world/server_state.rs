@@ -55,6 +55,12 @@ impl World {
         windows.max_by_key(|window| window.in_flight.len() + window.queued.len())
     }
 
+    /// The version of a file that a running server shows its readers. It may hold a newer one.
+    #[must_use]
+    pub fn visible_version(&self, server: ServerId, file: FileId) -> Option<Version> {
+        Some(self.servers.instance(server, self.catalogue.group(file)?)?.copy_shown(file)?.version)
+    }
+
     /// The timestamp of a running server's copy, if timestamps decide between the writes of its file.
     #[must_use]
     pub fn timestamp(&self, server: ServerId, file: FileId, version: Version) -> Option<Time> {

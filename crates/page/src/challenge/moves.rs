@@ -136,7 +136,8 @@ impl Moves<'_> {
     pub(super) fn only_command(&self, verb: Verb) -> Option<Command> {
         let mut commands = self.commands(verb.name);
         // A button that says "Restart" would not say which server.
-        let is_clear = matches!(verb.name, "write" | "read" | "delete" | "call" | "heal_all" | "add_server");
+        let is_clear = matches!(verb.name, "write" | "read" | "delete" | "call" | "heal_all" | "add_server")
+            || verb.name.ends_with("_coordinator");
         commands.pop().filter(|_| is_clear && commands.is_empty())
     }
 

@@ -2,8 +2,9 @@
 
 use replicarium_course::{BUILT_IN, Exercise, Grade, Grading, Kind, Secret, Submission};
 use replicarium_engine::sim::NodeId;
-use replicarium_engine::world::OutcomeView;
+use replicarium_engine::world::{OutcomeView, Role};
 use replicarium_session::Session;
+use replicarium_stage::scene::{Detail, Scene};
 
 use super::design::Design;
 use super::moves::{Choice, Moves};
@@ -139,6 +140,20 @@ fn a_solved_challenge_shows_the_loss_that_came_after_the_last_command() {
     assert_eq!((review.playback.now().as_micros(), is_lost(&review)), (10_000_000, true));
     review.turn(false);
     assert_eq!((review.conclusion(), is_lost(&review)), (None, false));
+}
+
+#[test]
+fn the_stage_agrees_with_a_lost_write_and_with_a_stale_read() {
+    let solved = |id: &str| {
+        let exercise = challenge(id);
+        submit(&exercise, &play(&exercise, solution(id))).1.unwrap()
+    };
+    let split = solved("two-primaries-one-cut");
+    let primaries = split.playback.run.view().servers.iter().filter(|server| server.role == Role::Primary);
+    assert!(split.playback.now().as_micros() > 2_500_000 && primaries.count() == 1);
+    let stale = solved("get-a-stale-read");
+    let session = stale.playback.session();
+    assert!(format!("{:?}", Scene::of(session, &session.view(), Detail::default(), None)).contains("not applied"));
 }
 
 #[test]

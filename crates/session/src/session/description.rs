@@ -58,6 +58,12 @@ impl Session {
         self.world.timestamp(server, file, version)
     }
 
+    /// The version of a file that a running server shows its readers. It may hold a newer one.
+    #[must_use]
+    pub fn visible_version(&self, server: ServerId, file: FileId) -> Option<Version> {
+        self.world.visible_version(server, file)
+    }
+
     /// The ledger's verdict on a file, and its reason with the claims that it makes.
     #[must_use]
     pub fn ledger_reason(&self, file: FileId) -> (Verdict, Statement) {

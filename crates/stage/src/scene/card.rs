@@ -221,8 +221,15 @@ impl<'a> Cards<'a> {
             file.is_some_and(|file| file.protocol.shards_needed().is_some())
         };
         let leader = self.view.policy.description().roles().map(|roles| roles.leader);
+        // Where the servers elect their leader, their logs show what is applied.
+        let is_unapplied = || {
+            let is_appointed = self.view.policy.description().roles().is_some_and(|roles| roles.is_appointed);
+            let is_stored = is_appointed && copy.on_disk && !copy.is_primary && !copy.is_dirty;
+            is_stored && self.session.visible_version(server, copy.file).is_some_and(|shown| shown < copy.version)
+        };
         let (kind, remark) = match copy.health {
             CopyHealth::Fresh if is_shard() => ("", Some("shard")),
+            CopyHealth::Fresh if is_unapplied() => ("pending", Some("not applied")),
             CopyHealth::Fresh if self.detail.is_full && !copy.on_disk => ("pending", Some("arriving")),
             CopyHealth::Fresh if self.detail.is_full && copy.is_dirty => ("pending", Some("dirty")),
             CopyHealth::Fresh if self.detail.is_full && self.topology == Topology::Mesh && copy.is_primary => {

@@ -13,7 +13,7 @@ use crate::act::{Act, Tab};
 use crate::browser::{dom, outlet};
 use crate::course::assignment;
 use crate::course::state::Opened;
-use crate::labels::Shared;
+use crate::labels::{self, Shared};
 use crate::playground::opening::Trigger;
 use crate::playground::{Playground, history};
 use crate::time::speed::DEFAULT_SPEED;
@@ -90,7 +90,7 @@ impl Playground {
         self.decide_further();
         self.grade_again();
         outlet::emit("replicarium-opened", &id);
-        self.announce_text(&format!("{title}."));
+        self.announce_text(&labels::sentence(&title));
         dom::focus_later("[data-testid='exercise'] h1".to_owned());
         show_from_the_top();
     }
