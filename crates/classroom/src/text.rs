@@ -36,7 +36,9 @@ pub fn count(number: usize, noun: &str) -> String {
 
 /// The first few items, and how many more there are.
 pub fn list(items: &[String]) -> String {
-    let shown = items[..items.len().min(LIST_LIMIT)].join(", ");
+    // A name may be written as "Lee, Sam".
+    let separator = if items.iter().any(|item| item.contains(',')) { "; " } else { ", " };
+    let shown = items[..items.len().min(LIST_LIMIT)].join(separator);
     match items.len().saturating_sub(LIST_LIMIT) {
         0 => shown,
         more => format!("{shown} and {more} more"),
