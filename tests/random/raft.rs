@@ -3,8 +3,8 @@
 use replicarium::check::Verdict;
 use replicarium::consistency::{Answer, Level};
 use replicarium::session::Session;
-use replicarium::sim::{Content, NodeId, ServerId, Stream};
-use replicarium::world::{Command, Placement};
+use replicarium::sim::{Content, DiskCondition, NodeId, ServerId, Stream};
+use replicarium::world::{Command, EventKind, Placement};
 
 use super::model::{Failure, failure};
 use super::options::pick;
@@ -13,6 +13,9 @@ use super::scripted::{Draft, Run, Scripted, none_of};
 use super::seeds::{inspect_each_seed, number_from_environment, passed};
 
 pub const ALL_FAULTS: Scripted = Scripted { name: "raft::safe_and_live_under_all_faults", draft, judge };
+
+pub const FORCED: Scripted =
+    Scripted { name: "raft::forced_configurations_and_stalled_disks", draft: draft_forced, judge };
 
 /// How long new faults keep starting.
 const FAULTS_MS: u64 = 6_000;
@@ -89,6 +92,26 @@ attempts = 4
     Draft { sections, chaos, commands: interventions(stream, servers, has_lease) }
 }
 
+/// Adds stalled disks, and forced configurations after which the operator wipes none, some or all of the others.
+fn draft_forced(seed: u64, pace: Pace, stream: &mut Stream) -> Draft {
+    let mut draft = draft(seed, pace, stream);
+    let timeout = format!("disk_timeout = {}\nscrub_every", pace.period(pick(stream, &[None, Some(200), Some(200)])));
+    draft.sections = draft.sections.replacen("scrub_every", &timeout, 1);
+    for _ in 0..3 {
+        let (server, at) = (ServerId(pick(stream, &[1, 2, 3])), stream.below(FAULTS_MS));
+        draft.commands.push((at, Command::SetDisk { server, condition: DiskCondition::STALLED }));
+        draft.commands.push((at + 700, Command::SetDisk { server, condition: DiskCondition::default() }));
+    }
+    for _ in 0..stream.below(3) {
+        let (survivor, at) = (pick(stream, &[1, 2, 3]), stream.below(FAULTS_MS - 1_000));
+        draft.commands.push((at, Command::ForceConfiguration { server: ServerId(survivor) }));
+        let (last_wiped, wiped_at) = (pick(stream, &[0, 2, 9, 9]), at + stream.below(1_000));
+        let others = (1..=last_wiped).filter(|other| *other != survivor);
+        draft.commands.extend(others.map(|other| (wiped_at, Command::Wipe { server: ServerId(other) })));
+    }
+    draft
+}
+
 /// Operator actions and faults that chaos doesn't generate.
 fn interventions(stream: &mut Stream, mut last_server: u16, has_lease: bool) -> Vec<(u64, Command)> {
     let mut servers: Vec<ServerId> = (1..=last_server).map(ServerId).collect();
@@ -129,6 +152,10 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
     }
     let session = &run.session;
     none_of(session.violations())?;
+    if session.events().incidents().iter().any(|event| matches!(event.kind, EventKind::ConfigurationForced { .. })) {
+        // Clients may use either cluster. Each must be safe by itself, and the newest must converge.
+        return if can_recover(session) { none_of(&session.check_settled()) } else { Ok(()) };
+    }
     if let Some(key) =
         session.consistency().report.keys.iter().find(|key| key.holds(Level::Linearizable) != Answer::Yes)
     {
@@ -152,6 +179,11 @@ fn safe_and_live_under_all_faults() {
         all += 1;
     });
     assert!(2 * recovered >= all, "only {recovered} of {all} runs kept a majority of their disks");
+}
+
+#[test]
+fn forced_configurations_and_stalled_disks() {
+    inspect_each_seed(FORCED, 30, |_| {});
 }
 
 /// A student can switch any rule off and then cause any fault. The logs may diverge, but the engine must not panic.

@@ -17,8 +17,10 @@ use super::{leaderless, raft};
 const HEAL_AT_MS: u64 = 7_000;
 const RECOVERY_MS: u64 = 6_000;
 
-pub const ALL: [Scripted; 5] = [
+pub const ALL: [Scripted; 7] = [
     raft::ALL_FAULTS,
+    raft::FORCED,
+    leaderless::quorum::REPAIRS,
     leaderless::quorum::CARTS,
     leaderless::quorum::TIMESTAMPS,
     leaderless::quorum::DELETIONS,

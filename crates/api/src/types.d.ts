@@ -46,7 +46,7 @@ export interface Commands {
     /** One bit of one copy on a disk flips silently. */
     rot: { server: ServerName; file: string; bit?: number };
     /** A disk becomes slow, or full, or normal again. */
-    disk: { server: ServerName; full?: boolean; slow_factor?: number };
+    disk: { server: ServerName; full?: boolean; slow_factor?: number; stalled?: boolean };
     /** A server's clock gets an offset, such as `-20 ms`, and drifts from now on. */
     clock: { server: ServerName; offset?: string; drift_ppm?: number };
     /** The link between these two nodes is cut, both ways. */
@@ -81,6 +81,8 @@ export interface Commands {
     promote: ServerName;
     /** The election timer of this server expires now, in a protocol that elects its own leader. */
     force_timeout: ServerName;
+    /** An operator makes this server the only voter of a new cluster. The writes that it lacks are lost. */
+    force_configuration: ServerName;
     /** One message is lost: the one with this id, or else the next one on the link. */
     drop_message: { from: NodeName; to: NodeName; id?: number };
     /** An operator changes these rules of the protocol and the policy, as in `{ acks: 1 }`. */

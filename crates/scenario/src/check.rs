@@ -185,6 +185,7 @@ impl<'a> Known<'a> {
             Command::Resume { server } => in_field("resume", self.server(*server)),
             Command::Wipe { server } => in_field("wipe", self.server(*server)),
             Command::ForceTimeout { server } => in_field("force_timeout", self.server(*server)),
+            Command::ForceConfiguration { server } => in_field("force_configuration", self.server(*server)),
             Command::DropMessage { from, to, .. } => in_field("drop_message", self.two_nodes(*from, *to)),
             Command::Promote { server } => in_field("promote", self.server(*server)),
             Command::SetWorkload { client, .. } => in_field("workload.client", self.node(NodeId::Client(*client))),

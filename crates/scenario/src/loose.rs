@@ -22,7 +22,7 @@ const CHAOS_SPAN: Span = Span::from_millis(20_000);
 type Form = (&'static str, fn(&[&str]) -> Option<Command>, &'static str);
 
 /// Every command except settings and those that take free text.
-const FORMS: [Form; 42] = [
+const FORMS: [Form; 44] = [
     ("kill", |rest| Some(Command::Kill { server: one_server(rest)? }), "kill S1"),
     ("crash coordinator", |rest| Some(Command::CrashCoordinator { node: coordinator(rest)? }), "crash coordinator"),
     ("stop coordinator", |rest| Some(Command::CrashCoordinator { node: coordinator(rest)? }), "crash coordinator"),
@@ -50,12 +50,18 @@ const FORMS: [Form; 42] = [
     ("isolate", partition, "partition S1"),
     ("force timeout", |rest| Some(Command::ForceTimeout { server: one_server(rest)? }), "force timeout S2"),
     ("timeout", |rest| Some(Command::ForceTimeout { server: one_server(rest)? }), "force timeout S2"),
+    (
+        "force configuration",
+        |rest| Some(Command::ForceConfiguration { server: one_server(rest)? }),
+        "force configuration S3",
+    ),
     ("drop message", drop_next, "drop message S1 S2"),
     ("drop next", drop_next, "drop message S1 S2"),
     ("drop", drop_messages, "drop 20% S1 S2"),
     ("lose", drop_messages, "drop 20% S1 S2"),
     ("slow disk", slow_disk, "slow disk S1 20x"),
     ("slow", slow_link, "slow S1 S2 5x"),
+    ("stall disk", |rest| disk(rest, DiskCondition::STALLED), "stall disk S1"),
     ("fill disk", |rest| disk(rest, DiskCondition { full: true, slow_factor: 1 }), "fill disk S1"),
     ("mend disk", |rest| disk(rest, DiskCondition::default()), "mend disk S1"),
     ("rot", rot, "rot S1 notes.txt"),
@@ -141,6 +147,7 @@ fn within_limits(command: Command) -> Result<Command, String> {
     if let Command::SetLink { quality: LinkQuality { slow_factor, .. }, .. }
     | Command::SetDisk { condition: DiskCondition { slow_factor, .. }, .. } = command
         && slow_factor > SLOW_FACTOR_LIMIT
+        && !matches!(command, Command::SetDisk { condition, .. } if condition.is_stalled())
     {
         return Err(CommandError::BadSlowFactor(slow_factor).to_string());
     }
@@ -268,7 +275,8 @@ fn slow_link(rest: &[&str]) -> Option<Command> {
 
 fn slow_disk(rest: &[&str]) -> Option<Command> {
     let (slow_factor, of) = factor(rest).unwrap_or((20, rest));
-    disk(of, DiskCondition { full: false, slow_factor })
+    let condition = DiskCondition { full: false, slow_factor };
+    disk(of, condition).filter(|_| !condition.is_stalled())
 }
 
 fn disk(rest: &[&str], condition: DiskCondition) -> Option<Command> {

@@ -25,11 +25,14 @@ const CONTROL: [Names; 6] = [
 ];
 
 /// Settings that are fixed at the start of a run.
-const STARTUP_SETTINGS: [Names; 9] = [
+const STARTUP_SETTINGS: [Names; 12] = [
     ("protocol", "name", &["protocol"]),
     ("policy", "read_lease", &["read_lease", "read lease", "lease"]),
     ("policy", "heartbeat_every", &["heartbeat_every", "heartbeat every", "heartbeats", "heartbeat"]),
     ("policy", "commit_before_change", &["commit_before_change", "commit before change"]),
+    ("policy", "disk_timeout", &["disk_timeout", "disk timeout"]),
+    ("policy", "blocking_read_repair", &["blocking_read_repair", "blocking read repair"]),
+    ("policy", "hint_lifetime", &["hint_lifetime", "hint lifetime"]),
     ("cluster", "coordinators", &["coordinators"]),
     ("cluster", "service_time", &["service_time", "service time"]),
     ("disk", "sync_time", &["sync_time", "sync time"]),
@@ -53,7 +56,7 @@ impl Setting {
     }
 
     fn is_switch(&self) -> bool {
-        ["checksums", "unclean_election", "commit_before_change"].contains(&self.name)
+        ["checksums", "unclean_election", "commit_before_change", "blocking_read_repair"].contains(&self.name)
             || self.offered.is_some_and(|offered| offered.choice == Choice::Switch)
     }
 }

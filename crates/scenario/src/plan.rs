@@ -63,7 +63,7 @@ pub struct AtForm {
     wipe: Option<OneOrMore<ServerName>>,
     /// Silently flips one bit in a copy on disk.
     rot: Option<RotForm>,
-    /// Makes a disk slow, full or normal again.
+    /// Makes a disk slow, stalled, full or normal again.
     disk: Option<DiskConditionForm>,
     /// Sets a server's clock offset and drift.
     clock: Option<ClockForm>,
@@ -97,6 +97,9 @@ pub struct AtForm {
     force_timeout: Option<OneOrMore<ServerName>>,
     /// Loses one message: the oldest in flight from one node to another, or else the next one sent.
     drop_message: Option<Short<DropForm>>,
+    /// Makes a server the only voter of a new cluster, in a protocol that elects its own leader. Committed writes that
+    /// it lacks are lost.
+    force_configuration: Option<ServerName>,
 }
 
 /// A new rate or percentage of reads for a client's background workload.
@@ -158,6 +161,22 @@ struct DiskConditionForm {
     full: bool,
     /// The factor by which syncs are slowed, at least 1 (the default).
     slow_factor: Option<SlowFactor>,
+    /// Whether the disk syncs nothing until it is repaired. Defaults to false.
+    #[serde(default)]
+    stalled: bool,
+}
+
+impl DiskConditionForm {
+    fn command(&self, field: &str) -> Result<Command, Problem> {
+        let slow_factor = match (self.stalled, self.slow_factor) {
+            (true, Some(_)) => {
+                return Err(Problem::new(format!("{field}.disk"), "expected either stalled or slow_factor, not both"));
+            }
+            (true, None) => DiskCondition::STALLED.slow_factor,
+            (false, factor) => factor.map_or(1, |factor| factor.0),
+        };
+        Ok(Command::SetDisk { server: self.server.0, condition: DiskCondition { full: self.full, slow_factor } })
+    }
 }
 
 /// A clock's new offset and drift.
@@ -332,6 +351,7 @@ impl AtForm {
             Process::Coordinator(node) => Command::RestartCoordinator { node },
         }));
         commands.extend(self.promote.map(|ServerName(server)| Command::Promote { server }));
+        commands.extend(self.force_configuration.map(|ServerName(server)| Command::ForceConfiguration { server }));
         commands.extend(self.write.as_ref().map(|form| form.command(field, number)).transpose()?);
         commands.extend(self.read.as_ref().map(|Short(form)| form.command(field)).transpose()?);
         commands.extend(self.delete.as_ref().map(|Short(form)| form.command(field)).transpose()?);
@@ -342,10 +362,7 @@ impl AtForm {
             file: form.file.clone(),
             bit: form.bit.map_or(0, |bit| u64::from(bit.0)),
         }));
-        commands.extend(self.disk.as_ref().map(|form| Command::SetDisk {
-            server: form.server.0,
-            condition: DiskCondition { full: form.full, slow_factor: form.slow_factor.map_or(1, |factor| factor.0) },
-        }));
+        commands.extend(self.disk.as_ref().map(|form| form.command(field)).transpose()?);
         commands.extend(self.clock.as_ref().map(|form| Command::SkewClock {
             server: form.server.0,
             offset_us: form.offset.map_or(0, |offset| offset.0),

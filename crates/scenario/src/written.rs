@@ -59,6 +59,9 @@ pub fn command_text(command: &Command) -> Option<String> {
         Command::Rot { server, file, bit } => {
             format!("rot = {{ server = \"{server}\", file = {}, bit = {bit} }}", toml_string(file))
         }
+        Command::SetDisk { server, condition } if condition.is_stalled() => {
+            format!("disk = {{ server = \"{server}\", full = {}, stalled = true }}", condition.full)
+        }
         Command::SetDisk { server, condition } => {
             let (full, slow) = (condition.full, condition.slow_factor);
             format!("disk = {{ server = \"{server}\", full = {full}, slow_factor = {slow} }}")
@@ -89,6 +92,7 @@ pub fn command_text(command: &Command) -> Option<String> {
         }
         Command::Call { service } => format!("call = {}", toml_string(service)),
         Command::ForceTimeout { server } => on_server("force_timeout", *server),
+        Command::ForceConfiguration { server } => on_server("force_configuration", *server),
         Command::DropMessage { from, to, message } => {
             let id = message.map_or_else(String::new, |message| format!(", id = {}", message.0));
             format!("drop_message = {{ from = {}, to = {}{id} }}", node(*from), node(*to))
@@ -205,6 +209,8 @@ mod tests {
             "promote = \"S1\"",
             "rot = { server = \"S1\", file = \"a.txt\", bit = 9 }",
             "disk = { server = \"S1\", full = true }",
+            "disk = { server = \"S1\", stalled = true }",
+            "force_configuration = \"S3\"",
             "disk = { server = \"S1\", slow_factor = 20 }",
             "clock = { server = \"S1\", offset = \"-20 ms\", drift_ppm = -500 }",
             "cut = [\"S1\", \"client 1\"]",

@@ -143,7 +143,7 @@ impl RunReport {
             trace_hash: session.trace_hash(),
             names: NameReport::all(&session.names()),
             ledger: LedgerReport::from(&ledger),
-            unpromised_loss: ledger.unpromised_loss(),
+            unpromised_loss: session.invariants_caveat(),
             metrics: MetricsReport::new(session),
             consistency: ConsistencySummary::new(session),
             passed: course == RunEnd::Complete && is_well,

@@ -195,3 +195,37 @@ fn a_sloppy_quorum_promises_eventual_consistency_only_with_handoffs() {
         assert_eq!((is_fresh, promise.contains("eventually consistent")), (converges, converges), "{promise}");
     }
 }
+
+#[test]
+fn a_blocking_read_repair_keeps_the_next_read_from_going_back() {
+    let plan = [
+        (0, "partition = [\"S1\"]"),
+        (1, "heal = [\"S1\", \"client 1\"]"),
+        (10, "write = { file = \"notes.txt\", text = \"two\", via = \"S1\" }"),
+        (100, "heal = [\"S1\", \"S2\"]"),
+        (110, READ),
+        (300, "cut = [\"S1\", \"S2\"]"),
+        (310, "read = { file = \"notes.txt\", via = \"S3\" }"),
+    ];
+    for (is_blocking, expected) in [(false, Answer::No), (true, Answer::Yes)] {
+        let protocol = format!(
+            "{QUORUM}\nread_repair = false\nanti_entropy_every = \"5 s\"\n[policy]\nblocking_read_repair = {is_blocking}"
+        );
+        let session = played(3, &protocol, &plan, 480);
+        assert_eq!(session.consistency().report.keys[0].holds(Level::Linearizable), expected);
+        let sentences = session.view().contracts[0].sentences();
+        assert_eq!(sentences.iter().any(|sentence| sentence.contains("majority are monotonic")), is_blocking);
+    }
+}
+
+#[test]
+fn a_replica_that_is_away_for_longer_than_the_hint_lifetime_stays_stale() {
+    let write = "write = { file = \"notes.txt\", text = \"two\", via = \"S1\" }";
+    let plan = [(0, "crash = \"S3\""), (10, write), (2_000, "restart = \"S3\"")];
+    for (lifetime, expected) in [("1 s", CopyHealth::Stale), ("3 h", CopyHealth::Fresh)] {
+        let protocol = format!(
+            "{QUORUM}\nanti_entropy_every = \"never\"\ntombstone_lifetime = \"10 d\"\n[policy]\nhint_lifetime = \"{lifetime}\""
+        );
+        assert_eq!(row(&played(3, &protocol, &plan, 3_000)).copies[2], (ServerId(3), expected));
+    }
+}

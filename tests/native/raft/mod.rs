@@ -2,6 +2,7 @@
 
 mod analyses;
 mod features;
+mod recovery;
 mod switches;
 
 use std::sync::Arc;

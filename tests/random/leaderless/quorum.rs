@@ -35,6 +35,16 @@ pub const DELETIONS: Scripted = Scripted {
     judge: |run| run.check_invariants(),
 };
 
+pub const REPAIRS: Scripted = Scripted {
+    name: "leaderless::quorum::blocking_repairs_and_expiring_hints",
+    draft: |seed, pace, stream| {
+        let policy = format!("blocking_read_repair = true\nhint_lifetime = {}\nscrub_every", pace.time(700));
+        let sections = sections(stream, pace, "version vectors", None).replacen("scrub_every", &policy, 1);
+        draft(seed, sections, stream, 40, add_line)
+    },
+    judge: majority_reads_are_monotonic,
+};
+
 fn sections(stream: &mut Stream, pace: Pace, conflicts: &str, tombstones_ms: Option<u64>) -> String {
     let (replicas, write, read) =
         pick(stream, &[(3, 2, 2), (3, 2, 2), (3, 1, 1), (3, 3, 1), (3, 1, 3), (2, 1, 2), (4, 2, 2), (5, 3, 3)]);
@@ -117,6 +127,33 @@ fn no_acknowledged_line_is_lost(run: &mut Run) -> Result<(), Failure> {
     Ok(())
 }
 
+fn majority_reads_are_monotonic(run: &mut Run) -> Result<(), Failure> {
+    let settings = run.session.settings().policy.quorum;
+    if settings.sloppy {
+        // A write that only fallback servers have is lost when its hints expire.
+        return run.check_invariants();
+    }
+    let is_promised = 2 * settings.read_quorum > settings.replication_factor && !has_all_faults(run.seed);
+    for file in FILES.into_iter().filter(|_| is_promised) {
+        let mut reads = run.successes(file);
+        reads.retain(|one| matches!(one.request, FileRequest::Read { .. }));
+        let lines = |read: &Success| -> BTreeSet<Vec<u8>> {
+            read.values
+                .iter()
+                .flat_map(|value| value.split(|byte| *byte == b'\n'))
+                .filter(|line| line.starts_with(b"item"))
+                .map(Vec::from)
+                .collect()
+        };
+        for later in &reads {
+            if reads.iter().any(|earlier| earlier.ended < later.started && !lines(earlier).is_subset(&lines(later))) {
+                return failure("reads-are-monotonic", format!("the read of {file} at {} goes back", later.started));
+            }
+        }
+    }
+    no_acknowledged_line_is_lost(run)
+}
+
 /// Clocks differ, so any write may win. But if a later acknowledged write was dropped, the ledger must report it.
 fn dropped_writes_are_reported(run: &mut Run) -> Result<(), Failure> {
     run.check_invariants()?;
@@ -142,6 +179,11 @@ fn dropped_writes_are_reported(run: &mut Run) -> Result<(), Failure> {
 #[test]
 fn carts() {
     check_seeds(CARTS, 120);
+}
+
+#[test]
+fn blocking_repairs_and_expiring_hints() {
+    check_seeds(REPAIRS, 30);
 }
 
 #[test]

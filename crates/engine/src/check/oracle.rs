@@ -65,6 +65,11 @@ pub trait Oracle {
         None
     }
 
+    /// Whether an operator has forced a new configuration, and servers of the old cluster still have their disks.
+    fn is_split(&self, _group: GroupId) -> bool {
+        false
+    }
+
     /// The members of an unmanaged group, except those removed from the cluster.
     fn fixed_members(&self, group: GroupId) -> Vec<ServerId>;
 

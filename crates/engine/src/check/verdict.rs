@@ -157,7 +157,7 @@ impl FileEvidence {
         Some((Verdict::Unavailable, reason))
     }
 
-    fn assess_leader(&self, roles: Roles, leader: Option<(ServerId, CopyHealth)>) -> Judgement {
+    pub(crate) fn assess_leader(&self, roles: Roles, leader: Option<(ServerId, CopyHealth)>) -> Judgement {
         let (running, role) = (self.running_holders(), roles.leader);
         let Some((leader, health)) = leader else {
             if self.readers.is_empty() {

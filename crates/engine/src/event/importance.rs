@@ -58,6 +58,7 @@ impl Event {
             | EventKind::Promoted { .. }
             | EventKind::PromotionAsked { .. }
             | EventKind::TransferAsked { .. }
+            | EventKind::ConfigurationForced { .. }
             | EventKind::BecameCandidate { .. }
             | EventKind::CoordinatorElected { .. }
             | EventKind::BecamePrimary { .. }

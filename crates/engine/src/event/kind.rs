@@ -436,4 +436,9 @@ pub enum EventKind {
         server: ServerId,
         group: GroupId,
     },
+    /// An operator made the server the only voter of a new cluster.
+    ConfigurationForced {
+        server: ServerId,
+        group: GroupId,
+    },
 }

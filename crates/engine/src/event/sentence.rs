@@ -66,6 +66,9 @@ texts! { names:
     EventKind::CopyRotted { server, file, version } =>
         "a bit flips".to_owned(),
         format!("A bit flipped in {} {version} on {server}, silently corrupting that copy.", names(*file));
+    EventKind::DiskChanged { server, condition } if condition.is_stalled() =>
+        "disk stalls".to_owned(),
+        format!("The disk on {server} has stalled and syncs nothing until it is repaired.");
     EventKind::DiskChanged { server, condition: DiskCondition { full: true, .. } } =>
         "disk full".to_owned(),
         format!("The disk on {server} is full and accepts no more updates.");
@@ -290,6 +293,12 @@ texts! { names:
     EventKind::TimeoutForced { server } =>
         format!("{server} times out"),
         format!("The election timer of {server} was forced to expire.");
+    EventKind::ConfigurationForced { server, group } =>
+        "forced configuration".to_owned(),
+        format!(
+            "An operator forced a new configuration{} with {server} as its only voter, and so gave up any write that {server} lacks.",
+            of_group(*group)
+        );
     EventKind::TransferAsked { server } =>
         format!("transfer to {server}"),
         format!("An operator asked the leader to transfer its leadership to {server}.");

@@ -20,6 +20,7 @@ pub(crate) use table::joined;
 pub(crate) use table::table;
 pub use table::{OneOf, Table, alone, one_of, unknown_field};
 pub use value::Value;
+pub(crate) use wait::Lifetime;
 pub use wait::{Delay, PERIOD_MIN, Period, PeriodOrNever, WAIT_LIMIT};
 pub use whole::{AtLeastOne, Count, Few, Natural, Percent, Whole};
 pub use word::word;

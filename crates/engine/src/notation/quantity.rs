@@ -56,19 +56,19 @@ text!(
     /// A length of time.
     Duration(Span), span,
     "a time such as \"150 ms\", \"1.5 s\", \"300 us\" or \"2 min\"",
-    r"^[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min)$"
+    r"^[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min|h|d)$"
 );
 text!(
     /// A length of time, or `never`.
     DurationOrNever(Option<Span>), |text: &str| if text == "never" { Some(None) } else { span(text).map(Some) },
     "a time such as \"150 ms\", or \"never\"",
-    r"^(never|[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min))$"
+    r"^(never|[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min|h|d))$"
 );
 text!(
     /// A length of time that may be negative, in microseconds.
     Offset(i64), offset_us,
     "a time such as \"20 ms\" or \"-1.5 s\"",
-    r"^-?[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min)$"
+    r"^-?[0-9]+(\.[0-9]+)? ?(us|µs|ms|s|min|h|d)$"
 );
 text!(
     /// A server.
@@ -219,11 +219,19 @@ fn with_unit(text: &str, units: &[(&str, u64)]) -> Option<u64> {
     product.is_multiple_of(divisor).then_some(product / divisor)
 }
 
-/// Parses a length of time such as `150 ms`, `1.5 s`, `300 us` or `2 min`. `None` for any other syntax, or a fraction
-/// of a microsecond.
+/// Parses a length of time such as `150 ms`, `1.5 s`, `300 us`, `2 min`, `3 h` or `10 d`. `None` for any other syntax,
+/// or a fraction of a microsecond.
 #[must_use]
 pub fn span(text: &str) -> Option<Span> {
-    let units = [("us", 1), ("µs", 1), ("ms", 1_000), ("s", 1_000_000), ("min", 60_000_000)];
+    let units = [
+        ("us", 1),
+        ("µs", 1),
+        ("ms", 1_000),
+        ("s", 1_000_000),
+        ("min", 60_000_000),
+        ("h", 3_600_000_000),
+        ("d", 86_400_000_000),
+    ];
     with_unit(text, &units).map(Span::from_micros)
 }
 
@@ -306,6 +314,7 @@ mod tests {
         assert_eq!(span("1.5s"), Some(Span::from_millis(1_500)));
         assert_eq!(span("0.25 ms"), Some(Span::from_micros(250)));
         assert_eq!(span("300 us"), Some(Span::from_micros(300)));
+        assert_eq!((span("3 h"), span("1.5 d")), (span("180 min"), span("36 h")));
         for wrong in ["", "5", "ms", "1.5 us", "-1 s", "1  s", "1.s", ".5 s", "1e3 s", "9999999999999 s", "1.2.3 s"] {
             assert_eq!(span(wrong), None, "{wrong}");
         }

@@ -8,6 +8,8 @@ use crate::sim::Span;
 
 /// The longest time that a setting may specify: a day of virtual time.
 pub const WAIT_LIMIT: Span = Span::from_millis(86_400_000);
+/// The longest lifetime that a setting may specify: a year.
+const LIFETIME_LIMIT: Span = Span::from_millis(365 * 86_400_000);
 /// The shortest period that a setting may specify. A timer that repeats without a delay would stop time from advancing.
 pub const PERIOD_MIN: Span = Span::from_millis(1);
 
@@ -22,6 +24,10 @@ pub struct Period(#[doc = "The time."] pub Span);
 /// A time from a millisecond to a day, or `never`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PeriodOrNever(#[doc = "The time, if there is one."] pub Option<Span>);
+
+/// A time from a millisecond to a year, or `never`. No timer waits that long: it is only compared with an age.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Lifetime(Option<Span>);
 
 fn period<E: Error>(span: Span) -> Result<Span, E> {
     let is_possible = (PERIOD_MIN..=WAIT_LIMIT).contains(&span);
@@ -46,6 +52,22 @@ impl<'de> Deserialize<'de> for PeriodOrNever {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let DurationOrNever(span) = DurationOrNever::deserialize(deserializer)?;
         span.map(period).transpose().map(Self)
+    }
+}
+
+impl<'de> Deserialize<'de> for Lifetime {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let DurationOrNever(span) = DurationOrNever::deserialize(deserializer)?;
+        let is_possible = span.is_none_or(|span| (PERIOD_MIN..=LIFETIME_LIMIT).contains(&span));
+        is_possible
+            .then_some(Self(span))
+            .ok_or_else(|| D::Error::custom("expected a time from 1 ms to 365 d, or \"never\""))
+    }
+}
+
+impl From<Lifetime> for Option<Span> {
+    fn from(Lifetime(span): Lifetime) -> Self {
+        span
     }
 }
 
@@ -89,4 +111,4 @@ macro_rules! as_written {
     };
 }
 
-as_written!(Delay as Duration, Period as Duration, PeriodOrNever as DurationOrNever);
+as_written!(Delay as Duration, Period as Duration, PeriodOrNever as DurationOrNever, Lifetime as DurationOrNever);

@@ -36,6 +36,13 @@ pub enum OperatorRequest {
     TimeOut,
     /// If you are the leader, hand over to this server.
     TransferTo(ServerId),
+    /// Become the only voter of a new cluster, with whatever your log has.
+    ForceConfiguration {
+        /// The ID of the new cluster, which is higher than all earlier ones.
+        cluster_id: u32,
+        /// A term after which its own terms begin.
+        term: Epoch,
+    },
 }
 
 /// A server's role in a group that elects its own leader.
@@ -138,6 +145,12 @@ pub trait ConsensusLog {
 
     /// The voters of the newest configuration, committed or not.
     fn voters(&self) -> &[Voter];
+
+    /// The cluster that the log belongs to: 0 until an operator forces a new configuration. Logs of different clusters
+    /// have nothing to do with each other, even where their terms and indices are the same.
+    fn cluster_id(&self) -> u32 {
+        0
+    }
 
     /// The term at an index, from the end of the snapshot on.
     fn term_at(&self, index: u64) -> Option<Epoch> {

@@ -2,6 +2,9 @@
 
 use super::{AckTerms, Acks, Description, Layout, Redundancy, Roles};
 
+const MAJORITY_READS: &str =
+    "Reads from a majority are monotonic as long as no disk is lost and no server is added or removed.";
+
 /// What an acknowledged write survives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keeps {
@@ -33,6 +36,10 @@ pub enum ReadsForward {
     FromTail,
     /// Always, and whatever the clocks do: a majority confirms the leader before it answers.
     Confirmed,
+    /// There is no primary, but a read stores its result on its whole quorum before it is answered. So reads from
+    /// majorities are monotonic, as long as no disk is lost and the ring does not change. Concurrent writes are not
+    /// ordered by their versions, so no invariant checks this.
+    AfterRepair,
 }
 
 /// What is promised to clients that read from any member of the group.
@@ -161,9 +168,8 @@ impl Contract {
                 | ReadsForward::WhileOnePrimary
                 | ReadsForward::FromTail,
             ) => Consistency::LinearizableUntilFailover,
-            (WriteOrder::OneLine, ReadsForward::Never) | (WriteOrder::Concurrent | WriteOrder::LastWriterWins, _) => {
-                Consistency::Eventual
-            }
+            (WriteOrder::OneLine, ReadsForward::Never | ReadsForward::AfterRepair)
+            | (WriteOrder::Concurrent | WriteOrder::LastWriterWins, _) => Consistency::Eventual,
         }
     }
 
@@ -207,7 +213,7 @@ impl Contract {
         let mut sentences = Promises { reads: ReadsForward::Never, ..self.promises }.sentences();
         let keeps = match (self.promises.keeps, self.writes) {
             (_, WriteOrder::LastWriterWins) => Some("A write with a later timestamp may erase an acknowledged write."),
-            (Keeps::Nothing, _) => Some("An acknowledged deletion may be undone once its tombstones expire."),
+            (Keeps::Nothing, _) => Some("An acknowledged change may be undone once its tombstones or hints expire."),
             (Keeps::Crashes, _) => {
                 Some("An acknowledged write survives crashes, but maybe not a lost or corrupt disk.")
             }
@@ -225,6 +231,7 @@ impl Contract {
             _ => "Reads are eventually consistent. Even R + W > N does not make them linearizable.",
         };
         sentences.push(reads.to_owned());
+        sentences.extend((self.promises.reads == ReadsForward::AfterRepair).then(|| MAJORITY_READS.to_owned()));
         sentences.extend((self.writes == WriteOrder::Concurrent).then(|| "All concurrent writes are kept.".to_owned()));
         sentences.push("There is no leader.".to_owned());
         sentences
@@ -262,6 +269,7 @@ impl Promises {
         };
         let reads = match self.reads {
             ReadsForward::Never => None,
+            ReadsForward::AfterRepair => Some(MAJORITY_READS),
             ReadsForward::WhileOnePrimary => {
                 Some("Reads from the primary are monotonic as long as no failover begins.")
             }

@@ -200,8 +200,9 @@ pub(super) fn is_time(span: Span) -> bool {
 /// Formats a duration for display.
 pub(super) fn time(span: Span) -> String {
     let micros = span.as_micros();
-    if micros.is_multiple_of(1_000_000) && micros > 0 {
-        format!("{} s", micros / 1_000_000)
+    let units = [(86_400_000_000, "d"), (3_600_000_000, "h"), (1_000_000, "s")];
+    if let Some((size, unit)) = units.into_iter().find(|(size, _)| micros.is_multiple_of(*size) && micros > 0) {
+        format!("{} {unit}", micros / size)
     } else if micros.is_multiple_of(1_000) {
         format!("{} ms", micros / 1_000)
     } else {
@@ -220,7 +221,8 @@ mod tests {
 
     #[test]
     fn a_time_is_formatted_in_the_largest_unit_that_needs_no_fraction() {
-        let formatted = [0, 1_500, 250_000, 2_000_000].map(|micros| time(Span::from_micros(micros)));
-        assert_eq!(formatted, ["0 ms", "1500 µs", "250 ms", "2 s"]);
+        let formatted = [0, 1_500, 250_000, 2_000_000, 10_800_000_000, 864_000_000_000]
+            .map(|micros| time(Span::from_micros(micros)));
+        assert_eq!(formatted, ["0 ms", "1500 µs", "250 ms", "2 s", "3 h", "10 d"]);
     }
 }

@@ -23,8 +23,19 @@ pub trait Durable: Clone + Default + core::fmt::Debug {
 pub struct DiskCondition {
     /// Whether it rejects writes, regardless of its capacity.
     pub full: bool,
-    /// The slowdown of syncs. 1 is normal.
+    /// The slowdown of syncs. 1 is normal, and the largest number means [`DiskCondition::STALLED`].
     pub slow_factor: u16,
+}
+
+impl DiskCondition {
+    /// A disk that starts no sync until it is repaired.
+    pub const STALLED: Self = Self { full: false, slow_factor: u16::MAX };
+
+    /// Whether it starts no sync.
+    #[must_use]
+    pub const fn is_stalled(self) -> bool {
+        self.slow_factor == Self::STALLED.slow_factor
+    }
 }
 
 impl Default for DiskCondition {
@@ -87,10 +98,10 @@ impl Disk {
         self.unsynced_bytes += size_bytes;
     }
 
-    /// Starts syncing everything written so far, and returns how long that takes. `None` if a sync is running or there
-    /// is nothing to sync.
+    /// Starts syncing everything written so far, and returns how long that takes. `None` if a sync is running, there is
+    /// nothing to sync, or the disk has stalled.
     pub fn begin_sync(&mut self) -> Option<Span> {
-        if self.syncing_count > 0 || self.unsynced_count == 0 {
+        if self.syncing_count > 0 || self.unsynced_count == 0 || self.condition.is_stalled() {
             return None;
         }
         self.syncing_count = self.unsynced_count;

@@ -272,6 +272,13 @@ pub enum Command {
         /// The request.
         request: FileRequest,
     },
+    /// An operator makes a server the only voter of a new cluster, after a majority was lost. Committed writes that it
+    /// lacks are lost, and voters that kept their disks remain in the old cluster. It applies to the group of all
+    /// servers, and to each other group of the server that elects its leader and has no running majority.
+    ForceConfiguration {
+        /// The server.
+        server: ServerId,
+    },
 }
 
 impl Command {
@@ -333,6 +340,7 @@ impl Command {
             | Self::RestartCoordinator { .. }
             | Self::Call { .. }
             | Self::Promote { .. }
+            | Self::ForceConfiguration { .. }
             | Self::SetPolicy { .. }
             | Self::SetWorkload { .. }
             | Self::EndChaos => false,

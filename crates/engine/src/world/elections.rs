@@ -78,13 +78,19 @@ impl World {
     pub(super) fn supporters(&self, leader: ServerId, group: GroupId) -> (Vec<ServerId>, usize) {
         let voters = self.voters_of(group, self.servers.instance(leader, group));
         let term = self.epoch_of(leader, group);
-        let supports = |voter: &&Voter| self.has_disk(**voter) && self.epoch_of(voter.server, group) <= term;
+        let cluster = self.cluster_of(leader, group);
+        let supports = |voter: &&Voter| {
+            self.has_disk(**voter)
+                && self.epoch_of(voter.server, group) <= term
+                && self.cluster_of(voter.server, group) == cluster
+        };
         (voters.iter().filter(supports).map(|voter| voter.server).collect(), majority(voters.len()))
     }
 
     /// No single server knows this: a leader counts only until a majority has moved to a later term.
     pub(super) fn elected_status(&self, group: GroupId) -> GroupStatus {
-        let instances = || self.servers.instances_of(group);
+        let cluster = self.current_cluster(group);
+        let instances = || self.servers.instances_of(group).filter(|(id, _)| self.cluster_of(*id, group) == cluster);
         let newest = instances().map(|(_, instance)| instance).max_by_key(|instance| instance.log_end());
         let logged_epoch = newest.and_then(Instance::log_end).unwrap_or_default().epoch;
         let is_current = |(id, instance): &(ServerId, &Instance)| {
@@ -98,10 +104,12 @@ impl World {
         let members: Vec<ServerId> =
             voters.iter().filter(|voter| self.has_disk(**voter)).map(|voter| voter.server).collect();
         let latest = || instances().map(|(id, _)| self.epoch_of(id, group)).max().unwrap_or_default();
+        let left_behind = if cluster == 0 { Vec::new() } else { self.left_behind(group) };
+        let is_joining = |id: &ServerId| !members.contains(id) && !left_behind.contains(id);
         GroupStatus {
             leader: leader.map(|(id, _)| id),
             epoch: leader.map_or_else(latest, |(id, _)| self.epoch_of(id, group)),
-            joining: self.catalogue.members(group).iter().copied().filter(|id| !members.contains(id)).collect(),
+            joining: self.catalogue.members(group).iter().copied().filter(is_joining).collect(),
             members,
             quorum: Some(majority(voters.len())),
         }

@@ -10,6 +10,7 @@ use super::coordinators::Coordinators;
 use super::due::Due;
 use super::envelope::Envelope;
 use super::event_log::EventLog;
+use super::forcing_state::Forcings;
 use super::quorums::LastQuorums;
 use super::records::OperationRecords;
 use super::servers::Servers;
@@ -54,6 +55,7 @@ pub struct World {
     pub(super) zones_without_power: BTreeSet<ZoneId>,
     /// The links that lose their next message.
     pub(super) pending_drops: Vec<(NodeId, NodeId)>,
+    pub(super) forcings: Forcings,
 }
 
 impl World {
@@ -81,6 +83,7 @@ impl World {
             leaving: Vec::new(),
             zones_without_power: BTreeSet::new(),
             pending_drops: Vec::new(),
+            forcings: Forcings::default(),
             settings: Arc::new(settings),
         };
         world.place_coordinators();

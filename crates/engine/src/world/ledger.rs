@@ -157,6 +157,13 @@ impl World {
             Some(votes) => evidence.assess_votes(roles, reach, *votes),
             None => evidence.assess_reach(roles, reach),
         };
+        // The stopped servers that have the write belong to an old cluster, so restarting them won't bring it back.
+        if let ServedBy::Primary(leader @ Some((_, CopyHealth::Stale | CopyHealth::Missing))) = evidence.served_by
+            && verdict == Verdict::Unavailable
+            && self.has_older_cluster(group)
+        {
+            (verdict, reason) = evidence.assess_leader(roles, leader);
+        }
         if verdict == Verdict::Safe {
             let mut in_reach = evidence.running_holders().into_iter().filter(|server| paths.in_reach.contains(server));
             if let (Some(only), None) = (in_reach.next(), in_reach.next()) {

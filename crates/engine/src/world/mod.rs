@@ -31,6 +31,8 @@ mod elections;
 mod engine;
 mod envelope;
 mod event_log;
+mod forcing;
+mod forcing_state;
 mod holdings;
 mod inspection;
 mod ledger;

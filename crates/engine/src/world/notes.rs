@@ -38,8 +38,10 @@ impl World {
                     self.quorums.record_size(update.file, update.copy().size_bytes());
                 }
                 let rank = self.servers.instance(server, group).and_then(Instance::rank);
-                self.history.on_answered(update, rank.map_or(update.position.epoch, |rank| rank.epoch));
+                let epoch = rank.map_or(update.position.epoch, |rank| rank.epoch);
+                self.history.on_answered(update, self.ack_rank(server, group, epoch));
             }
+            Note::BecamePrimary(epoch) => self.forcings.on_leader(*epoch),
             Note::BecameCandidate(_)
             | Note::EntryOnDisk(_)
             | Note::Committed(_)
@@ -47,7 +49,6 @@ impl World {
             | Note::Applied(_)
             | Note::NotConfirmed(_)
             | Note::Repeated { .. }
-            | Note::BecamePrimary(_)
             | Note::SteppedDown { .. }
             | Note::Acknowledged { .. }
             | Note::WentAsync

@@ -73,6 +73,10 @@ impl Oracle for World {
         self.servers.instance(server, group)?.consensus_log()
     }
 
+    fn is_split(&self, group: GroupId) -> bool {
+        self.has_older_cluster(group)
+    }
+
     fn fixed_members(&self, group: GroupId) -> Vec<ServerId> {
         let exists = |server: &ServerId| self.servers.get(*server).is_some();
         self.catalogue.members(group).iter().copied().filter(exists).collect()

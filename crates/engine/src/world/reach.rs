@@ -64,10 +64,19 @@ impl World {
         let (supporters, quorum) = self.supporters(leader, group);
         let answers = |server: &&ServerId| {
             **server == leader
-                || (self.servers.is_up(**server) && self.can_communicate(leader.into(), (**server).into()))
+                || (self.servers.is_up(**server)
+                    && !self.waits_for_stalled_disk(**server, group)
+                    && self.can_communicate(leader.into(), (**server).into()))
         };
         let rank = self.servers.instance(leader, group).and_then(Instance::rank);
         rank.is_some_and(|rank| rank.is_primary) && supporters.iter().filter(answers).count() >= quorum
+    }
+
+    /// A follower replies only after its earlier writes are on disk.
+    fn waits_for_stalled_disk(&self, id: ServerId, group: GroupId) -> bool {
+        self.servers.get(id).is_some_and(|server| {
+            server.disk_condition().is_stalled() && server.instance(group).is_some_and(Instance::has_unsynced)
+        })
     }
 
     /// Whether any client can read a file.

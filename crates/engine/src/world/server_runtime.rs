@@ -140,7 +140,7 @@ impl World {
         self.begin_sync(id);
     }
 
-    fn begin_sync(&mut self, id: ServerId) {
+    pub(super) fn begin_sync(&mut self, id: ServerId) {
         let (now, cause) = (self.now, self.log.cause());
         let Some(server) = self.servers.get_mut(id) else { return };
         if let Some(span) = server.begin_sync() {

@@ -146,6 +146,12 @@ fn degraded(view: &View) -> Option<String> {
     if let Some(server) = view.servers.iter().find(|server| server.disk.full) {
         return Some(format!("The disk on {} is full. Write a file and see which servers can store it.", server.id));
     }
+    if let Some(server) = view.servers.iter().find(|server| server.disk.is_stalled()) {
+        return Some(format!(
+            "The disk on {} has stalled. Write a file and see whether it is acknowledged.",
+            server.id
+        ));
+    }
     if let Some(server) = view.servers.iter().find(|server| server.disk.slow_factor > 1) {
         let (id, factor) = (server.id, server.disk.slow_factor);
         return Some(format!(

@@ -13,7 +13,12 @@ pub(crate) fn applies(key: &str, settings: &WorldSettings) -> bool {
         | "policy.read_lease"
         | "cluster.coordinators"
         | "chaos.coordinator_crash" => settings.needs_coordinator(),
-        "policy.commit_before_change" => protocols.any(|one| one.roles().is_some_and(|roles| !roles.is_appointed)),
+        "policy.commit_before_change" | "policy.disk_timeout" => {
+            protocols.any(|one| one.roles().is_some_and(|roles| !roles.is_appointed))
+        }
+        "policy.blocking_read_repair" | "policy.hint_lifetime" => {
+            protocols.any(|one| one.quorums().is_some() && one.shards_needed().is_none())
+        }
         "policy.heartbeat_every" => settings.needs_coordinator() || protocols.any(|one| one.roles().is_some()),
         "policy.repair_after" | "policy.repairs_at_once" => {
             settings.needs_coordinator() || protocols.any(|one| one.shards_needed().is_some())

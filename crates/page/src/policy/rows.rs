@@ -163,6 +163,9 @@ fn fold_away_files(sections: &mut Vec<Section>) {
                 "scrub_every",
                 "unclean_election",
                 "commit_before_change",
+                "disk_timeout",
+                "blocking_read_repair",
+                "hint_lifetime",
             ]
             .iter()
             .any(|name| setting.key.strip_prefix("policy.") == Some(name))

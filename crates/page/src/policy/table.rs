@@ -62,6 +62,9 @@ const BRIEFS: &[(&str, &str)] = &[
     ("policy.checksums", "checksums "),
     ("policy.scrub_every", "scrubs "),
     ("policy.commit_before_change", "commit before change "),
+    ("policy.disk_timeout", "disk timeout "),
+    ("policy.blocking_read_repair", "blocking read repair "),
+    ("policy.hint_lifetime", "hints expire "),
     ("network.between_zones", "between zones "),
     ("network.within_zone", "within a zone "),
 ];
@@ -151,6 +154,14 @@ pub(super) const GROUPS: &[Group] = &[
                 "If every in-sync disk is lost, any running server may be promoted. Service resumes sooner, but data can be lost.",
             ),
             row(
+                "policy.disk_timeout",
+                "Disk timeout",
+                Look::List,
+                Live::Beginning,
+                &[("never", "never"), ("200 ms", "200 ms"), ("500 ms", "500 ms"), ("1 s", "1 s"), ("5 s", "5 s")],
+                "A leader whose disk stalls for this long steps down. Otherwise it keeps sending heartbeats and commits nothing.",
+            ),
+            row(
                 "policy.commit_before_change",
                 "Commit before change",
                 Look::Switch,
@@ -165,14 +176,30 @@ pub(super) const GROUPS: &[Group] = &[
         title: "Reads and leases",
         is_open: false,
         about: Some(About::Reads),
-        rows: &[row(
-            "policy.read_lease",
-            "Read lease",
-            Look::List,
-            Live::Beginning,
-            &[("never", "no lease"), ("100 ms", "100 ms"), ("150 ms", "150 ms"), ("300 ms", "300 ms"), ("1 s", "1 s")],
-            "The primary stops serving reads when its lease expires. Reads are never stale, but they can be unavailable for a while.",
-        )],
+        rows: &[
+            row(
+                "policy.read_lease",
+                "Read lease",
+                Look::List,
+                Live::Beginning,
+                &[
+                    ("never", "no lease"),
+                    ("100 ms", "100 ms"),
+                    ("150 ms", "150 ms"),
+                    ("300 ms", "300 ms"),
+                    ("1 s", "1 s"),
+                ],
+                "The primary stops serving reads when its lease expires. Reads are never stale, but they can be unavailable for a while.",
+            ),
+            row(
+                "policy.blocking_read_repair",
+                "Blocking read repair",
+                Look::Switch,
+                Live::Beginning,
+                SWITCH,
+                "A read is answered only after R replicas have its result on disk. Majority reads become monotonic, but slower.",
+            ),
+        ],
     },
     Group {
         title: "Copies and repair",
@@ -194,6 +221,14 @@ pub(super) const GROUPS: &[Group] = &[
                 Live::Beginning,
                 &[("1", "1"), ("3", "3")],
                 "Three coordinators survive the loss of one. With a single coordinator, there is no failover while it is down.",
+            ),
+            row(
+                "policy.hint_lifetime",
+                "Hints expire after",
+                Look::List,
+                Live::Beginning,
+                &[("never", "never"), ("1 s", "1 s"), ("2 s", "2 s"), ("5 s", "5 s"), ("10800 s", "3 h")],
+                "Expiry frees disk space, but a replica that was away for longer stays stale until it is repaired.",
             ),
             row(
                 "policy.repair_after",

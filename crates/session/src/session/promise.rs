@@ -3,7 +3,7 @@
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::client::ReadTarget;
 use replicarium_engine::replication::{Consistency, Contract, ReadsAnywhere, ReadsForward};
-use replicarium_engine::sim::GroupId;
+use replicarium_engine::sim::{GroupId, ServerId};
 use replicarium_engine::world::{Command, Event, EventKind, ReadFrom};
 
 use crate::session::Session;
@@ -33,11 +33,32 @@ impl Session {
         ConsistencyPromise { is_linearizable: exception.is_none(), sentence }
     }
 
+    /// A clause that explains why no invariant is violated although data was lost or an operator gave up the
+    /// guarantees. It is true only while no invariant is violated.
+    #[must_use]
+    pub fn invariants_caveat(&self) -> Option<String> {
+        let Some((server, _)) = self.forcings().next() else { return self.world.ledger().unpromised_loss() };
+        Some(self.named(format!(
+            "an operator gave up the guarantees for earlier writes by forcing a new configuration on {server}"
+        )))
+    }
+
+    /// The servers on which an operator has forced a configuration, each with the group.
+    fn forcings(&self) -> impl Iterator<Item = (ServerId, GroupId)> + '_ {
+        self.events().incidents().iter().filter_map(|event| match event.kind {
+            EventKind::ConfigurationForced { server, group } => Some((server, group)),
+            _ => None,
+        })
+    }
+
     /// The first circumstance that the contract doesn't cover.
     fn exception(&self, file: &str, group: GroupId, contract: &Contract) -> Option<&'static str> {
         let (consistency, promises) = (contract.consistency(), contract.promises);
         if consistency == Consistency::Eventual {
             return Some("at all, only eventual consistency");
+        }
+        if self.forcings().any(|(_, of)| of == group) {
+            return Some("once an operator gives it up by forcing a new configuration");
         }
         // Without a leader, every server that is asked consults the others.
         let has_quorums = self.world.description(group).quorums().is_some();

@@ -44,9 +44,11 @@ pub(super) fn check_readable(session: &Session) -> Vec<Violation> {
     let is_claimed = |row: &LedgerRow| {
         matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable | Verdict::Deleted)
     };
-    // If stale copies can remain, a read may reach only those.
+    // If stale copies or an old cluster can remain, a read may reach only those.
     let converges = |row: &LedgerRow| {
-        world.group_of(row.file).is_none_or(|group| world.promises(group).reads_anywhere != ReadsAnywhere::MayStayStale)
+        world.group_of(row.file).is_none_or(|group| {
+            world.promises(group).reads_anywhere != ReadsAnywhere::MayStayStale && !world.is_split(group)
+        })
     };
     let rows = world.ledger().rows.into_iter().filter(is_claimed).filter(converges);
     let claim = |row: LedgerRow| Claim { acknowledged: world.frontier(row.file).to_vec(), row };

@@ -337,6 +337,7 @@ impl Narrator {
             | EventKind::TimeoutForced { .. }
             | EventKind::DropAsked { .. }
             | EventKind::TransferAsked { .. }
+            | EventKind::ConfigurationForced { .. }
             | EventKind::PolicyChanged { .. } => Beat::Other(event.clone()),
             _ => return None,
         };

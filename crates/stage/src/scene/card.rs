@@ -181,7 +181,7 @@ impl<'a> Cards<'a> {
             (is_corrupt || shard == Some("corrupt"), "corrupt"),
             (shard == Some("stale"), "stale"),
             (is_up && server.disk.full, "disk full"),
-            (is_up && server.disk.slow_factor > 1, "slow disk"),
+            (is_up && server.disk.slow_factor > 1, if server.disk.is_stalled() { "disk stalled" } else { "slow disk" }),
             (is_up && !self.detail.coordinator && is_blocked(), "heartbeats blocked"),
             (is_up && self.detail.coordinator && server.suspected, "suspected"),
             (drift < 0, "slow clock"),

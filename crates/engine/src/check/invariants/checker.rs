@@ -12,7 +12,7 @@ use super::logs::Growth;
 use super::{Invariant, Violation, check_converged};
 use crate::check::Oracle;
 use crate::event::{Cargo, Event, EventKind, MessageKind, OperationKind};
-use crate::replication::{AckWhen, Epoch, PolicyChange, ReadsForward, Revision, Version, WriteOrder};
+use crate::replication::{AckWhen, ConsensusLog, Epoch, PolicyChange, ReadsForward, Revision, Version, WriteOrder};
 use crate::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Time};
 
 /// The maximum number of violations recorded. Later ones mostly follow from the first.
@@ -85,7 +85,12 @@ impl Checker {
         let Some((server, group)) = LogSafety::subject(&event.kind) else { return };
         let Some(log) = world.consensus_log(server, group) else { return };
         let Some(state) = world.consensus_state(server, group) else { return };
-        let broken = self.group(world, group).log_safety.observe(&event.kind, server, &state, log);
+        let checks = self.group(world, group);
+        // A leader has its forced configuration on disk, so a crash can no longer undo it.
+        if checks.is_forced && matches!(event.kind, EventKind::UpdateLogged { .. }) && !world.is_split(group) {
+            checks.on_single_cluster(event.id, log.cluster_id());
+        }
+        let broken = checks.log_safety.entry(log.cluster_id()).or_default().observe(&event.kind, server, &state, log);
         for (invariant, sentence) in broken {
             self.report(world, group, invariant, event, sentence);
         }
@@ -200,6 +205,7 @@ impl Checker {
                     state.reads.reset();
                 }
             }
+            EventKind::ConfigurationForced { group, .. } => self.group(world, *group).on_forced(),
             EventKind::InSyncChanged { group, servers } => {
                 let last_read = self.last_read;
                 self.group(world, *group).on_in_sync(world, *group, id, servers, last_read);
@@ -451,7 +457,8 @@ impl Checker {
         let state = self.group(world, group);
         let unasked = state.succession.on_primary(world, &causes, group, event.id, (server, epoch));
         state.without_acks.remove(&server);
-        let known = *state.primaries.entry(epoch).or_insert(server);
+        let cluster = world.consensus_log(server, group).map_or(0, ConsensusLog::cluster_id);
+        let known = *state.primaries.entry((cluster, epoch)).or_insert(server);
         let is_latest = epoch >= state.latest_epoch;
         state.latest_epoch = state.latest_epoch.max(epoch);
         let promised = if is_latest { state.durability.promised(world, group) } else { Vec::new() };
@@ -477,10 +484,10 @@ impl Checker {
     /// Checks that no replaced primary serves reads, where leases guarantee that.
     fn check_leases(&mut self, world: &impl Oracle, event: &Event, group: GroupId) {
         let Some(state) = self.groups.get(&group) else { return };
-        if state.reads_are_void || !state.is_held_to(Invariant::LeasesHold) {
+        if state.reads_are_void || state.is_forced || !state.is_held_to(Invariant::LeasesHold) {
             return;
         }
-        let Some((latest, current)) = state.primaries.last_key_value() else { return };
+        let Some(((_, latest), current)) = state.primaries.last_key_value() else { return };
         let answers = |server: &&ServerId| world.answers_reads_in(**server, group).is_some_and(|epoch| epoch < *latest);
         if let Some(replaced) = state.logs.keys().find(answers) {
             let sentence = format!("{replaced} still serves reads for {group}, although {current} is now the primary");

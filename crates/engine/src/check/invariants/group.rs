@@ -16,14 +16,18 @@ use crate::sim::{EventId, GroupId, OperationId, ServerId};
 pub(super) struct GroupChecks {
     /// The guarantees to check.
     pub contract: Contract,
-    pub primaries: BTreeMap<Epoch, ServerId>,
+    /// The primary of each cluster and epoch.
+    pub primaries: BTreeMap<(u32, Epoch), ServerId>,
     pub succession: Succession,
     /// The highest epoch for which a primary was named.
     pub latest_epoch: Epoch,
     /// Each server that has a log or files of the group on its disk, and how far its log goes.
     pub logs: BTreeMap<ServerId, LogEnd>,
     pub durability: Durability,
-    pub log_safety: LogSafety,
+    /// By cluster. The logs of each one are safe, whatever an operator has forced.
+    pub log_safety: BTreeMap<u32, LogSafety>,
+    /// Whether an operator has forced a configuration, and the group has not been a single cluster since.
+    pub is_forced: bool,
     pub reads: ReadTracker,
     /// Servers that were removed from the group but may not know it, and so may serve stale reads.
     strays: BTreeSet<ServerId>,
@@ -49,7 +53,8 @@ impl GroupChecks {
             latest_epoch: Epoch::default(),
             logs: BTreeMap::new(),
             durability: Durability::new(contract.promises.keeps),
-            log_safety: LogSafety::default(),
+            log_safety: BTreeMap::new(),
+            is_forced: false,
             reads: ReadTracker::default(),
             strays: BTreeSet::new(),
             returned: BTreeMap::new(),
@@ -76,7 +81,7 @@ impl GroupChecks {
 
     /// Whether a read that starts now must be monotonic.
     pub fn holds_reads(&self, asks_primary: bool) -> bool {
-        let is_promised = !self.reads_are_void && self.is_held_to(Invariant::ReadsNeverGoBack);
+        let is_promised = !self.reads_are_void && !self.is_forced && self.is_held_to(Invariant::ReadsNeverGoBack);
         is_promised && (asks_primary || self.holds_reads_anywhere())
     }
 
@@ -140,6 +145,24 @@ impl GroupChecks {
         let latest = searched.map_or(self.latest_epoch, |epoch| epoch.max(self.latest_epoch));
         self.durability.on_policy_changed(event, latest, contract.promises.keeps);
         self.void_reads();
+        if self.is_forced {
+            self.on_forced();
+        }
+    }
+
+    /// An operator has forced a configuration. No write or read is guaranteed until [`Self::on_single_cluster`].
+    pub fn on_forced(&mut self) {
+        self.is_forced = true;
+        self.durability.void_all(EventId(u64::MAX));
+        self.reads.reset();
+    }
+
+    /// Only this cluster is left, so the guarantees hold again from this event on.
+    pub fn on_single_cluster(&mut self, event: EventId, cluster: u32) {
+        self.is_forced = false;
+        self.durability.void_all(event);
+        self.primaries.retain(|(of, _), _| *of == cluster);
+        self.latest_epoch = self.primaries.keys().next_back().map(|(_, epoch)| *epoch).unwrap_or_default();
     }
 
     /// Versions that earlier reads returned may be lost with the disk.

@@ -149,7 +149,7 @@ impl Invariant {
         match self {
             Self::AcknowledgedIsKept => promises.keeps != Keeps::Nothing,
             Self::CorruptIsNotServed => promises.corrupt_unserved,
-            Self::ReadsNeverGoBack => promises.reads != ReadsForward::Never,
+            Self::ReadsNeverGoBack => !matches!(promises.reads, ReadsForward::Never | ReadsForward::AfterRepair),
             // Without a leader there is no failover.
             Self::OnePrimaryPerEpoch => contract.roles().is_some(),
             Self::LeasesHold => contract.roles().is_some() && promises.reads == ReadsForward::UnderLease,

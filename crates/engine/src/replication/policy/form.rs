@@ -4,7 +4,9 @@ use serde::Deserialize;
 use serde::de::{Deserializer, Error, MapAccess};
 
 use super::{ControlPolicy, DEFAULT_TIMEOUT, Failover};
-use crate::notation::{AtLeastOne, Delay, Hundredths, Period, PeriodOrNever, Table, Value, alone, exact, table, words};
+use crate::notation::{
+    AtLeastOne, Delay, Hundredths, Lifetime, Period, PeriodOrNever, Table, Value, alone, exact, table, words,
+};
 use crate::replication::settings::timed;
 use crate::replication::{Detector, Timing};
 use crate::sim::Span;
@@ -130,6 +132,15 @@ table!(ControlPolicy {
     /// A safety rule of Raft: a leader commits an entry of its own term before it changes the membership. Defaults to
     /// true. Other protocols ignore it.
     commit_before_change: bool,
+    /// For Raft: a leader steps down once its disk has synced nothing for this long, and starts no election until the
+    /// disk works again. Defaults to "never". Other protocols ignore it.
+    disk_timeout: PeriodOrNever,
+    /// For quorums: a read is answered only after its result is on the disks of R replicas. Defaults to false. Other
+    /// protocols ignore it.
+    blocking_read_repair: bool,
+    /// For quorums: a hint is dropped this long after its write, as in "3 h". Defaults to "never", which keeps it until
+    /// it is delivered. Other protocols ignore it.
+    hint_lifetime: Lifetime,
 });
 
 /// The settings as a scenario writes them. The detector's defaults depend on the heartbeat interval, which may be read

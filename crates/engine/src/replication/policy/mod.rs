@@ -54,6 +54,15 @@ pub struct ControlPolicy {
     /// to groups that elect their own leader.
     #[serde(default = "on")]
     pub commit_before_change: bool,
+    /// How long a write may wait for the disk before an elected leader steps down. With `None` it remains the leader.
+    #[serde(default)]
+    pub disk_timeout: Option<Span>,
+    /// Whether a quorum read is answered only after its result is on the disks of a whole read quorum.
+    #[serde(default)]
+    pub blocking_read_repair: bool,
+    /// How long a server of a quorum group keeps a hint. With `None` it keeps it until it is delivered.
+    #[serde(default)]
+    pub hint_lifetime: Option<Span>,
 }
 
 const fn on() -> bool {
@@ -73,6 +82,9 @@ impl Default for ControlPolicy {
             repairs_at_once: 2,
             unclean_election: false,
             commit_before_change: true,
+            disk_timeout: None,
+            blocking_read_repair: false,
+            hint_lifetime: None,
         }
     }
 }

@@ -8,20 +8,23 @@ use crate::replication::settings::time;
 use crate::replication::{AckTerms, ControlPolicy, Keeps, Promises, ReadsAnywhere, ReadsForward, counted};
 
 impl Settings {
-    /// Nothing is promised about the order of reads. A read can return a write that has reached one replica, and the
-    /// next read can miss it, whatever R and W are.
+    /// Without a blocking read repair, nothing is promised about the order of reads. A read can return a write that has
+    /// reached one replica, and the next read can miss it, whatever R and W are.
     pub(super) fn promises(&self, control: &ControlPolicy) -> Promises {
         let keeps = match self.write_quorum {
             _ if self.conflicts == Conflicts::LastWriterWins || self.tombstone_lifetime.is_some() => Keeps::Nothing,
+            // A write may have reached only fallback servers.
+            _ if self.sloppy && control.hint_lifetime.is_some() => Keeps::Nothing,
             // Without checksums, one corrupt copy of a newer version can replace every good copy of an older one.
             copies if copies > 1 && control.checksums => Keeps::LostDisks(copies - 1),
             _ => Keeps::Crashes,
         };
         // Anti-entropy runs among the replicas, so only a handoff brings them a write that a fallback server took.
         let converges = self.anti_entropy_every.is_some() && (!self.sloppy || self.handoff_every.is_some());
+        let is_repaired = control.blocking_read_repair && !self.sloppy && self.tombstone_lifetime.is_none();
         Promises {
             keeps,
-            reads: ReadsForward::Never,
+            reads: if is_repaired { ReadsForward::AfterRepair } else { ReadsForward::Never },
             reads_anywhere: if converges { ReadsAnywhere::Unpromised } else { ReadsAnywhere::MayStayStale },
             corrupt_unserved: control.checksums,
             acks: AckTerms::quorum(self.write_quorum),
@@ -32,6 +35,11 @@ impl Settings {
         let Self { replication_factor, write_quorum, read_quorum, .. } = self;
         let every =
             |period: Option<_>| period.map_or_else(|| "off".to_owned(), |period| format!("every {}", time(period)));
+        let read_repair = match (control.blocking_read_repair, self.read_repair) {
+            (true, _) => "before the answer",
+            (false, true) => "on",
+            (false, false) => "off",
+        };
         let mut rows = vec![
             ("Protocol", "Leaderless quorums".to_owned()),
             (
@@ -42,11 +50,12 @@ impl Settings {
                 ),
             ),
             ("Concurrent writes", ConflictsWord::word_of(self.conflicts).to_owned()),
-            ("Read repair", if self.read_repair { "on" } else { "off" }.to_owned()),
+            ("Read repair", read_repair.to_owned()),
             ("Hinted handoff", every(self.handoff_every)),
             ("Anti-entropy", every(self.anti_entropy_every)),
         ];
         rows.extend(self.tombstone_lifetime.map(|lifetime| ("Tombstones", format!("expire after {}", time(lifetime)))));
+        rows.extend(control.hint_lifetime.map(|lifetime| ("Hints", format!("expire after {}", time(lifetime)))));
         // These two are rules of the coordinator.
         rows.extend(ControlPolicy { read_lease: None, unclean_election: false, ..*control }.unusual_rows());
         rows

@@ -12,20 +12,42 @@ use crate::sim::{FileId, NodeId, OperationId, ServerId, Time};
 /// An operation in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Coordination {
-    client: NodeId,
-    operation: OperationId,
-    file: FileId,
+    pub client: NodeId,
+    pub operation: OperationId,
+    pub file: FileId,
     /// The update, if it is a write.
     update: Option<Update>,
     /// The value that is written, or all replies to a read so far, reconciled.
-    value: Arc<Siblings>,
+    pub value: Arc<Siblings>,
     /// The replicas for which no server has replied. A replica and its fallback count as one.
     silent: Vec<ServerId>,
     /// The servers that have replied, with their values if this is a read.
-    replies: Vec<(ServerId, Option<Arc<Siblings>>)>,
+    pub replies: Vec<(ServerId, Option<Arc<Siblings>>)>,
     /// The fallback servers that have not been asked, last first.
     fallbacks: Vec<ServerId>,
-    is_answered: bool,
+    pub repair: Option<BlockingRepair>,
+    pub is_answered: bool,
+}
+
+/// A read that has its result, and waits until a whole read quorum has stored that.
+#[derive(Clone, Debug)]
+pub(super) struct BlockingRepair {
+    /// Later replies don't change it, or the repair would have to start again.
+    pub result: Arc<Siblings>,
+    /// The quorum that it was read from.
+    pub quorum: Note,
+    /// The servers that have it on disk.
+    pub holders: Vec<ServerId>,
+    /// How many of the read's replies have been compared with it.
+    pub compared: usize,
+}
+
+impl BlockingRepair {
+    pub fn on_stored(&mut self, server: ServerId) {
+        if !self.holders.contains(&server) {
+            self.holders.push(server);
+        }
+    }
 }
 
 impl Coordination {
@@ -37,12 +59,20 @@ impl Coordination {
         }
     }
 
+    /// W or R.
+    pub(super) fn needed(&self, settings: &Settings) -> usize {
+        if self.update.is_some() { settings.write_quorum } else { settings.read_quorum }
+    }
+
     /// What it still needs, if it is this operation and has no quorum.
     pub(super) fn wait_for(&self, operation: OperationId, settings: &Settings) -> Option<Wait> {
-        let (has, missing) = (self.replies.len(), self.silent.clone());
+        let (has, needed, missing) = (self.replies.len(), self.needed(settings), self.silent.clone());
         let wait = match self.update {
-            Some(_) => Wait::acks(has, settings.write_quorum, missing),
-            None if has < settings.read_quorum => Wait::replies(has, settings.read_quorum, missing),
+            Some(_) => Wait::acks(has, needed, missing),
+            None if has < needed => Wait::replies(has, needed, missing),
+            None if self.repair.is_some() => {
+                Wait::Rule("answer a read before a whole read quorum has stored its result")
+            }
             None => Wait::Rule("answer without an intact copy of the newest version"),
         };
         (self.operation == operation && !self.is_answered).then_some(wait)
@@ -53,7 +83,7 @@ impl Coordination {
         if self.file == file { self.value.copies() } else { &[] }
     }
 
-    fn quorum(&self) -> Note {
+    pub(super) fn quorum(&self) -> Note {
         let mut servers: Vec<ServerId> = self.replies.iter().map(|(server, _)| *server).collect();
         servers.sort_unstable();
         let is_write = self.update.is_some();
@@ -116,6 +146,7 @@ impl Quorum {
             silent: self.members.clone(),
             replies: Vec::new(),
             fallbacks: self.fallbacks.iter().rev().copied().collect(),
+            repair: None,
             is_answered: false,
         };
         let messages: Vec<_> =
@@ -140,7 +171,11 @@ impl Quorum {
         out: &mut Out<Self>,
     ) {
         let Some(mut coordination) = self.coordinations.remove(&request) else { return };
-        if coordination.silent.contains(&owner) {
+        if values.is_none() && coordination.update.is_none() {
+            if let Some(repair) = &mut coordination.repair {
+                repair.on_stored(from);
+            }
+        } else if coordination.silent.contains(&owner) {
             coordination.silent.retain(|silent| *silent != owner);
             for (copy, clock) in values.iter().flat_map(|values| values.iter()) {
                 Arc::make_mut(&mut coordination.value).insert(
@@ -151,30 +186,44 @@ impl Quorum {
                 );
             }
             coordination.replies.push((from, values));
-            if !coordination.is_answered {
-                coordination.is_answered = self.try_to_answer(&coordination, out);
+            if !coordination.is_answered && coordination.repair.is_none() {
+                coordination.is_answered = self.try_to_answer(&mut coordination, out);
             }
-            self.repair_replicas(&mut coordination, out);
-        }
-        if !coordination.silent.is_empty() {
+        } else {
             self.coordinations.insert(request, coordination);
+            return;
+        }
+        let repairs = self.continue_blocking_repair(request, &mut coordination, out);
+        self.repair_replicas(&mut coordination, out);
+        if !coordination.silent.is_empty() || coordination.repair.is_some() {
+            self.coordinations.insert(request, coordination);
+        }
+        // The server may repair itself, and then its own ack must find the coordination.
+        for (to, message) in repairs {
+            self.send(to, message, out);
         }
     }
 
-    /// Answers the client if there is a quorum. Returns whether there is.
-    fn try_to_answer(&self, coordination: &Coordination, out: &mut Out<Self>) -> bool {
-        let Coordination { client, operation, update, value, silent, replies, .. } = coordination;
-        let has = |needed: usize, short| replies.len() >= needed || (replies.len() + 1 == needed && broken(short));
+    /// Answers the client if there is a quorum, unless a read repair comes first. Returns whether it has answered.
+    fn try_to_answer(&self, coordination: &mut Coordination, out: &mut Out<Self>) -> bool {
+        let Coordination { client, operation, update, value, silent, replies, .. } = &*coordination;
+        let needed = coordination.needed(&self.settings);
+        let has = |short| replies.len() >= needed || (replies.len() + 1 == needed && broken(short));
         if let Some(update) = update {
-            if !has(self.settings.write_quorum, Mutation::ShortWriteQuorum) {
+            if !has(Mutation::ShortWriteQuorum) {
                 return false;
             }
             out.note(coordination.quorum());
             out.note(Note::Answered { update: update.clone(), acks: replies.len() - 1 });
             out.answer(*client, *operation, Answer::Done { version: update.version });
-        } else if !has(self.settings.read_quorum, Mutation::ShortReadQuorum) {
+        } else if !has(Mutation::ShortReadQuorum) {
             return false;
         } else if !self.is_corrupt(value) || broken(Mutation::ServeCorrupt) {
+            if let Some(repair) = self.blocking_repair(coordination) {
+                out.fact(Fact::ReadWaitsForRepair { file: coordination.file });
+                coordination.repair = Some(repair);
+                return false;
+            }
             out.note(coordination.quorum());
             out.answer(*client, *operation, Answer::Siblings(value.for_client().collect()));
         } else if silent.is_empty() {
@@ -184,20 +233,6 @@ impl Quorum {
             return false;
         }
         true
-    }
-
-    /// Read repair: once a read is answered, the replicas that replied with less get what the others had.
-    fn repair_replicas(&mut self, coordination: &mut Coordination, out: &mut Out<Self>) {
-        let Coordination { file, value, replies, is_answered: true, .. } = coordination else { return };
-        for (replica, values) in replies {
-            let Some(values) = values.as_mut().filter(|_| self.members.contains(replica)) else { continue };
-            let is_stale = self.settings.read_repair && values.digest() != value.digest();
-            if is_stale || (self.is_corrupt(values) && !value.is_corrupt()) {
-                *values = Arc::clone(value);
-                out.fact(Fact::ReadRepair { file: *file, replica: *replica });
-                self.send(*replica, Message::Repair { file: *file, siblings: Arc::clone(value) }, out);
-            }
-        }
     }
 
     /// A sloppy quorum: the next servers on the ring are asked in place of the silent ones (§4.6).
@@ -223,12 +258,10 @@ impl Quorum {
         if let Some(wait) = coordination.wait_for(coordination.operation, &self.settings) {
             out.note(Note::GaveUp { operation: coordination.operation, wait });
         }
+        let needed = coordination.needed(&self.settings);
         let Coordination { client, operation, file, update, value, silent, replies, is_answered, .. } = coordination;
-        if !is_answered {
-            let needed = if update.is_some() { self.settings.write_quorum } else { self.settings.read_quorum };
-            if replies.len() < needed {
-                out.fact(Fact::QuorumMissed { file, is_write: update.is_some(), replies: replies.len(), needed });
-            }
+        if !is_answered && replies.len() < needed {
+            out.fact(Fact::QuorumMissed { file, is_write: update.is_some(), replies: replies.len(), needed });
         }
         // A read stays unanswered, since its client may be getting a quorum from another coordinator.
         let Some(update) = update else { return };

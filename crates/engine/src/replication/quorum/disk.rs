@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::siblings::Siblings;
 use crate::replication::{FileMap, Held, Stored, Version, VersionVector};
-use crate::sim::{Durable, FileId, ServerId, SharedMap};
+use crate::sim::{Durable, FileId, ServerId, SharedMap, Time};
 
 /// What a server has of one file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -12,6 +12,17 @@ pub(super) struct Entry {
     pub siblings: Arc<Siblings>,
     /// The replicas to which this server must still hand it off.
     pub hints: Vec<ServerId>,
+    /// Set if those hints expire. Hints that move a file after a change of the ring never do.
+    pub expiry: Option<HintExpiry>,
+}
+
+/// When the hints of an entry expire, and what goes with them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct HintExpiry {
+    /// The timestamp of the latest hinted write.
+    pub since: Time,
+    /// Whether the server has the values only for others, and so drops them too.
+    pub drops_values: bool,
 }
 
 /// A file's new entry. Without siblings, the file is forgotten.

@@ -19,6 +19,9 @@ pub enum Fact {
     WriteDropped { file: FileId, loser: Version, winner: Version },
     TombstoneStored { file: FileId },
     TombstoneExpired { file: FileId },
+    ReadWaitsForRepair { file: FileId },
+    HintExpired { file: FileId, owner: ServerId },
+    HintedCopyDropped { file: FileId, version: Version },
 }
 
 impl Describe for Fact {
@@ -57,6 +60,15 @@ impl Describe for Fact {
             Self::TombstoneExpired { .. } => {
                 format!("The tombstone of {name} expired, so {server} has forgotten the deletion.")
             }
+            Self::ReadWaitsForRepair { .. } => {
+                format!("The replies for {name} differ, so {server} repairs the stale replicas before it answers.")
+            }
+            Self::HintExpired { owner, .. } => {
+                format!("The hint for {owner} expired, so {server} will not deliver {name} to it.")
+            }
+            Self::HintedCopyDropped { version, .. } => {
+                format!("{server} drops {name} {version}, which it kept only for a hint that has expired.")
+            }
         }
     }
 
@@ -71,18 +83,22 @@ impl Describe for Fact {
             Self::WriteDropped { loser, .. } => format!("drops {loser}"),
             Self::TombstoneStored { .. } => "tombstone".to_owned(),
             Self::TombstoneExpired { .. } => "tombstone expires".to_owned(),
+            Self::ReadWaitsForRepair { .. } => "waits for repair".to_owned(),
+            Self::HintExpired { owner, .. } => format!("hint for {owner} expires"),
+            Self::HintedCopyDropped { version, .. } => format!("drops {version}"),
         }
     }
 
     fn importance(&self) -> Importance {
         match self {
-            Self::QuorumMissed { .. } | Self::WriteDropped { .. } => Importance::Loss,
-            Self::HintStored { .. } => Importance::Waiting,
+            Self::QuorumMissed { .. } | Self::WriteDropped { .. } | Self::HintedCopyDropped { .. } => Importance::Loss,
+            Self::HintStored { .. } | Self::ReadWaitsForRepair { .. } => Importance::Waiting,
             Self::HintDelivered { .. } => Importance::Good,
             Self::ReadRepair { .. }
             | Self::TreesDiffer { .. }
             | Self::SiblingsKept { .. }
             | Self::TombstoneStored { .. }
+            | Self::HintExpired { .. }
             | Self::TombstoneExpired { .. } => Importance::Notable,
         }
     }
@@ -93,16 +109,22 @@ impl Describe for Fact {
             Self::ReadRepair { .. }
             | Self::HintStored { .. }
             | Self::TreesDiffer { .. }
+            | Self::HintExpired { .. }
+            | Self::HintedCopyDropped { .. }
             | Self::TombstoneExpired { .. } => Topic::Copying,
             Self::QuorumMissed { .. }
             | Self::SiblingsKept { .. }
             | Self::TombstoneStored { .. }
+            | Self::ReadWaitsForRepair { .. }
             | Self::WriteDropped { .. } => Topic::Traffic,
         }
     }
 
     fn discards(&self) -> Option<Version> {
-        if let Self::WriteDropped { loser, .. } = self { Some(*loser) } else { None }
+        match self {
+            Self::WriteDropped { loser: version, .. } | Self::HintedCopyDropped { version, .. } => Some(*version),
+            _ => None,
+        }
     }
 
     fn forgets_deletion(&self) -> bool {
@@ -125,6 +147,9 @@ impl Describe for Fact {
             | Self::HintDelivered { file, .. }
             | Self::SiblingsKept { file, .. }
             | Self::WriteDropped { file, .. }
+            | Self::HintExpired { file, .. }
+            | Self::HintedCopyDropped { file, .. }
+            | Self::ReadWaitsForRepair { file }
             | Self::TombstoneStored { file }
             | Self::TombstoneExpired { file } => Some(file),
             Self::TreesDiffer { .. } => None,

@@ -5,12 +5,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::disk::Entry;
+use super::disk::{Entry, HintExpiry};
 use super::siblings::Siblings;
 use super::{Fact, Message, Quorum};
 use crate::replication::Out;
 use crate::replication::mutation::{Mutation, broken};
-use crate::sim::{FileId, ServerId};
+use crate::sim::{FileId, ServerId, Time};
 
 impl Quorum {
     /// Asks each replica for which there are hints whether it is back.
@@ -62,8 +62,43 @@ impl Quorum {
             return;
         }
         entry.hints.retain(|other| *other != owner);
+        entry.expiry = entry.expiry.filter(|_| !entry.hints.is_empty());
         let is_needed = !entry.hints.is_empty() || self.members.contains(&self.server);
         self.save(file, if is_needed { entry } else { Entry::default() }, 0, out);
         out.fact(Fact::HintDelivered { file, owner });
+    }
+
+    /// The expiry of an entry's hints after it has merged these values.
+    pub(super) fn expiry_after(&self, entry: &Entry, incoming: &Siblings, is_hinted: bool) -> Option<HintExpiry> {
+        self.control.hint_lifetime?;
+        if !is_hinted {
+            // The values are this server's own now, and a write quorum may count on them.
+            return entry.expiry.map(|expiry| HintExpiry { drops_values: false, ..expiry });
+        }
+        let since = entry.expiry.map(|expiry| expiry.since).max(incoming.written_at())?;
+        let is_only_hinted = entry.siblings.copies().is_empty() || entry.expiry.is_some_and(|old| old.drops_values);
+        Some(HintExpiry { since, drops_values: is_only_hinted && !self.members.contains(&self.server) })
+    }
+
+    pub(super) fn expire_hints(&mut self, now: Time, out: &mut Out<Self>) {
+        let Some(lifetime) = self.control.hint_lifetime else { return };
+        let expired = |(file, entry): (&FileId, &Entry)| {
+            entry.expiry.filter(|expiry| now.since(expiry.since) >= lifetime).map(|expiry| (*file, expiry))
+        };
+        for (file, expiry) in self.entries.all.iter().filter_map(expired).collect::<Vec<_>>() {
+            let Entry { siblings, hints, .. } = self.entries.get(file);
+            for owner in hints {
+                out.fact(Fact::HintExpired { file, owner });
+            }
+            let mut entry = Entry::default();
+            if expiry.drops_values && !self.members.contains(&self.server) {
+                for copy in siblings.copies() {
+                    out.fact(Fact::HintedCopyDropped { file, version: copy.version });
+                }
+            } else {
+                entry.siblings = siblings;
+            }
+            self.save(file, entry, 0, out);
+        }
     }
 }

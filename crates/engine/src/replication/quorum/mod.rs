@@ -15,6 +15,7 @@ mod handoff;
 mod merkle;
 mod message;
 mod offered;
+mod read_repair;
 mod remedy;
 mod replica;
 mod settings;
@@ -49,7 +50,7 @@ pub enum Timer {
     Handoff,
     /// To compare Merkle trees with the next replica.
     AntiEntropy,
-    /// To remove the tombstones that have expired.
+    /// To remove the tombstones and hints that have expired.
     Expiry,
     /// To check the next file for rot.
     Scrub,
@@ -122,7 +123,8 @@ impl Quorum {
             Timer::Handoff => self.settings.handoff_every,
             Timer::AntiEntropy => self.settings.anti_entropy_every,
             Timer::Expiry => {
-                self.settings.tombstone_lifetime.map(|lifetime| lifetime.min(self.control.heartbeat_every))
+                let shortest = self.settings.tombstone_lifetime.into_iter().chain(self.control.hint_lifetime).min();
+                shortest.map(|lifetime| lifetime.min(self.control.heartbeat_every))
             }
             Timer::Fallback(_) | Timer::Timeout(_) | Timer::Scrub => None,
         }
@@ -277,9 +279,15 @@ impl Protocol for Quorum {
         match timer {
             Timer::Fallback(request) => self.ask_fallbacks(request, out),
             Timer::Timeout(request) => self.on_timeout(request, out),
-            Timer::Handoff => self.offer_hints(out),
+            Timer::Handoff => {
+                self.expire_hints(now, out);
+                self.offer_hints(out);
+            }
             Timer::AntiEntropy => self.compare_with_next(out),
-            Timer::Expiry => self.expire_tombstones(now, out),
+            Timer::Expiry => {
+                self.expire_hints(now, out);
+                self.expire_tombstones(now, out);
+            }
             Timer::Scrub => self.scrub(out),
         }
         if let Some(period) = self.period(timer) {

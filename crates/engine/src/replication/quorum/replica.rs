@@ -40,7 +40,13 @@ impl Quorum {
         if self.is_corrupt(&siblings) {
             out.note(Note::RotFound { file });
         }
-        self.send(from, Message::Values { request, owner, file, siblings }, out);
+        let reply = Message::Values { request, owner, file, siblings };
+        // A blocking read repair counts on each reply, so a crash must not take it back.
+        if self.control.blocking_read_repair && self.unsynced.contains_key(&file) {
+            self.send_after_sync(from, reply, out);
+        } else {
+            self.send(from, reply, out);
+        }
     }
 
     /// Sends what it has of a file to a replica that lacks it.
@@ -73,7 +79,9 @@ impl Quorum {
         hint: Option<ServerId>,
         out: &mut Out<Self>,
     ) {
-        let Entry { siblings: before, mut hints } = self.entries.get(file);
+        let entry = self.entries.get(file);
+        let expiry = self.expiry_after(&entry, incoming, hint.is_some());
+        let Entry { siblings: before, mut hints, expiry: old_expiry } = entry;
         let (after, dropped) = self.reconciled(&before, incoming);
         if let Some(Dropped { loser, winner }) = dropped {
             out.fact(Fact::WriteDropped { file, loser, winner });
@@ -88,7 +96,7 @@ impl Quorum {
             before.copies().iter().any(|own| own.version == copy.version && own.is_corrupt() == copy.is_corrupt())
         };
         let new: Vec<Copy> = after.copies().iter().filter(|copy| !is_known(copy)).cloned().collect();
-        if new.is_empty() && new_hint.is_none() && after.digest() == before.digest() {
+        if new.is_empty() && new_hint.is_none() && after.digest() == before.digest() && expiry == old_expiry {
             return;
         }
         if after.deleted_at().is_some() && before.deleted_at().is_none() && !before.copies().is_empty() {
@@ -97,7 +105,12 @@ impl Quorum {
         if after.copies().len() > before.copies().len().max(1) {
             out.fact(Fact::SiblingsKept { file, versions: after.copies().iter().map(|copy| copy.version).collect() });
         }
-        self.save(file, Entry { siblings: Arc::new(after), hints }, new.iter().map(Copy::size_bytes).sum(), out);
+        self.save(
+            file,
+            Entry { siblings: Arc::new(after), hints, expiry },
+            new.iter().map(Copy::size_bytes).sum(),
+            out,
+        );
         for copy in new {
             let is_same_write = before.copies().iter().any(|own| own.version == copy.version);
             let note = if is_repaired && is_same_write {

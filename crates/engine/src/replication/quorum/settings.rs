@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::notation::{Period, PeriodOrNever, Value, Whole, table, words};
+use crate::notation::{Lifetime, Period, PeriodOrNever, Value, Whole, table, words};
 use crate::replication::settings::Rule;
 use crate::sim::Span;
 
@@ -86,8 +86,8 @@ table!(Settings {
     handoff_every: PeriodOrNever,
     /// How often a replica compares its Merkle tree with another's, or "never". Defaults to "1 s".
     anti_entropy_every: PeriodOrNever,
-    /// How long a server remembers a deletion. Defaults to "never", which keeps tombstones for ever.
-    tombstone_lifetime: PeriodOrNever,
+    /// How long a server remembers a deletion, as in "10 d". Defaults to "never", which keeps tombstones for ever.
+    tombstone_lifetime: Lifetime,
     /// How long a server waits for a quorum. Defaults to "500 ms".
     quorum_timeout: Period,
 });

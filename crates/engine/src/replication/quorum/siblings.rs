@@ -56,7 +56,12 @@ impl Siblings {
     /// When the file was last deleted, if there are only tombstones.
     pub(super) fn deleted_at(&self) -> Option<Time> {
         let is_deleted = self.copies.iter().all(|copy| copy.content.is_none());
-        self.clocks.iter().map(|clock| clock.timestamp).max().filter(|_| is_deleted)
+        self.written_at().filter(|_| is_deleted)
+    }
+
+    /// The latest timestamp.
+    pub(super) fn written_at(&self) -> Option<Time> {
+        self.clocks.iter().map(|clock| clock.timestamp).max()
     }
 
     /// A hash that identifies these writes. It leaves out their bytes, which checksums cover.

@@ -33,6 +33,7 @@ impl Settings {
         ];
         rows.extend(SAFETY_RULES.iter().filter(|rule| !rule.holds(self)).map(|rule| (rule.label(), switch(false))));
         rows.extend((!control.commit_before_change).then(|| ("Commit before change", switch(false))));
+        rows.extend(control.disk_timeout.map(|timeout| ("Disk timeout", time(timeout))));
         // These two are rules of the coordinator.
         rows.extend(ControlPolicy { read_lease: None, unclean_election: false, ..*control }.unusual_rows());
         rows

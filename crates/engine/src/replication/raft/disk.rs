@@ -34,12 +34,14 @@ pub enum Record {
     Install(Snapshot),
     /// An intact copy replaces a corrupt one.
     Repair(FileId, Copy),
+    /// The log belongs to the cluster with this ID from now on, and its snapshot has this one voter.
+    NewCluster(u32, Voter),
 }
 
 impl Record {
     pub(super) fn size_bytes(&self) -> u64 {
         match self {
-            Self::Term(..) | Self::Bootstrap(_) | Self::Truncate(_) | Self::Compact(_) => 100,
+            Self::Term(..) | Self::Bootstrap(_) | Self::Truncate(_) | Self::Compact(_) | Self::NewCluster(..) => 100,
             Self::Append(entry) => entry.size_bytes(),
             Self::Install(snapshot) => 100 + snapshot.state.size_bytes(),
             Self::Repair(_, copy) => 100 + copy.size_bytes(),
@@ -55,6 +57,7 @@ impl Record {
             Self::Truncate(from_index) => log.truncate(from_index),
             Self::Compact(through_index) => log.compact(through_index),
             Self::Install(snapshot) => log.install(snapshot),
+            Self::NewCluster(cluster_id, voter) => log.enter_cluster(cluster_id, voter),
             Self::Repair(file, copy) => {
                 log.repair(file, &copy);
             }

@@ -29,7 +29,7 @@ impl Raft {
     pub(super) fn may_campaign(&self) -> bool {
         let is_voter =
             [self.log.voters(), self.log.voters_at(self.commit_index)].iter().any(|all| all.contains(&self.me()));
-        is_voter && self.leadership().is_none()
+        is_voter && self.leadership().is_none() && !self.is_disk_stalled()
     }
 
     pub(super) fn on_election_timeout(&mut self, now: Time, out: &mut RaftOut) {

@@ -40,6 +40,9 @@ pub enum Fact {
     ConfigurationCommitted { voters: Vec<ServerId> },
     TransferStarted { to: ServerId },
     TransferAbandoned { to: ServerId },
+    DiskTimedOut,
+    OtherClusterIgnored { sender: ServerId, is_newer: bool },
+    ClusterJoined { leader: ServerId },
 }
 
 impl VoteRefusal {
@@ -100,6 +103,16 @@ impl Describe for Fact {
             }
             Self::TransferStarted { to } => format!("stops accepting writes and transfers its leadership to {to}"),
             Self::TransferAbandoned { to } => format!("accepts writes again, because {to} did not take over in time"),
+            Self::DiskTimedOut => {
+                "gives up its leadership, because its disk has not finished a write in time".to_owned()
+            }
+            Self::OtherClusterIgnored { sender, is_newer: true } => {
+                format!("ignores {sender}, which is in a newer cluster since a configuration was forced")
+            }
+            Self::OtherClusterIgnored { sender, is_newer: false } => {
+                format!("ignores {sender}, which is still in a cluster from before the forced configuration")
+            }
+            Self::ClusterJoined { leader } => format!("joins the new cluster of {leader} as a learner"),
         };
         format!("{server}{} {text}.", in_group(group))
     }
@@ -121,6 +134,9 @@ impl Describe for Fact {
             Self::ConfigurationCommitted { .. } => "new voters".to_owned(),
             Self::TransferStarted { to } => format!("transfers to {to}"),
             Self::TransferAbandoned { .. } => "abandons transfer".to_owned(),
+            Self::DiskTimedOut => "disk timeout".to_owned(),
+            Self::OtherClusterIgnored { sender, .. } => format!("ignores {sender}"),
+            Self::ClusterJoined { .. } => "joins new cluster".to_owned(),
         }
     }
 
@@ -128,7 +144,8 @@ impl Describe for Fact {
         match self {
             Self::ReadWaits { .. } | Self::SnapshotTaken { .. } => Importance::Routine,
             Self::ElectionTimedOut { .. } | Self::TransferAbandoned { .. } => Importance::Waiting,
-            Self::QuorumLost | Self::TransferStarted { .. } => Importance::Failover,
+            Self::QuorumLost | Self::DiskTimedOut | Self::TransferStarted { .. } => Importance::Failover,
+            Self::OtherClusterIgnored { .. } => Importance::Fault,
             Self::ConfigurationCommitted { .. } => Importance::Good,
             _ => Importance::Notable,
         }

@@ -80,6 +80,7 @@ pub struct Log {
     files: FileMap,
     /// No later write is in the log, so most requests are known to be new without a search.
     newest: Option<WriteId>,
+    cluster_id: u32,
 }
 
 impl Log {
@@ -152,6 +153,11 @@ impl Log {
         self.snapshot_voters = voters;
     }
 
+    pub(super) fn enter_cluster(&mut self, cluster_id: u32, voter: Voter) {
+        debug_assert!(self.entries.is_empty(), "no entry passes from one cluster to another");
+        (self.cluster_id, self.snapshot_voters) = (cluster_id, Arc::new([voter]));
+    }
+
     pub(super) fn append(&mut self, entry: Entry) {
         debug_assert_eq!(entry.position.index, self.last().index + 1, "a log has no holes");
         match &entry.operation {
@@ -203,8 +209,8 @@ impl Log {
     pub(super) fn install(&mut self, Snapshot { state, voters, forgotten }: Snapshot) {
         let newest = state.writes.iter().map(|(write, _)| *write).max().max(forgotten);
         let snapshot = Base::from(state);
-        let files = snapshot.files.clone();
-        *self = Self { snapshot, snapshot_voters: voters, forgotten, files, newest, ..Self::default() };
+        let (files, cluster_id) = (snapshot.files.clone(), self.cluster_id);
+        *self = Self { snapshot, snapshot_voters: voters, forgotten, files, newest, cluster_id, ..Self::default() };
     }
 
     /// The files of the snapshot as the disk returns them, with any bit rot.
@@ -253,5 +259,9 @@ impl ConsensusLog for Log {
 
     fn voters(&self) -> &[Voter] {
         self.voters_at(u64::MAX)
+    }
+
+    fn cluster_id(&self) -> u32 {
+        self.cluster_id
     }
 }

@@ -106,11 +106,29 @@ pub enum Rpc {
     FetchCopy(FileId),
     /// The reply to `FetchCopy`.
     GoodCopy(FileId, Copy),
+    /// Any of the others, within a cluster that began with a forced configuration.
+    InCluster {
+        /// The cluster.
+        cluster_id: u32,
+        /// The request or reply.
+        rpc: Box<Self>,
+    },
+}
+
+impl Rpc {
+    pub(super) fn in_cluster(self, cluster_id: u32) -> Self {
+        if cluster_id == 0 { self } else { Self::InCluster { cluster_id, rpc: Box::new(self) } }
+    }
+
+    /// The request or reply, whichever cluster it is from.
+    pub(super) fn inner(&self) -> &Self {
+        if let Self::InCluster { rpc, .. } = self { rpc } else { self }
+    }
 }
 
 impl Payload for Message {
     fn size_bytes(&self) -> u64 {
-        match &self.rpc {
+        match self.rpc.inner() {
             Rpc::AppendEntries { entries, .. } => entries.iter().map(Entry::size_bytes).sum(),
             Rpc::InstallSnapshot { snapshot, .. } => snapshot.state.size_bytes(),
             Rpc::GoodCopy(_, copy) => copy.size_bytes(),
@@ -120,7 +138,7 @@ impl Payload for Message {
 
     fn cargo(&self) -> Cargo {
         let counting = |kind, count| Cargo { count, ..Cargo::in_epoch(kind, self.term) };
-        match &self.rpc {
+        match self.rpc.inner() {
             Rpc::RequestVote { campaign, .. } => {
                 counting(MessageKind::VoteRequest, u64::from(*campaign == Campaign::PreVote))
             }
@@ -140,7 +158,7 @@ impl Payload for Message {
                 AppendResult::Matched { index, .. } => counting(MessageKind::Ack, index),
                 AppendResult::Mismatch { .. } => counting(MessageKind::Control, 0),
             },
-            Rpc::StaleTerm => counting(MessageKind::Control, 0),
+            Rpc::StaleTerm | Rpc::InCluster { .. } => counting(MessageKind::Control, 0),
             Rpc::TimeoutNow => counting(MessageKind::Election, 0),
             Rpc::FetchCopy(file) => Cargo { file: Some(*file), ..Cargo::plain(MessageKind::Control) },
             Rpc::GoodCopy(file, copy) => {
@@ -150,7 +168,7 @@ impl Payload for Message {
     }
 
     fn brings_data(&self) -> bool {
-        match &self.rpc {
+        match self.rpc.inner() {
             Rpc::AppendEntries { entries, .. } => entries.iter().any(|entry| entry.update().is_some()),
             Rpc::InstallSnapshot { .. } => true,
             _ => false,
@@ -158,7 +176,7 @@ impl Payload for Message {
     }
 
     fn label(&self) -> Option<&'static str> {
-        match &self.rpc {
+        match self.rpc.inner() {
             Rpc::RequestVote { campaign: Campaign::PreVote, .. } => Some("pre-vote?"),
             Rpc::RequestVote { .. } => Some("vote?"),
             Rpc::Vote { is_granted, .. } => Some(if *is_granted { "yes" } else { "no" }),

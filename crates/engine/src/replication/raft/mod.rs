@@ -4,6 +4,7 @@
 //! version, 2014), and "thesis" to Ongaro, *Consensus: Bridging Theory and Practice* (2014). This file has the state
 //! and the rules for all servers from figure 2. The others follow the paper: `election.rs`, `leader.rs` and
 //! `follower.rs` for log replication, `commit.rs`, `membership.rs`, `snapshot.rs` and `clients.rs`.
+//! `forcing.rs` and `stall.rs` add what real systems have and the paper leaves out.
 
 mod clients;
 mod commit;
@@ -12,6 +13,7 @@ mod disk;
 mod election;
 mod fact;
 mod follower;
+mod forcing;
 mod leader;
 mod leadership;
 mod log;
@@ -23,6 +25,7 @@ mod remedy;
 mod rot;
 mod settings;
 mod snapshot;
+mod stall;
 
 use std::sync::Arc;
 
@@ -91,6 +94,10 @@ pub struct Raft {
     wanted: Vec<ServerId>,
     after_sync: AfterSync<Deferred>,
     scrubber: Scrubber,
+    /// The heartbeat intervals that have begun since the disk last made progress, while a write waits for it.
+    unsynced_intervals: u64,
+    /// The servers of other clusters that it has heard from.
+    strangers: Vec<ServerId>,
 }
 
 impl Raft {
@@ -120,7 +127,7 @@ impl Raft {
     }
 
     fn message(&self, rpc: Rpc) -> Message {
-        Message { term: self.term, disk: self.me().disk, rpc }
+        Message { term: self.term, disk: self.me().disk, rpc: rpc.in_cluster(self.log.cluster_id()) }
     }
 
     /// Changes the log in memory now, and on disk at the next sync.
@@ -234,6 +241,8 @@ impl Protocol for Raft {
             wanted: Vec::new(),
             after_sync: AfterSync::default(),
             scrubber: Scrubber::default(),
+            unsynced_intervals: 0,
+            strangers: Vec::new(),
         };
         raft.begin_scrub(out);
         raft
@@ -272,6 +281,7 @@ impl Protocol for Raft {
     fn on_message(&mut self, now: Time, from: ServerId, message: Message, out: &mut RaftOut) {
         let Message { term, disk, rpc } = message;
         let sender = Voter { server: from, disk };
+        let Some(rpc) = self.admit(now, sender, term, rpc, out) else { return };
         // §5.1: a server that sees a later term adopts it and converts to follower.
         if term > self.term && self.has_real_term(now, &rpc) {
             self.become_follower(now, term, out);
@@ -300,7 +310,7 @@ impl Protocol for Raft {
             Rpc::Vote { is_pre_vote, is_granted: true } => self.on_vote(now, sender, term, is_pre_vote, out),
             Rpc::AppendReply { result, round } => self.on_append_reply(now, sender, result, round, out),
             Rpc::TimeoutNow if !is_stale && self.may_campaign() => self.campaign(now, Campaign::Transfer, out),
-            Rpc::Vote { .. } | Rpc::StaleTerm | Rpc::TimeoutNow => {}
+            Rpc::Vote { .. } | Rpc::StaleTerm | Rpc::TimeoutNow | Rpc::InCluster { .. } => {}
             Rpc::FetchCopy(file) => {
                 if let Some(copy) = self.good_copy(file) {
                     self.reply(from, Rpc::GoodCopy(file, copy), out);
@@ -318,10 +328,14 @@ impl Protocol for Raft {
         match request {
             OperatorRequest::TimeOut => self.on_election_timeout(now, out),
             OperatorRequest::TransferTo(server) => self.begin_transfer(server, out),
+            OperatorRequest::ForceConfiguration { cluster_id, term } => {
+                self.force_configuration(now, cluster_id, term, out)
+            }
         }
     }
 
     fn on_tick(&mut self, now: Time, out: &mut RaftOut) {
+        self.watch_disk(now, out);
         self.on_heartbeat_interval(now, out);
     }
 
@@ -335,6 +349,7 @@ impl Protocol for Raft {
 
     fn on_synced(&mut self, now: Time, synced_count: u64, out: &mut RaftOut) {
         self.after_sync.on_synced(synced_count);
+        self.unsynced_intervals = 0;
         while let Some(deferred) = self.after_sync.next_due() {
             match deferred {
                 Deferred::Send(to, message) => out.send(to, message),

@@ -93,17 +93,20 @@ impl Observed for Raft {
     }
 
     fn lines(&self) -> Vec<(&'static str, String)> {
-        vec![
+        let mut lines = vec![
             ("Raft role", self.consensus_role().word().to_owned()),
             ("Voted for", self.voted_for.map_or_else(|| "nobody".to_owned(), |server| server.to_string())),
             ("Last log index", self.log.last().index.to_string()),
             ("Commit index", self.commit_index.to_string()),
             ("Snapshot index", self.log.snapshot_end().index.to_string()),
-        ]
+        ];
+        let cluster_id = self.log.cluster_id();
+        lines.extend((cluster_id > 0).then(|| ("Cluster", format!("forced configuration {cluster_id}"))));
+        lines
     }
 
     fn carried(message: &Message, file: FileId) -> Vec<(u8, Copy)> {
-        match &message.rpc {
+        match message.rpc.inner() {
             Rpc::AppendEntries { entries, .. } => {
                 entries.iter().filter_map(|entry| entry.update()?.copy_of(file)).collect()
             }
@@ -113,7 +116,7 @@ impl Observed for Raft {
     }
 
     fn held_bytes_after(member: Option<&Self>, message: &Message) -> Option<u64> {
-        match &message.rpc {
+        match message.rpc.inner() {
             Rpc::InstallSnapshot { snapshot, .. } => Some(snapshot.state.size_bytes()),
             Rpc::AppendEntries { previous, entries, .. } => {
                 let log = &member?.log;

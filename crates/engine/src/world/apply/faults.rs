@@ -102,9 +102,16 @@ impl World {
 
     pub(super) fn set_disk(&mut self, id: ServerId, condition: DiskCondition) -> Result<(), CommandError> {
         self.status(id)?;
-        check_slow_factor(condition.slow_factor)?;
-        self.server_mut(id)?.set_disk_condition(condition);
+        if !condition.is_stalled() {
+            check_slow_factor(condition.slow_factor)?;
+        }
+        let server = self.server_mut(id)?;
+        let was_stalled = server.disk_condition().is_stalled();
+        server.set_disk_condition(condition);
         self.emit_as_cause(EventKind::DiskChanged { server: id, condition });
+        if was_stalled {
+            self.begin_sync(id);
+        }
         Ok(())
     }
 

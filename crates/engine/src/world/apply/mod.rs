@@ -142,6 +142,10 @@ pub enum CommandError {
     StillNeeded { server: ServerId, file: String },
     #[error("{0} has no power; restore it, or restart one of its servers, before you add a server there")]
     NoPower(ZoneId),
+    #[error(
+        "a configuration can only be forced in a group that elects its leader, and {0} is in no such group that needs it"
+    )]
+    NothingToForce(ServerId),
 }
 
 /// Lists a protocol's changeable settings, as a suffix for the error about an unknown one.
@@ -215,6 +219,9 @@ impl World {
             Command::BeginChaos { faults, span } => self.begin_chaos(&faults, span),
             Command::EndChaos => self.end_chaos(),
             Command::ForceTimeout { server } => self.check_up(server).and_then(|()| self.force_timeout(server)),
+            Command::ForceConfiguration { server } => {
+                self.check_up(server).and_then(|()| self.force_configuration(server))
+            }
             Command::DropMessage { from, to, message } => self.drop_message(from, to, message),
             Command::CutLink { .. }
             | Command::CutOneWay { .. }

@@ -229,7 +229,11 @@ fn list_promotion(steps: &mut Steps<'_>, session: &Session, trace: &Trace, promo
     let lacks = Claim::Lacked { at: promoted, servers: vec![server] };
     steps.explain(promoted, say![lacks.clone(), " does not have ", trace.name(), "."]);
     if !by_hand {
-        return Some(say![lacks, " became ", roles(trace).leader, " without it"]);
+        let forces = |event: &&Event| event.kind == EventKind::ConfigurationForced { server, group: trace.group };
+        let forced = session.events().before(promoted).incidents().iter().rfind(forces).map(|event| event.id);
+        steps.list_all(forced);
+        let how = forced.map(|_| " after an operator forced a new configuration");
+        return Some(say![lacks, " became ", roles(trace).leader, " without it", how]);
     }
     let asks = |event: &&Event| event.kind == EventKind::PromotionAsked { server };
     steps.list_all(session.events().before(promoted).incidents().iter().rfind(asks).map(|event| event.id));

@@ -7,7 +7,7 @@ use replicarium_engine::world::{Command, ReadFrom};
 pub(super) fn is_fault(command: &Command) -> bool {
     match command {
         Command::BeginChaos { .. } | Command::SkewClock { offset_us: 0, drift_ppm: 0, .. } => false,
-        Command::RemoveServer { .. } => true,
+        Command::RemoveServer { .. } | Command::ForceConfiguration { .. } => true,
         command => command.is_fault(),
     }
 }
@@ -44,6 +44,7 @@ pub(super) fn retarget(
         | Command::RemoveServer { server }
         | Command::Promote { server }
         | Command::ForceTimeout { server }
+        | Command::ForceConfiguration { server }
         | Command::ByClient { via: Some(server), .. }
         | Command::Read { from: ReadFrom::Server(server), .. } => {
             if let NodeId::Server(other) = node(NodeId::Server(*server)) {
@@ -97,7 +98,11 @@ pub(super) fn mirror(command: Command, model: NodeId, added: NodeId, zones: Opti
             side.extend(is_inside.then_some(added));
             vec![Command::Partition { side, direction }]
         }
-        Command::Promote { .. } | Command::Read { .. } | Command::ByClient { .. } | Command::RemoveServer { .. } => {
+        Command::Promote { .. }
+        | Command::ForceConfiguration { .. }
+        | Command::Read { .. }
+        | Command::ByClient { .. }
+        | Command::RemoveServer { .. } => {
             vec![command]
         }
         command => {

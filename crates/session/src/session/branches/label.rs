@@ -29,6 +29,7 @@ pub fn label(command: &Command) -> String {
         Command::Resume { server } => format!("resume {server}"),
         Command::Wipe { server } => format!("wipe {server}"),
         Command::Rot { server, file, .. } => format!("corrupt {file} on {server}"),
+        Command::SetDisk { server, condition } if condition.is_stalled() => format!("stall the disk of {server}"),
         Command::SetDisk { server, condition } => match (condition.full, condition.slow_factor) {
             (true, _) => format!("fill the disk of {server}"),
             (false, 1) => format!("repair the disk of {server}"),
@@ -46,6 +47,7 @@ pub fn label(command: &Command) -> String {
         Command::RestartCoordinator { node } => format!("restart {node}"),
         Command::Call { service } => format!("call {service}"),
         Command::ForceTimeout { server } => format!("force a timeout on {server}"),
+        Command::ForceConfiguration { server } => format!("force a new configuration on {server}"),
         Command::DropMessage { from, to, .. } => format!("drop a message from {from} to {to}"),
         Command::Promote { server } => format!("promote {server}"),
         Command::SetPolicy { changes } => {

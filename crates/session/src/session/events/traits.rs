@@ -156,6 +156,7 @@ table! {
 
     Kind::BecamePrimary { server, group, .. }
     | Kind::SteppedDown { server, group, .. }
+    | Kind::ConfigurationForced { server, group }
     | Kind::BecameCandidate { server, group, .. } => incident(Decision, at(*server)), [group];
     Kind::WentAsync { server, .. }
     | Kind::BackInSync { server, .. }
