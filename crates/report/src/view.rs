@@ -242,7 +242,7 @@ impl From<&View> for ViewReport {
             operations: view.operations.iter().map(OperationReport::from).collect(),
             ledger: LedgerReport::from(&view.ledger),
             policy: view.policy.rows().into_iter().map(rule).collect(),
-            promises: view.policy.files.contract(&view.policy).sentences(),
+            promises: view.policy.promise_sentences(),
         }
     }
 }

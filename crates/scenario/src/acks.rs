@@ -61,7 +61,8 @@ pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
     let mut known: BTreeSet<&str> = scenario.files.iter().map(|(name, _, _)| name.as_str()).collect();
     for (field, timed) in plan.iter().zip(&scenario.plan) {
         let (Command::Write { file, placement, .. }
-        | Command::ByClient { request: FileRequest::Write { file, placement, .. }, .. }) = &timed.command
+        | Command::ByClient { request: FileRequest::Write { file, placement, .. }, .. }
+        | Command::WithOptions { request: FileRequest::Write { file, placement, .. }, .. }) = &timed.command
         else {
             continue;
         };

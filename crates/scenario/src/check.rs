@@ -35,6 +35,7 @@ pub(super) fn check(
     spread::check(scenario, plan)?;
     check_opening(scenario)?;
     acks::check(scenario, plan)?;
+    super::options::check(scenario, plan)?;
     let settings = &scenario.settings;
     let mut known = Known {
         scenario,
@@ -103,7 +104,9 @@ impl<'a> Known<'a> {
                 // Without a zone, it goes to an existing one.
                 self.zones.extend(*zone);
             }
-            Command::Write { file, .. } | Command::ByClient { request: FileRequest::Write { file, .. }, .. } => {
+            Command::Write { file, .. }
+            | Command::ByClient { request: FileRequest::Write { file, .. }, .. }
+            | Command::WithOptions { request: FileRequest::Write { file, .. }, .. } => {
                 self.files.insert(file);
             }
             _ => {}
@@ -206,7 +209,7 @@ impl<'a> Known<'a> {
                     ReadFrom::Primary | ReadFrom::Nearest | ReadFrom::Any => Ok(()),
                 }
             }
-            Command::ByClient { client, via, request } => {
+            Command::ByClient { client, via, request } | Command::WithOptions { client, via, request, .. } => {
                 self.check_client_and_via(*client, *via, request)?;
                 self.check_command(&command.plain())
             }

@@ -6,11 +6,13 @@ use replicarium_engine::client::{
     CONTENT_LIMIT_BYTES, ClientSettings, Popularity, Size, WORKLOAD_FILES_LIMIT, Workload,
 };
 use replicarium_engine::notation::{Bytes, Duration, Few, Hundredths, Percent, Whole, ZoneName};
+use replicarium_engine::replication::{AckWhenWord, AcksForm, OperationOptions, QuorumSizeForm};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
 use super::error::Problem;
 use super::limits::{RATE_LIMIT_PER_SECOND, RUN_LIMIT};
+use super::options;
 use super::times::{period, set};
 use super::word::{ArrivalsWord, ReadTargetWord};
 
@@ -39,6 +41,14 @@ pub(super) struct ClientForm {
     copies: Option<ClientCopies>,
     /// The client's background workload. By default there is none.
     workload: Option<WorkloadForm>,
+    /// How many replicas must acknowledge this client's writes, in place of the protocol's setting.
+    acks: Option<AcksForm>,
+    /// What their acknowledgement means, in place of the protocol's setting.
+    ack_when: Option<AckWhenWord>,
+    /// How many servers must store its writes where there is no leader: a number, "majority" or "all".
+    write_quorum: Option<QuorumSizeForm>,
+    /// How many servers must answer its reads where there is no leader: a number, "majority" or "all".
+    read_quorum: Option<QuorumSizeForm>,
 }
 
 /// How many copies the files of a workload have: a number for the ring, or none for one on each server.
@@ -136,6 +146,11 @@ struct SizeForm {
 }
 
 impl ClientForm {
+    /// The options of all its operations.
+    pub fn options(&self) -> OperationOptions {
+        options::of_write(self.acks, self.ack_when, self.write_quorum).or(options::of_read(self.read_quorum))
+    }
+
     /// The client that it describes.
     pub fn settings(&self, field: &str) -> Result<ClientSettings, Problem> {
         let inner = |name: &str| format!("{field}.{name}");

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use replicarium_engine::client::ClientSettings;
 use replicarium_engine::notation::{Duration, Names, Natural, Whole};
-use replicarium_engine::replication::{ControlForm, ProtocolForm};
-use replicarium_engine::sim::{NodeId, Span};
+use replicarium_engine::replication::{CLIENTS_WITH_OPTIONS_LIMIT, ControlForm, ProtocolForm};
+use replicarium_engine::sim::{ClientId, NodeId, Span};
 use replicarium_engine::sort;
 use replicarium_engine::world::{CONTENTS_LIMIT_BYTES, Command, WorldSettings};
 use serde::Deserialize;
@@ -375,10 +375,20 @@ impl ScenarioForm {
         if clients.is_empty() {
             clients.push(ClientSettings::default());
         }
+        let mut policy = self.protocol.policy(self.policy.policy());
+        for (number, client) in (1..).zip(&self.clients) {
+            if !policy.clients.set(ClientId(number), client.options()) {
+                let message = format!(
+                    "at most {CLIENTS_WITH_OPTIONS_LIMIT} clients can have an ack level of their own; set the most \
+                     common one in [protocol]"
+                );
+                return Err(Problem::new(format!("clients[{number}]"), message));
+            }
+        }
         let settings = WorldSettings {
             servers: self.cluster.zones()?,
             coordinators: 0,
-            policy: self.protocol.policy(self.policy.policy()),
+            policy,
             protocols: cluster::protocols(&self.files)?,
             network: self.network.settings()?,
             disk: self.disk.settings()?,

@@ -26,6 +26,7 @@ mod loose;
 mod named;
 mod names;
 mod older;
+mod options;
 mod plan;
 mod presentation;
 mod random;

@@ -48,6 +48,10 @@ pub fn command_text(command: &Command) -> Option<String> {
             let via = via.map(|server| format!(", via = \"{server}\"")).unwrap_or_default();
             format!("{}, client = {}{via} }}", plain.strip_suffix(" }")?, node(NodeId::Client(*client)))
         }
+        Command::WithOptions { client, via, request, options } => {
+            let plain = command_text(&Command::ByClient { client: *client, via: *via, request: request.clone() })?;
+            if options.is_empty() { plain } else { format!("{}, {options} }}", plain.strip_suffix(" }")?) }
+        }
         Command::Crash { server } => on_server("crash", *server),
         Command::Kill { server } => on_server("kill", *server),
         Command::Restart { server } => on_server("restart", *server),
@@ -199,6 +203,8 @@ mod tests {
             "read = { file = \"a.txt\", from = \"nearest\" }",
             "read = { file = \"a.txt\", from = \"any\" }",
             "delete = \"a.txt\"",
+            "delete = { file = \"a.txt\", acks = \"none\", ack_when = \"in memory\" }",
+            "read = { file = \"a.txt\", read_quorum = \"majority\" }",
             "call = \"web\"",
             "crash = \"S1\"",
             "kill = \"S1\"",

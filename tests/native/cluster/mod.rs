@@ -1,5 +1,6 @@
 //! Timers, failovers, repairs, power and conditions in whole clusters, each set up by the text of a scenario.
 
+mod ack_levels;
 mod conditions;
 mod failover;
 mod line_ends;

@@ -2,7 +2,7 @@
 
 use crate::replication::{
     ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Description, Epoch, GroupSpec, GroupStatus, Held,
-    Membership, Promises, Revision, Version,
+    Membership, OperationOptions, Promises, Revision, Version,
 };
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
 
@@ -120,6 +120,11 @@ pub trait Oracle {
 
     /// Whether only a primary may answer a read. False if the operation is not a read, or is no longer remembered.
     fn asks_primary(&self, operation: OperationId) -> bool;
+
+    /// An operation's options, with those of its client. Empty if the operation is no longer remembered.
+    fn options(&self, _operation: OperationId) -> OperationOptions {
+        OperationOptions::default()
+    }
 
     /// The number of the last update of a group on a server's disk; 0 if there is none.
     fn last_on_disk(&self, server: ServerId, group: GroupId) -> u64;

@@ -220,7 +220,10 @@ impl Client {
                 }
             }
             // Nobody sends these to a client.
-            ClientMessage::Request { .. } | ClientMessage::CausalRequest { .. } | ClientMessage::WhoIsPrimary(_) => {}
+            ClientMessage::Request { .. }
+            | ClientMessage::CausalRequest { .. }
+            | ClientMessage::RequestWith { .. }
+            | ClientMessage::WhoIsPrimary(_) => {}
         }
     }
 

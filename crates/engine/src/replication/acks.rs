@@ -128,7 +128,7 @@ impl AckTerms {
 
 /// The number of acks as a scenario writes it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct AcksForm(Acks);
+pub struct AcksForm(Acks);
 
 impl From<AcksForm> for Acks {
     fn from(form: AcksForm) -> Self {

@@ -26,6 +26,7 @@ pub mod mutation;
 mod note;
 pub mod offered;
 pub mod one_copy;
+mod options;
 mod packet;
 mod placement;
 mod policy;
@@ -60,6 +61,8 @@ mod toy;
 mod update;
 
 pub use acks::{AckTerms, AckWhen, Acks};
+#[doc(hidden)]
+pub use acks::{AckWhenWord, AcksForm};
 pub use after_sync::AfterSync;
 pub use cargo::{Cargo, MessageKind, Payload};
 pub use causal::{Sibling, VersionVector, WriteContext};
@@ -80,6 +83,9 @@ pub use group::GroupSpec;
 pub use held::{Held, intact_shards};
 pub use membership::{Appointment, Incarnation, Membership, share_of_sum};
 pub use note::Note;
+#[doc(hidden)]
+pub use options::QuorumSizeForm;
+pub use options::{CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, OperationOptions, QuorumSize};
 pub use packet::Packet;
 pub use placement::GroupPlacement;
 pub use policy::{ControlChange, ControlForm, ControlPolicy, ControlRemedy, Failover};

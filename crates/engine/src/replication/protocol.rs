@@ -8,8 +8,8 @@ use serde::de::DeserializeOwned;
 
 use super::{
     Answer, ConsensusLog, ConsensusState, ControlPolicy, DecidedBy, Describe, Description, Directive, Epoch, FileMap,
-    Files, FilesRef, Incarnation, Inquiry, MemberReport, Note, OperatorRequest, Payload, Position, Promises,
-    Redundancy, Request, Settings, Startup, Stored, Timing, Version, Wait, WriteContext, WriteOrder,
+    Files, FilesRef, Incarnation, Inquiry, MemberReport, Note, OperationOptions, OperatorRequest, Payload, Position,
+    Promises, Redundancy, Request, Settings, Startup, Stored, Timing, Version, Wait, WriteContext, WriteOrder,
 };
 use crate::sim::{Durable, FileId, NodeId, OperationId, ServerId, Span, Time};
 
@@ -284,6 +284,14 @@ pub trait Protocol: Clone + Debug + Sized {
         Self::patience(settings)
     }
 
+    /// Checks that an operation can have these options in a cluster of `servers` servers. They are not empty.
+    ///
+    /// # Errors
+    /// If it can't: the reason, and what to do instead.
+    fn check_options(_settings: &Self::Settings, options: OperationOptions, _servers: usize) -> Result<(), String> {
+        Err(format!("this protocol has no ack level for single clients or operations; remove {options}"))
+    }
+
     /// The bytes that a record takes on the disk.
     fn record_size_bytes(record: &RecordOf<Self>) -> u64;
 
@@ -339,6 +347,24 @@ pub trait Protocol: Clone + Debug + Sized {
         out: &mut Out<Self>,
     ) {
         self.on_client(now, from, operation, request, out);
+    }
+
+    /// A client's request arrived with options that [`Protocol::check_options`] has accepted.
+    #[expect(clippy::too_many_arguments, reason = "they are the parts of one message")]
+    fn on_client_with(
+        &mut self,
+        now: Time,
+        from: NodeId,
+        operation: OperationId,
+        request: Request,
+        context: Option<WriteContext>,
+        _options: OperationOptions,
+        out: &mut Out<Self>,
+    ) {
+        match context {
+            Some(context) => self.on_causal_client(now, from, operation, request, context, out),
+            None => self.on_client(now, from, operation, request, out),
+        }
     }
 
     /// The regular tick of the server, once in each heartbeat interval.

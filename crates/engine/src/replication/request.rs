@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Cargo, Change, Copy, MessageKind, Payload, Sibling, Version, WriteContext, WriteId};
+use super::{Cargo, Change, Copy, MessageKind, OperationOptions, Payload, Sibling, Version, WriteContext, WriteId};
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
 
 /// What a client asks of a server.
@@ -112,6 +112,19 @@ pub enum ClientMessage {
         /// What the client knew.
         context: WriteContext,
     },
+    /// Client → server: a request with an ack level of its own.
+    RequestWith {
+        /// The operation.
+        operation: OperationId,
+        /// How many times it has been sent so far.
+        sending: u32,
+        /// What is asked for.
+        request: Request,
+        /// What the client knew, if the request is a change and writes can be concurrent.
+        context: Option<WriteContext>,
+        /// The options.
+        options: OperationOptions,
+    },
 }
 
 impl ClientMessage {
@@ -119,9 +132,9 @@ impl ClientMessage {
     #[must_use]
     pub fn request(&self) -> Option<(OperationId, u32, &Request)> {
         match self {
-            Self::Request { operation, sending, request } | Self::CausalRequest { operation, sending, request, .. } => {
-                Some((*operation, *sending, request))
-            }
+            Self::Request { operation, sending, request }
+            | Self::CausalRequest { operation, sending, request, .. }
+            | Self::RequestWith { operation, sending, request, .. } => Some((*operation, *sending, request)),
             Self::Answer { .. } | Self::WhoIsPrimary(_) | Self::PrimaryIs { .. } => None,
         }
     }
@@ -141,7 +154,7 @@ impl Payload for ClientMessage {
 
     fn cargo(&self) -> Cargo {
         match self {
-            Self::Request { request, .. } | Self::CausalRequest { request, .. } => {
+            Self::Request { request, .. } | Self::CausalRequest { request, .. } | Self::RequestWith { request, .. } => {
                 let file = match request {
                     Request::Change { file, .. } | Request::Read { file, .. } => Some(*file),
                     Request::Call => None,

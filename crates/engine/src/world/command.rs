@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::random_fault::RandomFault;
 use crate::event::Direction;
-use crate::replication::PolicyChange;
+use crate::replication::{OperationOptions, PolicyChange};
 use crate::sim::{
     ClientId, Content, CoordinatorId, DiskCondition, LinkQuality, MessageId, NodeId, ServerId, Span, ZoneId,
 };
@@ -279,13 +279,26 @@ pub enum Command {
         /// The server.
         server: ServerId,
     },
+    /// Like [`Self::ByClient`], with an ack level for this one operation.
+    WithOptions {
+        /// The client.
+        client: ClientId,
+        /// The only server that it asks. By default it chooses as usual.
+        via: Option<ServerId>,
+        /// The request.
+        request: FileRequest,
+        /// The options. Those that are not set are the client's.
+        options: OperationOptions,
+    },
 }
 
 impl Command {
-    /// The command without its client and server. A merge becomes a write of the lines that it adds.
+    /// The command without its client, server and options. A merge becomes a write of the lines that it adds.
     #[must_use]
     pub fn plain(&self) -> Cow<'_, Self> {
-        let Self::ByClient { request, .. } = self else { return Cow::Borrowed(self) };
+        let (Self::ByClient { request, .. } | Self::WithOptions { request, .. }) = self else {
+            return Cow::Borrowed(self);
+        };
         Cow::Owned(match request.clone() {
             FileRequest::Write { file, content, placement } => Self::Write { file, content, placement },
             FileRequest::Read { file, from } => Self::Read { file, from },
@@ -299,9 +312,9 @@ impl Command {
     /// The content that it writes, if it has one.
     pub fn content_mut(&mut self) -> Option<&mut Content> {
         match self {
-            Self::Write { content, .. } | Self::ByClient { request: FileRequest::Write { content, .. }, .. } => {
-                Some(content)
-            }
+            Self::Write { content, .. }
+            | Self::ByClient { request: FileRequest::Write { content, .. }, .. }
+            | Self::WithOptions { request: FileRequest::Write { content, .. }, .. } => Some(content),
             _ => None,
         }
     }
@@ -332,6 +345,7 @@ impl Command {
             | Self::Read { .. }
             | Self::Delete { .. }
             | Self::ByClient { .. }
+            | Self::WithOptions { .. }
             | Self::Restart { .. }
             | Self::HealLink { .. }
             | Self::Resume { .. }

@@ -6,12 +6,15 @@ use super::apply::FILES_LIMIT;
 use super::command::Placement;
 use super::due::Due;
 use super::engine::World;
-use super::records::{Operation, Trail};
+use super::records::{Operation, Requester, Trail};
 use crate::client::{
     Client, ClientEffect, Outcome, PlannedKind, ReadTarget, Target, content_bytes, workload_file_name,
 };
 use crate::event::{EventKind, MAIN_GROUP, OperationKind};
-use crate::replication::{Change, ClientMessage, Copy, Request, Sibling, Update, WriteContext, WriteId, WriteOrder};
+use crate::replication::{
+    Change, ClientMessage, Copy, OperationOptions, ProtocolKind, Request, Sibling, Update, WriteContext, WriteId,
+    WriteOrder,
+};
 use crate::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId, Time, ZoneId};
 
 impl World {
@@ -40,12 +43,13 @@ impl World {
     /// A client starts a write or a deletion; returns its id.
     pub(super) fn start_change(
         &mut self,
-        client: ClientId,
+        by: Requester,
         file: FileId,
         change: Change,
         target: Target,
         is_commanded: bool,
     ) -> OperationId {
+        let client = by.client;
         let (kind, value) = match &change {
             Change::Put(content) => (OperationKind::Write, Some(content.clone())),
             Change::Delete => (OperationKind::Delete, None),
@@ -64,13 +68,25 @@ impl World {
             self.contexts.on_written(client, file, update.as_ref().map(Update::revision), value);
         }
         let request = |write| Request::Change { file, change, write };
-        self.start_operation(client, kind, file, request, target, context.map(|(context, _)| context))
+        self.start_operation(by, kind, file, request, target, context.map(|(context, _)| context))
     }
 
     /// How the acknowledged writes of a file are ordered.
     pub(super) fn write_order(&self, file: FileId) -> WriteOrder {
-        let protocol = self.catalogue.group(file).and_then(|group| self.catalogue.protocol(group));
-        protocol.map_or(WriteOrder::OneLine, |protocol| protocol.write_order_under(&self.settings.policy))
+        self.protocol_of(file).map_or(WriteOrder::OneLine, |protocol| protocol.write_order_under(&self.settings.policy))
+    }
+
+    pub(super) fn protocol_of(&self, file: FileId) -> Option<ProtocolKind> {
+        self.catalogue.protocol(self.catalogue.group(file)?)
+    }
+
+    /// An operation's own options, completed from those of its client.
+    fn options_for(&self, by: Requester, kind: OperationKind, file: FileId) -> OperationOptions {
+        let policy = &self.settings.policy;
+        let defaults = policy.clients.of(by.client);
+        let has_defaults = !defaults.is_empty() && self.protocol_of(file) == Some(policy.files);
+        let options = if has_defaults { by.options.or(defaults) } else { by.options };
+        if kind == OperationKind::Read { options.of_read() } else { options.of_write() }
     }
 
     /// All values that a read returned, if there were several.
@@ -88,13 +104,14 @@ impl World {
     /// A client starts an operation; returns its id.
     pub(super) fn start_operation(
         &mut self,
-        client: ClientId,
+        by: Requester,
         kind: OperationKind,
         file: FileId,
         request: impl FnOnce(WriteId) -> Request,
         target: Target,
         context: Option<WriteContext>,
     ) -> OperationId {
+        let (client, options) = (by.client, self.options_for(by, kind, file));
         let operation = self.operations.next_id();
         let node = NodeId::Client(client);
         let started_event = self.emit_as_cause(EventKind::OperationStarted { operation, client: node, kind, file });
@@ -114,6 +131,7 @@ impl World {
             is_commanded: false,
             size_bytes,
             context,
+            options,
             siblings: Vec::new(),
             tombstones: Vec::new(),
             is_directed: matches!(target, Target::Server(_)),
@@ -186,7 +204,12 @@ impl World {
 
     fn with_context(&self, message: ClientMessage) -> ClientMessage {
         let ClientMessage::Request { operation, sending, request } = message else { return message };
-        match self.operations.get(operation).and_then(|found| found.context.clone()) {
+        let found = self.operations.get(operation);
+        let options = found.map(|found| found.options).unwrap_or_default();
+        match found.and_then(|found| found.context.clone()) {
+            context if !options.is_empty() => {
+                ClientMessage::RequestWith { operation, sending, request, context, options }
+            }
             Some(context) => ClientMessage::CausalRequest { operation, sending, request, context },
             None => ClientMessage::Request { operation, sending, request },
         }
@@ -266,7 +289,7 @@ impl World {
                 let any_server = read_from != ReadTarget::Primary;
                 let target = self.target(file, read_from);
                 self.start_operation(
-                    id,
+                    id.into(),
                     OperationKind::Read,
                     file,
                     |_| Request::Read { file, any_server },
@@ -286,7 +309,7 @@ impl World {
                 let file = known.unwrap_or_else(|| self.add_to_catalogue(&name, placement));
                 let change = Change::Put(Content::new(&content_bytes(salt, size_bytes)));
                 let target = self.target(file, ReadTarget::Primary);
-                self.start_change(id, file, change, target, false);
+                self.start_change(id.into(), file, change, target, false);
             }
         }
     }

@@ -5,7 +5,7 @@ use crate::check::{ByteCounts, Oracle};
 use crate::client::Outcome;
 use crate::replication::{
     ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Description, Epoch, GroupSpec, GroupStatus, Held,
-    Incarnation, Instance, Membership, Revision, Version, intact_shards,
+    Incarnation, Instance, Membership, OperationOptions, Revision, Version, intact_shards,
 };
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
 
@@ -155,6 +155,10 @@ impl Oracle for World {
 
     fn asks_primary(&self, operation: OperationId) -> bool {
         self.operations.get(operation).is_some_and(|found| found.asks_primary)
+    }
+
+    fn options(&self, operation: OperationId) -> OperationOptions {
+        self.operations.get(operation).map(|found| found.options).unwrap_or_default()
     }
 
     fn last_on_disk(&self, server: ServerId, group: GroupId) -> u64 {

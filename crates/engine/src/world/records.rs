@@ -6,11 +6,24 @@ use std::sync::Arc;
 use crate::check::Statement;
 use crate::client::Outcome;
 use crate::event::OperationKind;
-use crate::replication::{Answer, ClientMessage, Copy, Incarnation, Wait, WriteContext};
+use crate::replication::{Answer, ClientMessage, Copy, Incarnation, OperationOptions, Wait, WriteContext};
 use crate::sim::{ClientId, EventId, FileId, NodeId, OperationId, ServerId, Time};
 
 /// How many finished operations are kept for the view. The events cover all of them.
 const OPERATIONS_SHOWN: usize = 200;
+
+/// The client that starts an operation, and the options that it gives that one operation.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Requester {
+    pub client: ClientId,
+    pub options: OperationOptions,
+}
+
+impl From<ClientId> for Requester {
+    fn from(client: ClientId) -> Self {
+        Self { client, options: OperationOptions::default() }
+    }
+}
 
 /// One operation of a client.
 #[derive(Clone, Debug)]
@@ -29,6 +42,7 @@ pub(super) struct Operation {
     pub size_bytes: u64,
     /// The causal context that its client sends, if writes can be concurrent.
     pub context: Option<WriteContext>,
+    pub options: OperationOptions,
     /// The values that it has read, if there were several.
     pub siblings: Vec<Copy>,
     /// The tombstones that it has read beside them.

@@ -233,6 +233,11 @@ impl World {
                 let effects = self.effects_of(id, group, Input::CausalClient { from, operation, request, context });
                 self.apply_effects(id, group, effects, Some((operation, sending)));
             }
+            (Packet::Client(ClientMessage::RequestWith { operation, sending, request, context, options }), _) => {
+                let input = Input::ClientWith { from, operation, request, context, options };
+                let effects = self.effects_of(id, group, input);
+                self.apply_effects(id, group, effects, Some((operation, sending)));
+            }
             (Packet::Peer(message), NodeId::Server(from)) => {
                 self.with_instance(id, group, Input::Message { from, message });
             }

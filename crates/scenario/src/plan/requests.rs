@@ -3,6 +3,7 @@
 use core::fmt;
 
 use replicarium_engine::notation::{Bytes, Named, Names, NodeName, ServerName, server};
+use replicarium_engine::replication::{AckWhenWord, AcksForm, OperationOptions, QuorumSizeForm};
 use replicarium_engine::sim::{ClientId, NodeId};
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 use serde::Deserialize;
@@ -10,6 +11,7 @@ use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
 use crate::cluster::{CopiesForm, content};
 use crate::error::Problem;
+use crate::options;
 use crate::shorthand::Shorthand;
 
 /// A write.
@@ -29,6 +31,12 @@ pub(super) struct WriteForm {
     client: Option<NodeName>,
     /// The only server that the client asks. By default the client chooses.
     via: Option<ServerName>,
+    /// How many replicas must acknowledge this write, in place of the protocol's setting.
+    acks: Option<AcksForm>,
+    /// What their acknowledgement means, in place of the protocol's setting.
+    ack_when: Option<AckWhenWord>,
+    /// How many servers must store it where there is no leader: a number, "majority" or "all".
+    write_quorum: Option<QuorumSizeForm>,
 }
 
 /// A read.
@@ -44,6 +52,8 @@ pub(super) struct ReadForm {
     client: Option<NodeName>,
     /// The only server that the client asks. By default the client chooses.
     via: Option<ServerName>,
+    /// How many servers must answer this read where there is no leader: a number, "majority" or "all".
+    read_quorum: Option<QuorumSizeForm>,
 }
 
 /// A deletion.
@@ -57,6 +67,12 @@ pub(super) struct DeleteForm {
     client: Option<NodeName>,
     /// The only server that the client asks. By default the client chooses.
     via: Option<ServerName>,
+    /// How many replicas must acknowledge this deletion, in place of the protocol's setting.
+    acks: Option<AcksForm>,
+    /// What their acknowledgement means, in place of the protocol's setting.
+    ack_when: Option<AckWhenWord>,
+    /// How many servers must store it where there is no leader: a number, "majority" or "all".
+    write_quorum: Option<QuorumSizeForm>,
 }
 
 /// A merge.
@@ -73,6 +89,12 @@ pub(super) struct MergeForm {
     client: Option<NodeName>,
     /// The only server that the client asks. By default the client chooses.
     via: Option<ServerName>,
+    /// How many replicas must acknowledge this write, in place of the protocol's setting.
+    acks: Option<AcksForm>,
+    /// What their acknowledgement means, in place of the protocol's setting.
+    ack_when: Option<AckWhenWord>,
+    /// How many servers must store it where there is no leader: a number, "majority" or "all".
+    write_quorum: Option<QuorumSizeForm>,
 }
 
 /// Which server a client reads from.
@@ -84,13 +106,18 @@ fn command(
     field: &str,
     client: Option<NodeName>,
     via: Option<ServerName>,
+    options: OperationOptions,
     request: FileRequest,
 ) -> Result<Command, Problem> {
     let is_plain = client.is_none() && via.is_none() && !matches!(request, FileRequest::Merge { .. });
     let NodeId::Client(client) = client.map_or(NodeId::Client(ClientId(1)), |client| client.0) else {
         return Err(Problem::new(format!("{field}.client"), "expected a client such as \"client 2\""));
     };
-    let command = Command::ByClient { client, via: via.map(|via| via.0), request };
+    let via = via.map(|via| via.0);
+    if !options.is_empty() {
+        return Ok(Command::WithOptions { client, via, request, options });
+    }
+    let command = Command::ByClient { client, via, request };
     Ok(if is_plain { command.plain().into_owned() } else { command })
 }
 
@@ -100,7 +127,14 @@ impl WriteForm {
         // Use different salts than the initial files, so that a write changes the content.
         let content = content(&field, None, self.text.as_deref(), self.size, 1_000_000 + number)?;
         let placement = self.copies.map_or(Placement::EveryServer, |copies| copies.0);
-        command(&field, self.client, self.via, FileRequest::Write { file: self.file.clone(), content, placement })
+        let options = options::of_write(self.acks, self.ack_when, self.write_quorum);
+        command(
+            &field,
+            self.client,
+            self.via,
+            options,
+            FileRequest::Write { file: self.file.clone(), content, placement },
+        )
     }
 }
 
@@ -111,20 +145,29 @@ impl ReadForm {
             return Err(Problem::new(field, "expected either from or via, but not both"));
         }
         let from = self.from.map_or(ReadFrom::Primary, |from| from.0);
-        command(&field, self.client, self.via, FileRequest::Read { file: self.file.clone(), from })
+        let options = options::of_read(self.read_quorum);
+        command(&field, self.client, self.via, options, FileRequest::Read { file: self.file.clone(), from })
     }
 }
 
 impl DeleteForm {
     pub fn command(&self, field: &str) -> Result<Command, Problem> {
-        command(&format!("{field}.delete"), self.client, self.via, FileRequest::Delete { file: self.file.clone() })
+        let options = options::of_write(self.acks, self.ack_when, self.write_quorum);
+        command(
+            &format!("{field}.delete"),
+            self.client,
+            self.via,
+            options,
+            FileRequest::Delete { file: self.file.clone() },
+        )
     }
 }
 
 impl MergeForm {
     pub fn command(&self, field: &str) -> Result<Command, Problem> {
         let request = FileRequest::Merge { file: self.file.clone(), add: self.add.clone() };
-        command(&format!("{field}.merge"), self.client, self.via, request)
+        let options = options::of_write(self.acks, self.ack_when, self.write_quorum);
+        command(&format!("{field}.merge"), self.client, self.via, options, request)
     }
 }
 

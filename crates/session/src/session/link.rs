@@ -146,7 +146,8 @@ impl Session {
         let mut names: Vec<String> = Vec::new();
         for timed in &self.commands[..self.given] {
             if let Command::Write { file, content, .. }
-            | Command::ByClient { request: FileRequest::Write { file, content, .. }, .. } = &timed.command
+            | Command::ByClient { request: FileRequest::Write { file, content, .. }, .. }
+            | Command::WithOptions { request: FileRequest::Write { file, content, .. }, .. } = &timed.command
                 && content.size_bytes() > STAND_IN_ABOVE_BYTES
                 && !names.contains(file)
             {

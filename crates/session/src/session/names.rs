@@ -14,7 +14,8 @@ impl Session {
         if !names.is_empty() {
             for timed in &self.commands {
                 if let Command::Write { file, .. }
-                | Command::ByClient { request: FileRequest::Write { file, .. }, .. } = &timed.command
+                | Command::ByClient { request: FileRequest::Write { file, .. }, .. }
+                | Command::WithOptions { request: FileRequest::Write { file, .. }, .. } = &timed.command
                 {
                     names.keep_file_name(file);
                 }

@@ -66,6 +66,9 @@ impl Session {
         if reads_replicas && promises.reads_anywhere == ReadsAnywhere::Unpromised {
             return Some("for reads from replicas");
         }
+        if self.has_weaker_operations(file, contract) {
+            return Some("for operations with a weaker ack level");
+        }
         let survives_failover = consistency == Consistency::Linearizable;
         let has_no_election = self.world.description(group).roles().is_none_or(|roles| roles.is_appointed);
         let mut incidents = self.events().incidents().iter().filter(|event| event.at >= self.start());
@@ -101,6 +104,13 @@ impl Session {
             return Some("for writes that are retried through another server");
         }
         after_fault.or_else(|| self.repeats_writes(file).then_some("for writes that are retried without a request ID"))
+    }
+
+    fn has_weaker_operations(&self, file: &str, contract: &Contract) -> bool {
+        let mut given = self.plan[..self.planned].iter().chain(&self.commands[..self.given]);
+        let is_weaker = |command: &Command| matches!(command, Command::WithOptions { request, options, .. } if request.file() == file && options.weakens(contract));
+        given.any(|timed| is_weaker(&timed.command))
+            || self.settings().policy.clients.iter().any(|(_, options)| options.weakens(contract))
     }
 
     fn reads_from_replicas(&self, file: &str) -> bool {

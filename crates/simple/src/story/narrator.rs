@@ -423,6 +423,7 @@ fn is_operation(command: &Command) -> bool {
     matches!(
         command,
         Command::ByClient { .. }
+            | Command::WithOptions { .. }
             | Command::Write { .. }
             | Command::Read { .. }
             | Command::Delete { .. }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::group::GroupChecks;
 use crate::check::Oracle;
-use crate::replication::{AckWhen, Acks, Copy, Keeps, Version, majority};
+use crate::replication::{AckWhen, Acks, Copy, Keeps, OperationOptions, Version, majority};
 use crate::sim::{EventId, FileId, GroupId, ServerId};
 
 /// The state of an update from when it is logged until its client learns the outcome.
@@ -33,6 +33,7 @@ pub(super) struct ClientAck {
     /// The primary and the number of acks that it counted. `None` if a repeated request was answered.
     pub by: Option<(ServerId, usize)>,
     pub logged: EventId,
+    pub options: OperationOptions,
 }
 
 impl DataLosses {
@@ -45,7 +46,7 @@ impl DataLosses {
 
     /// Without a leader, an acknowledged write is on the disks of a whole write quorum.
     fn quorum_violation(&self, world: &impl Oracle, state: &GroupChecks, ack: ClientAck) -> Option<String> {
-        let ClientAck { group, file, version, logged, by } = ack;
+        let ClientAck { group, file, version, logged, by, .. } = ack;
         let (promises, (server, acks)) = (state.contract.promises, by?);
         let has_it = |server: &ServerId| {
             world.held_on_disk(*server, group, file).all().iter().any(|copy| copy.version >= version)
@@ -70,7 +71,7 @@ impl DataLosses {
         if world.description(ack.group).quorums().is_some() {
             return self.quorum_violation(world, state, ack);
         }
-        let terms = state.contract.promises.acks;
+        let terms = ack.options.ack_terms(state.contract.promises.acks);
         let name = world.file_name(ack.file);
         let ClientAck { group, version, .. } = ack;
         let ack_when = terms.when;
@@ -136,7 +137,7 @@ impl DataLosses {
                 terms.in_sync_min
             ));
         }
-        if state.contract.promises.keeps == Keeps::Nothing {
+        if state.contract.promises.keeps == Keeps::Nothing || ack.options.weakens(&state.contract) {
             return None;
         }
         // A server with a new disk stays in sync only until the coordinator notices, and is never promoted.

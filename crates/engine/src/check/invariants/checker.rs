@@ -136,13 +136,17 @@ impl Checker {
                 self.last_read = self.last_read.max(Some(*operation));
                 if let Some(group) = world.group_of(*file) {
                     let state = self.group(world, group);
-                    if state.holds_reads(world.asks_primary(*operation)) {
+                    let is_weaker = world.options(*operation).weakens(&state.contract);
+                    if !is_weaker && state.holds_reads(world.asks_primary(*operation)) {
                         state.reads.on_started(*operation, *file);
                     }
                 }
             }
-            EventKind::OperationStarted { operation, kind: OperationKind::Write | OperationKind::Delete, .. } => {
+            EventKind::OperationStarted {
+                operation, kind: OperationKind::Write | OperationKind::Delete, file, ..
+            } => {
                 Arc::make_mut(&mut self.open).insert(*operation);
+                self.on_write_started(world, *operation, *file);
             }
             EventKind::OperationFound { operation, file, corrupt, .. } => {
                 self.on_found(world, event, *operation, *file, *corrupt);
@@ -165,6 +169,17 @@ impl Checker {
                 self.on_not_acknowledged(world, *operation, *file, *kind);
             }
             _ => self.observe_change(world, event),
+        }
+    }
+
+    /// A write with a weaker ack level can be read and then lost, so reads may go back.
+    fn on_write_started(&mut self, world: &impl Oracle, operation: OperationId, file: FileId) {
+        let options = world.options(operation);
+        if let Some(group) = world.group_of(file).filter(|_| !options.is_empty()) {
+            let state = self.group(world, group);
+            if options.weakens(&state.contract) {
+                state.void_reads();
+            }
         }
     }
 
@@ -330,7 +345,7 @@ impl Checker {
         }
         self.group(world, group);
         let Some(state) = self.groups.get(&group) else { return };
-        let ack = ClientAck { group, file, version, by, logged };
+        let ack = ClientAck { group, file, version, by, logged, options: world.options(operation) };
         if let Some(sentence) = self.data_losses.violation(world, state, ack) {
             self.report(world, group, Invariant::AckMeansWhatItSays, event, sentence);
         }
@@ -360,7 +375,8 @@ impl Checker {
         state.durability.readmit(world, group, |server| state.logs.contains_key(&server));
         let lost = world.overwritten_by_loss(file);
         let is_this_write = |last: &&Revision| last.version == version && last.write.operation == operation;
-        let was_lost = state.durability.has_lost_since(file, lost);
+        let is_covered = !world.options(operation).weakens(&state.contract);
+        let was_lost = is_covered && state.durability.has_lost_since(file, lost);
         let survives = state.contract.promises.acks.disk_losses_survived(acks.unwrap_or(0)).unwrap_or(0);
         let frontier = world.frontier(file);
         let Some(revision) = frontier.iter().rfind(is_this_write).copied() else {
@@ -396,6 +412,9 @@ impl Checker {
             lost_before: lost,
         };
         state.durability.insert(file, revision, kept, frontier);
+        if !is_covered {
+            state.durability.give_up(file, revision);
+        }
         if let Some(complaint) = complaint {
             self.report(world, group, Invariant::AcknowledgedIsKept, event, complaint);
         }

@@ -11,7 +11,7 @@ use super::peer::{Peer, Standing};
 use super::primary::{InFlight, Leadership};
 use super::{PrimaryReplica, RecordOut, WhenShort};
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{AckWhen, Acks, Answer, Note, Waiting};
+use crate::replication::{AckWhen, Acks, Answer, Note, OperationOptions, Waiting};
 use crate::sim::{ServerId, Time};
 
 impl Leadership {
@@ -46,11 +46,12 @@ impl PrimaryReplica {
     #[must_use]
     pub fn waiting(&self) -> Option<Waiting> {
         let leadership = self.leadership.as_ref()?;
-        let oldest = &leadership.in_flight.front()?.update;
+        let InFlight { update: oldest, options, .. } = leadership.in_flight.front()?;
+        let when = self.ack_terms(*options).when;
         let index = oldest.position.index;
         let (acks, acks_needed) = self.acks(leadership, index);
         let missing =
-            self.awaited(leadership).filter(|(_, peer)| peer.counted_index < index).map(|(server, _)| *server);
+            self.awaited(leadership).filter(|(_, peer)| self.reached(peer, when) < index).map(|(server, _)| *server);
         let missing = missing.collect();
         let queued = leadership.queue.files();
         Some(Waiting {
@@ -65,13 +66,19 @@ impl PrimaryReplica {
     }
 
     pub(super) fn acks(&self, leadership: &Leadership, index: u64) -> (usize, usize) {
+        self.acks_under(leadership, index, leadership.options_at(index))
+    }
+
+    /// How many acks an update has, and how many it needs.
+    fn acks_under(&self, leadership: &Leadership, index: u64, options: OperationOptions) -> (usize, usize) {
+        let terms = self.ack_terms(options);
         // A single pass, because this runs for every ack.
         let (mut acks, mut awaited) = (0, 0);
         for (server, peer) in self.awaited(leadership) {
             awaited += 1;
-            acks += usize::from(peer.counted_index >= index && self.counts_acks_of(*server, peer));
+            acks += usize::from(self.reached(peer, terms.when) >= index && self.counts_acks_of(*server, peer));
         }
-        let needed = self.identity.settings.acks.needed(awaited);
+        let needed = terms.by.needed(awaited);
         (acks, if leadership.is_async { 0 } else { needed })
     }
 
@@ -132,9 +139,8 @@ impl PrimaryReplica {
         has_lease && is_settled
     }
 
-    pub(super) fn has_enough_in_sync(&self) -> bool {
+    pub(super) fn has_in_sync(&self, least: usize) -> bool {
         let Some(leadership) = &self.leadership else { return false };
-        let least = self.identity.settings.min_in_sync;
         if least <= 1 {
             return true;
         }
@@ -148,19 +154,26 @@ impl PrimaryReplica {
         while let Some(leadership) = &self.leadership {
             let Some(oldest) = leadership.in_flight.front() else { return };
             let index = oldest.update.position.index;
-            let Some(acks) = self.acks_if_enough(leadership, index) else { return };
+            let Some(acks) = self.acks_if_enough(leadership, index, oldest.options) else {
+                return self.answer_out_of_order(out);
+            };
             let answer = Answer::Done { version: oldest.update.version };
             out.note(Note::Answered { update: (*oldest.update).clone(), acks });
-            self.finish_oldest(answer, out);
+            self.finish(0, answer, out);
         }
     }
 
     /// The number of acks for an update, if that satisfies the policy.
-    pub(super) fn acks_if_enough(&self, leadership: &Leadership, index: u64) -> Option<usize> {
-        let (acks, acks_needed) = self.acks(leadership, index);
-        let own_is_enough = self.identity.settings.ack_when < AckWhen::OnDisk || self.synced_index >= index;
+    pub(super) fn acks_if_enough(
+        &self,
+        leadership: &Leadership,
+        index: u64,
+        options: OperationOptions,
+    ) -> Option<usize> {
+        let (terms, (acks, acks_needed)) = (self.ack_terms(options), self.acks_under(leadership, index, options));
+        let own_is_enough = terms.when < AckWhen::OnDisk || self.synced_index >= index;
         let is_enough = acks >= acks_needed || broken(Mutation::AnswerWithoutAcks);
-        (is_enough && own_is_enough && self.has_enough_in_sync()).then_some(acks)
+        (is_enough && own_is_enough && self.has_in_sync(terms.in_sync_min)).then_some(acks)
     }
 
     /// Answers retries of logged updates once they have enough acks. Being in the log does not mean being acknowledged.
@@ -174,7 +187,8 @@ impl PrimaryReplica {
         };
         for waiting in repeated {
             let index = waiting.update.position.index;
-            let acks = self.leadership.as_ref().and_then(|leadership| self.acks_if_enough(leadership, index));
+            let acks =
+                self.leadership.as_ref().and_then(|leadership| self.acks_if_enough(leadership, index, waiting.options));
             if let Some(acks) = acks {
                 let InFlight { client, update, .. } = waiting;
                 let answer = Answer::Done { version: update.version };
@@ -186,10 +200,11 @@ impl PrimaryReplica {
         }
     }
 
-    /// Answers the client of the oldest update in flight, and makes the update visible to reads.
-    pub(super) fn finish_oldest(&mut self, answer: Answer, out: &mut RecordOut) {
-        let oldest = self.leadership.as_mut().and_then(|leadership| leadership.in_flight.pop_front());
-        let Some(InFlight { client, update, .. }) = oldest else { return };
+    /// Answers the client of the update at this place in the window, and makes the update visible to reads.
+    pub(super) fn finish(&mut self, place: usize, answer: Answer, out: &mut RecordOut) {
+        let Some(leadership) = &mut self.leadership else { return };
+        let Some(InFlight { client, update, .. }) = leadership.in_flight.remove(place) else { return };
+        leadership.answered_index = leadership.answered_index.max(update.position.index);
         self.visible.insert(update.file, update.copy());
         out.answer(client, update.write.operation, answer);
     }
@@ -206,7 +221,7 @@ impl PrimaryReplica {
                 while let Some(oldest) = self.leadership.as_ref().filter(|leadership| late(leadership, after)) {
                     let Some(update) = oldest.in_flight.front().map(|oldest| (*oldest.update).clone()) else { break };
                     out.note(Note::NotConfirmed(update));
-                    self.finish_oldest(Answer::NotConfirmed, out);
+                    self.finish(0, Answer::NotConfirmed, out);
                 }
                 self.advance(now, out);
             }

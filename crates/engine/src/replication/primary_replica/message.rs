@@ -95,11 +95,19 @@ pub enum Message {
         /// The refusing server's epoch.
         current: Epoch,
     },
+    /// Primary → replica: an [`Message::Append`], and the stages to report for writes with their own ack level.
+    WithStages {
+        /// The stages, besides the disk and the one in the settings.
+        stages: Vec<AckWhen>,
+        /// The append.
+        message: Box<Message>,
+    },
 }
 
 impl Payload for Message {
     fn size_bytes(&self) -> u64 {
         match self {
+            Self::WithStages { message, .. } => message.size_bytes(),
             Self::GoodCopy { copy, .. } => copy.size_bytes(),
             Self::Append { updates, .. } => updates.iter().map(|update| update.size_bytes()).sum(),
             Self::FullCopy { snapshot, .. } => snapshot.files.values().map(Copy::size_bytes).sum(),
@@ -116,6 +124,7 @@ impl Payload for Message {
 
     fn cargo(&self) -> Cargo {
         match self {
+            Self::WithStages { message, .. } => message.cargo(),
             Self::Ping { .. } | Self::Pong { .. } => Cargo::plain(MessageKind::Heartbeat),
             Self::FetchCopy { .. } | Self::NoGoodCopy { .. } => Cargo::plain(MessageKind::Control),
             Self::GoodCopy { file, copy } => Cargo {
@@ -148,6 +157,7 @@ impl Payload for Message {
     fn brings_data(&self) -> bool {
         match self {
             Self::Append { updates, .. } => !updates.is_empty(),
+            Self::WithStages { message, .. } => message.brings_data(),
             Self::FullCopy { .. } => true,
             Self::Noticed { .. }
             | Self::FetchCopy { .. }

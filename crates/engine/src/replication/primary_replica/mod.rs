@@ -32,6 +32,7 @@
 
 mod acks;
 mod fact;
+mod levels;
 mod message;
 mod observed;
 mod offered;
@@ -63,8 +64,8 @@ use timeouts::Trigger;
 use super::log_disk::{LogDisk, LogRecord};
 use super::{
     AckWhen, Acks, AfterSync, Answer, AskedChange, ControlPolicy, Directive, Epoch, FileMap, Files, Identity, Keeps,
-    MemberReport, Membership, Note, Out, Promises, Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Store,
-    Timing, Update,
+    MemberReport, Membership, Note, OperationOptions, Out, Promises, Protocol, ReadsAnywhere, ReadsForward, Request,
+    Scrubber, Store, Timing, Update, WriteContext,
 };
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Span, Time};
 
@@ -132,6 +133,8 @@ pub struct PrimaryReplica {
     lease_until: Time,
     /// The highest membership number seen in a message from a primary.
     sender_membership: u64,
+    /// The stages that a primary has asked it to report, besides the one in the settings.
+    asked_stages: Vec<AckWhen>,
     scrubber: Scrubber,
     after_sync: AfterSync<Deferred>,
 }
@@ -310,6 +313,10 @@ impl Protocol for PrimaryReplica {
         settings.patience()
     }
 
+    fn check_options(settings: &Settings, options: OperationOptions, servers: usize) -> Result<(), String> {
+        settings.check_options(options, servers)
+    }
+
     fn record_size_bytes(record: &LogRecord) -> u64 {
         record.size_bytes()
     }
@@ -334,6 +341,7 @@ impl Protocol for PrimaryReplica {
             leadership: None,
             lease_until: Time::ZERO,
             sender_membership: 0,
+            asked_stages: Vec::new(),
             scrubber,
             after_sync: AfterSync::default(),
         }
@@ -350,7 +358,11 @@ impl Protocol for PrimaryReplica {
     }
 
     fn on_arrival(&mut self, from: ServerId, message: &Message, out: &mut RecordOut) {
-        if self.identity.settings.ack_when != AckWhen::Received {
+        if let Message::WithStages { stages, message } = message {
+            self.asked_stages.clone_from(stages);
+            return self.on_arrival(from, message, out);
+        }
+        if !self.reports(AckWhen::Received) {
             return;
         }
         if let Message::Append { epoch, previous, updates, membership, .. } = message
@@ -374,6 +386,10 @@ impl Protocol for PrimaryReplica {
             Message::Append { epoch, previous, updates, end_index, membership } => {
                 self.sender_membership = self.sender_membership.max(membership);
                 self.on_append(from, epoch, previous, &updates, end_index, out);
+            }
+            Message::WithStages { stages, message } => {
+                self.asked_stages = stages;
+                return self.on_message(now, from, *message, out);
             }
             Message::FullCopy { epoch, snapshot, membership } => {
                 self.sender_membership = self.sender_membership.max(membership);
@@ -419,6 +435,19 @@ impl Protocol for PrimaryReplica {
     }
 
     fn on_client(&mut self, now: Time, client: NodeId, operation: OperationId, request: Request, out: &mut RecordOut) {
+        self.on_client_with(now, client, operation, request, None, OperationOptions::default(), out);
+    }
+
+    fn on_client_with(
+        &mut self,
+        now: Time,
+        client: NodeId,
+        operation: OperationId,
+        request: Request,
+        _: Option<WriteContext>,
+        options: OperationOptions,
+        out: &mut RecordOut,
+    ) {
         let refuse = |answer: Answer, out: &mut RecordOut| out.answer(client, operation, answer);
         match request {
             Request::Read { file, any_server } => {
@@ -431,7 +460,7 @@ impl Protocol for PrimaryReplica {
             }
             Request::Change { .. } if !self.is_primary() => refuse(Answer::NotPrimary, out),
             Request::Change { file, change, write } => {
-                self.on_change(now, AskedChange { client, write, file, change }, out);
+                self.on_change(now, AskedChange { client, write, file, change }, options, out);
                 self.set_timeout_timer(now, out);
             }
             Request::Call => refuse(Answer::NotPrimary, out),

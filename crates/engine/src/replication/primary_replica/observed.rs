@@ -83,6 +83,7 @@ impl Observed for PrimaryReplica {
     fn carried(message: &Message, file: FileId) -> Vec<(u8, Copy)> {
         match message {
             Message::Append { updates, .. } => updates.iter().filter_map(|update| update.copy_of(file)).collect(),
+            Message::WithStages { message, .. } => Self::carried(message, file),
             Message::FullCopy { snapshot, .. } => snapshot.copy_of(file),
             Message::GoodCopy { file: of, copy } if *of == file => vec![(0, copy.clone())],
             _ => Vec::new(),
@@ -91,6 +92,7 @@ impl Observed for PrimaryReplica {
 
     fn held_bytes_after(member: Option<&Self>, message: &Message) -> Option<u64> {
         match message {
+            Message::WithStages { message, .. } => Self::held_bytes_after(member, message),
             Message::FullCopy { snapshot, .. } => Some(snapshot.size_bytes()),
             Message::Append { previous, updates, .. } => {
                 let member = member?;

@@ -46,6 +46,8 @@ pub(super) struct Peer {
     pub(super) matched_index: u64,
     /// The last index that has reached the stage that the policy counts.
     pub(super) counted_index: u64,
+    /// The last index that it has reported for each stage, in the order of the stages.
+    pub(super) noticed: [u64; 4],
     /// When it last replied or, initially, when it became a peer.
     pub(super) heard: Time,
     pub(super) waiting_since: Option<Time>,
@@ -70,6 +72,7 @@ impl Peer {
             next_index: 1,
             matched_index: 0,
             counted_index: 0,
+            noticed: [0; 4],
             heard: now,
             waiting_since: None,
             silent_since: None,
@@ -101,6 +104,7 @@ impl Peer {
         if before.disk != incarnation.disk && !broken(Mutation::KeepAcksOfLostDisk) {
             self.matched_index = 0;
             self.counted_index = 0;
+            self.noticed = [0; 4];
             if self.standing == Standing::Entering {
                 self.standing = Standing::Joining;
             }

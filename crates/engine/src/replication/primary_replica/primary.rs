@@ -8,7 +8,8 @@ use super::{Fact, PrimaryReplica, RecordOut};
 use crate::replication::hand_over::HandOver;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{
-    Answer, Appointment, AskedChange, ChangeQueue, Identity, MemberReport, Membership, Note, Position, Update,
+    AckWhen, Answer, Appointment, AskedChange, ChangeQueue, Identity, MemberReport, Membership, Note, OperationOptions,
+    Position, Update, WriteId,
 };
 use crate::sim::{NodeId, ServerId, Time};
 
@@ -18,6 +19,7 @@ pub(super) struct InFlight {
     pub(super) client: NodeId,
     pub(super) update: Arc<Update>,
     pub(super) logged: Time,
+    pub(super) options: OperationOptions,
 }
 
 /// The state that only the primary keeps.
@@ -36,6 +38,14 @@ pub(super) struct Leadership {
     /// The membership under which it reported that the departed servers may be forgotten.
     pub(super) reported_departed: Option<u64>,
     pub(super) hand_over: HandOver,
+    /// Whether any write has had an ack level of its own.
+    pub(super) has_options: bool,
+    /// The options of the queued requests that have some.
+    queued_options: BTreeMap<WriteId, OperationOptions>,
+    /// The stages that such writes have waited for.
+    pub(super) stages: Vec<AckWhen>,
+    /// The highest index whose client has been answered.
+    pub(super) answered_index: u64,
 }
 
 impl PrimaryReplica {
@@ -83,11 +93,16 @@ impl PrimaryReplica {
             is_async: false,
             reported_departed: None,
             hand_over: HandOver::default(),
+            has_options: false,
+            queued_options: BTreeMap::new(),
+            stages: Vec::new(),
+            answered_index: 0,
         });
     }
 
     /// Handles a client write. It is logged at most once, as soon as the window allows.
-    pub(super) fn on_change(&mut self, now: Time, asked: AskedChange, out: &mut RecordOut) {
+    pub(super) fn on_change(&mut self, now: Time, asked: AskedChange, options: OperationOptions, out: &mut RecordOut) {
+        self.expect_options(options);
         let (file, client, write) = (asked.file, asked.client, asked.write);
         let operation = write.operation;
         let Some(leadership) = &mut self.leadership else { return };
@@ -106,7 +121,7 @@ impl PrimaryReplica {
             if let Some(waiting) = { waiting }.find(|waiting| waiting.update.write == write) {
                 waiting.client = client;
             } else {
-                leadership.repeated.push(InFlight { client, update: Arc::clone(update), logged: now });
+                leadership.repeated.push(InFlight { client, update: Arc::clone(update), logged: now, options });
                 self.advance(now, out);
             }
             return;
@@ -121,8 +136,11 @@ impl PrimaryReplica {
             if is_corrupt && self.identity.control.checksums {
                 return;
             }
-            let has_acks =
-                self.leadership.as_ref().and_then(|leadership| self.acks_if_enough(leadership, base_index)).is_some();
+            let has_acks = self
+                .leadership
+                .as_ref()
+                .and_then(|leadership| self.acks_if_enough(leadership, base_index, options))
+                .is_some();
             if has_acks || broken(Mutation::AnswerRememberedEarly) {
                 out.answer(client, operation, Answer::Done { version });
             }
@@ -132,12 +150,13 @@ impl PrimaryReplica {
             out.answer(client, operation, Answer::NotPrimary);
             return;
         }
-        if !self.has_enough_in_sync() {
+        if !self.has_in_sync(self.ack_terms(options).in_sync_min) {
             out.answer(client, operation, Answer::TooFewInSync);
             return;
         }
         if let Some(leadership) = &mut self.leadership {
             leadership.queue.push(asked);
+            leadership.queued_options.extend((!options.is_empty()).then_some((write, options)));
         }
         self.advance(now, out);
         let window = self.identity.settings.window;
@@ -218,9 +237,10 @@ impl PrimaryReplica {
             return false;
         }
         let Some(AskedChange { client, write, file, change }) = leadership.queue.pop() else { return false };
+        let options = leadership.queued_options.remove(&write).unwrap_or_default();
         let position = Position { epoch: self.epoch, index: self.store.last().index + 1 };
         let update = Arc::new(Update::of(self.store.file_map().get(&file), position, file, change, write));
-        leadership.in_flight.push_back(InFlight { client, update: Arc::clone(&update), logged: now });
+        leadership.in_flight.push_back(InFlight { client, update: Arc::clone(&update), logged: now, options });
         out.note(Note::Logged((*update).clone()));
         self.log(&update, None, out);
         true

@@ -40,10 +40,10 @@ impl PrimaryReplica {
         if tail.is_some_and(|tail| tail.epoch < epoch) && !broken(Mutation::ForgetTruncation) {
             self.truncate(end_index + 1, out);
         }
-        if self.identity.settings.ack_when == AckWhen::InMemory && !updates.is_empty() {
+        if self.reports(AckWhen::InMemory) && !updates.is_empty() {
             out.send(from, self.notice(epoch, index, AckWhen::InMemory));
         }
-        if self.identity.settings.ack_when == AckWhen::Applied && updates.is_empty() && self.unapplied.is_empty() {
+        if self.reports(AckWhen::Applied) && updates.is_empty() && self.unapplied.is_empty() {
             // The primary is probing, so an earlier notice may have been lost.
             let index = index.min(self.synced_index);
             out.send(from, self.notice(epoch, index, AckWhen::Applied));
@@ -102,7 +102,7 @@ impl PrimaryReplica {
         self.write(LogRecord::Install(snapshot), out);
         self.after_sync(Deferred::Copied(index), out);
         self.after_sync(Deferred::Appended { to: from, epoch, index }, out);
-        if self.identity.settings.ack_when == AckWhen::Applied {
+        if self.reports(AckWhen::Applied) {
             self.after_sync(Deferred::Applied { to: from, epoch, index }, out);
         }
     }
@@ -129,7 +129,7 @@ impl PrimaryReplica {
         if self.identity.settings.apply_time > Span::ZERO {
             out.note(Note::Applied((*update).clone()));
         }
-        if let Some((primary, epoch)) = sender.filter(|_| self.identity.settings.ack_when == AckWhen::Applied) {
+        if let Some((primary, epoch)) = sender.filter(|_| self.reports(AckWhen::Applied)) {
             let index = update.position.index;
             out.send(primary, self.notice(epoch, index, AckWhen::Applied));
         }

@@ -21,7 +21,13 @@ impl PrimaryReplica {
             peer.waiting_since = Some(now);
             peer.silent_since.get_or_insert(now);
             let (updates, end_index) = (Vec::new(), last.index);
-            out.send(server, Message::Append { epoch, previous: last, updates, end_index, membership });
+            self.send_append(server, Message::Append { epoch, previous: last, updates, end_index, membership }, out);
+        }
+    }
+
+    fn send_append(&self, server: ServerId, append: Message, out: &mut RecordOut) {
+        if let Some(leadership) = &self.leadership {
+            out.send(server, leadership.with_stages(append));
         }
     }
 
@@ -51,7 +57,7 @@ impl PrimaryReplica {
             peer.next_index = to_index + 1;
             peer.waiting_since.get_or_insert(now);
             peer.silent_since.get_or_insert(now);
-            out.send(server, Message::Append { epoch, previous, updates, end_index, membership });
+            self.send_append(server, Message::Append { epoch, previous, updates, end_index, membership }, out);
         }
     }
 
@@ -116,7 +122,7 @@ impl PrimaryReplica {
         let standing = peer.standing;
         let joins = peer.standing == Standing::Joining;
         let behind = last_index.saturating_sub(peer.matched_index);
-        let counts = self.awaits(standing) && settings.ack_when == AckWhen::OnDisk;
+        let counts = self.awaits(standing) && self.stage_at(index) == AckWhen::OnDisk;
         if let Some(leadership) = self.leadership.as_ref().filter(|_| is_new && counts) {
             let (acks, acks_needed) = self.acks(leadership, index);
             out.note(Note::Acknowledged { by: from, index, acks, acks_needed });
@@ -138,7 +144,8 @@ impl PrimaryReplica {
         incarnation: Incarnation,
         out: &mut RecordOut,
     ) {
-        if when != self.identity.settings.ack_when {
+        let is_usual = when == self.identity.settings.ack_when;
+        if !is_usual && !self.leadership.as_ref().is_some_and(|leadership| leadership.stages.contains(&when)) {
             return;
         }
         let Some(peer) = self.peer(from) else { return };
@@ -146,14 +153,15 @@ impl PrimaryReplica {
             return;
         }
         peer.heard = now;
-        let is_new = index > peer.counted_index;
-        peer.counted_index = peer.counted_index.max(index);
+        let reached = if is_usual { &mut peer.counted_index } else { &mut peer.noticed[when as usize] };
+        let is_new = index > *reached;
+        *reached = index.max(*reached);
         let has_all = peer.counted_index >= peer.matched_index && peer.matched_index + 1 >= peer.next_index;
-        if has_all && peer.flow == Flow::Streaming {
+        if is_usual && has_all && peer.flow == Flow::Streaming {
             peer.waiting_since = None;
         }
         let standing = peer.standing;
-        let counts = self.awaits(standing);
+        let counts = self.awaits(standing) && self.stage_at(index) == when;
         if let Some(leadership) = self.leadership.as_ref().filter(|_| is_new && counts) {
             let (acks, acks_needed) = self.acks(leadership, index);
             out.note(Note::Acknowledged { by: from, index, acks, acks_needed });
@@ -175,6 +183,7 @@ impl PrimaryReplica {
             }
             // If it had acknowledged anything, it has since lost its disk.
             peer.matched_index = 0;
+            peer.noticed[AckWhen::Applied as usize] = 0;
             if counts_disk_acks {
                 peer.counted_index = 0;
             }
@@ -243,7 +252,7 @@ impl PrimaryReplica {
         let membership = self.membership.number;
         let Some(leadership) = &self.leadership else { return };
         let oldest = leadership.in_flight.front().map(|in_flight| in_flight.update.position.index);
-        let acknowledged_index = oldest.map_or(last_index, |index| index - 1);
+        let acknowledged_index = oldest.map_or(last_index, |index| leadership.answered_index.max(index - 1));
         let have_all = || {
             let counting = leadership.peers.values().filter(|peer| peer.standing.counts()).count();
             let has_everything = |peer: &&Peer| peer.standing.counts() && peer.matched_index >= acknowledged_index;

@@ -27,6 +27,7 @@ impl PrimaryReplica {
 
     pub(super) fn check_timeouts(&mut self, now: Time, trigger: Trigger, out: &mut RecordOut) {
         self.watch_peers(now, trigger, out);
+        self.ask_what_is_applied(now, out);
         self.watch_clients(now, out);
         self.set_timeout_timer(now, out);
     }

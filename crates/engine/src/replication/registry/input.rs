@@ -2,7 +2,7 @@
 
 use super::{PeerMessage, ProtocolFact, ProtocolTimer};
 use crate::replication::{
-    Answer, Directive, MemberReport, Note, OperatorRequest, Request, Startup, Timing, WriteContext,
+    Answer, Directive, MemberReport, Note, OperationOptions, OperatorRequest, Request, Startup, Timing, WriteContext,
 };
 use crate::sim::{NodeId, OperationId, ServerId, Span, Time};
 
@@ -70,6 +70,19 @@ pub enum Input<'a> {
     Fallbacks(&'a [ServerId]),
     /// The unit for timers that have no setting of their own.
     Timing(Timing),
+    /// A client's request with an ack level of its own.
+    ClientWith {
+        /// The client.
+        from: NodeId,
+        /// The operation.
+        operation: OperationId,
+        /// What is asked for.
+        request: Request,
+        /// What the client knew, if it sends that.
+        context: Option<WriteContext>,
+        /// The options.
+        options: OperationOptions,
+    },
 }
 
 /// What a protocol asks of the world.

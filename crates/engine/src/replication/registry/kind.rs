@@ -8,7 +8,8 @@ use super::{Policy, PolicyChange, ProtocolKind};
 use crate::notation::{Table as _, Value};
 use crate::replication::offered::Offered;
 use crate::replication::{
-    Contract, DecidedBy, Description, GroupPlacement, Promises, Protocol, Redundancy, Settings as _, WriteOrder,
+    Contract, DecidedBy, Description, GroupPlacement, OperationOptions, Promises, Protocol, Redundancy, Settings as _,
+    WriteOrder,
 };
 use crate::sim::Span;
 
@@ -175,6 +176,17 @@ macro_rules! kinds {
                 }
             }
 
+            /// Checks that an operation can have these options in a cluster of `servers` servers.
+            ///
+            /// # Errors
+            /// If it can't: the reason, and what to do instead.
+            pub fn check_options(self, policy: &Policy, options: OperationOptions, servers: usize) -> Result<(), String> {
+                match self {
+                    _ if options.is_empty() => Ok(()),
+                    $($(#[$on])* Self::$name(_) => $name::check_options(&policy.$field, options, servers)),+
+                }
+            }
+
             /// The few settings that define a design, which a figure lets people change.
             #[must_use]
             pub fn key_settings(self) -> Vec<&'static Offered> {
@@ -316,6 +328,16 @@ impl Policy {
     #[must_use]
     pub fn rows(&self) -> Vec<(&'static str, String)> {
         self.files.rows(self)
+    }
+
+    /// The contract of replicated files as sentences, with the clients that it doesn't cover.
+    #[must_use]
+    pub fn promise_sentences(&self) -> Vec<String> {
+        let contract = self.files.contract(self);
+        let weaker = self.clients.iter().filter(|(_, options)| options.weakens(&contract));
+        let exceptions =
+            weaker.map(|(client, options)| format!("These promises don't cover {client}, which uses {options}."));
+        contract.sentences().into_iter().chain(exceptions).collect()
     }
 
     /// What is promised for replicated files.

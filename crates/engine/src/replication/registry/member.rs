@@ -66,6 +66,9 @@ impl<P: Registered> Member<P> {
             Input::CausalClient { from, operation, request, context } => {
                 state.on_causal_client(now, from, operation, request, context, &mut out);
             }
+            Input::ClientWith { from, operation, request, context, options } => {
+                state.on_client_with(now, from, operation, request, context, options, &mut out);
+            }
             Input::Fallbacks(fallbacks) => state.on_fallbacks(fallbacks),
             Input::Timing(timing) => state.on_timing(timing),
             Input::Started(startup) => state.on_started(now, startup, &mut out),

@@ -3,35 +3,53 @@
 use super::{CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, NAME_LIMIT};
 use crate::client::{ReadTarget, Target};
 use crate::event::OperationKind;
-use crate::replication::{Change, Request};
+use crate::replication::{Change, OperationOptions, Request};
 use crate::sim::{ClientId, Content, FileId, OperationId, ServerId};
 use crate::world::command::{FileRequest, Placement, ReadFrom};
 use crate::world::engine::World;
+use crate::world::records::Requester;
 
 impl World {
     /// Starts a client's operation on a file. With `via`, the client asks only that server.
     pub(super) fn request(
         &mut self,
-        client: ClientId,
+        by: Requester,
         via: Option<ServerId>,
         request: FileRequest,
     ) -> Result<Option<OperationId>, CommandError> {
         let via = via.map(|server| self.status(server).map(|_| Target::Server(server))).transpose()?;
         let operation = match request {
-            FileRequest::Write { file, content, placement } => self.write(client, via, &file, content, placement),
-            FileRequest::Read { file, from } => self.read(client, via, &file, from),
-            FileRequest::Delete { file } => self.delete(client, via, &file),
+            FileRequest::Write { file, content, placement } => self.write(by, via, &file, content, placement),
+            FileRequest::Read { file, from } => self.read(by, via, &file, from),
+            FileRequest::Delete { file } => self.delete(by, via, &file),
             FileRequest::Merge { file, add } => {
-                let merged = self.contexts.merged(client, self.find_file(&file)?, &add);
-                self.write(client, via, &file, Content::new(&merged), Placement::EveryServer)
+                let merged = self.contexts.merged(by.client, self.find_file(&file)?, &add);
+                self.write(by, via, &file, Content::new(&merged), Placement::EveryServer)
             }
         };
         operation.map(Some)
     }
 
+    /// Checks that the options suit the request, and the protocol of its file.
+    pub(super) fn check_options(&self, request: &FileRequest, options: OperationOptions) -> Result<(), CommandError> {
+        let (placement, usable) = match request {
+            FileRequest::Write { placement, .. } => (*placement, options.of_write()),
+            FileRequest::Read { .. } => (Placement::EveryServer, options.of_read()),
+            FileRequest::Delete { .. } | FileRequest::Merge { .. } => (Placement::EveryServer, options.of_write()),
+        };
+        if usable != options {
+            let reason = "a read can only have a read quorum, and a write can't have one";
+            return Err(CommandError::ImpossibleSetting(reason.to_owned()));
+        }
+        let known = self.catalogue.find(request.file()).and_then(|file| self.protocol_of(file));
+        let protocol = known.unwrap_or_else(|| self.settings.group_of_file(request.file(), placement).protocol);
+        let checked = protocol.check_options(&self.settings.policy, options, self.servers.count());
+        checked.map_err(CommandError::ImpossibleSetting)
+    }
+
     fn write(
         &mut self,
-        client: ClientId,
+        by: Requester,
         via: Option<Target>,
         name: &str,
         content: Content,
@@ -53,7 +71,7 @@ impl World {
         self.reserve_bytes(size_bytes)?;
         let file = known.unwrap_or_else(|| self.add_to_catalogue(name, placement));
         let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
-        Ok(self.start_change(client, file, Change::Put(content), target, true))
+        Ok(self.start_change(by, file, Change::Put(content), target, true))
     }
 
     /// Checks that there are enough servers for a new file's protocol.
@@ -94,7 +112,7 @@ impl World {
 
     fn read(
         &mut self,
-        client: ClientId,
+        by: Requester,
         via: Option<Target>,
         name: &str,
         from: ReadFrom,
@@ -110,15 +128,15 @@ impl World {
             }
         };
         let request = |_| Request::Read { file, any_server };
-        let operation = self.start_operation(client, OperationKind::Read, file, request, via.unwrap_or(target), None);
+        let operation = self.start_operation(by, OperationKind::Read, file, request, via.unwrap_or(target), None);
         self.operations.mark_commanded(operation);
         Ok(operation)
     }
 
-    fn delete(&mut self, client: ClientId, via: Option<Target>, name: &str) -> Result<OperationId, CommandError> {
+    fn delete(&mut self, by: Requester, via: Option<Target>, name: &str) -> Result<OperationId, CommandError> {
         let file = self.find_file(name)?;
         let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
-        Ok(self.start_change(client, file, Change::Delete, target, true))
+        Ok(self.start_change(by, file, Change::Delete, target, true))
     }
 
     pub(super) fn call(&mut self, client: ClientId, name: &str) -> Result<OperationId, CommandError> {
@@ -127,6 +145,6 @@ impl World {
             return Err(CommandError::NoSuchService(name.to_owned()));
         };
         let target = self.member(entry.group, ReadTarget::Primary);
-        Ok(self.start_operation(client, OperationKind::Call, file, |_| Request::Call, target, None))
+        Ok(self.start_operation(client.into(), OperationKind::Call, file, |_| Request::Call, target, None))
     }
 }

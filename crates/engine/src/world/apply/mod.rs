@@ -11,6 +11,7 @@ use thiserror::Error;
 use super::budget::CONTENTS_LIMIT_BYTES;
 use super::command::{Command, FileRequest};
 use super::engine::{CLIENT, World};
+use super::records::Requester;
 use super::server::Server;
 use super::view::ServerStatus;
 use crate::event::{EventKind, MAIN_GROUP};
@@ -174,13 +175,18 @@ impl World {
         self.log.set_cause(None);
         match command {
             Command::Write { file, content, placement } => {
-                self.request(client, None, FileRequest::Write { file, content, placement })
+                self.request(client.into(), None, FileRequest::Write { file, content, placement })
             }
-            Command::Read { file, from } => self.request(client, None, FileRequest::Read { file, from }),
-            Command::Delete { file } => self.request(client, None, FileRequest::Delete { file }),
+            Command::Read { file, from } => self.request(client.into(), None, FileRequest::Read { file, from }),
+            Command::Delete { file } => self.request(client.into(), None, FileRequest::Delete { file }),
             Command::ByClient { client, via, request } => {
                 self.clients.get(client).ok_or(CommandError::NoSuchClient(client))?;
-                self.request(client, via, request)
+                self.request(client.into(), via, request)
+            }
+            Command::WithOptions { client, via, request, options } => {
+                self.clients.get(client).ok_or(CommandError::NoSuchClient(client))?;
+                self.check_options(&request, options)?;
+                self.request(Requester { client, options }, via, request)
             }
             Command::Call { service } => self.call(client, &service).map(Some),
             command => self.operate(command).map(|()| None),
@@ -195,7 +201,8 @@ impl World {
             | Command::Read { .. }
             | Command::Delete { .. }
             | Command::Call { .. }
-            | Command::ByClient { .. } => Ok(()),
+            | Command::ByClient { .. }
+            | Command::WithOptions { .. } => Ok(()),
             Command::AddServer { zone } => self.add_server(zone),
             Command::RemoveServer { server } => self.remove_server(server),
             Command::Crash { server } => self.crash(server),

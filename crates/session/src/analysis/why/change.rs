@@ -171,6 +171,14 @@ impl RemedyChange {
     /// The equivalent command in the changed run; none if it should be dropped.
     pub(super) fn translate(self, command: Command, file: &str, scenario: &Scenario) -> Option<Command> {
         match (self, command) {
+            (_, Command::WithOptions { client, via, request, options }) => {
+                match self.translate(Command::ByClient { client, via, request }, file, scenario)? {
+                    Command::ByClient { client, via, request } => {
+                        Some(Command::WithOptions { client, via, request, options })
+                    }
+                    other => Some(other),
+                }
+            }
             (Self::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover)), Command::Promote { .. }) => None,
             (Self::ReadFromPrimary, Command::Read { file, .. }) => {
                 Some(Command::Read { file, from: ReadFrom::Primary })

@@ -46,6 +46,7 @@ pub(super) fn retarget(
         | Command::ForceTimeout { server }
         | Command::ForceConfiguration { server }
         | Command::ByClient { via: Some(server), .. }
+        | Command::WithOptions { via: Some(server), .. }
         | Command::Read { from: ReadFrom::Server(server), .. } => {
             if let NodeId::Server(other) = node(NodeId::Server(*server)) {
                 *server = other;
@@ -102,6 +103,7 @@ pub(super) fn mirror(command: Command, model: NodeId, added: NodeId, zones: Opti
         | Command::ForceConfiguration { .. }
         | Command::Read { .. }
         | Command::ByClient { .. }
+        | Command::WithOptions { .. }
         | Command::RemoveServer { .. } => {
             vec![command]
         }

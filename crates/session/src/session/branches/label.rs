@@ -20,6 +20,10 @@ pub fn label(command: &Command) -> String {
             };
             format!("{what}{} as {client}", via.map(|server| format!(" via {server}")).unwrap_or_default())
         }
+        Command::WithOptions { client, via, request, options } => {
+            let plain = label(&Command::ByClient { client: *client, via: *via, request: request.clone() });
+            format!("{plain} with {options}")
+        }
         Command::Crash { server } => format!("crash {server}"),
         Command::Kill { server } => format!("kill {server}"),
         Command::Restart { server } => format!("restart {server}"),

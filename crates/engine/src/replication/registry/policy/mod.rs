@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use self::recorded::Recorded;
 use crate::notation::{Table as _, Value};
 use crate::replication::{
-    ControlChange, ControlForm, ControlPolicy, ControlRemedy, Price, Protocol, Rule as _, SaferSetting as _, Settings,
+    ClientOptions, ControlChange, ControlForm, ControlPolicy, ControlRemedy, Price, Protocol, Rule as _,
+    SaferSetting as _, Settings,
 };
 use crate::sim::Span;
 
@@ -34,6 +35,9 @@ macro_rules! policies {
             pub control: ControlPolicy,
             /// The default protocol for replicated files.
             pub files: ProtocolKind,
+            /// The ack levels of the clients that have their own.
+            #[serde(default)]
+            pub clients: ClientOptions,
             $($(#[$on])* pub $field: <$name as Protocol>::Settings),+
         }
 
@@ -185,6 +189,7 @@ macro_rules! policies {
                 Self {
                     control: self.control.weaker(other.control),
                     files: self.files,
+                    clients: self.clients,
                     $($(#[$on])* $field: <<$name as Protocol>::Settings as Settings>::weaker(self.$field, other.$field)),+
                 }
             }
