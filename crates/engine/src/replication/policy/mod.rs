@@ -28,6 +28,7 @@ pub enum Failover {
 
 /// How the servers and the coordinator detect and handle failures, for every protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "each rule is a switch of its own")]
 pub struct ControlPolicy {
     /// Who names a new primary.
     pub failover: Failover,

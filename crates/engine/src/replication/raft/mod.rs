@@ -329,7 +329,7 @@ impl Protocol for Raft {
             OperatorRequest::TimeOut => self.on_election_timeout(now, out),
             OperatorRequest::TransferTo(server) => self.begin_transfer(server, out),
             OperatorRequest::ForceConfiguration { cluster_id, term } => {
-                self.force_configuration(now, cluster_id, term, out)
+                self.force_configuration(now, cluster_id, term, out);
             }
         }
     }
