@@ -19,7 +19,9 @@ pub use replicarium_engine::replication::{
     Wait, Waiting, WriteContext, WriteId, WriteOrder, chain, counted, erasure, in_group, intact_shards, log_disk,
     majority, mutation, of_group, offered, one_copy, primary_replica, quorum, raft, service, share_of_sum,
 };
-pub use replicarium_engine::replication::{CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, OperationOptions, QuorumSize};
+pub use replicarium_engine::replication::{
+    CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, OperationOptions, QuorumSize, SyncPolicy, UnsyncedIn,
+};
 // The names of earlier releases.
 pub use replicarium_engine::replication::{
     ConsensusMessage as CouncilMessage, HeartbeatHistory as Pulse, Packet as Message,

@@ -8,6 +8,7 @@
 //! checks what the product says about such runs. See docs/testing.md for the commands.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod ack_levels;
 mod claims;
 #[cfg(feature = "mutations")]
 mod directed;

@@ -11,13 +11,14 @@ use super::model::{Failure, failure};
 use super::pace::Pace;
 use super::run::Outcome;
 use super::trial::{Draw, Trial};
-use super::{leaderless, raft};
+use super::{ack_levels, leaderless, raft};
 
 /// When the remaining faults are healed, and how long the cluster then has to recover, at the default pace.
 const HEAL_AT_MS: u64 = 7_000;
 const RECOVERY_MS: u64 = 6_000;
 
-pub const ALL: [Scripted; 7] = [
+pub const ALL: [Scripted; 8] = [
+    ack_levels::MIXED,
     raft::ALL_FAULTS,
     raft::FORCED,
     leaderless::quorum::REPAIRS,

@@ -182,6 +182,7 @@ impl<'a> Known<'a> {
             }
             Command::RemoveServer { server } => in_field("remove_server", self.server(*server)),
             Command::Crash { server } => in_field("crash", self.server(*server)),
+            Command::CrashProcess { server } => in_field("crash_process", self.server(*server)),
             Command::Kill { server } => in_field("kill", self.server(*server)),
             Command::Restart { server } => in_field("restart", self.server(*server)),
             Command::Pause { server } => in_field("pause", self.server(*server)),

@@ -51,6 +51,8 @@ pub struct AtForm {
     call: Option<Short<CallForm>>,
     /// Crashes a server or a coordinator node, leaving its disk intact. A list crashes several.
     crash: Option<OneOrMore<Process>>,
+    /// Crashes only a server's process, so that its page cache survives.
+    crash_process: Option<OneOrMore<ServerName>>,
     /// Kills a server and destroys its disk.
     kill: Option<OneOrMore<ServerName>>,
     /// Starts a crashed server from its disk, or a killed one with an empty disk.
@@ -316,10 +318,11 @@ impl AtForm {
     }
 
     /// The fields that take a list of servers, each with its command.
-    fn on_servers(&self) -> [(Option<&OneOrMore<ServerName>>, OnServer); 6] {
+    fn on_servers(&self) -> [(Option<&OneOrMore<ServerName>>, OnServer); 7] {
         [
             (self.force_timeout.as_ref(), |server| Command::ForceTimeout { server }),
             (self.remove_server.as_ref(), |server| Command::RemoveServer { server }),
+            (self.crash_process.as_ref(), |server| Command::CrashProcess { server }),
             (self.kill.as_ref(), |server| Command::Kill { server }),
             (self.pause.as_ref(), |server| Command::Pause { server }),
             (self.resume.as_ref(), |server| Command::Resume { server }),

@@ -53,6 +53,7 @@ pub fn command_text(command: &Command) -> Option<String> {
             if options.is_empty() { plain } else { format!("{}, {options} }}", plain.strip_suffix(" }")?) }
         }
         Command::Crash { server } => on_server("crash", *server),
+        Command::CrashProcess { server } => on_server("crash_process", *server),
         Command::Kill { server } => on_server("kill", *server),
         Command::Restart { server } => on_server("restart", *server),
         Command::CutLink { first, second } => format!("cut = [{}, {}]", node(*first), node(*second)),

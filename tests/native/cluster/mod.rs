@@ -4,6 +4,7 @@ mod ack_levels;
 mod conditions;
 mod failover;
 mod line_ends;
+mod page_cache;
 mod power;
 mod timers;
 

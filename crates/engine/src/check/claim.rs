@@ -56,6 +56,8 @@ pub enum Claim {
     InTransit(Vec<ServerId>),
     /// The copies on these servers are corrupt, but each has the data intact in its log.
     InLog(Vec<ServerId>),
+    /// These servers have written the data, but not synced it.
+    Unsynced(Vec<ServerId>),
     /// The data survives the loss of any one disk.
     SurvivesOneLoss,
     /// A client can still read the data after any one server has stopped.
@@ -128,6 +130,7 @@ impl fmt::Display for Claim {
             | Self::InMemory(servers)
             | Self::InTransit(servers)
             | Self::InLog(servers)
+            | Self::Unsynced(servers)
             | Self::Copies { servers, .. }
             | Self::Readers(servers)
             | Self::WasOnDisks { servers, .. }

@@ -25,6 +25,11 @@ pub trait Oracle {
     /// A group's contract.
     fn contract(&self, group: GroupId) -> Contract;
 
+    /// A group's contract until a server loses writes that counted as on disk before they were synced.
+    fn contract_while_synced(&self, group: GroupId) -> Contract {
+        self.contract(group)
+    }
+
     /// The promises in a group's contract.
     fn promises(&self, group: GroupId) -> Promises {
         self.contract(group).promises

@@ -16,6 +16,7 @@ impl Event {
             | EventKind::UpdateAnswered { .. }
             | EventKind::UpdateApplied { .. }
             | EventKind::EntryOnDisk { .. }
+            | EventKind::DiskSynced { .. }
             | EventKind::Committed { .. } => Importance::Routine,
             EventKind::MessageLost { cargo, .. } => match cargo.kind {
                 MessageKind::Heartbeat | MessageKind::Election | MessageKind::Control => Importance::Routine,
@@ -27,6 +28,7 @@ impl Event {
             | EventKind::UpdateNotConfirmed { .. }
             | EventKind::CopyRotted { .. }
             | EventKind::Truncated { .. }
+            | EventKind::UnsyncedLost { .. }
             | EventKind::Fenced { .. } => Importance::Loss,
             EventKind::OperationDone { .. }
             | EventKind::OperationFound { .. }
@@ -40,6 +42,7 @@ impl Event {
             }
             EventKind::ServerCrashed { .. }
             | EventKind::ServerKilled { .. }
+            | EventKind::ProcessCrashed { .. }
             | EventKind::ServerPaused { .. }
             | EventKind::DiskWiped { .. }
             | EventKind::DiskChanged { .. }

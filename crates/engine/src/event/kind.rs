@@ -441,4 +441,16 @@ pub enum EventKind {
         server: ServerId,
         group: GroupId,
     },
+    /// `ServerCrashed` follows.
+    ProcessCrashed {
+        server: ServerId,
+    },
+    /// A sync that the policy had deferred.
+    DiskSynced {
+        server: ServerId,
+    },
+    /// Writes that counted as on disk are gone.
+    UnsyncedLost {
+        server: ServerId,
+    },
 }

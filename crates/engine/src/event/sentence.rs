@@ -45,6 +45,15 @@ texts! { names:
             let lost = if *unsynced { ", but its unsynced writes are lost" } else { "" };
             format!("{server} crashed. Its disk is intact{lost}.")
         };
+    EventKind::ProcessCrashed { server } =>
+        "process dies".to_owned(),
+        format!("The process on {server} died, but its machine keeps running.");
+    EventKind::DiskSynced { server } =>
+        "disk synced".to_owned(),
+        format!("{server} has synced its disk.");
+    EventKind::UnsyncedLost { server } =>
+        "unsynced writes lost".to_owned(),
+        format!("{server} lost everything that it had written since its last sync.");
     EventKind::ServerKilled { server } =>
         format!("{server} killed"),
         format!("{server} was killed. Its disk is lost, with everything on it.");

@@ -62,6 +62,8 @@ pub struct Disk {
 #[derive(Clone, Debug)]
 pub struct Volume<D: Durable> {
     durable: D,
+    /// What the device has, if records were cached since the last sync.
+    before_cache: Option<D>,
     unsynced: VecDeque<D::Record>,
     synced_count: u64,
 }
@@ -157,6 +159,28 @@ impl<D: Durable> Volume<D> {
         }
     }
 
+    /// Like [`Self::sync_one`], but a power cut undoes the record until the cache is flushed.
+    pub(crate) fn cache_one(&mut self) {
+        self.before_cache.get_or_insert_with(|| self.durable.clone());
+        self.sync_one();
+    }
+
+    /// Ends the caching of records. They are kept if they were flushed, and undone otherwise.
+    pub(crate) fn empty_cache(&mut self, is_flushed: bool) {
+        if let Some(before) = self.before_cache.take().filter(|_| !is_flushed) {
+            self.durable = before;
+        }
+    }
+
+    /// The state without the cached records, if there are any.
+    pub(crate) fn before_cache(&self) -> Option<&D> {
+        self.before_cache.as_ref()
+    }
+
+    pub(crate) fn before_cache_mut(&mut self) -> Option<&mut D> {
+        self.before_cache.as_mut()
+    }
+
     /// How many records were synced since the server started.
     #[must_use]
     pub fn synced_count(&self) -> u64 {
@@ -173,11 +197,12 @@ impl<D: Durable> Volume<D> {
     pub fn wipe(&mut self) {
         self.crash();
         self.durable = D::default();
+        self.before_cache = None;
     }
 }
 
 impl<D: Durable> Default for Volume<D> {
     fn default() -> Self {
-        Self { durable: D::default(), unsynced: VecDeque::new(), synced_count: 0 }
+        Self { durable: D::default(), before_cache: None, unsynced: VecDeque::new(), synced_count: 0 }
     }
 }

@@ -96,7 +96,7 @@ pub enum Command {
         /// The name of the file.
         file: String,
     },
-    /// The server stops at once; its disk is kept.
+    /// The server loses its power. Its disk is kept, except what was not synced.
     Crash {
         /// The server.
         server: ServerId,
@@ -290,6 +290,11 @@ pub enum Command {
         /// The options. Those that are not set are the client's.
         options: OperationOptions,
     },
+    /// The server's process dies, but its machine keeps running, so the page cache survives.
+    CrashProcess {
+        /// The server.
+        server: ServerId,
+    },
 }
 
 impl Command {
@@ -324,6 +329,7 @@ impl Command {
     pub fn is_fault(&self) -> bool {
         match self {
             Self::Crash { .. }
+            | Self::CrashProcess { .. }
             | Self::Kill { .. }
             | Self::CutLink { .. }
             | Self::Pause { .. }

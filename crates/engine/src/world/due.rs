@@ -33,6 +33,17 @@ pub(super) enum Due {
         incarnation: Incarnation,
         cause: Option<EventId>,
     },
+    /// Records count as on disk without a sync.
+    Written {
+        server: ServerId,
+        incarnation: Incarnation,
+        cause: Option<EventId>,
+    },
+    Flush {
+        server: ServerId,
+        generation: u64,
+        has_begun: bool,
+    },
     CoordinatorTimer {
         node: CoordinatorId,
         start: u32,

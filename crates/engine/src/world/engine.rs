@@ -190,6 +190,9 @@ impl World {
                 let name = description(file)?.quorums().map(|_| self.file_name(*file))?;
                 format!("The request from {client} for {name} failed: it did not get a quorum, so it had no effect.")
             }
+            EventKind::UpdateOnDisk { server, file, version, .. } if self.settings.policy.control.defers_syncs() => {
+                format!("{server} has written {} {version}, but has not synced it.", self.file_name(*file))
+            }
             EventKind::UpdateOnDisk { server, file, version, .. } => {
                 format!("{server} has its shard of {} {version} on disk.", name(file)?)
             }
@@ -263,6 +266,8 @@ impl World {
             Due::Timer { server, incarnation, group, timer } => self.on_timer(server, incarnation, group, timer),
             Due::PolicyChanged { server, incarnation, group } => self.on_policy_changed(server, incarnation, group),
             Due::Synced { server, incarnation, cause } => self.on_synced(server, incarnation, cause),
+            Due::Written { server, incarnation, cause } => self.on_written(server, incarnation, cause),
+            Due::Flush { server, generation, has_begun } => self.on_flush(server, generation, has_begun),
             Due::CoordinatorTimer { node, start } => {
                 if self.coordinators.runs_since(node, start) {
                     self.with_coordinator(node, Coordinator::on_timer);

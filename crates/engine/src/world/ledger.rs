@@ -114,6 +114,9 @@ impl World {
         lost: &[LostWrite],
     ) -> Assessment {
         let assessment = self.assess_servers(file, instances, paths, under_way, lost);
+        let (verdict, reason) =
+            self.with_unsynced(file, self.group_of_row(file), assessment.verdict, assessment.reason);
+        let assessment = Assessment { verdict, reason, ..assessment };
         let is_gone = assessment.reason.claims().any(|claim| *claim == Claim::Gone);
         let receivers = if is_gone {
             self.in_transit(file, self.group_of_row(file), self.history.frontier(file))

@@ -40,6 +40,7 @@ mod losses;
 mod notes;
 mod operations;
 mod oracle;
+mod page_cache;
 mod picture;
 mod quorum_ledger;
 mod quorums;

@@ -33,6 +33,11 @@ impl Oracle for World {
         protocol.map_or(Contract::NONE, |protocol| protocol.contract(&self.settings.policy))
     }
 
+    fn contract_while_synced(&self, group: GroupId) -> Contract {
+        let protocol = self.catalogue.protocol(group);
+        protocol.map_or(Contract::NONE, |protocol| protocol.contract_while_synced(&self.settings.policy))
+    }
+
     fn description(&self, group: GroupId) -> Description {
         World::description(self, group)
     }

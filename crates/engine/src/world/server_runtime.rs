@@ -143,7 +143,9 @@ impl World {
     pub(super) fn begin_sync(&mut self, id: ServerId) {
         let (now, cause) = (self.now, self.log.cause());
         let Some(server) = self.servers.get_mut(id) else { return };
-        if let Some(span) = server.begin_sync() {
+        if self.settings.policy.control.defers_syncs() {
+            self.queue.push(now, Due::Written { server: id, incarnation: server.incarnation(), cause });
+        } else if let Some(span) = server.begin_sync() {
             let incarnation = server.incarnation();
             self.queue.push(now + span, Due::Synced { server: id, incarnation, cause });
         }

@@ -116,6 +116,7 @@ impl Session {
         observer.on_taken();
         observer.start_measuring(&world);
         let start = world.now();
+        world.flush_caches();
         world.begin_workloads();
         let mut plan: Vec<TimedCommand> = scenario.plan.clone();
         if let Some(chaos) = &scenario.chaos {

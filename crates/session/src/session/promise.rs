@@ -23,7 +23,7 @@ impl Session {
     #[must_use]
     pub fn consistency_promise(&self, file: &str) -> ConsistencyPromise {
         let exception = match self.world.group_named(file) {
-            Some(group) => self.exception(file, group, &self.world.contract(group)),
+            Some(group) => self.exception(file, group, &self.world.contract_while_synced(group)),
             None => None,
         };
         let sentence = match exception {
@@ -77,6 +77,7 @@ impl Session {
             return Some("across a failover");
         }
         let after_fault = incidents.find_map(|event| match &event.kind {
+            EventKind::UnsyncedLost { .. } => Some("after a server has lost unsynced writes"),
             EventKind::PolicyChanged { .. } => Some("across a change of the policy"),
             EventKind::InSyncChanged { group: of, .. } if *of == group && promises.reads == ReadsForward::FromTail => {
                 Some("while the chain changes")

@@ -86,6 +86,9 @@ impl Checker {
         let Some(log) = world.consensus_log(server, group) else { return };
         let Some(state) = world.consensus_state(server, group) else { return };
         let checks = self.group(world, group);
+        if checks.has_lost_cache {
+            return;
+        }
         // A leader has its forced configuration on disk, so a crash can no longer undo it.
         if checks.is_forced && matches!(event.kind, EventKind::UpdateLogged { .. }) && !world.is_split(group) {
             checks.on_single_cluster(event.id, log.cluster_id());
@@ -254,6 +257,12 @@ impl Checker {
                 }
             }
             EventKind::ServerCrashed { server, .. } => self.on_crash(world, id, *server),
+            EventKind::UnsyncedLost { server } => {
+                Arc::make_mut(&mut self.data_losses).disks.insert(*server, id);
+                for (group, state) in &mut self.groups {
+                    Arc::make_mut(state).on_cache_lost(id, *server, world.contract(*group));
+                }
+            }
             EventKind::ServerRestarted { server, .. } => {
                 for group in self.groups_of(*server) {
                     self.check_kept_of(world, event, group);
@@ -281,7 +290,9 @@ impl Checker {
         let last_read = self.last_read;
         for (group, state) in &mut self.groups {
             let state = Arc::make_mut(state);
-            state.on_policy_changed(world, event.id, world.contract(*group), changes, last_read);
+            let contract =
+                if state.has_lost_cache { world.contract(*group) } else { world.contract_while_synced(*group) };
+            state.on_policy_changed(world, event.id, contract, changes, last_read);
             state.durability.recount_lost(|file| world.overwritten_by_loss(file));
         }
     }
@@ -484,7 +495,8 @@ impl Checker {
         if let Some(sentence) = unasked {
             self.report(world, group, Invariant::PromotedForACause, event, sentence);
         }
-        if known != server {
+        // A server that has lost its vote may vote twice.
+        if known != server && !self.group(world, group).has_lost_cache {
             let sentence = format!("{known} and {server} are both primary of {group} in epoch {epoch}");
             self.report(world, group, Invariant::OnePrimaryPerEpoch, event, sentence);
         }

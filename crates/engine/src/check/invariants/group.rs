@@ -33,6 +33,8 @@ pub(super) struct GroupChecks {
     strays: BTreeSet<ServerId>,
     /// The former strays that have rejoined, each with the last read that had started by then.
     returned: BTreeMap<ServerId, Option<OperationId>>,
+    /// Whether a server has lost writes that counted as on disk.
+    pub has_lost_cache: bool,
     /// Whether reads have lost all guarantees.
     pub reads_are_void: bool,
     /// The primaries that have fallen back to asynchronous replication.
@@ -45,7 +47,7 @@ pub(super) struct GroupChecks {
 
 impl GroupChecks {
     pub fn new(world: &impl Oracle, group: GroupId) -> Self {
-        let contract = world.contract(group);
+        let contract = world.contract_while_synced(group);
         Self {
             contract,
             primaries: BTreeMap::new(),
@@ -59,6 +61,7 @@ impl GroupChecks {
             strays: BTreeSet::new(),
             returned: BTreeMap::new(),
             reads_are_void: false,
+            has_lost_cache: false,
             without_acks: BTreeSet::new(),
             policy_changed_at: None,
             served_unchecked: None,
@@ -163,6 +166,16 @@ impl GroupChecks {
         self.durability.void_all(event);
         self.primaries.retain(|(of, _), _| *of == cluster);
         self.latest_epoch = self.primaries.keys().next_back().map(|(_, epoch)| *epoch).unwrap_or_default();
+    }
+
+    /// A server has lost writes that counted as on disk. No protocol notices that, so its guarantees end.
+    pub fn on_cache_lost(&mut self, event: EventId, server: ServerId, contract: Contract) {
+        (self.contract, self.has_lost_cache) = (contract, true);
+        self.durability.on_policy_changed(event, self.latest_epoch, contract.promises.keeps);
+        self.void_reads();
+        if let Some(log) = self.logs.get_mut(&server) {
+            log.on_full_copy();
+        }
     }
 
     /// Versions that earlier reads returned may be lost with the disk.

@@ -3,6 +3,7 @@
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, MapAccess};
 
+use super::storage::{SyncForm, UnsyncedInWord};
 use super::{ControlPolicy, DEFAULT_TIMEOUT, Failover};
 use crate::notation::{
     AtLeastOne, Delay, Hundredths, Lifetime, Period, PeriodOrNever, Table, Value, alone, exact, table, words,
@@ -132,6 +133,12 @@ table!(ControlPolicy {
     /// A safety rule of Raft: a leader commits an entry of its own term before it changes the membership. Defaults to
     /// true. Other protocols ignore it.
     commit_before_change: bool,
+    /// When servers sync their disks: "always" (the default), at an interval such as "1 s", or "never". Unless it is
+    /// "always", a write counts as on disk at once, and a power cut before the sync loses it.
+    sync: SyncForm,
+    /// Where writes wait until they are synced: in the "page cache" (the default), which survives a crash of the
+    /// process, or in the "process".
+    unsynced_in: UnsyncedInWord,
     /// For Raft: a leader steps down once its disk has synced nothing for this long, and starts no election until the
     /// disk works again. Defaults to "never". Other protocols ignore it.
     disk_timeout: PeriodOrNever,

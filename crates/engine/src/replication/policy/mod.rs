@@ -3,12 +3,14 @@
 mod change;
 mod form;
 mod remedy;
+mod storage;
 
 use serde::{Deserialize, Serialize};
 
 pub use change::ControlChange;
 pub use form::ControlForm;
 pub use remedy::ControlRemedy;
+pub use storage::{SyncPolicy, UnsyncedIn};
 
 use super::Detector;
 use super::timing::DEFAULT_UNIT;
@@ -55,6 +57,12 @@ pub struct ControlPolicy {
     /// to groups that elect their own leader.
     #[serde(default = "on")]
     pub commit_before_change: bool,
+    /// When servers sync their disks.
+    #[serde(default)]
+    pub sync: SyncPolicy,
+    /// Where writes wait until they are synced.
+    #[serde(default)]
+    pub unsynced_in: UnsyncedIn,
     /// How long a write may wait for the disk before an elected leader steps down. With `None` it remains the leader.
     #[serde(default)]
     pub disk_timeout: Option<Span>,
@@ -83,6 +91,8 @@ impl Default for ControlPolicy {
             repairs_at_once: 2,
             unclean_election: false,
             commit_before_change: true,
+            sync: SyncPolicy::Always,
+            unsynced_in: UnsyncedIn::PageCache,
             disk_timeout: None,
             blocking_read_repair: false,
             hint_lifetime: None,
@@ -91,6 +101,12 @@ impl Default for ControlPolicy {
 }
 
 impl ControlPolicy {
+    /// Whether a write counts as on disk before it is synced.
+    #[must_use]
+    pub fn defers_syncs(&self) -> bool {
+        self.sync != SyncPolicy::Always
+    }
+
     /// The failover mode, for display.
     #[must_use]
     pub const fn failover_in_words(&self) -> &'static str {
@@ -119,7 +135,12 @@ impl ControlPolicy {
         let checksums = (!self.checksums).then(|| ("Checksums", "not checked".to_owned()));
         let scrub = self.scrub_every.map(|every| ("Scrub", format!("one copy every {} ms", milliseconds(every))));
         let unclean = self.unclean_election.then(|| ("Unclean election", "allowed".to_owned()));
-        [lease, checksums, scrub, unclean].into_iter().flatten().collect()
+        let sync = match self.sync {
+            SyncPolicy::Always => None,
+            SyncPolicy::Every(every) => Some(("Disk syncs", format!("every {} ms", milliseconds(every)))),
+            SyncPolicy::Never => Some(("Disk syncs", "never".to_owned())),
+        };
+        [sync, lease, checksums, scrub, unclean].into_iter().flatten().collect()
     }
     /// Combines the two, taking the weaker value of each setting.
     #[must_use]

@@ -1,6 +1,6 @@
 //! Changes to failure handling that may save a file.
 
-use super::{ControlPolicy, Failover};
+use super::{ControlPolicy, Failover, SyncPolicy};
 use crate::replication::Timing;
 use crate::replication::settings::{Price, SaferSetting};
 use crate::sim::Span;
@@ -25,6 +25,8 @@ pub enum ControlRemedy {
     CleanElection,
     /// A leader commits an entry of its own term before it changes the membership.
     CommitBeforeChange,
+    /// Servers sync each write before they count it as on disk.
+    SyncAlways,
 }
 
 impl ControlPolicy {
@@ -39,6 +41,7 @@ impl ControlPolicy {
             (self.read_lease.is_none(), ControlRemedy::ReadLease),
             (self.unclean_election, ControlRemedy::CleanElection),
             (!self.commit_before_change, ControlRemedy::CommitBeforeChange),
+            (self.defers_syncs(), ControlRemedy::SyncAlways),
         ];
         offers.into_iter().filter(|(is_useful, _)| *is_useful).map(|(_, remedy)| remedy).collect()
     }
@@ -47,6 +50,7 @@ impl ControlPolicy {
 impl SaferSetting<ControlPolicy> for ControlRemedy {
     fn apply(self, policy: &mut ControlPolicy) {
         match self {
+            Self::SyncAlways => policy.sync = SyncPolicy::Always,
             Self::Checksums => policy.checksums = true,
             Self::AutomaticFailover => policy.failover = Failover::Automatic,
             Self::Scrub => policy.scrub_every = Some(SCRUB_EVERY),
@@ -60,6 +64,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
 
     fn name(self) -> &'static str {
         match self {
+            Self::SyncAlways => "sync",
             Self::Checksums => "checksums",
             Self::AutomaticFailover => "failover",
             Self::Scrub => "scrub_every",
@@ -71,6 +76,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
 
     fn price(self) -> Price {
         match self {
+            Self::SyncAlways => Price::Waiting,
             Self::Checksums | Self::CommitBeforeChange => Price::NextToNothing,
             Self::AutomaticFailover | Self::Scrub => Price::Trust,
             Self::ReadLease | Self::CleanElection => Price::Refusals,
@@ -79,6 +85,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
 
     fn cost(self) -> &'static str {
         match self {
+            Self::SyncAlways => "a wait for the disk in each write",
             Self::Checksums => "a checksum calculation for each read",
             Self::AutomaticFailover => "an unnecessary failover whenever the failure detector is wrong",
             Self::Scrub => "background reads",
@@ -90,6 +97,7 @@ impl SaferSetting<ControlPolicy> for ControlRemedy {
 
     fn describe(self) -> String {
         match self {
+            Self::SyncAlways => "sync each write to disk".to_owned(),
             Self::Checksums => "verify the checksum on each read".to_owned(),
             Self::AutomaticFailover => "turn on automatic failover".to_owned(),
             Self::Scrub => format!("scrub one copy every {} ms", SCRUB_EVERY.as_micros() / 1_000),

@@ -94,6 +94,21 @@ impl Instance {
         with_member!(self, member => member.sync_one());
     }
 
+    /// The oldest record that was not synced counts as on disk, but a power cut can still undo it.
+    pub(crate) fn cache_one(&mut self) {
+        with_member!(self, member => member.cache_one());
+    }
+
+    /// The cached records are flushed to the device, or else undone.
+    pub(crate) fn empty_cache(&mut self, is_flushed: bool) {
+        with_member!(self, member => member.empty_cache(is_flushed));
+    }
+
+    /// What a power cut would leave of a file, if any records are cached.
+    pub(crate) fn held_before_cache(&self, file: FileId) -> Option<Held<'_>> {
+        with_member!(self, member => member.held_before_cache(file))
+    }
+
     /// Whether something was written that a crash would lose.
     #[must_use]
     pub fn has_unsynced(&self) -> bool {

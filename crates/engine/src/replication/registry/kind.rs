@@ -8,8 +8,8 @@ use super::{Policy, PolicyChange, ProtocolKind};
 use crate::notation::{Table as _, Value};
 use crate::replication::offered::Offered;
 use crate::replication::{
-    Contract, DecidedBy, Description, GroupPlacement, OperationOptions, Promises, Protocol, Redundancy, Settings as _,
-    WriteOrder,
+    Contract, DecidedBy, Description, GroupPlacement, Keeps, OperationOptions, Promises, Protocol, Redundancy,
+    Settings as _, WriteOrder,
 };
 use crate::sim::Span;
 
@@ -99,6 +99,17 @@ macro_rules! kinds {
             /// What the protocol promises under a policy.
             #[must_use]
             pub fn promises(self, policy: &Policy) -> Promises {
+                let promises = self.promises_while_synced(policy);
+                if policy.control.defers_syncs() { Promises { keeps: Keeps::Nothing, ..promises } } else { promises }
+            }
+
+            /// The contract that holds until a server loses writes that counted as on disk before they were synced.
+            #[must_use]
+            pub fn contract_while_synced(self, policy: &Policy) -> Contract {
+                Contract { promises: self.promises_while_synced(policy), ..self.contract(policy) }
+            }
+
+            fn promises_while_synced(self, policy: &Policy) -> Promises {
                 match self {
                     $($(#[$on])* Self::$name(_) => $name::promises(&policy.control, &policy.$field)),+
                 }
@@ -333,11 +344,16 @@ impl Policy {
     /// The contract of replicated files as sentences, with the clients that it doesn't cover.
     #[must_use]
     pub fn promise_sentences(&self) -> Vec<String> {
-        let contract = self.files.contract(self);
+        let contract = self.files.contract_while_synced(self);
+        let unsynced = self.control.defers_syncs().then(|| {
+            "Writes are acknowledged before they are synced, so a crash can lose them. The following holds only until \
+             a server loses unsynced writes."
+                .to_owned()
+        });
         let weaker = self.clients.iter().filter(|(_, options)| options.weakens(&contract));
         let exceptions =
             weaker.map(|(client, options)| format!("These promises don't cover {client}, which uses {options}."));
-        contract.sentences().into_iter().chain(exceptions).collect()
+        unsynced.into_iter().chain(contract.sentences()).chain(exceptions).collect()
     }
 
     /// What is promised for replicated files.

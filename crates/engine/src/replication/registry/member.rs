@@ -117,6 +117,18 @@ impl<P: Registered> Member<P> {
         self.volume.sync_one();
     }
 
+    pub(super) fn cache_one(&mut self) {
+        self.volume.cache_one();
+    }
+
+    pub(super) fn empty_cache(&mut self, is_flushed: bool) {
+        self.volume.empty_cache(is_flushed);
+    }
+
+    pub(super) fn held_before_cache(&self, file: FileId) -> Option<Held<'_>> {
+        Some(self.volume.before_cache()?.held(file))
+    }
+
     pub fn has_unsynced(&self) -> bool {
         self.volume.has_unsynced()
     }
@@ -128,6 +140,9 @@ impl<P: Registered> Member<P> {
 
     pub fn rot(&mut self, file: FileId, bit: u64) -> bool {
         let happened = self.volume.durable_mut().rot(file, bit);
+        if let Some(device) = self.volume.before_cache_mut() {
+            device.rot(file, bit);
+        }
         if let Some(state) = self.state.as_mut().filter(|_| happened) {
             state.on_rot(file, bit);
         }

@@ -2,18 +2,37 @@
 
 use super::{CLOCK_OFFSET_LIMIT_US, CommandError, check_slow_factor};
 use crate::event::{EventKind, MAIN_GROUP};
-use crate::replication::Coordinator;
+use crate::replication::{Coordinator, UnsyncedIn};
 use crate::sim::{Clock, CoordinatorId, DRIFT_LIMIT_PPM, DiskCondition, NodeId, ServerId, ZoneId};
 use crate::world::engine::World;
 use crate::world::view::ServerStatus;
 
 impl World {
     pub(super) fn crash(&mut self, id: ServerId) -> Result<(), CommandError> {
-        if !matches!(self.status(id)?, ServerStatus::Up | ServerStatus::Paused) {
+        let server = self.server_mut(id)?;
+        // After a crash of its process, a machine can still lose its page cache.
+        let (was_running, had_cache) = (server.receives(), server.empty_cache(false));
+        if was_running {
+            let unsynced = server.crash();
+            self.emit_as_cause(EventKind::ServerCrashed { server: id, unsynced: unsynced || had_cache });
+        }
+        if had_cache {
+            self.emit(EventKind::UnsyncedLost { server: id });
+        }
+        if was_running || had_cache { Ok(()) } else { Err(CommandError::AlreadyDown(id)) }
+    }
+
+    pub(super) fn crash_process(&mut self, id: ServerId) -> Result<(), CommandError> {
+        if !self.server_mut(id)?.receives() {
             return Err(CommandError::AlreadyDown(id));
         }
-        let unsynced = self.server_mut(id)?.crash();
-        self.emit_as_cause(EventKind::ServerCrashed { server: id, unsynced });
+        self.emit_as_cause(EventKind::ProcessCrashed { server: id });
+        if self.settings.policy.control.unsynced_in == UnsyncedIn::Process {
+            return self.crash(id);
+        }
+        self.keep_written(id);
+        self.server_mut(id)?.crash();
+        self.emit_as_cause(EventKind::ServerCrashed { server: id, unsynced: false });
         Ok(())
     }
 
@@ -134,7 +153,9 @@ impl World {
     }
 
     pub(super) fn zone_outage(&mut self, zone: ZoneId) -> Result<(), CommandError> {
-        let servers = self.servers_of(zone, |status| matches!(status, ServerStatus::Up | ServerStatus::Paused));
+        let in_zone = self.servers.iter().filter(|(_, server)| server.zone() == zone);
+        let powered = in_zone.filter(|(_, server)| server.receives() || server.dirty_cache().is_some());
+        let servers: Vec<ServerId> = powered.map(|(id, _)| id).collect();
         if servers.is_empty() {
             return Err(CommandError::ZoneIsDown(zone));
         }

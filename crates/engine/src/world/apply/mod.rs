@@ -206,6 +206,7 @@ impl World {
             Command::AddServer { zone } => self.add_server(zone),
             Command::RemoveServer { server } => self.remove_server(server),
             Command::Crash { server } => self.crash(server),
+            Command::CrashProcess { server } => self.crash_process(server),
             Command::Kill { server } => self.kill(server),
             Command::Restart { server } => self.restart(server),
             Command::Pause { server } => self.pause(server),

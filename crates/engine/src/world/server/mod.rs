@@ -1,5 +1,6 @@
 //! A server: its status, its disk, its clock, and the protocols that it runs, one for each group.
 
+mod cache;
 mod disk_space;
 
 use core::ops::Bound;
@@ -18,6 +19,7 @@ pub(super) struct Server {
     incarnation: Incarnation,
     pub clock: Clock,
     disk: Disk,
+    cache: cache::Cache,
     capacity_bytes: Option<u64>,
     /// The groups of the records that were written and not yet synced, oldest first.
     unsynced: VecDeque<GroupId>,
@@ -39,6 +41,7 @@ impl Server {
             incarnation: Incarnation { disk: 1, start: 0 },
             clock: Clock::default(),
             disk: Disk::new(settings.sync_time, settings.bandwidth_bytes_per_second, stream),
+            cache: cache::Cache::default(),
             capacity_bytes: settings.capacity_bytes,
             unsynced: VecDeque::new(),
             instances: BTreeMap::new(),
@@ -104,6 +107,7 @@ impl Server {
     /// Clears its memory and gives it an empty disk.
     pub fn wipe(&mut self) {
         self.lose_memory();
+        self.empty_cache(false);
         self.instances.clear();
         self.incarnation.disk += 1;
     }

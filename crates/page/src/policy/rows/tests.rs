@@ -28,6 +28,8 @@ const WITHOUT: &[(&str, &str)] = &[
     ("clients[#].ack_when", "an exception to the protocol's setting, which has a control"),
     ("clients[#].write_quorum", "an exception to the protocol's setting, which has a control"),
     ("clients[#].read_quorum", "an exception to the protocol's setting, which has a control"),
+    ("policy.sync", "only scenario files set it"),
+    ("policy.unsynced_in", "only scenario files set it"),
     ("chaos.from", "the panel beside the stage lets chaos loose and stops it"),
     ("chaos.until", "the panel beside the stage lets chaos loose and stops it"),
     ("chaos.seed", "the page has a field for the run's own seed"),

@@ -139,12 +139,13 @@ impl Rehearsal {
     }
 
     fn observe(&mut self, event: &Event) {
+        let is_synced = !self.world.policy().defers_syncs();
         for write in &mut self.writes {
             match event.kind {
                 EventKind::UpdateAnswered { server, operation, .. } if operation == write.operation => {
                     write.ack.get_or_insert((event.at, server));
                 }
-                EventKind::UpdateOnDisk { server, operation, .. } if operation == write.operation => {
+                EventKind::UpdateOnDisk { server, operation, .. } if operation == write.operation && is_synced => {
                     if write.missing_on == [server] {
                         write.stored_at = Some(event.at);
                     }

@@ -219,7 +219,9 @@ pub(super) fn repair_of(command: &Command) -> Option<Command> {
         return None;
     }
     Some(match *command {
-        Command::Crash { server } | Command::Kill { server } => Command::Restart { server },
+        Command::Crash { server } | Command::CrashProcess { server } | Command::Kill { server } => {
+            Command::Restart { server }
+        }
         Command::Pause { server } => Command::Resume { server },
         Command::SetDisk { server, .. } => Command::SetDisk { server, condition: DiskCondition::default() },
         Command::SkewClock { server, .. } => Command::SkewClock { server, offset_us: 0, drift_ppm: 0 },

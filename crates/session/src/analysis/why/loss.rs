@@ -166,7 +166,10 @@ impl Cause {
         match event {
             EventKind::ServerKilled { .. } | EventKind::DiskWiped { .. } => Self::Disk,
             EventKind::ServerRemoved { .. } => Self::Removal,
-            EventKind::ServerCrashed { .. } | EventKind::ZoneFailed { .. } => Self::Crash,
+            EventKind::ServerCrashed { .. }
+            | EventKind::ZoneFailed { .. }
+            | EventKind::ProcessCrashed { .. }
+            | EventKind::UnsyncedLost { .. } => Self::Crash,
             EventKind::CopyRotted { .. } => Self::Rot,
             EventKind::FullCopyTaken { .. } => Self::FullCopy,
             EventKind::Protocol { fact, .. } if fact.forgets_deletion() => Self::Expiry,

@@ -33,6 +33,7 @@ pub(super) fn retarget(
     let mut command = command.clone();
     match &mut command {
         Command::Crash { server }
+        | Command::CrashProcess { server }
         | Command::Kill { server }
         | Command::Restart { server }
         | Command::Pause { server }

@@ -47,6 +47,10 @@ pub(super) struct Trace {
     pub replaced: Option<EventId>,
     /// The servers that had it when the ack was sent.
     pub at_answer: BTreeMap<ServerId, Medium>,
+    /// Whether an update that is reported as on disk is only in memory until the next sync.
+    defers_syncs: bool,
+    /// The holders that have written it without a sync.
+    unsynced: Vec<ServerId>,
     pub answered: Option<EventId>,
     /// The server that sent the ack.
     pub answering: Option<ServerId>,
@@ -95,6 +99,8 @@ impl Trace {
             promoted: None,
             replaced: None,
             at_answer: BTreeMap::new(),
+            defers_syncs: session.settings().policy.control.defers_syncs(),
+            unsynced: Vec::new(),
             answered: None,
             answering: None,
             done: None,
@@ -171,6 +177,10 @@ impl Trace {
             EventKind::ServerCrashed { server, .. } if self.holders.get(server) == Some(&Medium::Memory) => {
                 self.lose(*server, root(events, event));
             }
+            EventKind::DiskSynced { server } => self.unsynced.retain(|other| other != server),
+            EventKind::UnsyncedLost { server } if self.unsynced.contains(server) => {
+                self.lose(*server, root(events, event))
+            }
             EventKind::CopyRotted { server, file, version } if *file == self.file && *version >= self.version => {
                 self.lose(*server, event.id);
             }
@@ -193,6 +203,9 @@ impl Trace {
             {
                 (self.answered, self.answering) = (Some(event.id), Some(*server));
                 self.at_answer = self.holders.clone();
+                for (_, medium) in self.at_answer.iter_mut().filter(|(server, _)| self.unsynced.contains(server)) {
+                    *medium = Medium::Memory;
+                }
             }
             EventKind::OperationDone { operation, kind, .. } if *operation == self.operation => {
                 self.done = Some(event.id);
@@ -239,6 +252,9 @@ impl Trace {
     }
 
     fn gain(&mut self, server: ServerId, held: Medium) {
+        if self.defers_syncs && held == Medium::Disk && self.holders.get(&server) != Some(&Medium::Disk) {
+            self.unsynced.push(server);
+        }
         self.taken.remove(&server);
         let known = self.holders.entry(server).or_insert(held);
         *known = (*known).max(held);

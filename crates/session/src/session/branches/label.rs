@@ -25,6 +25,7 @@ pub fn label(command: &Command) -> String {
             format!("{plain} with {options}")
         }
         Command::Crash { server } => format!("crash {server}"),
+        Command::CrashProcess { server } => format!("crash the process on {server}"),
         Command::Kill { server } => format!("kill {server}"),
         Command::Restart { server } => format!("restart {server}"),
         Command::CutLink { first, second } => format!("cut the link between {first} and {second}"),

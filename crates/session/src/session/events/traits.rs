@@ -120,6 +120,7 @@ table! {
     Kind::Truncated { server, .. }
     | Kind::FullCopySent { server, .. }
     | Kind::FullCopyTaken { server, .. }
+    | Kind::DiskSynced { server }
     | Kind::GroupDropped { server, .. } => incident(Data, at(*server)), [];
     Kind::Trimmed { .. } => incident(Data, Coordinator), [];
 
@@ -129,6 +130,8 @@ table! {
     | Kind::ServerRemoved { server }
     | Kind::ServerCrashed { server, .. }
     | Kind::ServerKilled { server }
+    | Kind::ProcessCrashed { server }
+    | Kind::UnsyncedLost { server }
     | Kind::ServerRestarted { server, .. }
     | Kind::ServerPaused { server }
     | Kind::ServerResumed { server }

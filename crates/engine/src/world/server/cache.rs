@@ -1,0 +1,53 @@
+//! The writes that count as on disk although they are not synced yet.
+
+use super::Server;
+use crate::sim::GroupId;
+
+/// Whether a server has such writes.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Cache {
+    is_dirty: bool,
+    /// How often it was emptied. A flush that was planned before that is void.
+    generation: u64,
+}
+
+impl Server {
+    /// The generation of its cache, if there are writes in it.
+    pub fn dirty_cache(&self) -> Option<u64> {
+        self.cache.is_dirty.then_some(self.cache.generation)
+    }
+
+    /// Applies all records that were written, without a sync. Returns their groups.
+    pub fn apply_written(&mut self, is_cached: bool) -> Vec<GroupId> {
+        let mut groups: Vec<GroupId> = self.unsynced.drain(..).collect();
+        for group in &groups {
+            match self.instances.get_mut(group) {
+                Some(instance) if is_cached => instance.cache_one(),
+                Some(instance) => instance.sync_one(),
+                None => {}
+            }
+        }
+        self.cache.is_dirty |= is_cached && !groups.is_empty();
+        groups.sort_unstable();
+        groups.dedup();
+        groups
+    }
+
+    /// The cached writes are flushed to the device, or else lost. Returns whether there were any.
+    pub fn empty_cache(&mut self, is_flushed: bool) -> bool {
+        if !self.cache.is_dirty {
+            return false;
+        }
+        self.cache = Cache { is_dirty: false, generation: self.cache.generation + 1 };
+        self.disk.crash();
+        for instance in self.instances.values_mut() {
+            instance.empty_cache(is_flushed);
+        }
+        true
+    }
+
+    /// Makes sure that the next sync has something to wait for. A crash of the process resets the disk's queue.
+    pub fn queue_cache(&mut self) {
+        self.disk.on_written(0);
+    }
+}

@@ -1,0 +1,52 @@
+//! Ack levels, deferred syncs and crashes of the process under random faults: whatever is still promised holds.
+
+use replicarium::sim::{ServerId, Stream};
+use replicarium::world::Command;
+
+use super::leaderless::TRANSIENT_FAULTS;
+use super::model::Failure;
+use super::options::pick;
+use super::pace::Pace;
+use super::scripted::{Draft, Run, Scripted, none_of};
+use super::seeds::for_each_seed;
+
+pub const MIXED: Scripted = Scripted { name: "ack_levels::promises_hold", draft, judge };
+
+fn draft(_: u64, pace: Pace, stream: &mut Stream) -> Draft {
+    let acks = ["'none'", "1", "2", "'all'"];
+    let stages = ["received", "in memory", "on disk", "applied"];
+    let client = format!(
+        "[[clients]]\ntime_out = {}\nattempt_time_out = {}\nattempts = 3\nworkload = {{ rate = {}, files = 3, until = {} }}",
+        pace.time(800),
+        pace.time(150),
+        pace.rate(10),
+        pace.time(6_000),
+    );
+    let sections = format!(
+        "[protocol]\nacks = {}\nwindow = 8\nresend_after = {}\ndrop_after = {}\n{}sync = {}\n{client}\n{client}\nacks = {}\nack_when = '{}'",
+        pick(stream, &acks),
+        pace.time(150),
+        pace.time(400),
+        pace.sections(),
+        if stream.below(3) == 0 { pace.time(200) } else { "'always'".to_owned() },
+        pick(stream, &acks),
+        pick(stream, &stages),
+    );
+    let mut commands = Vec::new();
+    for at in (500..5_000).step_by(900) {
+        let server = ServerId(pick(stream, &[1, 2, 3]));
+        commands.push((at, Command::CrashProcess { server }));
+        commands.push((at + stream.below(400), Command::Restart { server }));
+    }
+    Draft { sections, chaos: format!("until = '5 s'{TRANSIENT_FAULTS}"), commands }
+}
+
+fn judge(run: &mut Run) -> Result<(), Failure> {
+    none_of(run.session.violations())?;
+    none_of(&run.session.check_settled())
+}
+
+#[test]
+fn promises_hold() {
+    for_each_seed(MIXED, 60);
+}
