@@ -13,6 +13,7 @@ mod check;
 mod content_type;
 mod corpus;
 mod cross_browser;
+mod databases;
 mod embed;
 mod fuzz;
 mod headings;
@@ -111,7 +112,7 @@ enum Task {
         #[arg(long)]
         quick: bool,
         /// Run the long tests instead: new random seeds for this many seconds, every rule taken out, every layout,
-        /// the front page in Firefox and WebKit, and a real Slurm.
+        /// the front page in Firefox and WebKit, a real Slurm, and real databases.
         #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "3600", conflicts_with = "suite")]
         deep: Option<u32>,
     },

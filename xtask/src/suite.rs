@@ -25,12 +25,14 @@ pub enum Suite {
     Install,
     /// The array script against a real Slurm. It runs only by name or with `--deep`.
     Slurm,
+    /// Failure cases on real database servers. It runs only by name or with `--deep`.
+    Databases,
 }
 
 impl Suite {
     /// One suite, or else all of CI that are not skipped.
     pub fn chosen(only: Option<Self>, skipped: &[Self]) -> Vec<Self> {
-        let is_chosen = |suite: &Self| *suite != Self::Slurm && !skipped.contains(suite);
+        let is_chosen = |suite: &Self| !matches!(suite, Self::Slurm | Self::Databases) && !skipped.contains(suite);
         let others = || Self::value_variants().iter().copied().filter(is_chosen).collect();
         only.map_or_else(others, |suite| vec![suite])
     }
@@ -47,12 +49,13 @@ impl Suite {
             Self::Npm => "the npm package, installed",
             Self::Install => "the crates, packaged and installed",
             Self::Slurm => "the array script on Slurm",
+            Self::Databases => "cases on real databases",
         }
     }
 
     /// The tools that it needs in addition to Rust.
     pub fn scope(self) -> Option<Scope> {
-        (!matches!(self, Self::Native | Self::Install | Self::Slurm)).then_some(Scope::Everything)
+        (!matches!(self, Self::Native | Self::Install | Self::Slurm | Self::Databases)).then_some(Scope::Everything)
     }
 
     /// Whether it tests the built site.

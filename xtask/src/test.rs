@@ -18,7 +18,7 @@ use crate::setup::{self, Ready, Scope, TARGET};
 use crate::suite::Suite;
 use crate::tally::Tally;
 use crate::webdriver::Driver;
-use crate::{build, cross_browser, embed, install, native, npm, slurm};
+use crate::{build, cross_browser, databases, embed, install, native, npm, slurm};
 
 /// The built page is tested below a path like this one, since a static host may serve it from any.
 const SUB_PATH: &str = "/some/sub/path/";
@@ -126,13 +126,15 @@ fn run_suite(project: &Project, suite: Suite, filter: Option<&str>, ready: Optio
         Suite::Npm => npm::test::test(project, &npm::build(project, ready()?.toolchain)?),
         Suite::Install => install::test(project, Packages::Listed),
         Suite::Slurm => slurm::test(project),
+        Suite::Databases => databases::test(project, filter),
     }
 }
 
 /// Runs the tests that are too long for CI. Returns whether all passed.
 ///
 /// These are new random seeds for `seconds`, the search for a run that detects each disabled rule, the layout of every
-/// scenario at every size, a build of each crate from its package, the front page in Firefox and WebKit, and Slurm.
+/// scenario at every size, a build of each crate from its package, the front page in Firefox and WebKit, Slurm, and
+/// real databases.
 pub fn deep(project: &Project, seconds: u32) -> Result<bool> {
     let mut random = native::tests(project);
     random.args(["--test", "random", "--", "--include-ignored", "--nocapture"]);
@@ -143,8 +145,9 @@ pub fn deep(project: &Project, seconds: u32) -> Result<bool> {
     let mut layouts = page_command(project, browser, &["boxes", "--ignored", PAGE_WORKERS])?;
     tally.add(cargo_test(layouts.command.env("REPLICARIUM_ALL_LAYOUTS", "1"))?);
     tally.add(install::test(project, Packages::Compiled)?);
-    // A machine that can't install these browsers or Slurm still gets the totals of the other tests.
-    for result in [cross_browser::test(project, &project.dist()), slurm::test(project)] {
+    // A machine that can't install these browsers or servers still gets the totals of the other tests.
+    for result in [cross_browser::test(project, &project.dist()), slurm::test(project), databases::test(project, None)]
+    {
         let result = result.inspect_err(|error| eprintln!("error: {error:#}"));
         tally.add(result.unwrap_or(Tally { failed: 1, ..Tally::default() }));
     }

@@ -1,6 +1,7 @@
 //! Prebuilt programs from conda-forge, if micromamba is installed.
 
 use std::fs;
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
@@ -16,16 +17,16 @@ const LIMIT: Duration = Duration::from_secs(180);
 pub fn way(package: &str, version: &str) -> Option<Way> {
     find("micromamba")?;
     let wanted = format!("{package}={version}");
-    Some(Way::new("micromamba", move || install(&wanted)))
+    Some(Way::new("micromamba", move || install(&project::conda_environment(), &[&wanted])))
 }
 
-fn install(wanted: &str) -> Result<()> {
-    let environment = project::conda_environment();
+/// Installs packages into an environment, and creates it if necessary.
+pub fn install(environment: &Path, wanted: &[&str]) -> Result<()> {
     let task = if environment.join("conda-meta").is_dir() { "install" } else { "create" };
     // The downloads stay in the project's cache too.
     let root = project::cache().join("conda-packages");
     fs::create_dir_all(&root).with_context(|| format!("{} can't be created", root.display()))?;
     let mut micromamba = command("micromamba");
-    micromamba.args([task, "--yes", "--quiet", "--override-channels", "--channel", "conda-forge", wanted]);
+    micromamba.args([task, "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]).args(wanted);
     stream(micromamba.arg("--root-prefix").arg(root).arg("--prefix").arg(environment), Some(LIMIT))
 }

@@ -26,6 +26,7 @@ use crate::browser::{self, Browser};
 use crate::process::Beside;
 use crate::project::Project;
 pub use crate::setup::axe_core::script as axe_script;
+pub use crate::setup::conda::install as conda_install;
 use crate::setup::other_browsers::{Firefox, OtherBrowsers, Puppeteer, WebKit};
 pub use crate::setup::platforms::packages as platform_packages;
 use crate::setup::step::Step;

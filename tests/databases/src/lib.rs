@@ -1,0 +1,16 @@
+//! Failure cases for real databases, and the outcomes that real servers gave.
+//!
+//! A [`Case`] uses its system's own settings and names no port, process or file, so a simulator can run it too and
+//! compare its [`Outcome`] with the [`Recording`]. `docs/testing.md` describes the format.
+
+mod case;
+mod outcome;
+mod step;
+mod system;
+#[cfg(test)]
+mod tests;
+
+pub use case::{Case, Settings};
+pub use outcome::{Answer, Outcome, Recording};
+pub use step::{Action, Condition, Node, Step};
+pub use system::System;

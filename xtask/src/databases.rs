@@ -1,0 +1,45 @@
+//! Runs the cases of `tests/databases/` on real database servers.
+
+use std::fs;
+use std::path::PathBuf;
+
+use anyhow::{Context as _, Result, ensure};
+
+use crate::process::{command, find, output, tee};
+use crate::project::{self, Project};
+use crate::setup;
+use crate::tally::Tally;
+
+/// Unlike Debian's packages, these start no system service.
+const PACKAGES: [&str; 3] = ["postgresql=18", "redis-server=8", "etcd=3.4"];
+
+/// Under root the servers run as `nobody`, who can't read root's own cache.
+const SHARED_CACHE: &str = "/var/cache/replicarium";
+
+/// Installs the servers if they are missing, and runs the cases with `filter` in their names.
+pub fn test(project: &Project, filter: Option<&str>) -> Result<Tally> {
+    ensure!(cfg!(target_os = "linux"), "the database cases run only on Linux");
+    let programs = install()?;
+    let mut cargo = command("nice");
+    cargo.current_dir(project.root()).args(["cargo", "run", "--package", "database-cases", "--features", "runner"]);
+    let mut tally = Tally::default();
+    let status = tee(cargo.arg("--").arg(programs).args(filter), |line| {
+        tally.add(Tally::of_line(line).unwrap_or_default());
+    })?;
+    Ok(tally.of_suite(status.success()))
+}
+
+/// Returns the folder with the programs.
+fn install() -> Result<PathBuf> {
+    let is_root = output(command("id").arg("-u")).as_deref() == Some("0");
+    let environment = if is_root { PathBuf::from(SHARED_CACHE) } else { project::cache() }.join("databases");
+    let (programs, marker) = (environment.join("bin"), environment.join("installed.txt"));
+    let wanted = PACKAGES.join(" ");
+    if fs::read_to_string(&marker).is_ok_and(|installed| installed == wanted) {
+        return Ok(programs);
+    }
+    find("micromamba").context("the database servers come from conda-forge; install micromamba first")?;
+    setup::conda_install(&environment, &PACKAGES)?;
+    fs::write(&marker, wanted).with_context(|| format!("{} can't be written", marker.display()))?;
+    Ok(programs)
+}
