@@ -20,7 +20,7 @@ pub use replicarium_engine::replication::{
     majority, mutation, of_group, offered, one_copy, primary_replica, quorum, raft, service, share_of_sum,
 };
 pub use replicarium_engine::replication::{
-    CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, OperationOptions, QuorumSize, SyncPolicy, UnsyncedIn,
+    CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, OperationOptions, QuorumSize, Standbys, SyncPolicy, UnsyncedIn,
 };
 // The names of earlier releases.
 pub use replicarium_engine::replication::{

@@ -22,12 +22,16 @@ fn draft(_: u64, pace: Pace, stream: &mut Stream) -> Draft {
         pace.rate(10),
         pace.time(6_000),
     );
+    let mut policy = pace.sections();
+    let switches = ["send_after_sync", "visible_before_ack", "serve_unconfirmed", "keep_diverged"]
+        .map(|name| format!("{name} = true\n"));
+    let times = [format!("write_delay = {}\n", pace.time(50)), format!("step_down_after = {}\n", pace.time(300))];
+    policy.extend(switches.into_iter().chain(times).filter(|_| stream.below(3) == 0));
     let sections = format!(
-        "[protocol]\nacks = {}\nwindow = 8\nresend_after = {}\ndrop_after = {}\n{}sync = {}\n{client}\n{client}\nacks = {}\nack_when = '{}'",
+        "[protocol]\nacks = {}\nwindow = 8\nresend_after = {}\ndrop_after = {}\n{policy}sync = {}\n{client}\n{client}\nacks = {}\nack_when = '{}'",
         pick(stream, &acks),
         pace.time(150),
         pace.time(400),
-        pace.sections(),
         if stream.below(3) == 0 { pace.time(200) } else { "'always'".to_owned() },
         pick(stream, &acks),
         pick(stream, &stages),

@@ -1,6 +1,6 @@
 //! The ack levels of single clients and operations.
 
-use replicarium_engine::replication::{AckWhenWord, AcksForm, OperationOptions, ProtocolKind, QuorumSizeForm};
+use replicarium_engine::replication::{AckWhenWord, Acks, AcksForm, OperationOptions, ProtocolKind, QuorumSizeForm};
 use replicarium_engine::world::{Command, FileRequest};
 
 use super::Scenario;
@@ -34,6 +34,14 @@ pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
             Problem::new(first.unwrap_or(table), message)
         })
     };
+    if let Some(unknown) =
+        policy.control.standbys.servers().find(|server| usize::from(server.0) > settings.servers.len() + added)
+    {
+        return Err(Problem::new("policy.standbys", format!("there is no server {unknown}")));
+    }
+    if policy.control.standbys.servers().next().is_some() && policy.promises().acks.by == Acks::All {
+        return Err(Problem::new("policy.standbys", "named standbys need a number of acks in [protocol]"));
+    }
     for (client, options) in policy.clients.iter() {
         check(format!("clients[{}]", client.0), policy.files, options)?;
     }

@@ -2,6 +2,7 @@
 
 mod ack_levels;
 mod conditions;
+mod databases;
 mod failover;
 mod line_ends;
 mod page_cache;

@@ -167,6 +167,10 @@ impl World {
         {
             (verdict, reason) = evidence.assess_leader(roles, leader);
         }
+        let lacks = reason.claims().find(|claim| matches!(claim, Claim::Lacks(_))).cloned();
+        if let Some(lacks) = lacks.filter(|_| self.policy().keep_diverged && self.membership(group).is_some()) {
+            reason = say!["The ", roles.leader, " ", lacks, " lacks it, although ", evidence.intact(), "."];
+        }
         if verdict == Verdict::Safe {
             let mut in_reach = evidence.running_holders().into_iter().filter(|server| paths.in_reach.contains(server));
             if let (Some(only), None) = (in_reach.next(), in_reach.next()) {

@@ -18,6 +18,7 @@ pub fn check_converged(world: &impl Oracle, at: Time) -> Vec<Violation> {
         .groups()
         .into_iter()
         .filter(|group| Invariant::ReplicasConverge.is_promised(&world.contract(*group)))
+        .filter(|group| !world.policy().keep_diverged || world.membership(*group).is_none())
         .filter_map(|group| difference(world, group))
         .map(|sentence| Violation { invariant: Invariant::ReplicasConverge, at, event: None, sentence })
         .collect()

@@ -3,6 +3,7 @@
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, MapAccess};
 
+use super::standbys::StandbysForm;
 use super::storage::{SyncForm, UnsyncedInWord};
 use super::{ControlPolicy, DEFAULT_TIMEOUT, Failover};
 use crate::notation::{
@@ -139,6 +140,28 @@ table!(ControlPolicy {
     /// Where writes wait until they are synced: in the "page cache" (the default), which survives a crash of the
     /// process, or in the "process".
     unsynced_in: UnsyncedInWord,
+    /// Whose acks count where a write waits for a number of them, in primary–replica.
+    /// `{ any = ["S2", "S3"] }`, or `{ first = ["S2", "S3"] }`
+    /// for the first that are connected. Defaults to "all".
+    standbys: StandbysForm,
+    /// How long a primary keeps a write that waits for no replica and no disk in its own memory, in primary–replica.
+    /// Defaults to zero.
+    write_delay: Delay,
+    /// Whether a primary sends only the updates that are on its own disk, in primary–replica.
+    /// Defaults to false.
+    send_after_sync: bool,
+    /// Whether readers see a write at the primary before it is acknowledged, in primary–replica.
+    /// Defaults to false.
+    visible_before_ack: bool,
+    /// Whether a new primary serves reads before enough replicas have its log, in primary–replica.
+    /// Defaults to false.
+    serve_unconfirmed: bool,
+    /// Whether a replica keeps the updates that its new primary lacks, and so stops following it, in primary–replica.
+    /// Defaults to false.
+    keep_diverged: bool,
+    /// How long a primary serves clients after it last heard from the coordinator, in primary–replica.
+    /// Defaults to "never", for no limit.
+    step_down_after: PeriodOrNever,
     /// For Raft: a leader steps down once its disk has synced nothing for this long, and starts no election until the
     /// disk works again. Defaults to "never". Other protocols ignore it.
     disk_timeout: PeriodOrNever,

@@ -3,6 +3,7 @@
 mod change;
 mod form;
 mod remedy;
+mod standbys;
 mod storage;
 
 use serde::{Deserialize, Serialize};
@@ -10,6 +11,7 @@ use serde::{Deserialize, Serialize};
 pub use change::ControlChange;
 pub use form::ControlForm;
 pub use remedy::ControlRemedy;
+pub use standbys::Standbys;
 pub use storage::{SyncPolicy, UnsyncedIn};
 
 use super::Detector;
@@ -63,6 +65,27 @@ pub struct ControlPolicy {
     /// Where writes wait until they are synced.
     #[serde(default)]
     pub unsynced_in: UnsyncedIn,
+    /// Whose acks count where a write waits for a number of them.
+    #[serde(default)]
+    pub standbys: Standbys,
+    /// How long a primary keeps a write that waits for no replica and no disk in its own memory.
+    #[serde(default)]
+    pub write_delay: Span,
+    /// Whether a primary sends only the updates that are on its own disk.
+    #[serde(default)]
+    pub send_after_sync: bool,
+    /// Whether readers see a write at the primary before it is acknowledged.
+    #[serde(default)]
+    pub visible_before_ack: bool,
+    /// Whether a new primary serves reads before enough replicas have its log.
+    #[serde(default)]
+    pub serve_unconfirmed: bool,
+    /// Whether a replica keeps the updates that its new primary lacks, and so stops following it.
+    #[serde(default)]
+    pub keep_diverged: bool,
+    /// How long a primary serves clients after it last heard from the coordinator.
+    #[serde(default)]
+    pub step_down_after: Option<Span>,
     /// How long a write may wait for the disk before an elected leader steps down. With `None` it remains the leader.
     #[serde(default)]
     pub disk_timeout: Option<Span>,
@@ -93,6 +116,13 @@ impl Default for ControlPolicy {
             commit_before_change: true,
             sync: SyncPolicy::Always,
             unsynced_in: UnsyncedIn::PageCache,
+            standbys: Standbys::default(),
+            write_delay: Span::ZERO,
+            send_after_sync: false,
+            visible_before_ack: false,
+            serve_unconfirmed: false,
+            keep_diverged: false,
+            step_down_after: None,
             disk_timeout: None,
             blocking_read_repair: false,
             hint_lifetime: None,

@@ -52,7 +52,8 @@ impl PrimaryReplica {
         let (acks, acks_needed) = self.acks(leadership, index);
         let missing =
             self.awaited(leadership).filter(|(_, peer)| self.reached(peer, when) < index).map(|(server, _)| *server);
-        let missing = missing.collect();
+        let standbys = self.standbys(leadership, self.ack_terms(*options).by);
+        let missing = missing.filter(|server| standbys.as_ref().is_none_or(|named| named.contains(server))).collect();
         let queued = leadership.queue.files();
         Some(Waiting {
             queued,
@@ -74,7 +75,9 @@ impl PrimaryReplica {
         let terms = self.ack_terms(options);
         // A single pass, because this runs for every ack.
         let (mut acks, mut awaited) = (0, 0);
-        for (server, peer) in self.awaited(leadership) {
+        let standbys = self.standbys(leadership, terms.by);
+        let is_named = |server: &ServerId| standbys.as_ref().is_none_or(|named| named.contains(server));
+        for (server, peer) in self.awaited(leadership).filter(|(server, _)| is_named(server)) {
             awaited += 1;
             acks += usize::from(self.reached(peer, terms.when) >= index && self.counts_acks_of(*server, peer));
         }
@@ -136,7 +139,7 @@ impl PrimaryReplica {
             }
             Acks::None | Acks::All => true,
         };
-        has_lease && is_settled
+        has_lease && !leadership.is_suspended && (is_settled || self.identity.control.serve_unconfirmed)
     }
 
     pub(super) fn has_in_sync(&self, least: usize) -> bool {
@@ -205,7 +208,9 @@ impl PrimaryReplica {
         let Some(leadership) = &mut self.leadership else { return };
         let Some(InFlight { client, update, .. }) = leadership.in_flight.remove(place) else { return };
         leadership.answered_index = leadership.answered_index.max(update.position.index);
-        self.visible.insert(update.file, update.copy());
+        if !self.identity.control.visible_before_ack {
+            self.visible.insert(update.file, update.copy());
+        }
         out.answer(client, update.write.operation, answer);
     }
 

@@ -45,6 +45,15 @@ pub enum Fact {
         /// The replica.
         replica: ServerId,
     },
+    /// A replica keeps updates that the primary lacks, and does not follow it.
+    Diverged {
+        /// The primary.
+        primary: ServerId,
+    },
+    /// The primary stops serving clients, because the coordinator is silent.
+    LostCoordinator,
+    /// The coordinator has confirmed the primary again.
+    RegainedCoordinator,
 }
 
 impl Describe for Fact {
@@ -78,12 +87,22 @@ impl Describe for Fact {
                 "{server} has not heard from {replica} for too long and asks the coordinator to remove it from \
                  the in-sync set."
             ),
+            Self::Diverged { primary } => {
+                format!("{server} has updates that {primary} lacks. It keeps them and does not follow {primary}.")
+            }
+            Self::LostCoordinator => {
+                format!("{server} has lost contact with the coordinator and stops serving clients.")
+            }
+            Self::RegainedCoordinator => format!("The coordinator has confirmed {server}, which serves clients again."),
             Self::CaughtUp { replica } => format!("{replica} has caught up{}.", in_group(group)),
         }
     }
 
     fn label(&self) -> String {
         match self {
+            Self::Diverged { .. } => "has diverged".to_owned(),
+            Self::LostCoordinator => "steps down".to_owned(),
+            Self::RegainedCoordinator => "resumes".to_owned(),
             Self::UpdateWaits { .. } => "queues an update".to_owned(),
             Self::CatchesUp { replica, .. } => format!("sends {replica} missing updates"),
             Self::FullCopyHeldUp { .. } => "can't send a full copy".to_owned(),
@@ -94,9 +113,13 @@ impl Describe for Fact {
 
     fn importance(&self) -> Importance {
         match self {
-            Self::UpdateWaits { .. } | Self::FullCopyHeldUp { .. } | Self::Lags { .. } => Importance::Waiting,
+            Self::UpdateWaits { .. }
+            | Self::FullCopyHeldUp { .. }
+            | Self::Lags { .. }
+            | Self::Diverged { .. }
+            | Self::LostCoordinator => Importance::Waiting,
             Self::CatchesUp { .. } => Importance::Notable,
-            Self::CaughtUp { .. } => Importance::Good,
+            Self::CaughtUp { .. } | Self::RegainedCoordinator => Importance::Good,
         }
     }
 
@@ -105,21 +128,33 @@ impl Describe for Fact {
             Self::UpdateWaits { .. } => Topic::Traffic,
             Self::CatchesUp { .. } | Self::FullCopyHeldUp { .. } => Topic::Copying,
             Self::CaughtUp { .. } => Topic::Recovery,
-            Self::Lags { .. } => Topic::Members,
+            Self::Lags { .. } | Self::Diverged { .. } | Self::LostCoordinator | Self::RegainedCoordinator => {
+                Topic::Members
+            }
         }
     }
 
     fn file(&self) -> Option<FileId> {
         match self {
             Self::UpdateWaits { file, .. } | Self::FullCopyHeldUp { file, .. } => Some(*file),
-            Self::CatchesUp { .. } | Self::Lags { .. } | Self::CaughtUp { .. } => None,
+            Self::CatchesUp { .. }
+            | Self::Lags { .. }
+            | Self::CaughtUp { .. }
+            | Self::Diverged { .. }
+            | Self::LostCoordinator
+            | Self::RegainedCoordinator => None,
         }
     }
 
     fn file_mut(&mut self) -> Option<&mut FileId> {
         match self {
             Self::UpdateWaits { file, .. } | Self::FullCopyHeldUp { file, .. } => Some(file),
-            Self::CatchesUp { .. } | Self::Lags { .. } | Self::CaughtUp { .. } => None,
+            Self::CatchesUp { .. }
+            | Self::Lags { .. }
+            | Self::CaughtUp { .. }
+            | Self::Diverged { .. }
+            | Self::LostCoordinator
+            | Self::RegainedCoordinator => None,
         }
     }
 

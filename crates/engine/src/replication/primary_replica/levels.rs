@@ -7,7 +7,7 @@ use super::peer::Peer;
 use super::primary::{InFlight, Leadership};
 use super::{Message, PrimaryReplica, RecordOut, Settings};
 use crate::replication::{AckTerms, AckWhen, Acks, Answer, Note, OperationOptions};
-use crate::sim::{ServerId, Time};
+use crate::sim::{ServerId, Span, Time};
 
 impl Settings {
     pub(super) fn check_options(self, options: OperationOptions, servers: usize) -> Result<(), String> {
@@ -67,6 +67,21 @@ impl PrimaryReplica {
         }
     }
 
+    /// Whether this primary may delay writing the update at this index, since nothing waits for it.
+    pub(super) fn may_delay(&self, index: u64) -> bool {
+        let leadership = self.leadership.as_ref().filter(|_| self.identity.control.write_delay > Span::ZERO);
+        let terms = leadership.map(|leadership| self.ack_terms(leadership.options_at(index)));
+        terms.is_some_and(|terms| terms.by == Acks::None && terms.when < AckWhen::OnDisk)
+    }
+
+    /// The named standbys whose acks count now, or `None` if every replica's do.
+    pub(super) fn standbys(&self, leadership: &Leadership, acks: Acks) -> Option<Vec<ServerId>> {
+        let Acks::Count(count) = acks else { return None };
+        let is_connected =
+            |server| leadership.peers.get(&server).is_some_and(|peer| self.awaits(peer.standing) && !peer.is_silent);
+        self.identity.control.standbys.chosen(count, is_connected)
+    }
+
     /// Whether this replica reports the stage to its primary.
     pub(super) fn reports(&self, when: AckWhen) -> bool {
         self.identity.settings.ack_when == when || self.asked_stages.contains(&when)
@@ -86,7 +101,10 @@ impl PrimaryReplica {
         let mut place = 1;
         while let Some(leadership) = self.leadership.as_ref().filter(|leadership| leadership.has_options) {
             let Some(InFlight { update, options, .. }) = leadership.in_flight.get(place) else { return };
-            let is_blocked = || leadership.in_flight.iter().take(place).any(|one| one.update.file == update.file);
+            let is_blocked = || {
+                !self.identity.control.visible_before_ack
+                    && leadership.in_flight.iter().take(place).any(|one| one.update.file == update.file)
+            };
             match self.acks_if_enough(leadership, update.position.index, *options).filter(|_| !is_blocked()) {
                 Some(acks) => {
                     out.note(Note::Answered { update: (**update).clone(), acks });

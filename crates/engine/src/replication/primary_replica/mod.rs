@@ -44,6 +44,7 @@ mod rot;
 mod rule;
 mod settings;
 mod sound;
+mod stand_aside;
 mod stream;
 mod timeouts;
 
@@ -78,6 +79,8 @@ pub enum Timer {
     Scrub,
     /// It is time to check the primary's timeouts.
     Timeouts,
+    /// It is time to write the delayed records.
+    WriteDelayed,
 }
 
 /// The primary that sent an update, and its epoch.
@@ -89,6 +92,7 @@ enum Deferred {
     /// An update is on disk. The sender is the primary that sent it, if any.
     Logged(Arc<Update>, Option<Sender>),
     Copied(u64),
+    Send(ServerId, Box<Message>),
     Appended {
         to: ServerId,
         epoch: Epoch,
@@ -135,6 +139,12 @@ pub struct PrimaryReplica {
     sender_membership: u64,
     /// The stages that a primary has asked it to report, besides the one in the settings.
     asked_stages: Vec<AckWhen>,
+    /// The records that wait in memory for the write delay.
+    delayed: Vec<LogRecord>,
+    /// The epoch whose primary it can't follow without discarding updates.
+    diverged_in: Option<Epoch>,
+    /// When the coordinator last confirmed this server.
+    confirmed_at: Time,
     scrubber: Scrubber,
     after_sync: AfterSync<Deferred>,
 }
@@ -174,7 +184,12 @@ impl PrimaryReplica {
 
     fn write(&mut self, record: LogRecord, out: &mut RecordOut) {
         self.after_sync.on_written();
+        self.write_delayed(out);
         out.write(record);
+    }
+
+    fn write_delayed(&mut self, out: &mut RecordOut) {
+        self.delayed.drain(..).for_each(|record| out.write(record));
     }
 
     fn after_sync(&mut self, action: Deferred, out: &mut RecordOut) {
@@ -208,6 +223,7 @@ impl PrimaryReplica {
             }
             Deferred::Copied(index) if index == self.copied_index => self.synced_index = self.synced_index.max(index),
             Deferred::Copied(_) => {}
+            Deferred::Send(to, message) => out.send(to, *message),
             Deferred::Appended { to, epoch, index } => {
                 let membership = self.heard_membership();
                 out.send(to, Message::Appended { epoch, index, incarnation, membership });
@@ -227,7 +243,16 @@ impl PrimaryReplica {
         // Unacknowledged updates may have to be truncated, so the log keeps at least those.
         let log_limit = self.identity.settings.log_limit.max(self.identity.settings.window.saturating_mul(2));
         self.store.append(Arc::clone(update), log_limit);
-        self.write(LogRecord::Append(Arc::clone(update), log_limit), out);
+        let record = LogRecord::Append(Arc::clone(update), log_limit);
+        if self.may_delay(update.position.index) {
+            if self.delayed.is_empty() {
+                out.set_timer(self.identity.control.write_delay, Timer::WriteDelayed);
+            }
+            self.after_sync.on_written();
+            self.delayed.push(record);
+        } else {
+            self.write(record, out);
+        }
         self.after_sync(Deferred::Logged(Arc::clone(update), sender), out);
     }
 
@@ -294,7 +319,8 @@ impl Protocol for PrimaryReplica {
             (Some(_), Acks::All) => Keeps::WhileOneInSync,
         };
         // A failover can roll back an update that became visible without being acknowledged, as after a timeout.
-        let shows_acknowledged_only = settings.when_short == WhenShort::Wait;
+        let shows_acknowledged_only =
+            settings.when_short == WhenShort::Wait && !control.visible_before_ack && !control.serve_unconfirmed;
         let has_lease = control.read_lease.is_some() && keeps != Keeps::Nothing && shows_acknowledged_only;
         let reads = if has_lease { ReadsForward::UnderLease } else { ReadsForward::WhileOnePrimary };
         let reads_anywhere = ReadsAnywhere::Unpromised;
@@ -342,6 +368,9 @@ impl Protocol for PrimaryReplica {
             lease_until: Time::ZERO,
             sender_membership: 0,
             asked_stages: Vec::new(),
+            delayed: Vec::new(),
+            diverged_in: None,
+            confirmed_at: Time::ZERO,
             scrubber,
             after_sync: AfterSync::default(),
         }
@@ -362,7 +391,7 @@ impl Protocol for PrimaryReplica {
             self.asked_stages.clone_from(stages);
             return self.on_arrival(from, message, out);
         }
-        if !self.reports(AckWhen::Received) {
+        if !self.reports(AckWhen::Received) || self.diverged_in == Some(self.epoch) {
             return;
         }
         if let Message::Append { epoch, previous, updates, membership, .. } = message
@@ -448,6 +477,7 @@ impl Protocol for PrimaryReplica {
         options: OperationOptions,
         out: &mut RecordOut,
     ) {
+        self.watch_coordinator(now, out);
         let refuse = |answer: Answer, out: &mut RecordOut| out.answer(client, operation, answer);
         match request {
             Request::Read { file, any_server } => {
@@ -458,7 +488,7 @@ impl Protocol for PrimaryReplica {
                     refuse(Answer::NotPrimary, out);
                 }
             }
-            Request::Change { .. } if !self.is_primary() => refuse(Answer::NotPrimary, out),
+            Request::Change { .. } if !self.serves_clients() => refuse(Answer::NotPrimary, out),
             Request::Change { file, change, write } => {
                 self.on_change(now, AskedChange { client, write, file, change }, options, out);
                 self.set_timeout_timer(now, out);
@@ -476,6 +506,7 @@ impl Protocol for PrimaryReplica {
             // Deposed by an epoch that never began: the coordinator node that started the election has forgotten it.
             out.report(MemberReport::Refused { current: self.epoch });
         }
+        self.watch_coordinator(now, out);
         self.check_timeouts(now, Trigger::Heartbeat, out);
     }
 
@@ -489,6 +520,7 @@ impl Protocol for PrimaryReplica {
 
     fn on_timer(&mut self, now: Time, timer: Timer, out: &mut RecordOut) {
         match timer {
+            Timer::WriteDelayed => self.write_delayed(out),
             Timer::Applied => self.apply_next(out),
             Timer::Timeouts => {
                 self.has_timeout_timer = false;
@@ -513,6 +545,7 @@ impl Protocol for PrimaryReplica {
     }
 
     fn on_lease(&mut self, clock: Time) {
+        self.confirmed_at = self.confirmed_at.max(clock);
         let lease = self.identity.control.read_lease.unwrap_or(Span::ZERO);
         self.lease_until = self.lease_until.max(clock + lease);
     }

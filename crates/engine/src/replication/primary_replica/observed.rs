@@ -25,7 +25,7 @@ impl Observed for PrimaryReplica {
     }
 
     fn rank(&self) -> Option<Rank> {
-        Some(Rank { is_primary: self.is_primary(), epoch: self.epoch })
+        Some(Rank { is_primary: self.serves_clients(), epoch: self.epoch })
     }
 
     fn waiting(&self) -> Option<Waiting> {

@@ -46,6 +46,8 @@ pub(super) struct Leadership {
     pub(super) stages: Vec<AckWhen>,
     /// The highest index whose client has been answered.
     pub(super) answered_index: u64,
+    /// Whether it takes no requests, because the coordinator is silent.
+    pub(super) is_suspended: bool,
 }
 
 impl PrimaryReplica {
@@ -67,6 +69,7 @@ impl PrimaryReplica {
         if self.leadership.is_none() {
             out.note(Note::BecamePrimary(self.epoch));
             self.become_primary();
+            self.confirmed_at = self.confirmed_at.max(now);
         }
         if let Some(leadership) = &mut self.leadership {
             leadership.hand_over.on_membership(now, &self.membership);
@@ -97,6 +100,7 @@ impl PrimaryReplica {
             queued_options: BTreeMap::new(),
             stages: Vec::new(),
             answered_index: 0,
+            is_suspended: false,
         });
     }
 
@@ -241,6 +245,9 @@ impl PrimaryReplica {
         let position = Position { epoch: self.epoch, index: self.store.last().index + 1 };
         let update = Arc::new(Update::of(self.store.file_map().get(&file), position, file, change, write));
         leadership.in_flight.push_back(InFlight { client, update: Arc::clone(&update), logged: now, options });
+        if self.identity.control.visible_before_ack {
+            self.visible.insert(file, update.copy());
+        }
         out.note(Note::Logged((*update).clone()));
         self.log(&update, None, out);
         true

@@ -22,6 +22,14 @@ impl PrimaryReplica {
             return;
         }
         self.adopt_epoch(epoch, out);
+        let is_other = |position: Position| self.store.position(position.index).is_some_and(|own| own != position);
+        let would_discard = self.identity.control.keep_diverged
+            && (is_other(previous)
+                || updates.iter().any(|update| is_other(update.position))
+                || self.store.position(end_index + 1).is_some_and(|tail| tail.epoch < epoch));
+        if self.stands_aside(from, epoch, would_discard, out) {
+            return;
+        }
         if self.store.position(previous.index) != Some(previous) {
             let agreeing = self.store.last_index_agreeing(previous.epoch, previous.index);
             let agreeing = agreeing.and_then(|index| self.store.position(index));
@@ -84,6 +92,9 @@ impl PrimaryReplica {
         let last = self.store.last();
         let is_old =
             (last.epoch == epoch && last.index >= index) || self.store.position(index) == Some(snapshot.position);
+        if self.stands_aside(from, epoch, !is_old && last.index >= index, out) {
+            return;
+        }
         if is_old {
             // A late or duplicate copy. This log already has all of it, and perhaps later acknowledged updates.
             self.after_sync(Deferred::Appended { to: from, epoch, index }, out);

@@ -4,7 +4,7 @@ use core::ops::Bound;
 
 use super::peer::{Flow, Peer, Standing};
 use super::timeouts::Trigger;
-use super::{Fact, Message, PrimaryReplica, RecordOut};
+use super::{Deferred, Fact, Message, PrimaryReplica, RecordOut};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair as _;
 use crate::replication::{AckWhen, Incarnation, MemberReport, Note, Position};
@@ -13,16 +13,22 @@ use crate::sim::{ServerId, Span, Time};
 impl PrimaryReplica {
     /// Asks a server whether its log matches the end of the primary's.
     pub(super) fn probe(&mut self, now: Time, server: ServerId, out: &mut RecordOut) {
-        let last = self.store.last();
+        let end = self.store.last();
+        let last = self.store.position(self.sendable_index()).unwrap_or(end);
         let (epoch, membership) = (self.epoch, self.membership.number);
         if let Some(peer) = self.peer(server) {
             peer.flow = Flow::Probing;
             peer.next_index = last.index + 1;
             peer.waiting_since = Some(now);
             peer.silent_since.get_or_insert(now);
-            let (updates, end_index) = (Vec::new(), last.index);
+            let (updates, end_index) = (Vec::new(), end.index);
             self.send_append(server, Message::Append { epoch, previous: last, updates, end_index, membership }, out);
         }
+    }
+
+    /// The last index that may be sent to replicas.
+    fn sendable_index(&self) -> u64 {
+        if self.identity.control.send_after_sync { self.synced_index } else { self.store.last().index }
     }
 
     fn send_append(&self, server: ServerId, append: Message, out: &mut RecordOut) {
@@ -82,7 +88,12 @@ impl PrimaryReplica {
             peer.next_index = snapshot.position.index + 1;
             peer.waiting_since = Some(now);
             out.note(Note::FullCopySent { replica: server });
-            out.send(server, Message::FullCopy { epoch, snapshot, membership });
+            let copy = Message::FullCopy { epoch, snapshot, membership };
+            if self.identity.control.send_after_sync {
+                self.after_sync(Deferred::Send(server, Box::new(copy)), out);
+            } else {
+                out.send(server, copy);
+            }
         }
     }
 
@@ -94,7 +105,7 @@ impl PrimaryReplica {
         incarnation: Incarnation,
         out: &mut RecordOut,
     ) {
-        let last_index = self.store.last().index;
+        let last_index = self.sendable_index();
         let settings = self.identity.settings;
         let Some(peer) = self.peer(from) else { return };
         if !peer.accept_incarnation(incarnation) {
@@ -170,7 +181,7 @@ impl PrimaryReplica {
     }
 
     pub(super) fn on_mismatch(&mut self, now: Time, from: ServerId, agreeing: Option<Position>, out: &mut RecordOut) {
-        let last_index = self.store.last().index;
+        let last_index = self.sendable_index();
         let counts_disk_acks = self.identity.settings.ack_when >= AckWhen::OnDisk;
         let resend_after = self.identity.settings.resend_after;
         if let Some(peer) = self.peer(from) {
@@ -192,6 +203,7 @@ impl PrimaryReplica {
         let index = agreeing.and_then(|place| self.store.last_index_agreeing(place.epoch, place.index));
         match index {
             Some(index) => {
+                let last_index = last_index.max(index);
                 let count = last_index - index;
                 out.fact(Fact::CatchesUp { replica: from, from_index: index + 1, count });
                 self.send_updates(now, from, index, last_index, out);
@@ -235,7 +247,7 @@ impl PrimaryReplica {
     /// usually finds none.
     fn next_to_send(&self, from: Bound<ServerId>) -> Option<(ServerId, u64)> {
         let window = self.identity.settings.window.max(1) as u64;
-        let last_index = self.store.last().index;
+        let last_index = self.sendable_index();
         let may_get = |peer: &Peer| {
             let unacknowledged = (peer.next_index - 1).saturating_sub(peer.matched_index);
             peer.flow == Flow::Streaming && peer.next_index <= last_index && unacknowledged < window

@@ -28,6 +28,10 @@ impl PrimaryReplica {
     pub(super) fn check_timeouts(&mut self, now: Time, trigger: Trigger, out: &mut RecordOut) {
         self.watch_peers(now, trigger, out);
         self.ask_what_is_applied(now, out);
+        if self.identity.control.standbys.servers().next().is_some() {
+            // The next standby may have taken the place of a silent one.
+            self.advance(now, out);
+        }
         self.watch_clients(now, out);
         self.set_timeout_timer(now, out);
     }

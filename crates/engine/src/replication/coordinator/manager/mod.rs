@@ -233,7 +233,9 @@ impl Manager {
     /// Confirms a heartbeat, which lets a primary serve reads for the duration of the lease.
     pub fn grant_lease(&mut self, cluster: Cluster<'_>, request: LeaseRequest, out: &mut CoordinatorOut) {
         let LeaseRequest { server, clock, is_confirmed, is_up_to_date, is_replaced } = request;
-        let Some(lease) = cluster.policy().read_lease else { return };
+        // A primary that steps down without the coordinator needs the confirmation, but no lease.
+        let confirmation = cluster.policy().step_down_after.map(|_| Span::ZERO);
+        let Some(lease) = cluster.policy().read_lease.or(confirmation) else { return };
         let is_due = (is_confirmed || broken(Mutation::LeaseUnconfirmed))
             && (is_up_to_date || broken(Mutation::LeaseOutdated))
             && (!is_replaced || broken(Mutation::LeaseReplaced));
