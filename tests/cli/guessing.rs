@@ -13,23 +13,36 @@ fn after(first_seed: u64, results: impl IntoIterator<Item = bool>) -> String {
     let exercise = exercise();
     let mut streak = Streak::new(first_seed, false);
     for (number, is_right) in (1..).zip(results) {
-        let variant = exercise.drawn(streak.next_seed(&exercise, None).unwrap()).unwrap();
+        let variant = exercise
+            .drawn(streak.next_seed(&exercise, None).expect("the built-in exercise is valid"))
+            .expect("the built-in exercise is valid");
         let (question, mut submission) = (&variant.questions[0], Submission::new(&variant));
-        let right = question.right(&variant, &Attempt::run(&variant.scenario, variant.seed, &[])).unwrap();
-        let answer = question.answers.iter().find(|answer| question.judge(&right, &answer.id).0 == is_right).unwrap();
+        let right = question
+            .right(&variant, &Attempt::run(&variant.scenario, variant.seed, &[]))
+            .expect("the built-in exercise is valid");
+        let answer = question
+            .answers
+            .iter()
+            .find(|answer| question.judge(&right, &answer.id).0 == is_right)
+            .expect("the built-in exercise is valid");
         submission.answers.insert(question.id.clone(), answer.id.clone());
         streak.answer(&variant, None, &submission.answers, number);
         streak.judge(&variant, &submission, is_right);
     }
-    streak.last(&exercise).unwrap().text_with_provenance(&streak.provenance()).unwrap()
+    streak
+        .last(&exercise)
+        .expect("the built-in exercise is valid")
+        .text_with_provenance(&streak.provenance())
+        .expect("the built-in exercise is valid")
 }
 
 fn exercise() -> Exercise {
-    Exercise::parse(&format!("{ID}.toml"), text_of(ID).unwrap()).unwrap()
+    Exercise::parse(&format!("{ID}.toml"), text_of(ID).expect("the built-in exercise is valid"))
+        .expect("the built-in exercise is valid")
 }
 
 fn whole_streak() -> impl Iterator<Item = bool> {
-    (0..exercise().streak().unwrap()).map(|_| true)
+    (0..exercise().streak().expect("the built-in exercise is valid")).map(|_| true)
 }
 
 fn row(name: &str, text: &str, options: &[&str]) -> Value {

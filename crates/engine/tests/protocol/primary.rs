@@ -33,6 +33,7 @@ impl Summary for Message {
             Self::GoodCopy { .. } => "a good copy".to_owned(),
             Self::NoGoodCopy { .. } => "no good copy".to_owned(),
             Self::Refused { current } => format!("epoch {current} has begun"),
+            Self::WithStages { message, .. } => message.text(),
         }
     }
 }

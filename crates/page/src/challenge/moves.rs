@@ -238,9 +238,12 @@ impl Moves<'_> {
                 offers.filter(|command| name_of(command) == name).collect()
             }
             "crash_coordinator" | "restart_coordinator" => {
-                let all = view.coordinator.nodes.iter().map(|one| match one.is_up {
-                    true => Command::CrashCoordinator { node: one.id },
-                    false => Command::RestartCoordinator { node: one.id },
+                let all = view.coordinator.nodes.iter().map(|one| {
+                    if one.is_up {
+                        Command::CrashCoordinator { node: one.id }
+                    } else {
+                        Command::RestartCoordinator { node: one.id }
+                    }
                 });
                 all.filter(|command| name_of(command) == name).collect()
             }

@@ -179,7 +179,7 @@ impl Trace {
             }
             EventKind::DiskSynced { server } => self.unsynced.retain(|other| other != server),
             EventKind::UnsyncedLost { server } if self.unsynced.contains(server) => {
-                self.lose(*server, root(events, event))
+                self.lose(*server, root(events, event));
             }
             EventKind::CopyRotted { server, file, version } if *file == self.file && *version >= self.version => {
                 self.lose(*server, event.id);
