@@ -118,7 +118,7 @@ fn errors_name_the_file_line_and_field() {
         ("[[expect]]\nprimary = \"S1\"\nfile = \"a\"\n", "line 8, expect[1].file: this field does not apply"),
         ("[cluster]\ncoordinators = 2\n", "line 7, cluster.coordinators: expected 1 or 3, not 2"),
         ("[[clients]]\nworkload = { rate = 2.555 }\n", "line 7, clients[1].workload.rate: invalid value"),
-        ("until = \"2 h\"\n", "line 6, until: invalid value: string \"2 h\", expected a time such as \"150 ms\""),
+        ("until = \"2 w\"\n", "line 6, until: invalid value: string \"2 w\", expected a time such as \"150 ms\""),
         ("[network\n", "line 6: invalid TOML: "),
     ];
     for (rest, expected) in cases {
