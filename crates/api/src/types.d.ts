@@ -15,6 +15,15 @@ export type Bytes = number | string;
 /** How many copies a new file has: one on every server (the default), one on one server, or a number of them on the ring. */
 export type Copies = "every server" | `one server ${ServerName}` | number;
 
+/** How many replicas a write waits for. */
+export type WriteAcks = "none" | "all" | number;
+
+/** What a replica's ack means. */
+export type WriteAckWhen = "received" | "in memory" | "on disk" | "applied";
+
+/** How many servers an operation waits for where there is no leader. */
+export type QuorumSize = "majority" | "all" | number;
+
 /** Each command by its name, as in the entries of `[[at]]` of a scenario. */
 export interface Commands {
     /** Adds a server; by default in the first zone with the fewest servers. */
@@ -22,17 +31,19 @@ export interface Commands {
     /** Removes a server cleanly, as soon as nothing depends on it. */
     remove_server: ServerName;
     /** A client writes a file: the given text, or generated text of the given size. */
-    write: { file: string; copies?: Copies; client?: NodeName; via?: ServerName } & ({ text: string } | { size: Bytes });
+    write: { file: string; copies?: Copies; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize } & ({ text: string } | { size: Bytes });
     /** A client reads a file. */
-    read: { file: string; from?: "primary" | "nearest" | "any" | ServerName; client?: NodeName; via?: ServerName };
+    read: { file: string; from?: "primary" | "nearest" | "any" | ServerName; client?: NodeName; via?: ServerName; read_quorum?: QuorumSize };
     /** A client deletes the file with this name. */
-    delete: string | { file: string; client?: NodeName; via?: ServerName };
+    delete: string | { file: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
     /** A client writes the union of the lines that it last read or wrote, siblings included, and of `add`. */
-    merge: string | { file: string; add?: string; client?: NodeName; via?: ServerName };
+    merge: string | { file: string; add?: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
     /** A client calls the service with this name. */
     call: string;
     /** This server stops at once; its disk is kept. */
     crash: ServerName;
+    /** This server's process stops at once; its disk and its page cache are kept. */
+    crash_process: ServerName;
     /** This server stops at once and its disk is lost. */
     kill: ServerName;
     /** Starts a crashed server from its disk, or a killed one with an empty disk. */

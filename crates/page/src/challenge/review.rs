@@ -2,6 +2,7 @@
 
 use replicarium_course::{Counterexample, Criterion, Exercise, Grade, Kind, Submission};
 use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::Highlight;
 use replicarium_session::Session;
 use replicarium_simple::moments::moments;
@@ -142,5 +143,18 @@ fn narrated(session: &Session, from: Span, to: Span) -> Vec<Step> {
     all.drain(..all.len().saturating_sub(MOST_STEPS));
     let steps =
         all.into_iter().map(|moment| Step { at: on_clock(moment.at), text: moment.sentence, highlight: Vec::new() });
-    steps.chain([Step { at: to, text: None, highlight: Vec::new() }]).collect()
+    steps.chain([last_step(session, to)]).collect()
+}
+
+/// A request that fails just as the examiner moves on to the next fault is shown with the fault that made it fail.
+fn last_step(session: &Session, at: Span) -> Step {
+    let time = session.start() + at;
+    let is_failure = |event: &Event| {
+        event.at == time
+            && matches!(event.kind, EventKind::OperationRefused { .. } | EventKind::OperationUnknown { .. })
+    };
+    let has_command = session.commands().iter().any(|timed| timed.at == time);
+    let failure = session.events().iter().find(is_failure).filter(|_| has_command);
+    let at = Span::from_micros(at.as_micros().saturating_sub(u64::from(failure.is_some())));
+    Step { at, text: failure.map(|event| session.sentence(&event)), highlight: Vec::new() }
 }

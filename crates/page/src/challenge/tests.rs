@@ -2,7 +2,7 @@
 
 use replicarium_course::{BUILT_IN, Exercise, Grade, Grading, Kind, Secret, Submission};
 use replicarium_engine::sim::NodeId;
-use replicarium_engine::world::{OutcomeView, Role};
+use replicarium_engine::world::{Role, ServerStatus};
 use replicarium_session::Session;
 use replicarium_stage::scene::{Detail, Scene};
 
@@ -169,9 +169,10 @@ fn an_untouched_design_is_shown_the_run_that_fails_it() {
 fn a_request_that_should_have_succeeded_is_shown_failing() {
     let exercise = challenge("archive-on-a-budget");
     let review = submit(&exercise, &Submission::new(&exercise)).1.unwrap();
-    let outcome = &review.playback.run.view().operations.last().unwrap().outcome;
-    let said = caption(&review.playback);
-    assert!(!matches!(outcome, OutcomeView::Pending) && !said.contains("is intact"), "{outcome:?}: {said}");
+    let said = review.text().map_or_else(|| caption(&review.playback), str::to_owned);
+    assert!(said.contains("photo.png") && !said.contains("is intact"), "{said}");
+    let zone_a = review.playback.run.view().servers[0].status;
+    assert_eq!(zone_a, ServerStatus::Crashed, "the outage that made it fail is still shown");
 }
 
 #[test]
