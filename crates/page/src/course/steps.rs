@@ -63,6 +63,7 @@ pub(crate) fn draw(
             }
             <button key="map" data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back("Overview") }</button>
             <button key="simple" data-testid="close-lab" onclick={emit(|| CourseAct::InLab(false))}>{ "Simple view" }</button>
+            <button key="leave" data-testid="course-leave" onclick={emit(|| CourseAct::Leave)}>{ "Leave" }</button>
         </nav>
     }
 }
