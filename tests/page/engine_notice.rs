@@ -56,6 +56,8 @@ fn a_submission_from_another_engine_is_graded_with_a_notice() {
     with_page(DESKTOP, "", async |page| {
         choose(&page, "ann.toml", SUBMISSION).await;
         page.expect("grade", "data-passed", "true").await;
+        page.expect_text("grade", "may play differently").await;
+        page.click("open-lab").await;
         expect_notice(&page).await;
         page.click("submitted-end").await;
         expect_no_notice(&page).await;
