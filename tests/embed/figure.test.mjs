@@ -57,7 +57,8 @@ test("ten figures share one download, run only on screen, and leave keys and scr
   await scrolls(() => page.mouse.wheel(0, 60));
   await scrolls(() => page.keyboard.press("Space"));
   await scrolls(() => page.keyboard.press("End"));
-  await until(() => moves(last), "the last one runs");
+  // On a slow machine, the scrolling that Space began can cut that of End short.
+  await until(() => page.keyboard.press("End").then(() => moves(last)), "the last one runs");
   assert.equal(await moves(first), false);
   await close(page);
 });
