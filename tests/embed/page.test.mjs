@@ -78,10 +78,10 @@ test("the frame is as high as a phone's page needs, and Canvas is told so too", 
   const inner = () => window.frames()[1].evaluate(() => document.documentElement.scrollHeight);
   const outer = () => window.evaluate(() => document.querySelector("iframe").offsetHeight === heights.at(-1) && heights.at(-1));
   const fits = (least) => until(async () => { const height = await outer(); return height >= least && height === await inner(); }, "the frame is as high as its page");
-  // A lesson fits one screen; a challenge is as long as it needs to be.
+  // The simple view fits one screen; the lab is as long as it needs to be.
   await fits(700);
   await window.evaluate(() => page.open("through-the-storm"));
-  await within(frame)("hand-in").waitFor();
+  await within(frame)("open-lab").click();
   await fits(900);
   await window.context().close();
 });

@@ -28,6 +28,12 @@ export function ifFinished(text) {
 
 /** Hands in the open challenge and waits for its grade. */
 export async function handIn(frame) {
-  await within(frame)("hand-in").click();
+  // An attempt that was graded before opens at its deciding moment.
+  const [back, submit] = ["aside-end", "hand-in"].map(within(frame));
+  await back.or(submit).waitFor();
+  if (await back.isVisible()) {
+    await back.click();
+  }
+  await submit.click();
   await within(frame)("grade").waitFor();
 }
