@@ -1,4 +1,4 @@
-//! The public Rust interface of each release. Each line of a fixture uses one path, field, variant or signature, or
+//! The public Rust interface of all releases. Each line of the fixture uses one path, field, variant or signature, or
 //! builds one struct, so a break is a compiler error on that line.
 
 use replicarium::check::Invariant;
@@ -6,21 +6,13 @@ use replicarium::replication::{Acks, Policy};
 use replicarium::report::{MetricsReport, TroubleWord};
 use replicarium::session::{Counted, Scenario, Session, Trouble};
 
-macro_rules! release {
-    ($name:ident, $file:literal) => {
-        #[allow(unused, irrefutable_let_patterns, clippy::all, clippy::pedantic, reason = "it is only compiled")]
-        mod $name {
-            use replicarium::*;
-            include!($file);
-        }
-    };
+#[allow(unused, irrefutable_let_patterns, clippy::all, clippy::pedantic, reason = "it is only compiled")]
+mod uses {
+    use replicarium::*;
+    include!("../../fixtures/released/api.rs");
 }
 
-release!(f00cbcb, "../../fixtures/released/f00cbcb/api.rs");
-release!(fa610d4f, "../../fixtures/released/fa610d4f/api.rs");
-release!(r44d605f6, "../../fixtures/released/44d605f6/api.rs");
-
-// The fixtures were recorded without the features that these need.
+// The fixture was recorded without the features that these need.
 #[cfg(feature = "app")]
 const _: fn() = replicarium::app::mount;
 #[cfg(feature = "solution")]
