@@ -11,7 +11,7 @@ const required = createRequire(import.meta.url)("replicarium");
 const fixture = (name) => readFileSync(`released/${name}`, "utf8");
 const names = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name);
 
-for (const release of ["f00cbcb", "fa610d4f", "44d605f6"]) {
+for (const release of ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14"]) {
   test(`every export and member of ${release} is there`, () => {
     const types = fixture(`${release}/replicarium.d.ts`);
     const exported = names(types, /^export (?:class|function) (\w+)/gm);
@@ -27,17 +27,23 @@ for (const release of ["f00cbcb", "fa610d4f", "44d605f6"]) {
 
   test(`every link of ${release} opens`, () => {
     for (const file of readdirSync(`released/${release}/links`)) {
-      const session = Session.fromLink(fixture(`${release}/links/${file}`).trim());
-      if (release !== "44d605f6") {
+      const link = fixture(`${release}/links/${file}`).trim();
+      const session = Session.fromLink(link);
+      if (link.startsWith("r2.")) {
         assert.equal(session.engineNotice, "An earlier engine recorded this run, so it may play differently now.", file);
       }
       assert.equal(Session.fromLink(session.link()).traceHash(), session.traceHash(), file);
     }
-    const session = Session.fromLink(fixture(`${release}/links/servers.txt`).trim());
-    assert.deepEqual([session.seed, session.now - session.start], [12, 1500]);
-    assert.equal(session.events().find(({ kind }) => kind === "ServerKilled").data.server, "S1");
   });
 }
+
+test("a released link keeps its seed, its time and its commands", () => {
+  for (const release of ["f00cbcb", "fa610d4f", "44d605f6"]) {
+    const session = Session.fromLink(fixture(`${release}/links/servers.txt`).trim());
+    assert.deepEqual([session.seed, session.now - session.start], [12, 1500], release);
+    assert.equal(session.events().find(({ kind }) => kind === "ServerKilled").data.server, "S1", release);
+  }
+});
 
 test("a run of this engine has no notice, and a scenario of version 1 has one", () => {
   assert.equal(Session.fromLink(new Session("three-copies").link()).engineNotice, undefined);

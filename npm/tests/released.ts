@@ -3,6 +3,7 @@ import type * as Current from "replicarium";
 import type * as f00cbcb from "./released/f00cbcb/types.js";
 import type * as fa610d4f from "./released/fa610d4f/types.js";
 import type * as r44d605f6 from "./released/44d605f6/types.js";
+import type * as fda7da14 from "./released/fda7da14/types.js";
 
 type None<Names extends never> = Names;
 
@@ -59,6 +60,9 @@ export type Checked = [
   None<ChangedReports<r44d605f6.Reports>>,
   None<NarrowedValues<r44d605f6.Values>>,
   None<ChangedExports<r44d605f6.Module>>,
+  None<ChangedReports<fda7da14.Reports>>,
+  None<NarrowedValues<fda7da14.Values>>,
+  None<ChangedExports<fda7da14.Module>>,
 ];
 
 // Each comparison notices a break.

@@ -17,7 +17,7 @@ const UPGRADES: [(&str, &str); 3] = [
     ("AckCounted.data.by: number", "AckCounted.data.by: string"),
 ];
 
-const RELEASES: [&str; 3] = ["f00cbcb", "fa610d4f", "44d605f6"];
+const RELEASES: [&str; 4] = ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14"];
 
 fn folder(release: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/released").join(release)
@@ -106,8 +106,25 @@ fn the_exit_codes_and_json_fields_of_44d605f6_are_kept() {
 }
 
 #[test]
+fn the_exit_codes_and_json_fields_of_fda7da14_are_kept() {
+    check_outputs("fda7da14", &[]);
+}
+
+#[test]
+fn parts_of_a_search_and_of_a_durability_estimate_give_the_same_results() {
+    let text = fs::read_to_string(folder("fda7da14").join("parts/results.json")).expect("the fixture is there");
+    let results: Value = serde_json::from_str(&text).expect("it is JSON");
+    for (task, fields) in results.as_object().expect("it has tasks") {
+        let report = call("fda7da14", &["merge", &format!("parts/{task}"), "--json"]).json();
+        for (pointer, value) in fields.as_object().expect("it has fields") {
+            assert_eq!(report.pointer(pointer), Some(value), "{task}: {pointer}");
+        }
+    }
+}
+
+#[test]
 fn every_released_title_still_picks_its_variation() {
-    let mut count = 0;
+    let mut checked = BTreeSet::new();
     for release in RELEASES {
         for entry in fs::read_dir(folder(release).join("scenarios")).expect("the folder is there") {
             let path = entry.expect("it can be read").path();
@@ -115,6 +132,9 @@ fn every_released_title_still_picks_its_variation() {
             let released = Scenario::parse(&path.to_string_lossy(), &text).expect("it opens");
             let current = Scenario::by_slug(released.slug()).expect("it is still built in");
             for (index, variation) in released.tries.iter().enumerate() {
+                if !checked.insert((released.slug().to_owned(), index, variation.title.clone())) {
+                    continue;
+                }
                 let ended =
                     replicarium(&["run", released.slug(), "--try", &variation.title, "--until", "1 ms", "--json"]);
                 assert_eq!(
@@ -123,11 +143,10 @@ fn every_released_title_still_picks_its_variation() {
                     "{release}: {}",
                     variation.title
                 );
-                count += 1;
             }
         }
     }
-    assert!(count > 100, "{count}");
+    assert!(checked.len() > 100, "{}", checked.len());
 }
 
 #[test]
@@ -137,10 +156,13 @@ fn every_released_command_and_flag_is_known() {
         !complaint.contains("unexpected argument") && !complaint.contains("unrecognized subcommand")
     };
     assert!(!is_known("run", "--no-such-flag") && !is_known("no-such-command", "--json"));
+    let mut checked = BTreeSet::new();
     for release in RELEASES {
         for (command, flags) in fixture(release)["flags"].as_object().expect("it has flags") {
             for flag in strings(flags) {
-                assert!(is_known(command, flag), "{release} had {command} {flag}");
+                if checked.insert(format!("{command} {flag}")) {
+                    assert!(is_known(command, flag), "{release} had {command} {flag}");
+                }
             }
         }
     }

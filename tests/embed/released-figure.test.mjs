@@ -1,4 +1,4 @@
-// <replicarium-figure> and the site's addresses, as a page written against the release 44d605f6 uses them.
+// The figures and the site's addresses, as pages written against the releases use them.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -8,7 +8,11 @@ import { fixture, matches } from "./released.mjs";
 import { says } from "./simple.mjs";
 
 const released = fixture("44d605f6/figure.json");
-const site = await serve({ "/site/": folder(dist) });
+const added = fixture("fda7da14/figure.json");
+const nines = fixture("fda7da14/nines.json");
+const EVENTS = { ...released.events, ...added.events, ...nines.events };
+const files = folder(dist);
+const site = await serve({ "/site/": (path) => files(path.replace(/\/$/, "/index.html")) });
 const SITE = `${site.origin}/site/`;
 const blog = await serve({ "/": () => `<!doctype html><title>Article</title><script type="module" src="${SITE}${released.script}"></script><body>` });
 
@@ -19,7 +23,7 @@ async function article() {
     window.events = [];
     types.forEach((type) => document.addEventListener(type, ({ detail }) => window.events.push({ type, detail })));
     addEventListener("message", ({ data }) => window.events.push(data));
-  }, Object.keys(released.events));
+  }, Object.keys(EVENTS));
   return page;
 }
 
@@ -37,7 +41,7 @@ async function receive(page, type, detail = {}) {
   };
   const index = (await until(find, `${type} comes with ${JSON.stringify(detail)}`)) - 1;
   assert.equal(events[index].type, type, events[index].detail.message);
-  assert.deepEqual(events.filter((event) => !matches(event.detail, released.events[event.type] ?? {})), []);
+  assert.deepEqual(events.filter((event) => !matches(event.detail, EVENTS[event.type] ?? {})), []);
   await page.evaluate((index) => window.events.splice(index, 1), index);
 }
 
@@ -74,10 +78,10 @@ function perform(figure, { action, server }) {
 test("figure: the released attributes have their effects", async () => {
   const page = await article();
   const observed = await page.evaluate((name) => customElements.get(name).observedAttributes, released.element);
-  assert.ok(matches(observed, released.observedAttributes), String(observed));
-  for (const one of released.figures) {
+  assert.ok(matches(observed, [...released.observedAttributes, ...added.observedAttributes]), String(observed));
+  for (const one of [...released.figures, ...added.figures]) {
     const figure = await show(page, one);
-    const { buttons = [], server, caption, colorScheme, history, opens } = one.expect;
+    const { buttons = [], server, caption, colorScheme, height, history, opens } = one.expect;
     for (const id of [...buttons.map((name) => control(name, "S3")), server && `server-${server}`, history && "history-answer"].filter(Boolean)) {
       await figure.getByTestId(id).waitFor({ state: "attached" });
     }
@@ -86,6 +90,9 @@ test("figure: the released attributes have their effects", async () => {
     }
     if (colorScheme) {
       assert.equal(await figure.locator(".player").evaluate((player) => getComputedStyle(player).colorScheme), colorScheme);
+    }
+    if (height) {
+      assert.equal((await figure.boundingBox()).height, height);
     }
     if (opens) {
       assert.ok((await figure.getByTestId("open-lab").getAttribute("href")).startsWith(opens));
@@ -101,7 +108,7 @@ test("figure: the released methods work", async () => {
   assert.ok(matches(exports, released.exports), String(exports));
   const figure = await show(page, { attributes: { scenario: "at-work", autoplay: "false" } });
   const call = (name) => figure.evaluate((element, name) => element[name](), name);
-  assert.deepEqual(await figure.evaluate((element, names) => names.filter((name) => typeof element[name] !== "function"), released.methods), []);
+  assert.deepEqual(await figure.evaluate((element, names) => names.filter((name) => typeof element[name] !== "function"), [...released.methods, ...added.methods]), []);
   await call("play");
   await says(figure.getByTestId("play"), /Pause/);
   await call("pause");
@@ -112,9 +119,60 @@ test("figure: the released methods work", async () => {
   await close(page);
 });
 
+/** The properties of today's player that the released variables set. */
+const STYLED = {
+  background: "--panel", text: "--ink", accent: "--accent", good: "--safe", warning: "--risk", bad: "--lost", font: "font-family",
+  "file-1": "--file-a", "file-2": "--file-b", "file-3": "--file-c", "file-4": "--file-d", "file-5": "--file-e", "file-6": "--file-f",
+  radius: "border-radius",
+};
+
+test("figure: a page drives a story, restyles it and saves its picture", async () => {
+  const page = await article();
+  const style = Object.entries(added.variables).map((variable) => variable.join(": ")).join("; ");
+  const figure = await show(page, { attributes: { ...added.story.attributes, style } });
+  await receive(page, "replicarium-step", { step: 2 });
+  await receive(page, "replicarium-caption", { topic: added.story.topic });
+  await figure.getByTestId("step-next").waitFor({ state: "attached" });
+  for (const [move, step] of [[(element) => element.next(), 3], [(element) => element.back(), 2], [(element) => (element.step = 1), 1]]) {
+    await figure.evaluate(move);
+    await receive(page, "replicarium-step", { step });
+    assert.equal(await figure.evaluate((element) => element.step), step);
+  }
+  for (const [name, value] of Object.entries(added.variables)) {
+    const property = STYLED[name.replace("--replicarium-", "")];
+    assert.equal(await figure.locator(".player").evaluate((player, property) => getComputedStyle(player).getPropertyValue(property), property), value, name);
+  }
+  for (const [method, type] of Object.entries(added.pictures)) {
+    assert.equal(await figure.evaluate(async (element, method) => (await element[method]()).type, method), type);
+  }
+  await close(page);
+});
+
+test("nines: the released attributes, property and event work", async () => {
+  const page = await article();
+  const exports = await page.evaluate(async ([address, { element, attributes }]) => {
+    const module = await import(address);
+    const figure = document.createElement(element);
+    Object.entries(attributes).forEach((attribute) => figure.setAttribute(...attribute));
+    document.body.replaceChildren(figure);
+    return Object.keys(module);
+  }, [SITE + nines.script, nines]);
+  assert.ok(matches(exports, nines.exports), String(exports));
+  const figure = page.locator(nines.element);
+  await figure.getByTestId("sentence").filter({ hasText: /^\d+ nines/ }).waitFor();
+  const inputs = Object.entries(nines.attributes).map(([name, value]) => [name.replaceAll("-", "_"), value]);
+  assert.deepEqual(await figure.evaluate((element) => element.inputs), Object.fromEntries(inputs));
+
+  await figure.evaluate((element, inputs) => (element.inputs = inputs), nines.inputs);
+  const [[name, value]] = Object.entries(nines.change);
+  await figure.locator(`select#${name}`).selectOption(value);
+  await receive(page, "replicarium-change", { inputs: { ...nines.inputs, ...nines.change } });
+  await close(page);
+});
+
 test("figure: every released action and caption topic is reported", async () => {
   const page = await article();
-  for (const one of released.actions) {
+  for (const one of [...released.actions, ...added.actions]) {
     const figure = await show(page, one);
     if (one.fromTheEnd) {
       await figure.getByTestId("timeline").press("End");
@@ -167,13 +225,17 @@ const VIEWS = {
   "student ID": "#app [data-testid=student-id]",
   editor: "#app [data-testid=editor]",
   article: "article replicarium-figure [data-testid=stage]",
+  "challenge in the lab": "#app .story[data-testid=exercise]",
+  database: "[data-testid=database]",
+  nines: "replicarium-nines [data-testid=sentence]",
 };
 
 test("the released addresses of the site open their views", async () => {
   const page = await visit("about:blank");
   // The offline worker would fetch the whole site.
   await page.addInitScript("delete Navigator.prototype.serviceWorker");
-  for (const { address, shows, server, text, seed } of fixture("44d605f6/routes.json")) {
+  const routes = ["44d605f6", "fda7da14"].flatMap((release) => fixture(`${release}/routes.json`));
+  for (const { address, shows, server, text, seed, settings = {}, inputs } of routes) {
     await page.goto(SITE + address);
     await page.locator(VIEWS[shows]).first().waitFor();
     if (server) {
@@ -185,6 +247,12 @@ test("the released addresses of the site open their views", async () => {
     }
     if (seed) {
       await until(() => page.evaluate((line) => localStorage.getItem("replicarium-course")?.includes(line), `\nseed = ${seed}\n`), `${address} has its variant`);
+    }
+    for (const [name, value] of Object.entries(settings)) {
+      assert.equal(await page.getByLabel(name, { exact: true }).inputValue(), value, address);
+    }
+    if (inputs) {
+      assert.deepEqual(await page.locator(nines.element).evaluate((element) => element.inputs), inputs);
     }
     await page.evaluate(() => localStorage.clear());
     await page.goto("about:blank");

@@ -18,7 +18,7 @@ const showFrame = (page, src, name) => page.evaluate((properties) => {
   document.body.replaceChildren(Object.assign(document.createElement("iframe"), { width: 1200, height: 760, ...properties }));
 }, { src, name });
 
-async function checkMessages(released) {
+async function checkMessages(released, addedFields = {}) {
   const page = await visit(host.origin, { allowed: /404/ });
   await page.evaluate(() => {
     window.received = [];
@@ -41,7 +41,7 @@ async function checkMessages(released) {
     } else {
       await handIn(page.frameLocator("iframe"));
     }
-    await expect(patterns);
+    await expect(patterns.map((one) => (one.event === "result" ? { ...one, result: { ...one.result, ...addedFields } } : one)));
   }
   assert.deepEqual(page.complaints, []);
   await page.context().close();
@@ -62,7 +62,7 @@ async function checkRoutes(routes) {
   await page.context().close();
 }
 
-async function checkFiles(released) {
+async function checkFiles(released, addedFields = {}) {
   const files = folder(dist);
   assert.deepEqual(released.files.filter((path) => files(path) === null), []);
 
@@ -73,7 +73,7 @@ async function checkFiles(released) {
   await page.evaluate((text) => window.setState(text), text);
   await before.waitForElementState("hidden");
   const restored = JSON.parse(await page.evaluate(() => window.getGrade()));
-  assert.ok(matches(restored, grade), JSON.stringify(restored));
+  assert.ok(matches(restored, { ...grade, ...addedFields }), JSON.stringify(restored));
 
   const found = await page.evaluate(async (state) => {
     const module = await import("./replicarium.js");
@@ -88,14 +88,16 @@ async function checkFiles(released) {
 }
 
 const RELEASES = ["fa610d4f", "44d605f6"];
+/** fda7da14 added only a route and some fields, so its fields are checked in the exchanges of 44d605f6. */
+const ADDED = { "44d605f6": fixture("fda7da14/embedding.json") };
 
 for (const release of RELEASES) {
   const released = fixture(`${release}/embedding.json`);
-  test(`protocol 1 of ${release}: the messages get their replies, in order`, () => checkMessages(released));
-  test(`protocol 1 of ${release}: the files, functions and saved records still work`, () => checkFiles(released));
+  test(`protocol 1 of ${release}: the messages get their replies, in order`, () => checkMessages(released, ADDED[release]?.result));
+  test(`protocol 1 of ${release}: the files, functions and saved records still work`, () => checkFiles(released, ADDED[release]?.grade));
 }
 
 test("protocol 1: the released routes open in a frame", () => {
-  const routes = RELEASES.flatMap((release) => fixture(`${release}/embedding.json`).routes);
+  const routes = [...RELEASES, "fda7da14"].flatMap((release) => fixture(`${release}/embedding.json`).routes);
   return checkRoutes([...new Map(routes.map((route) => [route.fragment, route])).values()]);
 });

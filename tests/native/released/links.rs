@@ -1,12 +1,14 @@
 //! Frozen links. They encode enums by position, so reordering the variants of one fails these tests.
 
-use replicarium::replication::Acks;
+use replicarium::replication::{Acks, SyncPolicy};
 use replicarium::session::{Scenario, Session, TimedCommand};
 use replicarium::sim::ServerId;
 use replicarium::world::{Command, Placement};
 
 use super::runs::{self, RecordedRun, STEP_MS};
-use super::{EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_FORMATS, assert_notice_names, moment, text, timed};
+use super::{
+    EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS, assert_notice_names, moment, text, timed,
+};
 
 fn open(name: &str) -> Session {
     Session::from_link(text(name).trim()).unwrap_or_else(|error| panic!("{name}: {error}"))
@@ -41,6 +43,20 @@ fn links_of_fa610d4f_hold_the_same_commands_and_policy_changes() {
 #[test]
 fn links_of_44d605f6_hold_the_same_commands_for_every_protocol() {
     check("44d605f6", runs::r44d605f6::runs(), |notice| assert_notice_names(notice, ENGINE_OF_44D605F6));
+}
+
+#[test]
+fn links_of_fda7da14_hold_the_same_commands_and_options() {
+    check("fda7da14", runs::fda7da14::runs(), |notice| assert_notice_names(notice, ENGINE_OF_FDA7DA14));
+    assert_eq!(open("fda7da14/links/backups.txt").scenario().versioned_slug(), "gitlab-2017@2");
+}
+
+#[test]
+fn a_link_keeps_its_database_and_the_settings_that_override_its_preset() {
+    let session = open("fda7da14/links/system.txt");
+    let system = session.scenario().system().expect("it names a system");
+    assert_eq!((system.system().name(), system.text("acks"), system.text("min.insync.replicas")), ("kafka", "1", "2"));
+    assert_eq!(session.settings().policy.control.sync, SyncPolicy::Never);
 }
 
 #[test]

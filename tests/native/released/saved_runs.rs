@@ -3,11 +3,14 @@
 use std::fs;
 
 use replicarium::replication::Acks;
-use replicarium::session::{BranchId, Branches, Fork};
+use replicarium::session::{BranchId, Branches, Fork, Scenario};
 use replicarium::sim::ServerId;
 use replicarium::world::Command;
 
-use super::{EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_FORMATS, assert_notice_names, fixture, moment, timed};
+use super::{
+    EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS, assert_notice_names, fixture, moment,
+    timed,
+};
 
 const FIRST: BranchId = BranchId(0);
 const KILLED: BranchId = BranchId(1);
@@ -74,4 +77,14 @@ fn version_3_names_the_engine_of_each_run() {
         branches.switch(FIRST).expect("the branch opens");
         assert_eq!(branches.session().engine_notice().as_deref(), Some(EARLIER_ENGINE));
     }
+}
+
+#[test]
+fn version_3_keeps_two_revisions_of_a_scenario_apart() {
+    let mut branches = open("fda7da14/saved-runs.bin");
+    assert_notice_names(branches.session().engine_notice(), ENGINE_OF_FDA7DA14);
+    assert_eq!(branches.session().scenario().versioned_slug(), "gitlab-2017@2");
+    assert_eq!(branches.session().commands(), [timed(100, Command::Restore { backup: None, to: None })]);
+    branches.switch(FIRST).expect("the branch opens");
+    assert_eq!(Some(branches.session().scenario()), Scenario::by_slug("gitlab-2017@1"));
 }

@@ -1,4 +1,4 @@
-//! The built-in scenarios of each release, as users copied them.
+//! The built-in scenarios of each release, as users copied them, and scenarios that users wrote or saved.
 
 use std::fs;
 use std::sync::Arc;
@@ -17,33 +17,52 @@ fn parse(name: &str) -> Scenario {
     Scenario::parse(name, &text(name)).unwrap_or_else(|error| panic!("{error}"))
 }
 
-fn check(release: &str, count: usize, has_notice: bool) {
-    let entries = fs::read_dir(fixture(&format!("{release}/scenarios"))).expect("the folder is there");
-    let names: Vec<String> = entries
-        .map(|entry| format!("{release}/scenarios/{}", entry.expect("it can be read").file_name().display()))
-        .collect();
+fn check(folder: &str, count: usize, has_notice: bool) {
+    let entries = fs::read_dir(fixture(folder)).expect("the folder is there");
+    let names: Vec<String> =
+        entries.map(|entry| format!("{folder}/{}", entry.expect("it can be read").file_name().display())).collect();
     assert_eq!(names.len(), count);
     for name in names {
         let scenario = Arc::new(parse(&name));
         let mut session = Session::new(&scenario, scenario.seed);
         session.advance(session.start() + scenario.until);
         let results = session.check_expectations();
-        assert_eq!(results.len(), text(&name).matches("\n[[expect]]").count(), "{name}");
+        let source = text(&name);
+        // `durability --save` writes its one expectation inline, before the first table.
+        let inline = source.split("\n[").next().unwrap_or_default().matches("\nexpect = ").count();
+        assert_eq!(results.len(), source.matches("\n[[expect]]").count() + inline, "{name}");
         let are_met = results.iter().all(|result| result.fulfilment == Fulfilment::Met);
         assert_eq!(are_met, name != CORRECTED, "{name}: {results:#?}");
         assert_eq!(session.engine_notice().is_some(), has_notice, "{name}");
+        let steps = session.check_steps();
+        assert_eq!(steps.len(), source.matches("\n[[step]]").count(), "{name}");
+        assert!(steps.iter().all(|step| step.fulfilment == Fulfilment::Met), "{name}: {steps:#?}");
     }
 }
 
 #[test]
 fn scenarios_of_version_1_meet_their_expectations_and_have_a_notice() {
-    check("f00cbcb", 29, true);
+    check("f00cbcb/scenarios", 29, true);
 }
 
 #[test]
 fn scenarios_of_version_2_meet_their_expectations() {
-    check("fa610d4f", 34, false);
-    check("44d605f6", 58, false);
+    check("fa610d4f/scenarios", 34, false);
+    check("44d605f6/scenarios", 58, false);
+}
+
+#[test]
+fn stories_meet_their_expectations_at_every_step() {
+    check("fda7da14/scenarios", 57, false);
+}
+
+#[test]
+fn keywords_that_no_built_in_scenario_uses_still_work() {
+    check("fda7da14/own-scenarios", 15, false);
+    let scenario = parse("fda7da14/own-scenarios/primary-replica.toml");
+    for number in 1..=3 {
+        scenario.varied(Some(number)).unwrap_or_else(|error| panic!("{error}"));
+    }
 }
 
 #[test]

@@ -4,7 +4,7 @@ use replicarium::exercise::{ENGINE_VERSION, Exercise, Submission, assigned_seed,
 use replicarium::sim::{ServerId, Time};
 use replicarium::world::Command;
 
-use super::{ENGINE_OF_44D605F6, assert_notice_names, text};
+use super::{ENGINE_OF_44D605F6, ENGINE_OF_FDA7DA14, assert_notice_names, text};
 
 fn open(id: &str) -> (Exercise, Submission) {
     open_of("fa610d4f", id)
@@ -37,6 +37,16 @@ fn submissions_for_raft_and_quorums_get_the_same_points() {
         let graded = grade(&exercise, &submission).expect("it is graded");
         assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
         assert_notice_names(submission.engine_notice(), ENGINE_OF_44D605F6);
+    }
+}
+
+#[test]
+fn submissions_graded_by_a_restore_the_durability_model_or_a_search_get_the_same_points() {
+    for (id, points) in [("plan-the-recovery", 4), ("eight-nines", 4), ("survive-any-server", 5)] {
+        let (exercise, submission) = open_of("fda7da14", id);
+        let graded = grade(&exercise, &submission).expect("it is graded");
+        assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
+        assert_notice_names(submission.engine_notice(), ENGINE_OF_FDA7DA14);
     }
 }
 
@@ -81,4 +91,13 @@ fn a_lesson_keeps_its_pauses_and_its_task() {
     let task = plan.practice.expect("a task");
     assert_eq!(task.solve(10).expect("a solution")[0].label, "Crash S1");
     assert_eq!(task.actions[1].design.as_ref().expect("a design").settings.servers.len(), 2);
+}
+
+#[test]
+fn a_task_keeps_its_captions() {
+    let lesson = Exercise::parse("a.toml", &text("fda7da14/exercises/redundancy.toml")).expect("it opens");
+    let task = lesson.lesson_plan().expect("it has a plan").practice.expect("a task");
+    let play = |before, action| task.play(&before, action).expect("the move is possible");
+    let played = task.actions[..2].iter().fold(task.start(), play);
+    assert_eq!(played.caption.as_deref(), Some("Only one copy of the draft is left."));
 }
