@@ -111,7 +111,8 @@ pub struct Network<M> {
     streams: Streams,
     nodes: BTreeMap<NodeId, Option<ZoneId>>,
     /// Created on first use, because with a thousand servers most pairs never communicate.
-    links: BTreeMap<(NodeId, NodeId), Link>,
+    /// By the `key` of both ends, which is quicker to compare than their IDs.
+    links: BTreeMap<(u64, u64), Link>,
     /// The cuts, with the time of each.
     cuts: BTreeMap<(NodeId, NodeId), Time>,
     qualities: BTreeMap<(NodeId, NodeId), LinkQuality>,
@@ -145,7 +146,7 @@ impl<M: Clone> Network<M> {
     /// Removes a node and its links. Returns the messages in flight to or from it, which are lost.
     pub fn remove(&mut self, node: NodeId, now: Time) -> Vec<MessageId> {
         self.nodes.remove(&node);
-        self.links.retain(|(from, to), _| *from != node && *to != node);
+        self.links.retain(|(from, to), _| *from != key(node) && *to != key(node));
         self.cuts.retain(|(from, to), _| *from != node && *to != node);
         self.qualities.retain(|(from, to), _| *from != node && *to != node);
         self.lose(now, |from, to| from == node || to == node)
@@ -314,7 +315,7 @@ impl<M: Clone> Network<M> {
 
     fn link(&mut self, from: NodeId, to: NodeId) -> (&mut Link, &Latency) {
         let (settings, nodes, streams) = (&self.settings, &self.nodes, &self.streams);
-        let link = self.links.entry((from, to)).or_insert_with(|| {
+        let link = self.links.entry((key(from), key(to))).or_insert_with(|| {
             let zone = |node| nodes.get(&node).copied().flatten();
             let distance = match (zone(from), zone(to)) {
                 (Some(first), Some(second)) if first == second => Distance::WithinZone,

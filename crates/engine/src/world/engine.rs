@@ -36,7 +36,8 @@ pub struct World {
     pub(super) settings: Arc<WorldSettings>,
     pub(super) streams: Streams,
     pub(super) queue: Queue<Due>,
-    pub(super) network: Network<Envelope>,
+    /// An envelope is boxed, because it is large and a flight moves several times.
+    pub(super) network: Network<Box<Envelope>>,
     pub(super) servers: Servers,
     pub(super) coordinators: Coordinators,
     pub(super) clients: Clients,

@@ -272,7 +272,7 @@ impl World {
         LinkView { first, second, cut: cuts.0 || cuts.1, cut_from, cut_since, quality }
     }
 
-    fn message_view(&self, flight: &Flight<Envelope>) -> MessageView {
+    fn message_view(&self, flight: &Flight<Box<Envelope>>) -> MessageView {
         let cargo = flight.message.cargo;
         let receiver_is_down = !self.can_receive(flight.to);
         let own_label = if let Packet::Peer(message) = &flight.message.packet { message.label() } else { None };

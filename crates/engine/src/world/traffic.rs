@@ -27,7 +27,7 @@ impl World {
         }
         let sent_event = self.log.next_id();
         let send = if packet.brings_data() { Network::send_update } else { Network::send };
-        let envelope = Envelope { packet, group, cargo, sent_event };
+        let envelope = Box::new(Envelope { packet, group, cargo, sent_event });
         let Some(sent) = send(&mut self.network, self.now, from, to, size_bytes, envelope) else { return };
         let message = sent.id;
         self.emit(EventKind::MessageSent { message, from, to, cargo });
@@ -113,7 +113,7 @@ impl World {
     pub(super) fn on_arrival(&mut self, id: MessageId) {
         let Some(flight) = self.network.arrive(id) else { return };
         let (from, to, lost) = (flight.from, flight.to, flight.lost);
-        let Envelope { packet, group, cargo, sent_event } = flight.message;
+        let Envelope { packet, group, cargo, sent_event } = *flight.message;
         self.log.set_cause(Some(sent_event));
         if lost.is_some() {
             // Its loss was already emitted, when it was sent or when the link was cut.
