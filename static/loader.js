@@ -1,6 +1,7 @@
 // Downloads and starts the program of the view that `route.js` chose, and shows the progress in a card.
 
 const FAILED = "The simulator could not be loaded. Check your connection, then try again.";
+const COMPILING = "The lab is still being compiled. It opens here when it is ready.";
 const STOPPED = "Replicarium stopped because of a bug in the page. Reload the page to start again.";
 const SANDBOXED =
   'This frame may not load the simulation. Give it sandbox="allow-scripts allow-same-origin", or open the page in a tab of its own.';
@@ -73,14 +74,27 @@ function showFront(bindings) {
 
 /** @returns {Promise<void>} */
 async function load() {
-  const [response, bindings] = await Promise.all([fetch(program.content), import(String(program.dataset.bindings))]);
-  if (!response.ok) {
-    throw new Error(`${response.url} can't be fetched: status ${response.status}`);
+  if (program.dataset.bytes === "playground-size") {
+    // `cargo xtask serve` answers a request for a missing file when its build has ended, and writes this one last.
+    statusLine.textContent = COMPILING;
+    if (!(await fetch("offline.json")).ok) {
+      throw new Error("the lab was not built");
+    }
+    location.reload();
+    return;
+  }
+  const [response, bindings, hasStyles = true] = await Promise.all([
+    fetch(program.content),
+    import(String(program.dataset.bindings)),
+    Reflect.get(window, "replicariumHasStyles"),
+  ]);
+  if (!response.ok || !hasStyles) {
+    throw new Error(response.ok ? "the styles can't be fetched" : `${response.url} can't be fetched: status ${response.status}`);
   }
   // The browser caches compiled code only for the original response, so the bar reads a copy.
   const [, wasm] = await Promise.all([showProgress(response.clone()), bindings.default({ module_or_path: response })]);
   if (isLab) {
-    // The same signals as Trunk's own start-up script gives: `embed/page.js` and the offline worker wait for them.
+    // `embed/page.js` and the offline worker wait for these signals.
     Object.assign(window, { wasmBindings: bindings });
     dispatchEvent(new CustomEvent("TrunkApplicationStarted", { detail: { wasm } }));
   } else {

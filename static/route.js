@@ -12,6 +12,14 @@
   };
   const { dataset } = document.documentElement;
   dataset.view = view();
+  if (dataset.view === "lab") {
+    const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: "./lab.css" });
+    link.setAttribute("blocking", "render");
+    // The lab measures its layout, so `loader.js` waits for this.
+    const hasStyles = new Promise((resolve) => Object.assign(link, { onload: () => resolve(true), onerror: () => resolve(false) }));
+    Object.assign(window, { replicariumHasStyles: hasStyles });
+    document.head.append(link);
+  }
   try {
     const theme = localStorage.getItem("replicarium-theme");
     if (theme === "light" || theme === "dark") {

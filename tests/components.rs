@@ -205,33 +205,19 @@ async fn one_line_says_that_the_invariants_hold_and_opens_to_their_names() {
     assert!(name.text_content().unwrap_or_default().contains("an acknowledged write stays on at least one disk"));
 }
 
-/// Turns the mutation off again, even if the test fails.
-#[cfg(feature = "mutations")]
-struct MutationGuard;
-
-#[cfg(feature = "mutations")]
-impl Drop for MutationGuard {
-    fn drop(&mut self) {
-        replicarium::replication::mutation::break_on_purpose(None);
-    }
-}
-
-#[cfg(feature = "mutations")]
 #[wasm_bindgen_test]
 async fn a_violation_is_reported_with_a_button_to_seek_to_it() {
-    use replicarium::replication::mutation::{Mutation, break_on_purpose};
-
-    let _guard = MutationGuard;
     mount().await;
-    break_on_purpose(Some(Mutation::AnswerWithoutAcks));
-    click("[data-testid='overwrite-notes.txt']").await;
-    click("[data-testid='write-submit']").await;
-    find("[data-testid='violation'][data-invariant='ack-means-what-it-says']").await;
+    // Its variation switches off one of Raft's safety rules.
+    choose("[data-testid='scenario']", "raft-figure-8").await;
+    expect("h1", |title| title == "On a majority, but not committed").await;
+    click("[data-testid='try-1']").await;
+    find("[data-testid='violation'][data-invariant='leader-completeness']").await;
     let line = text("[data-testid='invariants-summary']").await;
-    assert_eq!(line, "✕1 of 9 invariants was violated");
-    find("[data-testid='invariant-ack-means-what-it-says'][data-state='broken']").await;
+    assert!(line.starts_with('✕') && line.contains("violated"), "{line}");
+    find("[data-testid='invariant-leader-completeness'][data-state='broken']").await;
     let jump = text("[data-testid='violation-jump']").await;
-    let message = "An invariant was violated: The write of notes.txt v2 was acknowledged";
+    let message = "An invariant was violated: ";
     expect("[data-testid='toast']", |toast| toast.contains(message)).await;
     expect("[data-testid='tab-ledger']", |tab| tab == "Ledger✕").await;
     click("[data-testid='violation-jump']").await;

@@ -17,14 +17,30 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
+env:
+  # Pinned, because the new lints of a new Clippy would fail an unchanged checkout.
+  RUSTUP_TOOLCHAIN: 1.95.0
+  CARGO_INCREMENTAL: 0
+
 jobs:
+  # Together these run what `.ci/run` does. Suites that share a build share a job.
   test:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    # Enough for a runner with two cores and an empty cache, which may have to compile the tools too.
-    timeout-minutes: 120
-    env:
-      # Pinned, because the new lints of a new Clippy would fail an unchanged checkout.
-      RUSTUP_TOOLCHAIN: 1.95.0
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: checks
+            task: check
+          - name: native
+            task: test --full --only native,install
+          - name: wasm
+            task: test --full --only node,chrome,components,serve
+          # The rest, so that a new suite can't be left out.
+          - name: site
+            task: test --full --skip native,install,node,chrome,components,serve
     steps:
       - uses: actions/checkout@v6
       - name: Install Rust
@@ -34,14 +50,14 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: |
-            ~/.cargo/bin/trunk
             ~/.cargo/bin/wasm*
             ~/.cargo/registry
             ~/.cache/replicarium
-          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/setup/**') }}
-      - run: .ci/run
+            target
+          key: ${{ matrix.name }}-${{ runner.os }}-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'xtask/src/setup/**') }}
+      - run: cargo xtask ${{ matrix.task }}
       # The tests have built the site, so what is published is what was tested.
-      - if: github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
+      - if: matrix.name == 'site' && github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
         uses: actions/upload-pages-artifact@v4
         with:
           path: dist

@@ -19,7 +19,8 @@ const STYLES = `
     box-sizing: border-box; display: grid; place-content: center; height: 100%; margin: 0; padding: 24px; overflow: auto;
     font: 15px/1.45 system-ui, sans-serif; white-space: pre-wrap; overflow-wrap: anywhere; border: 1px solid #8886; border-radius: 12px;
   }
-  .status[role="alert"] { border: 2px dashed #d1453b }`;
+  .status[role="alert"] { border: 2px dashed #d1453b }
+  .status button { justify-self: start; margin-top: 12px; padding: 8px 16px; font: inherit }`;
 
 /** @type {Promise<Program> | undefined} */
 let loading;
@@ -235,12 +236,20 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
       loading = undefined;
       console.error(error);
     });
+    const needsStories = this.hasAttribute("scenario") || this.hasAttribute("link");
+    const isLoaded = program && (!needsStories || hasStopped || (await program.loadStories()));
     await parsed();
     if (start !== this.#start) {
       return;
     }
-    if (!program || hasStopped) {
-      this.#fail(program ? STOPPED : NOT_LOADED);
+    if (!isLoaded) {
+      this.#fail(NOT_LOADED);
+      const retry = Object.assign(document.createElement("button"), { textContent: "Try again", onclick: () => this.#show() });
+      this.#shadow.querySelector("[role=alert]")?.append(retry);
+      return;
+    }
+    if (hasStopped) {
+      this.#fail(STOPPED);
       return;
     }
     if (!this.#applyHeight()) {

@@ -6,6 +6,8 @@ export function onPanic(report: () => void): void;
 
 export function mountFront(root: Element): void;
 
+export function loadStories(): Promise<boolean>;
+
 export class Figure {
   /** Throws a sentence if an attribute or the scenario is wrong. */
   constructor(

@@ -42,7 +42,7 @@ test("ten figures share one download, run only on screen, and leave keys and scr
   requested.length = 0;
   const page = await article(figure('scenario="at-work"').repeat(10));
   await until(async () => (await events(page, "ready")).length === 10, "all are ready");
-  assert.equal(requested.length, 3, String(requested));
+  assert.deepEqual(requested, [...new Set(requested)]);
   const [first, last] = [page.locator("replicarium-figure").first(), page.locator("replicarium-figure").last()];
   await until(() => moves(first), "the first one runs");
   assert.equal(await moves(last), false);
@@ -268,7 +268,9 @@ test("the figures of every protocol share one download, and play as they were to
     element.setAttribute("link", link);
   }, await linkOf(playing));
   await other.getByTestId("log-S5").waitFor();
-  const fetched = requested.map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
+  assert.deepEqual(requested, [...new Set(requested)]);
+  // The optimized site has the stories in a part of their own.
+  const fetched = requested.filter((path) => !/wasm_split|split_stories|chunk_/.test(path)).map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
   assert.deepEqual(fetched, ["figure/figure.js", "figure/program.js", "figure/program_bg.wasm"]);
   assert.deepEqual(await events(page, "error"), []);
   await close(page);

@@ -18,7 +18,7 @@ const site = await serve({
 const address = `${site.origin}/some/path/`;
 const CONTROLS = "#front :is(a, button, input, select)";
 /** The Wasm programs that were fetched: `program` is the simple view's, and `playground` the lab's. */
-const programs = () => requested.flatMap((path) => /(\w+)-\w+\.wasm$/.exec(path)?.[1] ?? []);
+const programs = () => requested.flatMap((path) => /(\w+)-\w+_bg\.wasm$/.exec(path)?.[1] ?? []);
 
 async function open(fragment = "", size = { width: 1366, height: 768 }) {
   const page = await visit(address + fragment, size);
@@ -67,7 +67,7 @@ test("following the caption by mouse shows update, ack, loss, survival, failover
   await close(page);
 });
 
-test("the gallery and the examples of every protocol need no second download", async () => {
+test("the gallery and the examples of every protocol need no second program", async () => {
   requested.length = 0;
   const page = await open();
   for (const [slug, part] of [["quorum-overlap", "server-S1"], ["erasure-any-two", "rebuilt-state"], ["raft-election", "log-S5"]]) {

@@ -1,4 +1,5 @@
-//! Replays each target's archive, `__fuzz__/TARGET/corpus.zip`. Bolero replays the plain files in `crashes/` itself.
+//! Replays a tenth of each target's archive, `__fuzz__/TARGET/corpus.zip`, or all of it with `--deep`. Bolero
+//! replays the plain files in `crashes/` itself.
 
 use std::io::{Cursor, Read as _};
 use std::path::{Path, PathBuf};
@@ -6,7 +7,7 @@ use std::{fs, panic};
 
 use zip::ZipArchive;
 
-use super::{packed, texts, transitions};
+use super::{depth, packed, texts, transitions};
 
 /// Makes a test for each target, and the list of their names.
 macro_rules! replay {
@@ -52,7 +53,7 @@ fn replay(name: &str, target: fn(&[u8])) {
     let mut archive =
         ZipArchive::new(Cursor::new(bytes)).unwrap_or_else(|error| panic!("{place} is damaged ({error}): {cure}"));
     assert!(!archive.is_empty(), "{place} is empty: {cure}");
-    for index in 0..archive.len() {
+    for index in depth::sample(0..archive.len(), archive.len() / 10 + 2) {
         let mut entry = archive.by_index(index).unwrap_or_else(|error| panic!("{place} is damaged ({error}): {cure}"));
         let mut input = Vec::new();
         entry.read_to_end(&mut input).unwrap_or_else(|error| panic!("{place} is damaged ({error}): {cure}"));

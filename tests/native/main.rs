@@ -7,6 +7,8 @@ mod causality;
 mod chains;
 mod chaos;
 mod cluster;
+#[path = "../support/depth.rs"]
+mod depth;
 mod durability;
 mod layers;
 mod leaderless;

@@ -189,8 +189,8 @@ fn random_faults(seed: u64) -> Chaos {
 /// The guarantees hold under any mix of policy changes and faults, and the run replays identically.
 #[test]
 fn no_guarantee_breaks_under_policy_changes_and_random_faults() {
-    let seeds = std::env::var("REPLICARIUM_SEEDS").ok().and_then(|count| count.parse().ok()).unwrap_or(300);
-    for seed in 0..seeds {
+    let seeds = std::env::var("REPLICARIUM_SEEDS").ok().and_then(|count| count.parse().ok());
+    for seed in 0..seeds.unwrap_or(crate::depth::count(50, 300)) {
         let mut stream = Streams::new(seed).stream(Purpose::Chaos, (2, 77));
         let servers = 3 + stream.below(3);
         let coordinators = if stream.below(3) == 0 { 3 } else { 1 };

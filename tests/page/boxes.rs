@@ -1,6 +1,6 @@
 //! Checks that no text or control overlaps another or is cut off, in every scenario and at every window size.
 //!
-//! Scenarios with the same stage layout share one sweep of all sizes, unless `REPLICARIUM_ALL_LAYOUTS=1` is set.
+//! Without `--deep`, it checks four of the sizes, and one scenario of each arrangement of the stage.
 
 use std::collections::BTreeSet;
 
@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use crate::browser::{DESKTOP, Page, with_page};
 use crate::course::{answer, observe};
+use crate::depth::{is_deep, sample};
 use crate::scenario_file::choose;
 
 /// Window sizes: phones, tablets, desktops and projectors, some of them at 200% zoom.
@@ -27,8 +28,8 @@ const SIZES: [(u32, u32); 12] = [
     (360, 500),
 ];
 
-/// The sizes that leave the least room for text, with one column and with three. Every scenario is checked at these.
-const TIGHTEST: [(u32, u32); 2] = [(360, 640), (900, 700)];
+/// The sizes that leave the least room for text, with one column and with three, then the lowest and a laptop's.
+const TIGHTEST: [(u32, u32); 4] = [(360, 640), (900, 700), (720, 450), (1366, 768)];
 
 /// Counts each kind of element on the stage. These counts determine the layout.
 const ARRANGEMENT: &str = "const stage = document.querySelector('[data-testid=stage]');
@@ -60,7 +61,7 @@ fn scenario_with_long_names(servers: usize) -> String {
 
 /// Measures the page at every size, and returns each layout problem with the size at which it occurs.
 async fn problems(page: &Page, what: &str) -> Vec<String> {
-    problems_at(page, what, &SIZES).await
+    problems_at(page, what, if is_deep() { &SIZES } else { &TIGHTEST }).await
 }
 
 async fn problems_at(page: &Page, what: &str, sizes: &[(u32, u32)]) -> Vec<String> {
@@ -98,21 +99,20 @@ async fn close_dialog(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn nothing_overlaps_in_any_scenario_at_any_size() {
     with_page(DESKTOP, "", async |page| {
         let list =
             "return [...document.querySelectorAll('[data-testid=scenario] option')].map(option => option.value);";
         let Value::Array(scenarios) = page.script(list, Vec::new()).await else { panic!("a list of scenarios") };
         let mut found = Vec::new();
-        let is_full_sweep = std::env::var("REPLICARIUM_ALL_LAYOUTS").is_ok_and(|value| value == "1");
         let mut arrangements = BTreeSet::new();
         for scenario in scenarios {
             let slug = scenario.as_str().expect("a slug");
             pick(&page, slug).await;
             let is_new = arrangements.insert(page.script(ARRANGEMENT, Vec::new()).await.to_string());
-            let sizes: &[_] = if is_new || is_full_sweep { &SIZES } else { &TIGHTEST };
-            found.extend(problems_at(&page, slug, sizes).await);
+            if is_new || is_deep() {
+                found.extend(problems_at(&page, slug, if is_deep() { &SIZES } else { &TIGHTEST[..2] }).await);
+            }
         }
         assert!(found.is_empty(), "{}", found.join("\n"));
     });
@@ -120,11 +120,10 @@ fn nothing_overlaps_in_any_scenario_at_any_size() {
 
 /// Trying a variation makes the card longer, and the branch list takes height from the stage.
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_variation_is_visible_and_overlaps_nothing() {
     with_page(DESKTOP, "", async |page| {
         let mut found = Vec::new();
-        for scenario in ["paused-primary", "semi-sync", "lossy-links", "zone-outage-repair"] {
+        for scenario in sample(["paused-primary", "semi-sync", "lossy-links", "zone-outage-repair"], 2) {
             pick(&page, scenario).await;
             page.resize(1280, 720).await;
             page.click("try-1").await;
@@ -140,7 +139,6 @@ fn a_variation_is_visible_and_overlaps_nothing() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn nothing_overlaps_in_any_dialog_or_view_at_any_size() {
     with_page(DESKTOP, "", async |page| {
         let mut found = Vec::new();
@@ -203,7 +201,6 @@ fn nothing_overlaps_in_any_dialog_or_view_at_any_size() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn nothing_overlaps_in_the_course_at_any_size() {
     with_page(DESKTOP, "#/course", async |page| {
         page.find("course").await;
@@ -231,11 +228,10 @@ fn nothing_overlaps_in_the_course_at_any_size() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn nothing_overlaps_with_long_wide_and_right_to_left_names_on_1_to_50_servers() {
     with_page(DESKTOP, "", async |page| {
         let mut found = Vec::new();
-        for servers in [1, 3, 5, 12, 50] {
+        for servers in sample([1, 3, 5, 12, 50], 3) {
             choose(&page, "names.toml", &scenario_with_long_names(servers)).await;
             page.find(&format!("server-S{servers}")).await;
             // A rejected scenario would leave the page unchanged, so check that the file was opened.

@@ -5,7 +5,6 @@ use std::time::Duration;
 use crate::browser::{DESKTOP, PHONE, with_page};
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn branches_can_be_undone_and_survive_a_reload() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
@@ -50,7 +49,6 @@ const SLOW_FRAME: &str = "let now_ms = Date.now();
     dispatchEvent(new Event('resize'));";
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_action_just_before_a_reload_is_kept_on_a_slow_machine() {
     for (fragment, view) in [("", "stage"), ("#/course/lose-an-ok/lab", "exercise")] {
         with_page(DESKTOP, fragment, async |page| {
@@ -71,7 +69,6 @@ fn an_action_just_before_a_reload_is_kept_on_a_slow_machine() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_run_without_actions_resumes_after_a_reload() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -98,7 +95,6 @@ const PLAYHEAD: &str = "const box = element => element.getBoundingClientRect();
     return [Math.abs(middle(cursors[0]) - expected), isOnRow];";
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_playhead_is_on_the_current_branch_under_its_time_on_the_ruler() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;

@@ -10,7 +10,6 @@ async fn enter_command(page: &Page, line: &str) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_line_runs_a_command_or_restarts_with_a_new_setting() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
@@ -29,7 +28,6 @@ fn a_line_runs_a_command_or_restarts_with_a_new_setting() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_invalid_line_shows_an_error_and_stays_editable() {
     with_page(PHONE, "", async |page| {
         enter_command(&page, "kill = \"server one\"").await;
@@ -44,7 +42,6 @@ fn an_invalid_line_shows_an_error_and_stays_editable() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_dialog_opens_by_key_and_an_example_can_be_run() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
@@ -59,7 +56,6 @@ fn the_dialog_opens_by_key_and_an_example_can_be_run() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn help_lists_the_commands_and_kill_all_is_one_action() {
     with_page(DESKTOP, "", async |page| {
         enter_command(&page, "help").await;

@@ -26,7 +26,6 @@ async fn compare_acks(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn comparing_ack_levels_shows_the_outcomes_and_the_divergence() {
     with_page(DESKTOP, "", async |page| {
         page.script(
@@ -78,7 +77,6 @@ fn comparing_ack_levels_shows_the_outcomes_and_the_divergence() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn on_a_phone_the_runs_are_stacked_above_the_table() {
     with_page(PHONE, "", async |page| {
         page.click("compare").await;

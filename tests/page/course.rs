@@ -49,7 +49,6 @@ pub async fn observe(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_challenge_is_solved_and_a_reload_loses_nothing() {
     with_page(DESKTOP, "#/course/lose-an-ok/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
@@ -80,7 +79,6 @@ fn a_challenge_is_solved_and_a_reload_loses_nothing() {
 
 /// A submitted answer is still explained after a reload, and the student can try another variant.
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_answered_challenge_survives_a_reload() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "#/course/how-long-it-waits", async |page| {
@@ -97,7 +95,6 @@ fn an_answered_challenge_survives_a_reload() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_run_in_which_an_attempt_fails_is_one_click_away() {
     with_page(DESKTOP, "#/course/survive-any-server/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
@@ -118,7 +115,6 @@ fn a_run_in_which_an_attempt_fails_is_one_click_away() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_unknown_exercise_shows_an_error_and_the_map() {
     with_page(DESKTOP, "", async |page| {
         page.script("location.hash = '#/course/no-such-lesson'", vec![]).await;
@@ -132,7 +128,6 @@ fn an_unknown_exercise_shows_an_error_and_the_map() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_dropped_folder_opens_as_a_course() {
     with_page(DESKTOP, "#/course", async |page| {
         page.find("course").await;
@@ -149,7 +144,6 @@ fn a_dropped_folder_opens_as_a_course() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn flags_are_hidden_until_the_questions_are_answered() {
     with_page(DESKTOP, "#/course/certain-from-when/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;

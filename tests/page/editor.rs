@@ -54,7 +54,6 @@ async fn kill_the_first_server(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_teacher_makes_an_exercise_from_a_run_and_a_learner_solves_it() {
     with_page(DESKTOP, "", async |page| {
         kill_the_first_server(&page).await;
@@ -135,7 +134,6 @@ fn grade(name: &str, exercise: &str, submission: &str) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_exercise_is_written_on_a_phone_by_keyboard() {
     with_page(PHONE, "#/editor", async |page| {
         page.find("editor").await;
@@ -160,7 +158,6 @@ fn an_exercise_is_written_on_a_phone_by_keyboard() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_invalid_external_course_is_reported_and_changes_nothing() {
     let good = include_str!("../../exercises/lose-an-ok.toml");
     with_page(DESKTOP, "#/course", async |page| {
@@ -187,7 +184,6 @@ fn an_invalid_external_course_is_reported_and_changes_nothing() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn courses_and_their_exercises_open_by_url() {
     with_page(DESKTOP, "?course=exercises/lose-an-ok.toml", async |page| {
         assert!(page.text("origin").await.contains("exercises/lose-an-ok.toml"));

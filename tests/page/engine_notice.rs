@@ -21,7 +21,6 @@ async fn expect_no_notice(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_released_link_opens_with_a_notice_that_can_be_dismissed() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, &released_fragment(), async |page| {
@@ -36,7 +35,6 @@ fn a_released_link_opens_with_a_notice_that_can_be_dismissed() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_notice_is_saved_with_its_run() {
     with_page(DESKTOP, "", async |page| {
         expect_no_notice(&page).await;
@@ -51,7 +49,6 @@ fn the_notice_is_saved_with_its_run() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_submission_from_another_engine_is_graded_with_a_notice() {
     with_page(DESKTOP, "", async |page| {
         choose(&page, "ann.toml", SUBMISSION).await;
@@ -65,7 +62,6 @@ fn a_submission_from_another_engine_is_graded_with_a_notice() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_initial_write_that_times_out_has_a_notice() {
     with_page(DESKTOP, "", async |page| {
         let text = "version = 2\n[disk]\nsync_time = \"2 s\"\n[[files]]\nname = \"a\"\ntext = \"one\"\n";

@@ -37,7 +37,6 @@ async fn below(page: &Page, selector: &str) -> f64 {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_challenge_starts_paused_and_offers_to_rewind_after_a_late_command() {
     with_page(DESKTOP, "#/course/serve-rot/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
@@ -61,7 +60,6 @@ fn a_challenge_starts_paused_and_offers_to_rewind_after_a_late_command() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_run_stops_at_the_last_moment_for_a_command() {
     with_page(DESKTOP, "#/course/stop-all-writes/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
@@ -81,7 +79,6 @@ fn a_run_stops_at_the_last_moment_for_a_command() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_phone_shows_the_task_and_the_primary() {
     with_page(PHONE, "#/course/survive-any-server/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
@@ -95,7 +92,6 @@ fn a_phone_shows_the_task_and_the_primary() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn any_file_input_opens_a_submission() {
     with_page(DESKTOP, "", async |page| {
         page.find("ledger-row-draft.txt").await;
@@ -126,7 +122,6 @@ async fn expect_submission_open(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_name_is_remembered_and_part_of_the_submission() {
     with_page(DESKTOP, "#/course/lose-an-ok/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
@@ -148,7 +143,6 @@ fn a_name_is_remembered_and_part_of_the_submission() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn locked_settings_have_no_control_and_allowed_ones_are_linked() {
     with_page(LAPTOP, "#/course/survive-any-server/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
@@ -171,7 +165,6 @@ fn locked_settings_have_no_control_and_allowed_ones_are_linked() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_solved_challenge_shows_its_result_and_links_to_the_next() {
     with_page(LAPTOP, "#/course/stop-all-writes/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
@@ -195,7 +188,6 @@ fn a_solved_challenge_shows_its_result_and_links_to_the_next() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_locked_control_looks_locked_and_says_why() {
     with_page(LAPTOP, "#/course/stop-all-writes/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;

@@ -28,7 +28,6 @@ async fn save(page: &Page, slug: &str) -> (String, String) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn events_metrics_and_the_scenario_are_exported() {
     with_page(DESKTOP, "", async |page| {
         page.click("play").await;
@@ -48,7 +47,6 @@ fn events_metrics_and_the_scenario_are_exported() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn svg_exports_are_self_contained_and_png_exports_are_png() {
     with_page(DESKTOP, "", async |page| {
         for (slug, word) in [("stage-svg", "S1"), ("diagram-svg", "S1")] {
@@ -74,7 +72,6 @@ fn svg_exports_are_self_contained_and_png_exports_are_png() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_dialog_opens_by_its_key_and_axe_finds_nothing_in_it() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {

@@ -19,7 +19,6 @@ async fn choose(page: &Page, list: &str, state: &str) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_corrupt_copy_is_marked_and_repaired_on_read() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -41,7 +40,6 @@ fn a_corrupt_copy_is_marked_and_repaired_on_read() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_client_that_is_cut_off_says_so_and_can_be_healed() {
     with_page(DESKTOP, "", async |page| {
         page.click("client-C1").await;
@@ -56,7 +54,6 @@ fn a_client_that_is_cut_off_says_so_and_can_be_healed() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn disks_clocks_links_zones_and_the_coordinator_can_fail_and_recover() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
@@ -89,7 +86,6 @@ fn disks_clocks_links_zones_and_the_coordinator_can_fail_and_recover() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_paused_primary_is_replaced_and_fenced_when_it_wakes() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -104,7 +100,6 @@ fn a_paused_primary_is_replaced_and_fenced_when_it_wakes() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_audit_finds_the_single_copy_and_leaves_the_run_alone() {
     with_page(DESKTOP, "", async |page| {
         page.click("tab-audit").await;
@@ -119,7 +114,6 @@ fn the_audit_finds_the_single_copy_and_leaves_the_run_alone() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_lost_file_is_explained_and_a_remedy_is_found_by_running_again() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -140,7 +134,6 @@ fn a_lost_file_is_explained_and_a_remedy_is_found_by_running_again() {
 
 /// With manual failover the user is the operator. A primary that restarts with an empty disk waits for the user.
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_page_says_that_it_waits_for_an_operator() {
     with_page(DESKTOP, "", async |page| {
         let manual = OWN.replace("acks = 1", "acks = 1\nfailover = \"manual\"");

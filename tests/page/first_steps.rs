@@ -28,7 +28,6 @@ async fn expect_menu(page: &Page, target: &str) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn watch_an_update_kill_the_primary_read_back_and_restart() {
     with_default_lab(DESKTOP, async |page| {
         // 1: an update is replicated, then S1 is killed.
@@ -51,7 +50,6 @@ fn watch_an_update_kill_the_primary_read_back_and_restart() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn each_documented_shortcut_works() {
     with_default_lab(DESKTOP, async |page| {
         // 4: a file is written and replicated to every server.
@@ -94,7 +92,6 @@ fn each_documented_shortcut_works() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn every_stage_element_has_a_menu_and_every_documented_command_is_accepted() {
     with_default_lab(DESKTOP, async |page| {
         // 6: server, zone, client, coordinator, link.

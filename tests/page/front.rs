@@ -7,7 +7,6 @@ use serde_json::json;
 use crate::browser::{DESKTOP, PHONE, with_default_lab};
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn all_four_steps_of_an_update_are_seen_within_a_minute_without_writing_anything() {
     for screen in [DESKTOP, PHONE] {
         with_default_lab(screen, async |page| {
@@ -36,7 +35,6 @@ fn all_four_steps_of_an_update_are_seen_within_a_minute_without_writing_anything
 
 /// Text that changes many times a second is unreadable. At real speed the steps stay still, and a button slows the run.
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn at_real_speed_nothing_flickers() {
     with_default_lab(DESKTOP, async |page| {
         page.speed("1×").await;

@@ -10,7 +10,6 @@ async fn saved_submission(page: &Page, id: &str) -> String {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_design_is_attacked_by_hand_and_submitted_without_being_applied() {
     with_page(DESKTOP, "#/course/through-the-storm/lab", async |page| {
         page.click("server-S1").await;
@@ -30,7 +29,6 @@ fn a_design_is_attacked_by_hand_and_submitted_without_being_applied() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_assignment_gives_each_student_id_its_variant_and_counts_a_second_try() {
     with_page(DESKTOP, "?assignment=week-3#/course/how-long-it-waits", async |page| {
         page.find("student-id").await.send_keys("S1042").await.expect("an ID can be typed");
@@ -59,7 +57,6 @@ fn an_assignment_gives_each_student_id_its_variant_and_counts_a_second_try() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn every_browser_draws_its_own_variant_and_gets_no_solution() {
     with_page(DESKTOP, "?lab#/course/how-long-it-waits", async |page| {
         let mut seeds = Vec::new();
@@ -82,7 +79,6 @@ fn every_browser_draws_its_own_variant_and_gets_no_solution() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn questions_pass_only_after_a_streak_and_every_try_is_counted() {
     let text = include_str!("../../exercises/how-long-it-waits.toml");
     let exercise = Exercise::parse("how-long-it-waits.toml", text).expect("it reads");

@@ -12,7 +12,6 @@ async fn count(page: &Page, css: &str) -> u64 {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_stale_read_is_marked_and_its_bar_leads_to_its_moment() {
     with_page(DESKTOP, "", async |page| {
         page.find("scenario").await.select_by_value("stale-reads").await.expect("the scenario is in the list");
@@ -32,7 +31,6 @@ fn a_stale_read_is_marked_and_its_bar_leads_to_its_moment() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_dropped_history_is_checked_and_a_parse_error_names_its_line() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
@@ -46,7 +44,6 @@ fn a_dropped_history_is_checked_and_a_parse_error_names_its_line() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_challenge_shows_the_bars_but_no_verdict_before_the_answer() {
     with_page(DESKTOP, "#/course/is-it-linearizable", async |page| {
         page.find_css(".asked-history .history-bar").await;
@@ -64,7 +61,6 @@ fn a_challenge_shows_the_bars_but_no_verdict_before_the_answer() {
 const STARTS_AT_ZERO: &str = "0 :invoke :read nil\n0 :ok :read 0\n1 :invoke :cas [0 1]\n1 :fail :cas [0 1]\n";
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_hint_and_the_options_change_the_verdict_on_a_file() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
@@ -90,7 +86,6 @@ fn the_hint_and_the_options_change_the_verdict_on_a_file() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_log_too_large_to_store_is_checked_and_an_unsupported_model_is_named() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;

@@ -11,7 +11,6 @@ const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
 
 /// In the lab, a challenge starts with its task. After scrolling past it, each question must fit below the stage.
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn each_question_of_a_challenge_fits_a_phone_beside_the_stage() {
     with_page(PHONE, "#/course", async |page| {
         let challenges =
@@ -34,7 +33,6 @@ fn each_question_of_a_challenge_fits_a_phone_beside_the_stage() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_phone_shows_the_primary_and_its_copies_at_once() {
     with_page(PHONE, "", async |page| {
         page.find("copy-S1-draft.txt").await;
@@ -46,7 +44,6 @@ fn a_phone_shows_the_primary_and_its_copies_at_once() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_error_toast_disappears_after_the_next_action() {
     with_page(DESKTOP, "", async |page| {
         page.click("command-open").await;
@@ -60,7 +57,6 @@ fn an_error_toast_disappears_after_the_next_action() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_policy_and_chaos_panels_take_and_restore_the_focus() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
@@ -79,7 +75,6 @@ fn the_policy_and_chaos_panels_take_and_restore_the_focus() {
 
 /// A list with type-ahead search consumes typed letters. In other lists they remain keyboard shortcuts.
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn type_ahead_in_a_list_triggers_no_shortcuts() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
@@ -95,7 +90,6 @@ fn type_ahead_in_a_list_triggers_no_shortcuts() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn no_server_moves_because_another_one_lost_its_copies() {
     with_page(LAPTOP, "", async |page| {
         page.find("copy-S1-draft.txt").await;

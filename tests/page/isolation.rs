@@ -12,7 +12,6 @@ const LEFTOVERS: &str = "const done = arguments[0];
     ]));";
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn storage_workers_scripts_and_emulation_are_fresh_for_each_test() {
     with_offline_page(Screen { dark: true, ..DESKTOP }, async |page| {
         let leave = "localStorage.left = sessionStorage.left = window.name = 'left';

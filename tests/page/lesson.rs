@@ -5,6 +5,7 @@ use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
 use crate::course::{answer, course, observe, open};
+use crate::depth::sample;
 use crate::scenario_file::drop;
 
 const LAPTOP: Screen = Screen { width: 1366, height: 768, dark: true };
@@ -31,7 +32,6 @@ async fn clipped_texts(page: &Page, selector: &str) -> serde_json::Value {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_newcomer_takes_the_first_lesson_by_mouse() {
     with_page(DESKTOP, "#/course/one-copy", async |page| {
         page.until(&format!("document.querySelector('.lesson-stage') && {STAGE}.querySelector('.server')"), "no stage")
@@ -78,13 +78,12 @@ fn a_newcomer_takes_the_first_lesson_by_mouse() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn every_lesson_shows_its_verdicts_without_scrolling_and_its_task_can_be_solved() {
     with_page(LAPTOP, "#/course", async |page| {
         let motion = json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] });
         page.devtools("Emulation.setEmulatedMedia", motion).await.expect("the browser reduces motion");
         page.find("course").await;
-        for entry in course().lessons() {
+        for entry in sample(course().lessons(), 4) {
             open(&page, entry).await;
             answer(&page, "predict", &entry.id).await;
             observe(&page).await;
@@ -100,21 +99,22 @@ fn every_lesson_shows_its_verdicts_without_scrolling_and_its_task_can_be_solved(
             assert!(page.text("caption").await.starts_with("Solved."), "{}", entry.id);
         }
         page.click("finish").await;
-        for entry in course().lessons() {
+        for entry in sample(course().lessons(), 4) {
             assert!(page.text(&format!("lesson-{}", entry.id)).await.contains("finished, "), "{}", entry.id);
         }
     });
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn every_prediction_is_visible_with_the_whole_cluster() {
     with_page(LAPTOP, "#/course", async |page| {
         page.find("course").await;
         let mut hidden = Vec::new();
         for screen in [LAPTOP, FRAME, PHONE, SMALL_PHONE] {
             page.resize(screen.width, screen.height).await;
-            for entry in course().lessons() {
+            // Only a browser can tell whether a lesson's text fits, so the smallest screen always gets all of them.
+            let count = if screen.width == SMALL_PHONE.width { course().lessons().count() } else { 3 };
+            for entry in sample(course().lessons(), count) {
                 open(&page, entry).await;
                 let is_whole = format!("(() => {{ const room = {STAGE}.host.getBoundingClientRect(), cards = [...{STAGE}.querySelectorAll('.server')];
                     return cards.length && cards.map(card => card.getBoundingClientRect()).every(box => box.width > 40 && box.top >= room.top - 1 && box.bottom <= room.bottom + 1); }})()");
@@ -131,7 +131,6 @@ fn every_prediction_is_visible_with_the_whole_cluster() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_lesson_is_taken_by_keyboard_and_only_the_first_try_counts_as_right() {
     with_page(PHONE, "#/course/waiting-for-some", async |page| {
         page.find("answer-v2").await;
@@ -166,7 +165,6 @@ fn a_lesson_is_taken_by_keyboard_and_only_the_first_try_counts_as_right() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn progress_and_submissions_of_an_earlier_revision_still_open() {
     with_page(DESKTOP, "#/course", async |page| {
         page.find("course").await;

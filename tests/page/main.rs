@@ -8,6 +8,8 @@ mod challenge;
 mod commands;
 mod compare;
 mod course;
+#[path = "../support/depth.rs"]
+mod depth;
 mod editor;
 mod engine_notice;
 mod exercise;

@@ -19,7 +19,6 @@ fn is_number(text: &str) -> bool {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn metrics_reflect_a_failover() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -48,7 +47,6 @@ fn metrics_reflect_a_failover() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_metrics_layout_is_stable_when_values_change() {
     for screen in [DESKTOP, PHONE, Screen { dark: true, ..PHONE }] {
         with_page(screen, "", async |page| {
@@ -84,7 +82,6 @@ fn the_metrics_layout_is_stable_when_values_change() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_invariants_hold_through_a_failover_and_are_named() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {

@@ -15,7 +15,6 @@ async fn check_names(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn every_name_contains_its_visible_label() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {

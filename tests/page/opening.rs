@@ -61,7 +61,6 @@ async fn expect_announcement(page: &Page, text: &str) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_heavy_link_shows_progress_and_cancelling_changes_nothing() {
     let link = heavy_link(6);
     for screen in [DESKTOP, PHONE] {
@@ -97,7 +96,6 @@ fn a_heavy_link_shows_progress_and_cancelling_changes_nothing() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_heavy_link_can_be_cancelled_at_startup_and_opens_if_left_alone() {
     with_page(DESKTOP, "", async |page| {
         let mut address = page.client.current_url().await.expect("the page has an address");
@@ -123,7 +121,6 @@ fn a_heavy_link_can_be_cancelled_at_startup_and_opens_if_left_alone() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn opening_is_cancelled_by_another_scenario_or_by_escape() {
     let link = heavy_link(6);
     with_page(DESKTOP, "", async |page| {
@@ -142,7 +139,6 @@ fn opening_is_cancelled_by_another_scenario_or_by_escape() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_scenario_with_the_maximum_rate_opens_immediately_at_time_zero() {
     let scenario = Scenario::by_slug("three-copies").expect("it is built in");
     let busy =

@@ -16,7 +16,6 @@ async fn open(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_change_is_pending_until_one_of_two_buttons_is_pressed() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
@@ -42,7 +41,6 @@ fn a_change_is_pending_until_one_of_two_buttons_is_pressed() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn arrows_change_a_value_and_escape_asks_before_discarding_it() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
@@ -63,7 +61,6 @@ fn arrows_change_a_value_and_escape_asks_before_discarding_it() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn every_section_passes_axe() {
     with_page(DESKTOP, "", async |page| {
         open(&page).await;
@@ -74,7 +71,6 @@ fn every_section_passes_axe() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn chaos_starts_and_shows_a_fault_count() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
@@ -95,7 +91,6 @@ fn chaos_starts_and_shows_a_fault_count() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_term_shows_a_tooltip_on_focus_and_escape_closes_it() {
     with_page(DESKTOP, "", async |page| {
         page.find("server-S1").await;
@@ -109,7 +104,6 @@ fn a_term_shows_a_tooltip_on_focus_and_escape_closes_it() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_protocol_is_chosen_with_its_own_settings_and_applied_by_a_rerun() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
@@ -137,7 +131,6 @@ fn the_protocol_is_chosen_with_its_own_settings_and_applied_by_a_rerun() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_protocol_that_needs_more_servers_offers_to_add_them() {
     with_page(DESKTOP, "", async |page| {
         open(&page).await;

@@ -3,7 +3,6 @@
 use crate::browser::{DESKTOP, with_page};
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_forced_timeout_elects_another_leader() {
     with_page(DESKTOP, "", async |page| {
         page.find("scenario").await.select_by_value("raft-election").await.expect("the scenario is in the list");
@@ -25,7 +24,6 @@ fn a_forced_timeout_elects_another_leader() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn quorums_have_brackets_and_erasure_codes_their_shards_and_file() {
     with_page(DESKTOP, "", async |page| {
         page.find("scenario").await.select_by_value("quorum-overlap").await.expect("the scenario is in the list");

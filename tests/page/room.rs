@@ -26,7 +26,6 @@ async fn hidden(page: &Page, parts: &str, foot: &str) -> Value {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_first_visitor_sees_what_to_press() {
     for (screen, buttons) in [(TABLET, "[data-testid=try-1]"), (LAPTOP, "button.try")] {
         with_page(screen, "", async |page| {
@@ -37,7 +36,6 @@ fn a_first_visitor_sees_what_to_press() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_smallest_phone_shows_the_primary_and_the_clock_beside_its_buttons() {
     with_page(SMALL_PHONE, "", async |page| {
         page.find("copy-S1-draft.txt").await;
@@ -50,7 +48,6 @@ fn the_smallest_phone_shows_the_primary_and_the_clock_beside_its_buttons() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn lane_names_stay_visible_when_the_diagram_scrolls() {
     for screen in [TABLET, PHONE] {
         with_page(screen, "", async |page| {
@@ -70,7 +67,6 @@ fn lane_names_stay_visible_when_the_diagram_scrolls() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_comparison_and_its_status_are_visible_without_scrolling() {
     for (screen, parts) in
         [(TABLET, ".world .server, .situation, [data-testid=compare-summary]"), (PHONE, ".world.a .server, .situation")]
@@ -85,7 +81,6 @@ fn a_comparison_and_its_status_are_visible_without_scrolling() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_chaos_summary_fits_within_the_stage() {
     with_page(TABLET, "", async |page| {
         page.speed("5×").await;
@@ -103,7 +98,6 @@ fn the_chaos_summary_fits_within_the_stage() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_ledger_shows_the_full_file_name_beside_many_copies() {
     with_page(TABLET, "", async |page| {
         for servers in [9, 12, 50] {

@@ -42,7 +42,6 @@ pub async fn drop(page: &Page, name: &str, text: &str) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_teacher_opens_a_scenario_of_their_own_and_shares_it() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
@@ -73,7 +72,6 @@ fn a_teacher_opens_a_scenario_of_their_own_and_shares_it() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_dropped_scenario_is_offered_by_keyboard_too() {
     with_page(DESKTOP, "", async |page| {
         // Intercept the click that would open the file picker.
@@ -108,7 +106,6 @@ pub async fn write_too_much(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn sharing_a_run_too_large_for_a_link_shows_an_explanation() {
     with_page(DESKTOP, "", async |page| {
         choose(&page, "slow.toml", OWN).await;

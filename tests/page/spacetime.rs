@@ -37,7 +37,6 @@ async fn select_last_reply(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_causal_past_of_an_ack_is_highlighted_and_summarized() {
     with_page(DESKTOP, "", async |page| {
         after_a_write(&page).await;
@@ -70,7 +69,6 @@ fn the_causal_past_of_an_ack_is_highlighted_and_summarized() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_diagram_is_exported_as_a_standalone_svg() {
     with_page(DESKTOP, "", async |page| {
         after_a_write(&page).await;
@@ -91,7 +89,6 @@ fn the_diagram_is_exported_as_a_standalone_svg() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn axe_finds_nothing_in_the_diagram() {
     for screen in [DESKTOP, Screen { dark: true, ..DESKTOP }, PHONE] {
         with_page(screen, "", async |page| {
@@ -114,7 +111,6 @@ async fn after_a_loss(page: &Page) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_diagram_opens_at_the_violation_and_explains_its_causes() {
     with_page(DESKTOP, "", async |page| {
         after_a_loss(&page).await;

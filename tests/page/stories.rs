@@ -19,7 +19,6 @@ async fn write(page: &Page, name: &str, text: &str) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_newcomer_kills_the_primary_and_sees_which_file_survives() {
     with_page(DESKTOP, "", async |page| {
         page.expect("server-S1", "data-role", "primary").await;
@@ -40,7 +39,6 @@ fn a_newcomer_kills_the_primary_and_sees_which_file_survives() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_written_file_reaches_every_server() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -54,7 +52,6 @@ fn a_written_file_reaches_every_server() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_dropped_file_is_downloaded_byte_for_byte_after_the_primary_died() {
     let bytes: Vec<u8> = (0..300_000_u32).map(|index| index.wrapping_mul(2_654_435_761).to_le_bytes()[3]).collect();
     let file = std::env::temp_dir().join(format!("replicarium-{}.bin", std::process::id()));
@@ -97,7 +94,6 @@ fn a_dropped_file_is_downloaded_byte_for_byte_after_the_primary_died() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn everything_can_be_done_by_keyboard() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -117,7 +113,6 @@ fn everything_can_be_done_by_keyboard() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_link_is_cut_and_healed() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1/10×").await;
@@ -131,7 +126,6 @@ fn a_link_is_cut_and_healed() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_server_can_be_added() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -142,7 +136,6 @@ fn a_server_can_be_added() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_damaged_link_is_reported_and_the_default_scenario_opens() {
     with_page(DESKTOP, "#r2.nonsense", async |page| {
         let toast = page.text("toast").await;
@@ -152,7 +145,6 @@ fn a_damaged_link_is_reported_and_the_default_scenario_opens() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_panic_shows_a_dialog_with_a_link_to_the_last_state() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -170,7 +162,6 @@ fn a_panic_shows_a_dialog_with_a_link_to_the_last_state() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn axe_finds_no_violations() {
     for screen in [DESKTOP, Screen { dark: true, ..DESKTOP }, PHONE, Screen { dark: true, ..PHONE }] {
         with_page(screen, "", async |page| {
@@ -185,7 +176,6 @@ fn axe_finds_no_violations() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_phone_shows_the_stage_first_and_can_do_the_same() {
     with_page(PHONE, "", async |page| {
         page.speed("1×").await;

@@ -88,7 +88,6 @@ async fn check_log_follows(page: &Page, when: &str) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_log_follows_the_run_until_the_user_scrolls_up() {
     for screen in [DESKTOP, PHONE] {
         with_page(screen, "", async |page| {
@@ -128,7 +127,6 @@ fn the_log_follows_the_run_until_the_user_scrolls_up() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_log_follows_a_split_brain_in_real_time() {
     with_page(DESKTOP, "", async |page| {
         page.find("scenario").await.select_by_value("split-brain").await.expect("the scenario is in the list");
@@ -146,7 +144,6 @@ fn the_log_follows_a_split_brain_in_real_time() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_lagging_clock_is_marked_and_frames_keep_rendering() {
     let link = format!("#{}", run_with(&busy_cluster(12, 600), 0).to_link());
     for screen in [DESKTOP, PHONE] {
@@ -172,7 +169,6 @@ fn a_lagging_clock_is_marked_and_frames_keep_rendering() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_full_run_stops_and_offers_to_rewind_or_restart() {
     let link = format!("#{}", full_run().to_link());
     with_page(DESKTOP, &link, async |page| {

@@ -4,6 +4,7 @@
 use replicarium::session::Scenario;
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
+use crate::depth::sample;
 
 async fn choose(page: &Page, slug: &str) {
     let list = page.find("scenario").await;
@@ -29,10 +30,10 @@ fn assert_question_stays(shown: &str, invitation: &str) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn every_button_of_every_scenario_shows_what_it_promises() {
     // Each scenario and each variation is a branch, and one page keeps at most 100.
-    Scenario::all().chunks(25).for_each(press_every_button);
+    let varied = Scenario::all().iter().filter(|scenario| !scenario.tries.is_empty()).cloned();
+    sample(varied, 4).chunks(25).for_each(press_every_button);
 }
 
 fn press_every_button(scenarios: &[std::sync::Arc<Scenario>]) {
@@ -54,11 +55,10 @@ fn press_every_button(scenarios: &[std::sync::Arc<Scenario>]) {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_question_stays_and_the_original_scenario_can_be_restored() {
     with_page(DESKTOP, "", async |page| {
         page.speed("5×").await;
-        for slug in ["min-in-sync", "split-brain", "scrub", "lone-coordinator", "active-standby"] {
+        for slug in sample(["min-in-sync", "split-brain", "scrub", "lone-coordinator", "active-standby"], 2) {
             choose(&page, slug).await;
             page.run_for(core::time::Duration::from_millis(3_500)).await;
             let question = Scenario::by_slug(slug).expect("it is built in").invitation.clone();
@@ -80,7 +80,6 @@ fn the_question_stays_and_the_original_scenario_can_be_restored() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn the_card_is_on_a_phone_too() {
     with_page(PHONE, "", async |page| {
         page.speed("60×").await;
@@ -93,7 +92,6 @@ fn the_card_is_on_a_phone_too() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_remedy_is_run_and_a_failure_of_the_audit_is_shown() {
     with_page(DESKTOP, "", async |page| {
         page.click("tab-audit").await;
@@ -119,7 +117,6 @@ fn a_remedy_is_run_and_a_failure_of_the_audit_is_shown() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn a_loss_that_needs_writes_in_flight_is_shown() {
     with_page(DESKTOP, "", async |page| {
         choose(&page, "ack-none").await;

@@ -53,7 +53,6 @@ async fn save_a_run(page: &Page) -> String {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn unreadable_progress_outlasts_new_progress_until_it_is_deleted() {
     let unknown_step = "progress = 1\n\n[exercise.\"one-copy\"]\nseed = 1\nstep = \"review\"\n";
     for (screen, text) in [(DESKTOP, NEWER_PROGRESS), (PHONE, unknown_step)] {
@@ -78,7 +77,6 @@ fn unreadable_progress_outlasts_new_progress_until_it_is_deleted() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn unreadable_progress_stays_in_place_when_there_is_no_room_for_a_backup() {
     // More than half of what a browser gives an origin.
     let text = "x".repeat(3 << 20);
@@ -94,7 +92,6 @@ fn unreadable_progress_stays_in_place_when_there_is_no_room_for_a_backup() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn unreadable_progress_from_another_tab_or_an_embedding_page_is_kept() {
     with_page(DESKTOP, "#/course", async |page| {
         page.find("course").await;
@@ -114,7 +111,6 @@ fn unreadable_progress_from_another_tab_or_an_embedding_page_is_kept() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn an_unreadable_run_of_the_tab_is_reported_after_a_reload_and_kept() {
     with_page(DESKTOP, "", async |page| {
         save_a_run(&page).await;
@@ -140,7 +136,6 @@ fn an_unreadable_run_of_the_tab_is_reported_after_a_reload_and_kept() {
 }
 
 #[test]
-#[ignore = "needs the built page: run `cargo xtask test`"]
 fn unreadable_runs_are_listed_and_never_evicted() {
     with_page(DESKTOP, "", async |page| {
         let own = save_a_run(&page).await;

@@ -11,6 +11,8 @@
 mod ack_levels;
 mod backups;
 mod claims;
+#[path = "../support/depth.rs"]
+mod depth;
 #[cfg(feature = "mutations")]
 mod directed;
 #[cfg(feature = "mutations")]
@@ -40,6 +42,7 @@ mod timers;
 mod trial;
 mod verdicts;
 
+use depth::count;
 use options::Family;
 use seeds::{deep, for_each_seed, run};
 
@@ -49,62 +52,62 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 #[test]
 fn calm() {
-    for_each_seed(Family::Calm, 500);
+    for_each_seed(Family::Calm, count(50, 500));
 }
 
 #[test]
 fn crashes() {
-    for_each_seed(Family::Crashes, 2_000);
+    for_each_seed(Family::Crashes, count(150, 2_000));
 }
 
 #[test]
 fn disks() {
-    for_each_seed(Family::Disks, 2_000);
+    for_each_seed(Family::Disks, count(150, 2_000));
 }
 
 #[test]
 fn anything() {
-    for_each_seed(Family::Anything, 2_000);
+    for_each_seed(Family::Anything, count(150, 2_000));
 }
 
 #[test]
 fn leases() {
-    for_each_seed(Family::Leases, 200);
+    for_each_seed(Family::Leases, count(40, 200));
 }
 
 #[test]
 fn voters() {
-    for_each_seed(Family::Voters, 200);
+    for_each_seed(Family::Voters, count(40, 200));
 }
 
 #[test]
 fn keys() {
-    for_each_seed(Family::Keys, 200);
+    for_each_seed(Family::Keys, count(40, 200));
 }
 
 #[test]
 fn members() {
-    for_each_seed(Family::Members, 200);
+    for_each_seed(Family::Members, count(40, 200));
 }
 
 #[test]
 fn chains_calm() {
-    for_each_seed(Family::ChainsCalm, 100);
+    for_each_seed(Family::ChainsCalm, count(20, 100));
 }
 
 #[test]
 fn chains_crashes() {
-    for_each_seed(Family::ChainsCrashes, 200);
+    for_each_seed(Family::ChainsCrashes, count(40, 200));
 }
 
 #[test]
 fn chains_disks() {
-    for_each_seed(Family::ChainsDisks, 200);
+    for_each_seed(Family::ChainsDisks, count(40, 200));
 }
 
 #[test]
 fn chains_anything() {
-    for_each_seed(Family::ChainsAnything, 200);
+    for_each_seed(Family::ChainsAnything, count(40, 200));
 }
 
 #[test]
@@ -115,6 +118,7 @@ fn seeds_that_once_failed() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --deep` runs it"]
 fn long_run() {
     deep();
 }

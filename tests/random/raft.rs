@@ -6,6 +6,7 @@ use replicarium::session::Session;
 use replicarium::sim::{Content, DiskCondition, NodeId, ServerId, Stream};
 use replicarium::world::{Command, EventKind, Placement};
 
+use super::depth;
 use super::model::{Failure, failure};
 use super::options::pick;
 use super::pace::Pace;
@@ -174,7 +175,7 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
 #[test]
 fn safe_and_live_under_all_faults() {
     let (mut recovered, mut all) = (0, 0);
-    inspect_each_seed(ALL_FAULTS, 150, |session| {
+    inspect_each_seed(ALL_FAULTS, depth::count(50, 150), |session| {
         recovered += u64::from(can_recover(session));
         all += 1;
     });
@@ -201,7 +202,7 @@ fn disabling_a_safety_rule_causes_violations_but_no_panics() {
         "deduplicate_requests",
         "reset_timer_on_grant_only",
     ];
-    let count = number_from_environment("REPLICARIUM_SEEDS").unwrap_or(100).max(100);
+    let count = number_from_environment("REPLICARIUM_SEEDS").unwrap_or(0).max(depth::count(30, 100));
     let runs = (0..count).zip(rules.iter().cycle());
     let play = |seed, rule| ALL_FAULTS.script(seed, Pace::of(seed)).play_with(&format!("protocol.{rule}"), "false");
     assert!(runs.filter(|(seed, rule)| !play(*seed, *rule).session.violations().is_empty()).count() > 0);

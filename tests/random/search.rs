@@ -3,18 +3,21 @@
 use std::sync::Arc;
 
 use replicarium::session::SearchGoal::{Invariant, Linearizability, LostWrite, Outage};
-use replicarium::session::{Scenario, SearchGoal, SearchSettings, Session};
+use replicarium::session::{Scenario, Search, SearchGoal, SearchSettings, Session};
 
+use crate::depth;
 use crate::seeds::number_from_environment;
 
-/// Tries the schedules with one fault and about as many others, times `REPLICARIUM_SEARCH_TIMES`.
+/// Tries the schedules with one fault and about as many others, times `REPLICARIUM_SEARCH_TIMES`. Without
+/// `--deep`, it tries every eleventh of them.
 fn assert_withstands(design: &str, goals: &[SearchGoal], lost_disks: usize, schedules: u64) {
     let text = format!("version = 2\n{design}\n[[files]]\nname = \"notes.txt\"\ntext = \"one\"\n");
     let scenario = Arc::new(Scenario::parse("correct.toml", &text).expect("it is valid"));
     let mut settings = SearchSettings::default();
     (settings.goals, settings.lost_disks) = (goals.to_vec(), lost_disks);
     settings.schedules = schedules * number_from_environment("REPLICARIUM_SEARCH_TIMES").unwrap_or(1);
-    let result = Session::new(&scenario, scenario.seed).search(settings).expect("it runs");
+    let search = Search::new(&Session::new(&scenario, scenario.seed), settings).expect("the settings fit");
+    let result = search.with_shard(0, depth::count(11, 1)).finish().expect("it runs");
     assert!(
         result.counterexample.is_none(),
         "{}",

@@ -87,10 +87,10 @@ fn failures(families: &[impl Draw], seed: u64) -> u64 {
     families.iter().filter(|family| catch_unwind(AssertUnwindSafe(|| run(**family, seed))).is_err()).count() as u64
 }
 
-/// Runs all families on all cores for `REPLICARIUM_DEEP_SECONDS`. The first seed is `REPLICARIUM_DEEP_FROM`, or else
-/// comes from the clock, so that each long run tries new seeds.
+/// Runs all families on all cores for `REPLICARIUM_DEEP_SECONDS`, or a minute. The first seed is
+/// `REPLICARIUM_DEEP_FROM`, or else comes from the clock, so that each long run tries new seeds.
 pub fn deep() {
-    let Some(seconds) = number_from_environment("REPLICARIUM_DEEP_SECONDS") else { return };
+    let seconds = number_from_environment("REPLICARIUM_DEEP_SECONDS").unwrap_or(60);
     let end = Instant::now() + Duration::from_secs(seconds);
     let first = number_from_environment("REPLICARIUM_DEEP_FROM").unwrap_or_else(seed_from_clock);
     let next = AtomicU64::new(first);

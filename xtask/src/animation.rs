@@ -15,7 +15,7 @@ const PACKAGES: [(&str, &str); 2] = [("gifenc", "1"), ("pngjs", "7")];
 
 /// Builds the site, follows the front page's captions in Chrome, and writes `docs/front-page.gif`.
 pub fn record(project: &Project) -> Result<()> {
-    let ready = build::set_up(project, Scope::Everything)?;
+    let ready = How::Small.set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
     build::build(project, ready.toolchain, How::Small)?;
     for (name, version) in PACKAGES.into_iter().filter(|(name, _)| node::package(name).is_none()) {

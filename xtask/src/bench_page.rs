@@ -24,7 +24,7 @@ struct Figure {
 ///
 /// A figure over its limit is reported but is not a failure, because the machine may be busy.
 pub fn bench(project: &Project) -> Result<bool> {
-    let ready = build::set_up(project, Scope::Everything)?;
+    let ready = build::How::Small.set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
     build::build(project, ready.toolchain, build::How::Small)?;
     let mut figures = Vec::new();
@@ -45,7 +45,7 @@ pub fn bench(project: &Project) -> Result<bool> {
         println!("{}", row(figure));
     }
     println!("the machine is shared: compare the figures of one run, not those of one run with another");
-    sizes::print_site(&project.dist())?;
+    sizes::check_site(&project.dist())?;
     Ok(is_complete)
 }
 

@@ -48,7 +48,10 @@ fn check_javascript(project: &Project, failed: &mut Vec<&str>) {
 fn check_rust(project: &Project, failed: &mut Vec<&str>) {
     let checks: [(&str, &[&str]); 4] = [
         ("format", &["fmt", "--all", "--check"]),
-        ("lints, everything", &["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"]),
+        (
+            "lints, everything",
+            &["clippy", "--workspace", "--all-targets", "--test", "page", "--all-features", "--", "-D", "warnings"],
+        ),
         (
             "lints, engine only",
             &[

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::process::{command, find, output, tee};
+use crate::process::{command, find, output};
 use crate::project::{self, Project};
 use crate::setup;
 use crate::tally::Tally;
@@ -22,11 +22,7 @@ pub fn test(project: &Project, filter: Option<&str>) -> Result<Tally> {
     let programs = install()?;
     let mut cargo = command("nice");
     cargo.current_dir(project.root()).args(["cargo", "run", "--package", "database-cases", "--features", "runner"]);
-    let mut tally = Tally::default();
-    let status = tee(cargo.arg("--").arg(programs).args(filter), |line| {
-        tally.add(Tally::of_line(line).unwrap_or_default());
-    })?;
-    Ok(tally.of_suite(status.success()))
+    Tally::of_command(cargo.arg("--").arg(programs).args(filter))
 }
 
 /// Returns the folder with the programs.

@@ -1,39 +1,41 @@
-//! Runs `tests/embed/`, which tests the embedded page in a real browser.
+//! The commands for `tests/embed/` and `tests/serve/`, which drive a real browser from Node.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use std::process::Command;
+use std::{env, fs};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 
 use crate::browser::Browser;
-use crate::process::{command, run, tee};
+use crate::process::{command, run};
 use crate::project::Project;
-use crate::tally::Tally;
-use crate::{native, setup};
+use crate::{native, setup, test_files};
 
 /// The SCORM packages that the tests use, with their exercises: one lesson, and the whole course.
 const PACKAGES: [(&str, &[&str]); 2] = [("lesson", &["waiting-for-some"]), ("course", &[])];
 
-/// Runs the tests on the built page.
-pub fn test(project: &Project, browser: &Browser) -> Result<Tally> {
-    let packages = setup::platform_packages().context("the platforms to test with are there no longer")?;
+/// The tests of the built site.
+pub fn platforms(project: &Project, browser: &Browser, filter: Option<&str>) -> Result<Command> {
     let scorm = project.target().join("embed-test");
     package(project, &scorm)?;
-    let folder = project.root().join("tests").join("embed");
-    let mut node = command("node");
-    node.args(["--test", "--test-reporter=tap", "--test-concurrency=2"])
-        .args(suites(&folder)?)
-        .env("SITE", project.dist())
-        .env("SCORM_PACKAGES", &scorm)
-        .env("NPM_PACKAGES", packages)
-        .env("CHROME_BINARY", &browser.chrome);
-    let mut tally = Tally::default();
-    let status = tee(&mut node, |line| {
-        if let Some(more) = Tally::of_node_line(line) {
-            tally.add(more);
-        }
-    })?;
-    Ok(tally.of_suite(status.success()))
+    let mut node = node(project, browser, test_files::PLATFORMS, filter)?;
+    node.env("SITE", project.dist()).env("SCORM_PACKAGES", &scorm);
+    Ok(node)
+}
+
+/// The test that starts this program's `serve`.
+pub fn serve(project: &Project, browser: &Browser) -> Result<Command> {
+    let mut node = node(project, browser, test_files::SERVE, None)?;
+    node.env("XTASK", env::current_exe().context("this program can't find itself")?);
+    node.env("CARGO_TARGET_DIR", project.target());
+    Ok(node)
+}
+
+fn node(project: &Project, browser: &Browser, folder: &str, filter: Option<&str>) -> Result<Command> {
+    let packages = setup::platform_packages().context("the platforms to test with are there no longer")?;
+    let mut node = test_files::node(&project.root().join(folder), filter)?;
+    node.env("NPM_PACKAGES", packages).env("CHROME_BINARY", &browser.chrome);
+    Ok(node)
 }
 
 /// Makes the packages with the command line, as a teacher would.
@@ -48,16 +50,4 @@ fn package(project: &Project, folder: &Path) -> Result<()> {
         }
     }
     Ok(())
-}
-
-/// The test files, sorted.
-fn suites(folder: &Path) -> Result<Vec<PathBuf>> {
-    let entries = fs::read_dir(folder).with_context(|| format!("{} can't be read", folder.display()))?;
-    let mut paths: Vec<PathBuf> = entries.filter_map(|entry| entry.ok().map(|entry| entry.path())).collect();
-    paths.retain(|path| path.to_string_lossy().ends_with(".test.mjs"));
-    paths.sort_unstable();
-    if paths.is_empty() {
-        bail!("there are no tests in {}", folder.display());
-    }
-    Ok(paths)
 }

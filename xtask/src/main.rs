@@ -15,6 +15,7 @@ mod corpus;
 mod cross_browser;
 mod databases;
 mod embed;
+mod files;
 mod fuzz;
 mod headings;
 mod install;
@@ -33,12 +34,15 @@ mod serve;
 mod setup;
 mod shell;
 mod shots;
+mod site;
 mod sizes;
 mod slurm;
 mod student_copies;
 mod suite;
+mod summary;
 mod tally;
 mod test;
+mod test_files;
 mod webdriver;
 
 use std::path::PathBuf;
@@ -50,7 +54,7 @@ use clap::{Parser, Subcommand};
 use crate::build::How;
 use crate::project::Project;
 use crate::setup::Scope;
-use crate::suite::Suite;
+use crate::suite::{Level, Suite};
 
 /// The playground's set-up, builds and tests.
 #[derive(Parser)]
@@ -64,7 +68,7 @@ struct Cli {
 enum Task {
     /// Find out what this machine has and get what is missing.
     Setup,
-    /// Build the page in release and serve it on this machine.
+    /// Build the site quickly, the front page first, and serve it on this machine.
     Serve {
         /// The port to serve on; the next free one is taken when it is in use.
         #[arg(long, default_value_t = 8080)]
@@ -75,16 +79,16 @@ enum Task {
         /// With the protocol in `examples/student/`, for links to its runs.
         #[arg(long)]
         student: bool,
-        /// Build incrementally and hardly optimized, for working on the page.
-        #[arg(long)]
+        /// Accepted for earlier scripts: this build is always the quick one.
+        #[arg(long, hide = true)]
         quick: bool,
     },
-    /// Build the static site into `dist/` and print the sizes of what a visitor downloads.
+    /// Build the optimized site into `dist/` and print the sizes of what a visitor downloads.
     Build {
         /// Compile the standard library for size too, where the toolchain can.
         #[arg(long)]
         smallest: bool,
-        /// Build incrementally and hardly optimized, for working on the page.
+        /// Build as `serve` does: incrementally, and only lightly optimized.
         #[arg(long, conflicts_with = "smallest")]
         quick: bool,
     },
@@ -99,21 +103,27 @@ enum Task {
         /// What is assigned: built-in exercises, or files in TOML; without any, the whole course.
         exercises: Vec<String>,
     },
-    /// Run every test: native, Node, headless Chrome, the npm package, and the built page end to end.
+    /// Run the tests: native, as Wasm in Node and Chrome, and the page in a real browser.
     Test {
         /// Only this suite.
         suite: Option<Suite>,
-        /// Only the Rust tests with this in their names.
+        /// Only the tests with this in their names.
         filter: Option<String>,
-        /// Leave this suite out.
-        #[arg(long, value_name = "SUITE", conflicts_with_all = ["suite", "deep"])]
+        /// Only these suites.
+        #[arg(long, value_name = "SUITES", value_delimiter = ',', conflicts_with = "suite")]
+        only: Vec<Suite>,
+        /// Leave these suites out.
+        #[arg(long, value_name = "SUITES", value_delimiter = ',', conflicts_with_all = ["suite", "only"])]
         skip: Vec<Suite>,
-        /// Test a page that is built incrementally and hardly optimized.
-        #[arg(long)]
+        /// Accepted for earlier scripts: the quick site is tested unless --full or --deep is given.
+        #[arg(long, hide = true)]
         quick: bool,
-        /// Run the long tests instead: new random seeds for this many seconds, every rule taken out, every layout,
-        /// the front page in Firefox and WebKit, a real Slurm, and real databases.
-        #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "3600", conflicts_with = "suite")]
+        /// Test the optimized site, its sizes, `serve`, the npm package and the installation too, as CI does.
+        #[arg(long, conflicts_with = "quick")]
+        full: bool,
+        /// Like --full, with whole matrices, new random seeds for this many seconds, Firefox and `WebKit`, a real Slurm,
+        /// and real databases.
+        #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "3600")]
         deep: Option<u32>,
     },
     /// Test the front page of an already built site in Firefox and WebKit, as `test --deep` does.
@@ -178,15 +188,9 @@ fn run(task: Task) -> Result<ExitCode> {
     let project = Project::find()?;
     let clean = match task {
         Task::Setup => setup::setup(&project, Scope::Everything).map(|_| true)?,
-        Task::Serve { port, open, student, quick } => {
-            let how = match (student, quick) {
-                (true, _) => How::Student,
-                (false, true) => How::Quick,
-                (false, false) => How::Small,
-            };
-            build::build(&project, how.set_up(&project, Scope::Build)?.toolchain, how)?;
-            serve::serve_until_stopped(&project.dist(), port, open)?;
-            true
+        Task::Serve { port, open, student, quick: _ } => {
+            let how = if student { How::Student } else { How::Quick };
+            serve::build_and_serve(&project.with_quick_site(), how, port, open).map(|()| true)?
         }
         Task::Build { smallest, quick } => {
             let how = match (smallest, quick) {
@@ -196,36 +200,31 @@ fn run(task: Task) -> Result<ExitCode> {
             };
             build::build(&project, how.set_up(&project, Scope::Build)?.toolchain, how)?;
             if !quick {
-                sizes::print_site(&project.dist())?;
+                sizes::check_site(&project.dist())?;
             }
             true
         }
         Task::Npm { test } => {
-            let ready = build::set_up(&project, if test { Scope::Everything } else { Scope::Build })?;
+            let ready = How::Small.set_up(&project, if test { Scope::Everything } else { Scope::Build })?;
             build::build(&project, ready.toolchain, How::Small)?;
-            let package = npm::build(&project, ready.toolchain)?;
+            let package = npm::build(&project, ready.toolchain, npm::Profile::Release)?;
             sizes::print(&package)?;
             !test || npm::test::test(&project, &package)?.failed == 0
         }
         Task::Scorm { exercises } => {
-            let ready = build::set_up(&project, Scope::Build)?;
+            let ready = How::Small.set_up(&project, Scope::Build)?;
             build::build(&project, ready.toolchain, How::Small)?;
             scorm::package(&project, &exercises)?;
             true
         }
-        Task::Test { suite, filter, skip, quick, deep: None } => test::test(
-            &project,
-            &Suite::chosen(suite, &skip),
-            filter.as_deref(),
-            if quick { How::Quick } else { How::Small },
-        ),
-        Task::Test { deep: Some(seconds), .. } => test::deep(&project, seconds)?,
+        Task::Test { suite, filter, mut only, skip, quick: _, full, deep } => {
+            let level = deep.map_or(if full { Level::Full } else { Level::Usual }, Level::Deep);
+            only.extend(suite);
+            test::test(&project, &Suite::chosen(&only, &skip, level), filter.as_deref(), level)
+        }
         Task::Browsers { site } => cross_browser::test(&project, &site.unwrap_or_else(|| project.dist()))?.failed == 0,
         Task::Student { chrome } => {
-            let ready = setup::setup(&project, if chrome { Scope::Browser } else { Scope::Build })?;
-            if !chrome {
-                node::install_node()?;
-            }
+            let ready = setup::setup(&project, if chrome { Scope::Browser } else { Scope::Runner })?;
             test::student(&project, &ready, chrome)?
         }
         Task::Fuzz { filter, seconds } => fuzz::fuzz(&project, &filter, seconds)?,

@@ -11,7 +11,8 @@ use crate::project::Project;
 
 /// The cargo arguments of all native tests, so that each crate is compiled once. `student` is excluded, because its
 /// tests fail until the blanks are filled.
-pub const ONE_BUILD: [&str; 4] = ["--workspace", "--exclude", "student", "--all-features"];
+pub const ONE_BUILD: [&str; 6] =
+    ["--workspace", "--exclude", "student", "--exclude", "replicarium-bindgen", "--all-features"];
 
 /// `cargo test` for this machine.
 pub fn cargo_test(project: &Project) -> Command {
@@ -30,16 +31,7 @@ pub fn tests(project: &Project) -> Command {
 
 /// Builds the command line as part of the native build, and returns its path.
 pub fn command_line(project: &Project) -> Result<PathBuf> {
-    build_command_line(project, &ONE_BUILD)
-}
-
-/// Builds the command line without the page, and returns its path.
-pub fn command_line_alone(project: &Project) -> Result<PathBuf> {
-    build_command_line(project, &["--no-default-features", "--features", "cli"])
-}
-
-fn build_command_line(project: &Project, features: &[&str]) -> Result<PathBuf> {
-    run(cargo_test(project).args(features).args(["--test", "cli", "--no-run"])).context("there is no command line")?;
+    run(tests(project).args(["--test", "cli", "--no-run"])).context("there is no command line")?;
     let program = project.target().join("debug").join(format!("replicarium{}", env::consts::EXE_SUFFIX));
     if !program.is_file() {
         bail!("the build left no {}", program.display());

@@ -1,13 +1,11 @@
 //! The worker that lets the built page work without a network, and the list of the files that it keeps.
 
-use std::fs;
-use std::path::Path;
-
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Result, bail};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest as _, Sha256};
 
+use crate::files;
 use crate::project::Project;
 
 /// What stands in the page where its version is to be.
@@ -17,20 +15,17 @@ const PLACE: &str = "no-version";
 pub fn add(project: &Project) -> Result<()> {
     let site = project.dist();
     let index = site.join("index.html");
-    let page = read(&index)?;
-    let mut files = Vec::new();
-    gather(&site, &site, &mut files)?;
-    files.sort_unstable();
-    let worker = read(&project.root().join("static").join("offline.js"))?;
-    let (page, list) = written(&page, &files)?;
-    for (path, text) in [(index, page), (site.join("offline.js"), worker), (site.join("offline.json"), list)] {
-        fs::write(&path, text).with_context(|| format!("{} can't be written", path.display()))?;
+    let mut listed = Vec::new();
+    // What only embedding pages load needs them, and so a network.
+    for address in files::below(&site)?.into_iter().filter(|name| name != "index.html" && !name.starts_with("embed/")) {
+        let checksum = STANDARD.encode(Sha256::digest(files::read(&site.join(&address))?));
+        listed.push((address, format!("sha256-{checksum}")));
     }
-    Ok(())
-}
-
-fn read(path: &Path) -> Result<String> {
-    fs::read_to_string(path).with_context(|| format!("{} can't be read", path.display()))
+    let (page, list) = written(&files::read_text(&index)?, &listed)?;
+    files::copy(&project.root().join("static").join("offline.js"), &site.join("offline.js"))?;
+    files::write(&index, page)?;
+    // This comes last: a page that waits for the lab to be compiled reloads when it is there.
+    files::write(&site.join("offline.json"), list)
 }
 
 /// The page and the list, both with the version that follows from the page and the files with their checksums.
@@ -44,27 +39,6 @@ fn written(page: &str, files: &[(String, String)]) -> Result<(String, String)> {
     let version = digest.iter().take(8).fold(0, |version: u64, byte| version << 8 | u64::from(*byte));
     let version = format!("{version:016x}");
     Ok((page.replace(PLACE, &version), format!("{{\"version\": \"{version}\", \"files\": {{\n{list}\n}}}}\n")))
-}
-
-/// The files below a folder that the page may ask for, by their relative addresses, with their checksums.
-fn gather(site: &Path, folder: &Path, files: &mut Vec<(String, String)>) -> Result<()> {
-    let entries = fs::read_dir(folder).with_context(|| format!("{} can't be read", folder.display()))?;
-    for entry in entries {
-        let path = entry.with_context(|| format!("{} can't be read", folder.display()))?.path();
-        let relative = path.strip_prefix(site).unwrap_or(&path);
-        let address: Vec<_> = relative.iter().map(|part| part.to_string_lossy()).collect();
-        let address = address.join("/");
-        if path.is_dir() {
-            // What only embedding pages load needs them, and so a network.
-            if address != "embed" {
-                gather(site, &path, files)?;
-            }
-        } else if !["index.html", "offline.js", "offline.json"].contains(&address.as_str()) {
-            let bytes = fs::read(&path).with_context(|| format!("{} can't be read", path.display()))?;
-            files.push((address, format!("sha256-{}", STANDARD.encode(Sha256::digest(bytes)))));
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -65,6 +65,16 @@ pub fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
+/// Runs a command whose warnings don't concern the user. The error for a failure includes them.
+pub fn quietly(command: &mut Command) -> Result<()> {
+    let what = describe(command);
+    let output = command.stdin(Stdio::null()).output().with_context(|| format!("`{what}` can't be started"))?;
+    if !output.status.success() {
+        bail!("`{what}` failed ({})\n{}", output.status, String::from_utf8_lossy(&output.stderr));
+    }
+    Ok(())
+}
+
 /// Runs a command and prints its output indented. The error for a failure includes the last lines.
 ///
 /// With a `limit` the command is stopped once it has taken that long.
@@ -209,10 +219,11 @@ fn last_shown(line: &str) -> &str {
     line.rsplit('\r').next().unwrap_or(line)
 }
 
-/// The search path for programs: cargo's own, the project's tools from conda and npm, and then the user's path.
+/// The search path for programs: cargo's own, the project's tools from source, conda and npm, and then the user's path.
 fn search_path() -> Vec<PathBuf> {
     let own = [
         project::cargo_home().map(|home| home.join("bin")),
+        Some(project::cache().join("bin")),
         Some(project::conda_environment().join("bin")),
         Some(project::npm_prefix().join("node_modules").join(".bin")),
     ];

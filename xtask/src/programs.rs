@@ -1,122 +1,119 @@
-//! The site's programs other than the lab's. Each has a folder in `static/` and in `dist/`.
+//! The site's three Wasm programs, and the steps from what cargo builds to what a browser loads.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
-use sha2::{Digest as _, Sha256};
 
-use crate::process::{command, run};
+use crate::process::{command, quietly, run};
 use crate::project::Project;
+use crate::{files, setup};
 
 /// A Wasm program with its scripts.
 pub struct Program {
+    pub title: &'static str,
+    /// Its folder in `static/` and in the site.
     pub folder: &'static str,
-    /// The files of its folder in `static/` that are published.
-    files: &'static [&'static str],
-    /// The name of the file that cargo builds.
-    built: &'static str,
+    /// The start of the names of its files.
+    pub stem: &'static str,
+    /// The files in `static/` that name the program's files, or belong to those that do.
+    pub scripts: &'static [&'static str],
+    /// The cargo arguments that select it.
+    pub target: [&'static str; 2],
+    /// The package and features for building it alone.
+    pub alone: &'static [&'static str],
+    /// The file that cargo builds.
+    pub built: &'static str,
+    /// Whether its source marks parts that are downloaded on demand.
+    pub has_parts: bool,
 }
 
 /// The program that the front page and figures share.
 pub const SIMPLE_VIEW: Program = Program {
+    title: "the front page",
     folder: "figure",
-    files: &["figure.js", "frame.css", "frame.js", "index.html"],
-    built: "replicarium_simple.wasm",
-};
-/// The durability calculator.
-pub const NINES: Program = Program {
-    folder: "nines",
-    files: &["nines.js", "page.css", "page.js", "worker.js", "index.html"],
-    built: "replicarium_nines.wasm",
+    stem: "program",
+    scripts: &["figure.js", "frame.css", "frame.js", "index.html"],
+    target: ["--example", "figure"],
+    // It doesn't use `formats`, but with that feature it shares more libraries with the lab.
+    alone: &["--package", "replicarium-simple", "--features", "program,replicarium-consistency/formats"],
+    built: "examples/figure.wasm",
+    has_parts: true,
 };
 
-const WASM: &str = "program_bg.wasm";
-const BINDINGS: &str = "program.js";
-/// The placeholder in `index.html` for the size of the Wasm.
-const UNKNOWN_SIZE: &str = "simple-size";
+pub const LAB: Program = Program {
+    title: "the lab",
+    folder: "",
+    stem: "playground",
+    scripts: &[],
+    target: ["--bin", "playground"],
+    alone: &["--no-default-features", "--features", "playground"],
+    built: "playground.wasm",
+    has_parts: false,
+};
+
+pub const NINES: Program = Program {
+    title: "the durability calculator",
+    folder: "nines",
+    stem: "program",
+    scripts: &["nines.js", "page.css", "page.js", "worker.js", "index.html"],
+    target: ["--example", "nines"],
+    alone: &["--package", "replicarium-nines"],
+    built: "examples/nines.wasm",
+    has_parts: false,
+};
+
 /// Sorting by name puts the instances of a generic function side by side, where gzip finds what they have in common.
 /// Inlining them into their only callers would scatter them again.
 const OPTIMIZATIONS: [&str; 4] =
     ["--one-caller-inline-max-function-size=20", "-Oz", "--reorder-functions-by-name", "--strip-debug"];
 
-fn work(project: &Project, program: &Program) -> PathBuf {
-    project.target().join("programs").join(program.folder)
+/// The splitter's loader of parts.
+const PARTS_LOADER: &str = "__wasm_split.js";
+
+/// The folder with a program's files, under names without a checksum.
+pub fn folder(project: &Project, program: &Program) -> PathBuf {
+    let site = project.dist().file_name().map(PathBuf::from).unwrap_or_default();
+    project.target().join("programs").join(site).join(program.target[1])
 }
 
-/// Makes the bindings for JavaScript, and optimizes the Wasm that cargo has put into `output`.
-pub fn bind(project: &Project, program: &Program, output: &Path, is_optimized: bool) -> Result<()> {
-    let work = work(project, program);
-    let mut bindgen = command("wasm-bindgen");
-    bindgen.arg(output.join(program.built)).args([
-        "--target",
-        "web",
-        "--no-typescript",
-        "--omit-default-module-path",
-        "--out-name",
-        "program",
-    ]);
-    run(bindgen.arg("--out-dir").arg(&work))
-        .with_context(|| format!("the bindings of {} can't be made", program.built))?;
-    if is_optimized {
-        let wasm = work.join(WASM);
-        run(command("wasm-opt").args(OPTIMIZATIONS).arg(&wasm).arg("-o").arg(&wasm))
-            .with_context(|| format!("{} can't be optimized", program.built))?;
-    }
-    Ok(())
-}
-
-/// Puts a program and its files into the built site.
-///
-/// The program's names carry its checksum, so that a cache can't mix two versions. The figure's own address stays.
-pub fn add(project: &Project, program: &Program) -> Result<()> {
-    let (work, folder) = (work(project, program), project.dist().join(program.folder));
-    fs::create_dir_all(&folder).with_context(|| format!("{} can't be created", folder.display()))?;
-    let (wasm, bindings) = (read(&work.join(WASM))?, read(&work.join(BINDINGS))?);
-    let digest = Sha256::new().chain_update(&wasm).chain_update(&bindings).finalize();
-    let checksum = digest.iter().take(8).fold(0, |sum: u64, byte| sum << 8 | u64::from(*byte));
-    let renamed = |name: &str| name.replacen("program", &format!("program-{checksum:016x}"), 1);
-    let with_names = |path: &Path| -> Result<String> {
-        let text = String::from_utf8(read(path)?).with_context(|| format!("{} is not UTF-8", path.display()))?;
-        Ok([WASM, BINDINGS]
-            .iter()
-            .fold(text, |text, name| text.replace(&format!("/{name}"), &format!("/{}", renamed(name)))))
-    };
-    write(&folder.join(renamed(WASM)), &wasm)?;
-    write(&folder.join(renamed(BINDINGS)), &bindings)?;
-    let sources = project.root().join("static").join(program.folder);
-    for name in program.files {
-        let text = inline_imports(name, &|module| with_names(&sources.join(module)), &mut Vec::new())?;
-        write(&folder.join(name), text.as_bytes())?;
-    }
-    if program.folder != SIMPLE_VIEW.folder {
+/// Makes the program's files from the Wasm that cargo has `built`, unless they were made from that same file.
+pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, is_optimized: bool) -> Result<()> {
+    let folder = folder(project, program);
+    let modified = fs::metadata(built).and_then(|file| file.modified());
+    let modified = modified.with_context(|| format!("{} can't be read", built.display()))?;
+    let (stamp, source) = (folder.with_extension("source"), format!("{} {modified:?} {is_optimized}", built.display()));
+    if folder.is_dir() && fs::read_to_string(&stamp).is_ok_and(|known| known == source) {
         return Ok(());
     }
-    let index = project.dist().join("index.html");
-    let page = with_names(&index)?;
-    ensure!(page.matches(UNKNOWN_SIZE).count() == 1, "the built page has no place for the simple view's size");
-    write(&index, page.replace(UNKNOWN_SIZE, &wasm.len().to_string()).as_bytes())
+    files::write(&stamp, "")?;
+    files::empty(&folder)?;
+    let main = if is_split { split(program, built, &folder)? } else { built.to_owned() };
+    let mut bindgen = setup::bindgen(project)?;
+    bindgen.arg(&main).args(["--target", "web", "--no-typescript", "--omit-default-module-path"]);
+    // The parts import what only the linker's exports keep alive.
+    bindgen.args(is_split.then_some("--keep-lld-exports")).args(["--out-name", program.stem, "--out-dir"]).arg(&folder);
+    run(&mut bindgen).with_context(|| format!("the bindings of {} can't be made", program.title))?;
+    if is_split {
+        fs::remove_file(&main).with_context(|| format!("{} can't be removed", main.display()))?;
+    }
+    for name in files::below(&folder)?.iter().filter(|name| is_optimized && files::has_extension(name, "wasm")) {
+        let wasm = folder.join(name);
+        quietly(command("wasm-opt").args(OPTIMIZATIONS).arg(&wasm).arg("-o").arg(&wasm))
+            .with_context(|| format!("{} can't be optimized", program.title))?;
+    }
+    files::write(&stamp, source)
 }
 
-/// A file with each `import { … } from "./module.js";` replaced by that module, unless it is `known` by then. A script
-/// then needs no further request before it can fetch the program, and a cache can't mix two versions of its parts.
-fn inline_imports(name: &str, text: &dyn Fn(&str) -> Result<String>, known: &mut Vec<String>) -> Result<String> {
-    known.push(name.to_owned());
-    let inlined = |line: &str| {
-        let import = line.strip_prefix("import {").and_then(|rest| rest.trim_end().strip_suffix("\";"));
-        match import.and_then(|import| import.split_once("} from \"")) {
-            Some((_, module)) if known.iter().any(|name| name == module) => Ok(String::new()),
-            Some((_, module)) => Ok(inline_imports(module, text, known)?.replace("\nexport ", "\n")),
-            None => Ok(line.to_owned()),
-        }
-    };
-    text(name)?.split_inclusive('\n').map(inlined).collect()
-}
-
-fn read(path: &Path) -> Result<Vec<u8>> {
-    fs::read(path).with_context(|| format!("{} can't be read", path.display()))
-}
-
-fn write(path: &Path, bytes: &[u8]) -> Result<()> {
-    fs::write(path, bytes).with_context(|| format!("{} can't be written", path.display()))
+/// Writes the parts and their loader into `folder`, and returns the path of the main part.
+fn split(program: &Program, built: &Path, folder: &Path) -> Result<PathBuf> {
+    const STREAMING: &str = "WebAssembly.instantiateStreaming(src, imports)";
+    // Like the main part, the others must load from a host that doesn't know Wasm's media type.
+    const ANY_TYPE: &str = "WebAssembly.instantiate(await (await src).arrayBuffer(), imports)";
+    run(command(setup::SPLITTER).arg(built).arg(folder).args(["--out-name", program.stem]))
+        .with_context(|| format!("{} can't be split", program.title))?;
+    let loader = files::read_text(&folder.join(PARTS_LOADER))?;
+    ensure!(loader.contains(STREAMING), "the splitter's loader has no `{STREAMING}`");
+    files::write(&folder.join(PARTS_LOADER), loader.replace(STREAMING, ANY_TYPE))?;
+    Ok(folder.join(format!("{}.wasm", program.stem)))
 }

@@ -9,6 +9,7 @@ use anyhow::{Context as _, Result};
 /// The checkout this tool works on.
 pub struct Project {
     root: PathBuf,
+    dist: PathBuf,
 }
 
 impl Project {
@@ -19,7 +20,12 @@ impl Project {
             .ancestors()
             .find(|folder| folder.join("xtask").join("Cargo.toml").is_file())
             .context("this is not inside a checkout of the project: no xtask folder was found upwards from here")?;
-        Ok(Self { root: root.to_owned() })
+        Ok(Self { root: root.to_owned(), dist: root.join("dist") })
+    }
+
+    /// The same checkout with its site in cargo's folder, so that a quick build never replaces one to be published.
+    pub fn with_quick_site(&self) -> Self {
+        Self { root: self.root.clone(), dist: self.target().join("site") }
     }
 
     /// The top folder of the checkout.
@@ -29,7 +35,7 @@ impl Project {
 
     /// The folder the static site is built into.
     pub fn dist(&self) -> PathBuf {
-        self.root.join("dist")
+        self.dist.clone()
     }
 
     /// The folder cargo builds into by default.
@@ -72,12 +78,10 @@ pub fn cargo_home() -> Option<PathBuf> {
 
 /// Reads the version of `package` out of a lock file's text.
 fn locked_version(lock: &str, package: &str) -> Result<String> {
-    let lock: toml::Table = lock.parse().context("Cargo.lock is not valid TOML")?;
-    let packages = lock.get("package").and_then(toml::Value::as_array).context("Cargo.lock lists no package")?;
-    packages
-        .iter()
-        .find(|entry| entry.get("name").and_then(toml::Value::as_str) == Some(package))
-        .and_then(|entry| entry.get("version")?.as_str())
+    let name = format!("name = \"{package}\"");
+    let version = lock.lines().skip_while(|line| *line != name).nth(1);
+    version
+        .and_then(|line| line.strip_prefix("version = \"")?.strip_suffix('"'))
         .map(str::to_owned)
         .with_context(|| format!("Cargo.lock does not list {package}"))
 }

@@ -5,16 +5,22 @@ use std::io;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow};
 use tiny_http::{Header, Method, Request, Response, Server};
 
-use crate::headings::flush;
-use crate::{content_type, open, request_path};
+use crate::build::{Build, How};
+use crate::headings::{flush, human};
+use crate::programs::{LAB, NINES, SIMPLE_VIEW};
+use crate::project::Project;
+use crate::setup::Scope;
+use crate::{content_type, open, request_path, site};
 
-/// How many requests are answered at the same time.
-const WORKERS: usize = 4;
+/// How often a request that waits for the build looks for its file.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How many further ports are tried if the requested one is in use.
 const PORTS: u16 = 100;
@@ -22,7 +28,9 @@ const PORTS: u16 = 100;
 /// A site being served; it stops when this is dropped.
 pub struct Site {
     server: Arc<Server>,
-    workers: Vec<JoinHandle<()>>,
+    listener: Option<JoinHandle<()>>,
+    /// While this is set, a request for a missing file waits for it.
+    is_building: Arc<AtomicBool>,
     url: String,
 }
 
@@ -35,18 +43,29 @@ impl Site {
         let server = Arc::new(listen(port)?);
         let port = server.server_addr().to_ip().context("the server has no port")?.port();
         let url = format!("http://{}:{port}{prefix}", Ipv4Addr::LOCALHOST);
-        let workers = (0..WORKERS)
-            .map(|_| {
-                let (server, folder, prefix) = (Arc::clone(&server), folder.clone(), prefix.to_owned());
+        let is_building = Arc::new(AtomicBool::new(false));
+        let (requests, building, prefix) = (Arc::clone(&server), Arc::clone(&is_building), prefix.to_owned());
+        let listener = thread::spawn(move || {
+            while let Ok(request) = requests.recv() {
+                let (folder, prefix, building) = (folder.clone(), prefix.clone(), Arc::clone(&building));
                 thread::spawn(move || {
-                    while let Ok(request) = server.recv() {
-                        // A client that has disconnected is not an error.
-                        let _ = answer(request, &folder, &prefix);
+                    while building.load(Ordering::Acquire) && file_for(request.url(), &folder, &prefix).is_none() {
+                        thread::sleep(POLL_INTERVAL);
                     }
-                })
-            })
-            .collect();
-        Ok(Self { server, workers, url })
+                    // A client that has disconnected is not an error.
+                    let _ = answer(request, &folder, &prefix);
+                });
+            }
+        });
+        Ok(Self { server, listener: Some(listener), is_building, url })
+    }
+
+    /// Runs work that adds files to the site. No request for one of them is refused meanwhile.
+    fn while_building<T>(&self, build: impl FnOnce() -> T) -> T {
+        self.is_building.store(true, Ordering::Release);
+        let result = build();
+        self.is_building.store(false, Ordering::Release);
+        result
     }
 
     /// The address of the site's first page.
@@ -54,37 +73,46 @@ impl Site {
         &self.url
     }
 
-    /// Serves for as long as the process lives.
-    fn wait(mut self) {
-        for worker in self.workers.drain(..) {
-            // A worker that panicked has already printed its message.
-            let _ = worker.join();
-        }
+    /// Serves until the server is unblocked.
+    fn wait(&mut self) {
+        // A listener that panicked has already printed its message.
+        let _ = self.listener.take().map(JoinHandle::join);
     }
 }
 
 impl Drop for Site {
     fn drop(&mut self) {
-        // Each call may wake any worker, so make all of them before joining the first.
-        for _ in &self.workers {
-            self.server.unblock();
-        }
-        for worker in self.workers.drain(..) {
-            // A worker that panicked has already printed its message.
-            let _ = worker.join();
-        }
+        self.server.unblock();
+        self.wait();
     }
 }
 
-/// Serves the built site until the user stops it.
-pub fn serve_until_stopped(folder: &Path, port: u16, open: bool) -> Result<()> {
-    let site = Site::serve(folder, "/", port)?;
-    println!("\nReplicarium is at {} (Ctrl+C stops it)", site.url());
+/// Builds the front page and serves it at once, adds the rest of the site, and serves until the user stops it.
+pub fn build_and_serve(project: &Project, how: How, port: u16, open: bool) -> Result<()> {
+    let start = Instant::now();
+    let build = Build::new(project, how.set_up(project, Scope::Build)?.toolchain, how);
+    println!("Compiling the front page. The first time, this takes a few minutes.");
+    build.program(&SIMPLE_VIEW)?;
+    site::begin(project)?;
+    let mut served = Site::serve(&project.dist(), "/", port)?;
+    served.while_building(|| {
+        println!("\nReplicarium is at {} (Ctrl+C stops it)\n", served.url());
+        println!(
+            "The front page took {}. Compiling the lab and the course; links to them wait.",
+            human(start.elapsed())
+        );
+        flush();
+        if open && let Err(error) = open::in_browser(served.url()) {
+            println!("no browser could be opened: {error:#}");
+        }
+        build.program(&NINES)?;
+        site::add(project, &NINES)?;
+        build.program(&LAB)?;
+        site::finish(project)
+    })?;
+    println!("The whole site is ready after {}.", human(start.elapsed()));
     flush();
-    if open && let Err(error) = open::in_browser(site.url()) {
-        println!("no browser could be opened: {error:#}");
-    }
-    site.wait();
+    served.wait();
     Ok(())
 }
 
@@ -203,6 +231,25 @@ mod tests {
 
         drop(site);
         fs::remove_dir_all(&folder).unwrap();
+    }
+
+    #[test]
+    fn during_a_build_a_missing_file_is_awaited_and_holds_up_no_other() {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("index.html"), "front").unwrap();
+        let site = Site::serve(folder.path(), "/", 0).unwrap();
+        thread::scope(|scope| {
+            let never = site.while_building(|| {
+                let [late, never] = ["GET /late.js", "GET /never.js"].map(|path| scope.spawn(|| get(&site, path)));
+                assert!(get(&site, "GET /").ends_with("front"));
+                thread::sleep(POLL_INTERVAL);
+                assert!(!late.is_finished() && !never.is_finished());
+                crate::files::write(&folder.path().join("late.js"), "late").unwrap();
+                assert!(late.join().unwrap().ends_with("late"));
+                never
+            });
+            assert!(never.join().unwrap().starts_with("HTTP/1.1 404"));
+        });
     }
 
     #[test]

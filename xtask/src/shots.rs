@@ -15,7 +15,7 @@ use crate::{build, test};
 ///
 /// The page tests whose names contain `shots` define the views.
 pub fn shots(project: &Project, out: &Path) -> Result<bool> {
-    let ready = build::set_up(project, Scope::Everything)?;
+    let ready = build::How::Small.set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
     build::build(project, ready.toolchain, build::How::Small)?;
     let out = env::current_dir().context("the current folder can't be read")?.join(out);

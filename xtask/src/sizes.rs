@@ -1,53 +1,75 @@
-//! The sizes of what a visitor downloads.
+//! The sizes of what a visitor downloads, and their budgets.
 
-use std::fs;
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Result, ensure};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-/// Prints the sizes of the page, scripts and Wasm at the top of `folder`: raw, and by gzip, which every host serves.
+use crate::files;
+use crate::tally::Tally;
+
+/// What a visitor downloads at one time.
+struct Download {
+    name: &'static str,
+    /// The beginnings of the paths of its files.
+    paths: &'static [&'static str],
+    /// Bytes with gzip.
+    budget: usize,
+}
+
+const DOWNLOADS: [Download; 5] = [
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_100_000 },
+    Download {
+        name: "figure of a built-in scenario",
+        paths: &["figure/figure.js", "figure/program-", "figure/wasm_split-", "figure/split_stories-"],
+        budget: 1_150_000,
+    },
+    Download {
+        name: "all parts that are loaded on demand",
+        paths: &["figure/split_", "figure/chunk_"],
+        budget: 500_000,
+    },
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_450_000 },
+    Download { name: "durability calculator", paths: &["nines/"], budget: 140_000 },
+];
+
+/// Prints the sizes of the scripts and the Wasm at the top of `folder`.
 pub fn print(folder: &Path) -> Result<()> {
-    print_table("", &downloads(folder, "")?)
+    let mut names = files::below(folder)?;
+    names
+        .retain(|name| !name.contains('/') && (files::has_extension(name, "wasm") || files::has_extension(name, "js")));
+    print_table("", folder, &names).map(drop)
 }
 
-/// Prints the same for what each view of the built site downloads.
-pub fn print_site(dist: &Path) -> Result<()> {
-    let folder = dist.join("figure");
-    let (simple, lab) = (downloads(&folder, "program-")?, downloads(dist, "playground-")?);
-    for (view, entry, program) in [
-        ("front page", dist.join("index.html"), &simple),
-        ("figure", folder.join("figure.js"), &simple),
-        ("lab", dist.join("index.html"), &lab),
-    ] {
-        print_table(view, &[vec![entry], program.clone()].concat())?;
+/// Prints the size of each download of the optimized site beside its budget, and counts those that keep it.
+pub fn check_site(dist: &Path) -> Result<Tally> {
+    let (all, mut tally) = (files::below(dist)?, Tally::default());
+    for Download { name, paths, budget } in DOWNLOADS {
+        let is_part = |file: &&String| paths.iter().any(|start| file.starts_with(start));
+        let names: Vec<String> = all.iter().filter(is_part).cloned().collect();
+        ensure!(names.iter().any(|name| files::has_extension(name, "wasm")), "the site has no Wasm for: {name}");
+        let is_within = print_table(name, dist, &names)? <= budget;
+        println!("{:<50} {:>23}{}", "budget", kilobytes(budget), if is_within { "" } else { ", exceeded" });
+        tally.add(Tally::of_one(is_within));
     }
-    print_table("nines", &downloads(&dist.join("nines"), "")?)
+    Ok(tally)
 }
 
-fn downloads(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>> {
-    let entries = fs::read_dir(folder).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
-    let mut files: Vec<PathBuf> = entries.with_context(|| format!("{} can't be read", folder.display()))?;
-    files.retain(|path| path.extension().is_some_and(|ending| ending == "wasm" || ending == "js" || ending == "html"));
-    files.retain(|path| path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(prefix)));
-    files.sort();
-    Ok(files)
-}
-
-fn print_table(title: &str, files: &[PathBuf]) -> Result<()> {
+/// Prints each file's size, raw and with gzip, which every host serves. Returns the total with gzip.
+fn print_table(title: &str, folder: &Path, names: &[String]) -> Result<usize> {
     let (mut total, mut total_gzipped) = (0, 0);
     println!("\n{title:<50} {:>11} {:>11}", "raw", "gzip -9");
-    for file in files {
-        let bytes = fs::read(file).with_context(|| format!("{} can't be read", file.display()))?;
+    for name in names {
+        let bytes = files::read(&folder.join(name))?;
         let gzipped = gzipped_size(&bytes)?;
         total += bytes.len();
         total_gzipped += gzipped;
-        print_row(&file.file_name().unwrap_or_default().to_string_lossy(), bytes.len(), gzipped);
+        print_row(name, bytes.len(), gzipped);
     }
     print_row("together", total, total_gzipped);
-    Ok(())
+    Ok(total_gzipped)
 }
 
 fn gzipped_size(bytes: &[u8]) -> Result<usize> {
@@ -69,6 +91,23 @@ fn kilobytes(bytes: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_download_over_its_budget_fails() {
+        let site = tempfile::tempdir().unwrap();
+        for name in ["figure/program-1_bg.wasm", "figure/split_stories-1.wasm", "playground-1_bg.wasm", "nines/a.wasm"]
+        {
+            files::write(&site.path().join(name), "wasm").unwrap();
+        }
+        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 5, failed: 0, skipped: 0 });
+        let mut state = 1_u64;
+        let noise = std::iter::repeat_with(|| {
+            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+            state.to_be_bytes()[0]
+        });
+        files::write(&site.path().join("nines/b.js"), noise.take(DOWNLOADS[4].budget).collect::<Vec<_>>()).unwrap();
+        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 4, failed: 1, skipped: 0 });
+    }
 
     #[test]
     fn kilobytes_are_rounded_to_a_tenth() {

@@ -27,7 +27,7 @@ pub fn test(project: &Project) -> Result<Tally> {
         "this machine has {SYSTEM_CONFIGURATION}; run the test on one that is not part of a Slurm cluster"
     );
     apt::install(&PACKAGES).context("Debian's Slurm can't be installed")?;
-    let program = native::command_line_alone(project)?;
+    let program = native::command_line(project)?;
     let scripts = ["cluster.sh", "array.sh"].map(|name| project.root().join("tests/slurm").join(name));
     let mut cluster = apt::privileged("timeout")?;
     cluster.args(TIMEOUT).args(UNSHARE).args(scripts).arg(program);

@@ -1,8 +1,21 @@
-//! The suites of tests.
+//! The suites of tests, and which of them a command runs.
+
+use std::time::Duration;
 
 use clap::ValueEnum;
 
 use crate::setup::Scope;
+
+/// How much is tested. Each level includes the one before.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Level {
+    /// Every kind of test, with the site that `serve` builds.
+    Usual,
+    /// With the optimized site, and with the suites that test what is published. CI runs this.
+    Full,
+    /// With whole matrices, new random seeds for this many seconds, other browsers and real servers.
+    Deep(u32),
+}
 
 /// A part of the tests that can be run by itself. `cargo xtask test` runs them in this order.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -11,7 +24,7 @@ pub enum Suite {
     Native,
     /// The engine as Wasm in Node.
     Node,
-    /// The engine as Wasm in headless Chrome.
+    /// The engine's golden traces as Wasm in headless Chrome.
     Chrome,
     /// The page's components in headless Chrome.
     Components,
@@ -19,22 +32,38 @@ pub enum Suite {
     Page,
     /// The front page, figures in other pages, and the course inside learning platforms.
     Platforms,
-    /// The npm package, installed.
+    /// The sizes of the optimized site's downloads (--full).
+    Downloads,
+    /// `cargo xtask serve` as a newcomer uses it (--full).
+    Serve,
+    /// The npm package, installed (--full).
     Npm,
-    /// `cargo package`, and `cargo install` of the last commit.
+    /// `cargo package`, and `cargo install` of the last commit (--full).
     Install,
-    /// The array script against a real Slurm. It runs only by name or with `--deep`.
+    /// The solution of the students' protocol as Wasm in Node (--deep).
+    Solution,
+    /// The front page in Firefox and `WebKit` (--deep).
+    Browsers,
+    /// The array script against a real Slurm (--deep).
     Slurm,
-    /// Failure cases on real database servers. It runs only by name or with `--deep`.
+    /// Failure cases on real database servers (--deep).
     Databases,
 }
 
 impl Suite {
-    /// One suite, or else all of CI that are not skipped.
-    pub fn chosen(only: Option<Self>, skipped: &[Self]) -> Vec<Self> {
-        let is_chosen = |suite: &Self| !matches!(suite, Self::Slurm | Self::Databases) && !skipped.contains(suite);
-        let others = || Self::value_variants().iter().copied().filter(is_chosen).collect();
-        only.map_or_else(others, |suite| vec![suite])
+    /// The suites that are named, or else all of a level that are not skipped.
+    pub fn chosen(only: &[Self], skipped: &[Self], level: Level) -> Vec<Self> {
+        let is_usual = |suite: &Self| only.is_empty() && suite.level() <= level && !skipped.contains(suite);
+        Self::value_variants().iter().copied().filter(|suite| only.contains(suite) || is_usual(suite)).collect()
+    }
+
+    /// The lowest level that runs it.
+    fn level(self) -> Level {
+        match self {
+            Self::Native | Self::Node | Self::Chrome | Self::Components | Self::Page | Self::Platforms => Level::Usual,
+            Self::Downloads | Self::Serve | Self::Npm | Self::Install => Level::Full,
+            Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => Level::Deep(0),
+        }
     }
 
     /// Its heading in the output.
@@ -46,11 +75,32 @@ impl Suite {
             Self::Components => "components in headless Chrome",
             Self::Page => "the built page, end to end",
             Self::Platforms => "front page, figures, platforms",
+            Self::Downloads => "the sizes of downloads",
+            Self::Serve => "cargo xtask serve",
             Self::Npm => "the npm package, installed",
             Self::Install => "the crates, packaged and installed",
+            Self::Solution => "the students' solution in Node",
+            Self::Browsers => "Firefox and WebKit",
             Self::Slurm => "the array script on Slurm",
             Self::Databases => "cases on real databases",
         }
+    }
+
+    /// Its share of CI's time on two cores, with its build. The time is only reported, since machines differ.
+    pub fn budget(self) -> Option<Duration> {
+        let seconds = match self {
+            Self::Native => 600,
+            Self::Node => 210,
+            Self::Chrome | Self::Components => 30,
+            Self::Page => 300,
+            Self::Platforms => 240,
+            Self::Downloads => 5,
+            Self::Serve => 60,
+            Self::Npm => 150,
+            Self::Install => 120,
+            Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => return None,
+        };
+        Some(Duration::from_secs(seconds))
     }
 
     /// The tools that it needs in addition to Rust.
@@ -60,6 +110,6 @@ impl Suite {
 
     /// Whether it tests the built site.
     pub fn needs_site(self) -> bool {
-        matches!(self, Self::Page | Self::Platforms | Self::Npm)
+        matches!(self, Self::Page | Self::Platforms | Self::Downloads | Self::Npm | Self::Browsers)
     }
 }

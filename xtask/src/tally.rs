@@ -1,5 +1,11 @@
 //! Counting what passed and failed.
 
+use std::process::Command;
+
+use anyhow::Result;
+
+use crate::process::tee;
+
 /// The tests of one or more suites.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
@@ -8,15 +14,31 @@ pub struct Tally {
     /// Tests that failed, and suites that could not run.
     pub failed: u64,
     /// Tests that were left out.
-    pub ignored: u64,
+    pub skipped: u64,
 }
 
 impl Tally {
+    /// One test.
+    pub fn of_one(has_passed: bool) -> Self {
+        Self { passed: has_passed.into(), failed: (!has_passed).into(), skipped: 0 }
+    }
+
+    /// Runs Rust's or Node's test runner, and counts its tests.
+    pub fn of_command(runner: &mut Command) -> Result<Self> {
+        let mut tally = Self::default();
+        let status =
+            tee(runner, |line| tally.add(Self::of_line(line).or(Self::of_node_line(line)).unwrap_or_default()))?;
+        if status.success() && tally.passed + tally.failed == 0 {
+            println!("error: this suite ran no test");
+        }
+        Ok(tally.of_suite(status.success()))
+    }
+
     /// Adds another tally to this one.
     pub fn add(&mut self, other: Self) {
         self.passed += other.passed;
         self.failed += other.failed;
-        self.ignored += other.ignored;
+        self.skipped += other.skipped;
     }
 
     /// Reads `test result: ok. 3 passed; 0 failed; 1 ignored; …`, which Rust's and wasm-bindgen's test runners print.
@@ -25,7 +47,7 @@ impl Tally {
         let count = |what: &str| {
             counts.split([';', '.']).find_map(|part| part.trim().strip_suffix(what)?.trim().parse::<u64>().ok())
         };
-        Some(Self { passed: count("passed")?, failed: count("failed")?, ignored: count("ignored").unwrap_or(0) })
+        Some(Self { passed: count("passed")?, failed: count("failed")?, skipped: count("ignored").unwrap_or(0) })
     }
 
     /// Parses one of the TAP summary lines of Node's test runner, such as `# pass 3`.
@@ -35,7 +57,7 @@ impl Tally {
         match what {
             "pass" => Some(Self { passed: count, ..Self::default() }),
             "fail" | "cancelled" => Some(Self { failed: count, ..Self::default() }),
-            "skipped" | "todo" => Some(Self { ignored: count, ..Self::default() }),
+            "skipped" | "todo" => Some(Self { skipped: count, ..Self::default() }),
             _ => None,
         }
     }
@@ -56,8 +78,8 @@ impl Tally {
 mod tests {
     use super::*;
 
-    fn tally(passed: u64, failed: u64, ignored: u64) -> Tally {
-        Tally { passed, failed, ignored }
+    fn tally(passed: u64, failed: u64, skipped: u64) -> Tally {
+        Tally { passed, failed, skipped }
     }
 
     #[test]

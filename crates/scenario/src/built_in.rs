@@ -1,5 +1,6 @@
 //! The built-in scenarios, from the files in `scenarios/`.
 
+use std::hash::{DefaultHasher, Hasher as _};
 use std::sync::{Arc, LazyLock, OnceLock};
 
 use super::Scenario;
@@ -74,8 +75,18 @@ files![
 ];
 
 /// The earlier texts of the scenarios whose runs have changed, oldest first. Stored runs and exercises still name them.
-static EARLIER: [(&str, &str); 1] =
+const EARLIER: [(&str, &str); 1] =
     [("gitlab-2017", include_str!(concat!(env!("SCENARIOS"), "/revisions/1/gitlab-2017.toml")))];
+
+/// Apart from the texts, for the same reason as `has_text`.
+static EARLIER_SLUGS: [&str; EARLIER.len()] = {
+    let (mut slugs, mut index) = ([""; EARLIER.len()], 0);
+    while index < slugs.len() {
+        slugs[index] = EARLIER[index].0;
+        index += 1;
+    }
+    slugs
+};
 
 static EARLIER_SCENARIOS: [OnceLock<Option<Arc<Scenario>>>; EARLIER.len()] = [const { OnceLock::new() }; EARLIER.len()];
 
@@ -93,6 +104,16 @@ static LISTED: LazyLock<Vec<(&str, &str)>> = LazyLock::new(|| {
     FILES.iter().map(|&(slug, text)| (slug, title(text).unwrap_or(slug))).collect()
 });
 
+/// Whether this is the text of the built-in scenario with this slug.
+///
+/// It compares digests, so that a program which only writes links contains none of the texts.
+pub(super) fn has_text(slug: &str, text: &str) -> bool {
+    let mut hasher = DefaultHasher::new();
+    hasher.write(slug.as_bytes());
+    hasher.write(text.as_bytes());
+    include!(concat!(env!("OUT_DIR"), "/digests.rs")).contains(&hasher.finish().to_le_bytes())
+}
+
 /// All built-in scenarios.
 pub(super) fn all() -> &'static [Arc<Scenario>] {
     &ALL
@@ -104,7 +125,7 @@ pub(super) fn listed() -> &'static [(&'static str, &'static str)] {
 }
 
 fn earlier(slug: &str) -> impl Iterator<Item = usize> {
-    (0..EARLIER.len()).filter(move |index| EARLIER[*index].0 == slug)
+    (0..EARLIER.len()).filter(move |index| EARLIER_SLUGS[*index] == slug)
 }
 
 pub(super) fn versioned_slug(slug: &str) -> String {
@@ -148,6 +169,23 @@ mod tests {
             assert_eq!(by_slug(slug).map(|scenario| &**scenario), Some(&parsed));
         }
         assert_eq!(all().len(), LISTED.len());
+    }
+
+    #[test]
+    fn only_the_current_text_under_its_own_slug_is_built_in() {
+        assert!(all().iter().all(|scenario| scenario.is_built_in()));
+        let (slug, text) = FILES[0];
+        let mut retitled = (*all()[0]).clone();
+        retitled.title.push('!');
+        for other in [
+            Scenario::parse("mine", text).unwrap(),
+            Scenario::parse(slug, &format!("{text}\n# changed\n")).unwrap(),
+            all()[0].set("protocol.acks", "none").unwrap(),
+            (**by_slug("gitlab-2017@1").unwrap()).clone(),
+            retitled,
+        ] {
+            assert!(!other.is_built_in(), "{}", other.slug);
+        }
     }
 
     #[test]

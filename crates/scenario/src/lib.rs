@@ -135,6 +135,10 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// The text of the front page's scenario, for a program that is not to contain the others.
+    #[doc(hidden)]
+    pub const FIRST_LOOK: &str = include_str!(concat!(env!("SCENARIOS"), "/first-look.toml"));
+
     /// All built-in scenarios, in the order in which they are offered.
     #[must_use]
     pub fn all() -> &'static [Arc<Self>] {
@@ -257,7 +261,7 @@ impl Scenario {
     /// Whether it is one of the built-in scenarios, unchanged.
     #[must_use]
     pub fn is_built_in(&self) -> bool {
-        Self::by_slug(&self.slug).is_some_and(|known| **known == *self)
+        built_in::has_text(&self.slug, &self.source) && self.as_written().is_ok_and(|written| written == *self)
     }
 
     /// The name of its file: the slug and `.toml`.

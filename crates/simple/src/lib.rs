@@ -10,6 +10,7 @@ mod history;
 pub mod moments;
 mod options;
 mod pace;
+mod parts;
 #[cfg(feature = "program")]
 pub mod program;
 pub mod run;

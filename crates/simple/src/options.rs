@@ -7,6 +7,8 @@ use replicarium_scenario::Scenario;
 use replicarium_session::Opening;
 
 use crate::action::Button;
+use crate::gallery::GALLERY;
+use crate::parts::{NOT_LOADED, part};
 use crate::run::Run;
 use replicarium_stage::scene::Topology;
 
@@ -47,7 +49,7 @@ impl Source {
     pub(crate) fn opening(&self) -> Result<Opening, String> {
         match self {
             Self::Scenario(scenario, seed) => Ok(Opening::new(scenario, *seed)),
-            Self::Link(link) => Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
+            Self::Link(link) => (loaded_stories()?.of_link)(link),
         }
     }
 }
@@ -182,6 +184,26 @@ impl Options {
     }
 }
 
+/// The built-in scenarios, and what may name one.
+#[derive(Clone, Copy)]
+pub(crate) struct Stories {
+    pub(crate) built_in: fn(&str) -> Result<Arc<Scenario>, String>,
+    of_link: fn(&str) -> Result<Opening, String>,
+    /// The next example in the gallery.
+    pub(crate) after: fn(&str) -> Option<&'static Arc<Scenario>>,
+}
+
+part!(pub(crate) STORIES: Stories in stories = Stories {
+    built_in,
+    of_link: |link| Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
+    after: |slug| Scenario::by_slug(GALLERY.after(slug)?),
+});
+
+/// Whoever opens a link or names a built-in scenario loads this part first.
+fn loaded_stories() -> Result<Stories, String> {
+    STORIES.get().ok_or_else(|| NOT_LOADED.to_owned())
+}
+
 /// The built-in scenario with this slug.
 pub(crate) fn built_in(slug: &str) -> Result<Arc<Scenario>, String> {
     Scenario::by_slug(slug).cloned().ok_or_else(|| {
@@ -203,7 +225,7 @@ type Sources<'a> = (Option<&'a str>, Option<&'a str>, Option<&'a str>);
 
 fn source(sources: Sources<'_>, variation: Option<u64>, seed: Option<u64>) -> Result<Source, String> {
     let scenario = match sources {
-        (Some(slug), None, None) => built_in(slug)?,
+        (Some(slug), None, None) => (loaded_stories()?.built_in)(slug)?,
         (None, None, Some(toml)) => Arc::new(
             Scenario::parse("figure.toml", toml).map_err(|error| format!("The scenario can't be used: {error}"))?,
         ),
@@ -253,6 +275,8 @@ mod tests {
 
     fn parse(attributes: &[(&str, &str)]) -> Result<Options, String> {
         let owned: Vec<_> = attributes.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+        let mut context = std::task::Context::from_waker(std::task::Waker::noop());
+        assert!(std::pin::pin!(STORIES.load()).poll(&mut context).is_ready());
         Options::parse(&owned, None)
     }
 

@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::{AppHandle, Callback, Renderer};
 
-use crate::options::Options;
+use crate::options::{Options, STORIES};
 use crate::view::front::Front;
 use crate::view::player::{Message, Move, Notice, Player, Props};
 use crate::view::shared_run::SharedRun;
@@ -29,6 +29,12 @@ pub fn on_panic(report: JsValue) {
 pub fn mount_front(root: Element) {
     style::adopt(&root);
     Renderer::<Front>::with_root(root).render();
+}
+
+/// Downloads what a figure needs if it names a built-in scenario or has a link. Returns whether that has arrived.
+#[wasm_bindgen(js_name = loadStories)]
+pub async fn load_stories() -> bool {
+    STORIES.load().await.is_ok()
 }
 
 /// A figure in an element of a shadow tree.
@@ -114,9 +120,9 @@ impl Figure {
 
     /// The present picture as a blob. `format` is `svg` or `png`.
     pub fn picture(&self, format: String) -> Promise {
-        let picture = self.run.picture();
+        let run = self.run.clone();
         wasm_bindgen_futures::future_to_promise(async move {
-            save::file(picture, &format).await.map(JsValue::from).map_err(|error| JsError::new(error).into())
+            save::file(&run, &format).await.map(JsValue::from).map_err(|error| JsError::new(error).into())
         })
     }
 

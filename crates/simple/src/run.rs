@@ -346,7 +346,8 @@ impl Run {
     /// also the ones on invariants and bytes, which this program can't measure.
     fn is_built_in_run(&self) -> bool {
         let scenario = self.session.scenario();
-        let built_in = Scenario::by_slug(&scenario.slug).and_then(|built_in| built_in.varied(scenario.variation).ok());
+        let built_in = scenario.as_written().ok().filter(Scenario::is_built_in);
+        let built_in = built_in.and_then(|built_in| built_in.varied(scenario.variation).ok());
         let seed = scenario.tried().and_then(|tried| tried.seed).unwrap_or(scenario.seed);
         self.session.seed() == seed && built_in.as_ref() == Some(scenario)
     }

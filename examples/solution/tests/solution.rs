@@ -6,8 +6,9 @@ use replicarium::session::{Fulfilment, Scenario, Session};
 use student::{Broken, STORIES};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-/// The number of seeds per story for the solution, unless `SEEDS` is set.
-const SEEDS: u64 = if cfg!(target_arch = "wasm32") { 10 } else { 100 };
+#[path = "../../../tests/support/depth.rs"]
+mod depth;
+
 /// A mistake must be detected within this many seeds, which is the number that students use.
 const SEEDS_OF_STUDENTS: u64 = 100;
 
@@ -36,7 +37,8 @@ fn reports(session: &Session, broken: &Broken) -> bool {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn the_solution_keeps_every_promise() {
-    let seeds = std::env::var("SEEDS").ok().and_then(|seeds| seeds.parse().ok()).unwrap_or(SEEDS);
+    let seeds =
+        std::env::var("SEEDS").ok().and_then(|seeds| seeds.parse().ok()).unwrap_or(depth::count(10, SEEDS_OF_STUDENTS));
     for story in &STORIES {
         if let Some(broken) = judge("solution", story.name, seeds) {
             panic!("{broken}");

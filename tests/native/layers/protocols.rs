@@ -44,15 +44,16 @@ fn only_the_registry_names_a_protocol_outside_its_folder() {
     let sources = project();
     let protocols = listed(&sources);
     assert!(protocols.len() >= 3, "only {} protocols were found", protocols.len());
+    let all: Vec<_> = uses(&sources).collect();
     let mut complaints: Vec<String> = Vec::new();
     for Listed { name, settings, folder } in &protocols {
         let may_name =
             |module: &[String]| module.starts_with(folder) || module.starts_with(&REGISTRY.map(str::to_owned));
-        let others = uses(&sources).filter(|one| one.of.starts_with(folder) && !may_name(one.by));
+        let others = all.iter().filter(|one| one.of.starts_with(folder) && !may_name(one.by));
         complaints.extend(others.map(|one| one.to_string()));
         // The registry refers to protocols through a macro, so the cycle check would miss a protocol that imports it.
         let knowing =
-            uses(&sources).filter(|one| one.by.starts_with(folder) && one.of.starts_with(&REGISTRY.map(str::to_owned)));
+            all.iter().filter(|one| one.by.starts_with(folder) && one.of.starts_with(&REGISTRY.map(str::to_owned)));
         complaints.extend(knowing.map(|one| one.to_string()));
         // The registry's enums have a variant for each protocol.
         for (module, source) in sources.iter().filter(|(module, _)| !may_name(module)) {

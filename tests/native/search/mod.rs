@@ -62,7 +62,7 @@ fn assert_replays(found: &Counterexample) {
 
 #[test]
 fn it_breaks_each_broken_design_with_a_run_from_which_no_command_can_be_removed() {
-    for case in cases::all() {
+    for case in crate::depth::sample(cases::all(), 5) {
         let result = case.broken().search(case.settings.clone()).expect("the settings fit");
         let found = result.counterexample.unwrap_or_else(|| panic!("{}: {}", case.name, result.sentence));
         assert_replays(&found);
@@ -102,12 +102,13 @@ fn small_quorums_miss_an_acknowledged_write_and_overlapping_ones_go_back() {
 
 #[test]
 fn the_remedy_is_the_rule_that_was_switched_off() {
-    for (name, setting) in [
+    let cases = [
         ("no acks", "protocol.acks"),
         ("no fencing", "protocol.fencing"),
         ("last term", "protocol.compare_last_term"),
         ("membership", "policy.commit_before_change"),
-    ] {
+    ];
+    for (name, setting) in cases.into_iter().take(crate::depth::count(2, cases.len())) {
         let case = cases::all().into_iter().find(|case| case.name == name).expect("there is such a case");
         let mut search = Search::new(&case.broken(), case.settings).expect("the settings fit");
         let found = search.finish().expect("it runs").counterexample.expect("it finds one");

@@ -28,8 +28,8 @@ fn every_exercise_passes_the_lint() {
     let mut complaints = Vec::new();
     for exercise in all() {
         let mut linting = Linting::new(exercise.clone(), &is_known);
-        // Search the neighbouring designs only natively: the engine gives the same runs on every target.
-        if cfg!(target_arch = "wasm32") {
+        // The search of neighbouring designs takes most of the time. `tests/cli/fairness.rs` tests that search.
+        if !crate::depth::is_deep() {
             linting = linting.without_neighbours();
         }
         while linting.step().is_some() {}

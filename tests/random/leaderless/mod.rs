@@ -148,7 +148,7 @@ impl Run {
 /// Runs the seeds, and makes sure that enough operations succeeded for the checks to mean something.
 fn check_seeds(family: Scripted, count: u64) {
     let (mut succeeded, mut all) = (0, 0);
-    inspect_each_seed(family, count, |session| {
+    inspect_each_seed(family, crate::depth::count(count.min(30), count), |session| {
         let operations = session.view().operations;
         let is_ok = |operation: &&OperationView| matches!(operation.outcome, OutcomeView::Ok { .. });
         succeeded += operations.iter().filter(is_ok).count();

@@ -4,47 +4,55 @@ mod docs;
 mod pack;
 pub mod test;
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
 
+use crate::files::{self, read};
 use crate::headings::under;
 use crate::process::{command, run};
 use crate::project::Project;
 use crate::setup::{self, TARGET, Toolchain};
 
-const PROFILE: &str = "release";
-
-/// Builds the package with the site in `dist/`, and returns its folder.
-pub fn build(project: &Project, toolchain: Toolchain) -> Result<PathBuf> {
-    let wasm = under("build the engine for npm", || compile(project, toolchain)).0?;
-    under("make the npm package", || make(project, &wasm)).0
+/// How the package's engine is compiled.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Profile {
+    /// For speed, to be published.
+    Release,
+    /// In a third of the time, to test the package's interface and commands.
+    Test,
 }
 
-/// Compiles the engine with its JavaScript interface, optimized for speed.
-fn compile(project: &Project, toolchain: Toolchain) -> Result<PathBuf> {
+/// Builds the package with the site in `dist/`, and returns its folder.
+pub fn build(project: &Project, toolchain: Toolchain, profile: Profile) -> Result<PathBuf> {
+    let wasm = under("build the engine for npm", || compile(project, toolchain, profile)).0?;
+    under("make the npm package", || make(project, &wasm, profile)).0
+}
+
+/// Compiles the engine with its JavaScript interface.
+fn compile(project: &Project, toolchain: Toolchain, profile: Profile) -> Result<PathBuf> {
+    let profile = if profile == Profile::Release { "release" } else { "npm-test" };
     let mut cargo = command("cargo");
     cargo
         .current_dir(project.root())
-        .args(["rustc", "--lib", "--crate-type", "cdylib", "--target", TARGET, "--profile", PROFILE])
+        .args(["rustc", "--lib", "--crate-type", "cdylib", "--target", TARGET, "--profile", profile])
         .args(["--no-default-features", "--features", "api"]);
     toolchain.choose_for(&mut cargo, project);
     run(&mut cargo).context("the engine can't be built")?;
-    Ok(toolchain.target(project).join(TARGET).join(PROFILE).join("replicarium.wasm"))
+    Ok(toolchain.target(project).join(TARGET).join(profile).join("replicarium.wasm"))
 }
 
-fn make(project: &Project, wasm: &Path) -> Result<PathBuf> {
-    let package = project.root().join("dist-npm");
+fn make(project: &Project, wasm: &Path, profile: Profile) -> Result<PathBuf> {
+    let package = if profile == Profile::Release {
+        project.root().join("dist-npm")
+    } else {
+        project.target().join("npm-package")
+    };
     let work = project.target().join("npm");
-    for folder in [&package, &work] {
-        if folder.exists() {
-            fs::remove_dir_all(folder).with_context(|| format!("{} can't be emptied", folder.display()))?;
-        }
-        fs::create_dir_all(folder).with_context(|| format!("{} can't be created", folder.display()))?;
-    }
+    files::empty(&package)?;
+    files::empty(&work)?;
     for target in ["nodejs", "web"] {
-        let mut bindgen = command("wasm-bindgen");
+        let mut bindgen = setup::bindgen(project)?;
         bindgen.arg(wasm).args(["--target", target, "--out-name", "replicarium", "--out-dir"]).arg(work.join(target));
         run(&mut bindgen).context("the glue for JavaScript can't be made")?;
     }
@@ -53,16 +61,12 @@ fn make(project: &Project, wasm: &Path) -> Result<PathBuf> {
         bail!("wasm-bindgen made another file of Wasm for Node than for browsers, so they can't share one");
     }
     let packaged = package.join("replicarium_bg.wasm");
-    if setup::has_wasm_opt() {
+    if profile == Profile::Release && setup::has_wasm_opt() {
         // Enable only the features that the file lists, since not every Node and browser supports more.
         run(command("wasm-opt").arg("-O2").arg(&one).arg("-o").arg(packaged)).context("the Wasm can't be optimized")?;
     } else {
-        fs::copy(&one, packaged).with_context(|| format!("{} can't be copied", one.display()))?;
+        files::copy(&one, &packaged)?;
     }
     pack::assemble(project, &work, &package)?;
     Ok(package)
-}
-
-fn read(path: &Path) -> Result<Vec<u8>> {
-    fs::read(path).with_context(|| format!("{} can't be read", path.display()))
 }

@@ -1,10 +1,10 @@
 //! The package's files other than the Wasm.
 
-use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result, bail};
 
+use crate::files::{copy, copy_folder, read_text as read, write};
 use crate::project::Project;
 
 /// The files that are copied unchanged, each with its name in the package.
@@ -46,40 +46,17 @@ pub fn assemble(project: &Project, work: &Path, package: &Path) -> Result<()> {
         copy(&work.join(from), &package.join(to))?;
     }
     for (from, to) in TYPES {
-        write(&package.join(to), &(LIBRARY.to_owned() + &read(&work.join(from))?))?;
+        write(&package.join(to), LIBRARY.to_owned() + &read(&work.join(from))?)?;
     }
     let template = read(&project.root().join("npm/package.json"))?;
     let manifest = with_version(&template, &version(&read(&project.root().join("Cargo.toml"))?)?)?;
-    write(&package.join("package.json"), &manifest)
-}
-
-fn write(path: &Path, text: &str) -> Result<()> {
-    fs::write(path, text).with_context(|| format!("{} can't be written", path.display()))
-}
-
-fn read(path: &Path) -> Result<String> {
-    fs::read_to_string(path).with_context(|| format!("{} can't be read", path.display()))
-}
-
-fn copy(from: &Path, to: &Path) -> Result<()> {
-    fs::copy(from, to).map(|_| ()).with_context(|| format!("{} can't be copied", from.display()))
-}
-
-pub(super) fn copy_folder(from: &Path, to: &Path) -> Result<()> {
-    fs::create_dir_all(to).with_context(|| format!("{} can't be created", to.display()))?;
-    let unreadable = || format!("{} can't be read", from.display());
-    for entry in fs::read_dir(from).with_context(unreadable)? {
-        let entry = entry.with_context(unreadable)?;
-        let (from, to) = (entry.path(), to.join(entry.file_name()));
-        if from.is_dir() { copy_folder(&from, &to) } else { copy(&from, &to) }?;
-    }
-    Ok(())
+    write(&package.join("package.json"), manifest)
 }
 
 /// The version of the workspace, which is the package's too.
 fn version(cargo_toml: &str) -> Result<String> {
-    let manifest: toml::Table = cargo_toml.parse().context("Cargo.toml is not valid TOML")?;
-    let version = manifest.get("workspace").and_then(|workspace| workspace.get("package")?.get("version")?.as_str());
+    let mut section = cargo_toml.lines().skip_while(|line| *line != "[workspace.package]");
+    let version = section.find_map(|line| line.strip_prefix("version = \"")?.strip_suffix('"'));
     version.map(str::to_owned).context("Cargo.toml names no version")
 }
 

@@ -5,28 +5,11 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
 
+use crate::files::write;
 use crate::process::{command, stream, tee};
 use crate::project::Project;
 use crate::tally::Tally;
-use crate::{native, setup};
-
-/// The tests that Node runs, each in a process of its own.
-const TESTS: &[&str] = &[
-    "cli.test.mjs",
-    "classroom.test.mjs",
-    "autograders.test.mjs",
-    "docs.test.mjs",
-    "serve.test.mjs",
-    "site.test.mjs",
-    "import.test.mjs",
-    "check.test.mjs",
-    "durability.test.mjs",
-    "require.test.cjs",
-    "web.test.mjs",
-    "figure.test.mjs",
-    "broken.test.mjs",
-    "released.test.mjs",
-];
+use crate::{files, native, setup, test_files};
 
 /// Installs the package as a user would, and tests what was installed.
 pub fn test(project: &Project, package: &Path) -> Result<Tally> {
@@ -41,30 +24,16 @@ pub fn test(project: &Project, package: &Path) -> Result<Tally> {
 
     let native = folder.join("native.json");
     let program = native::command_line(project)?;
-    write(&native, &native_runs(project, &program)?)?;
-    for name in TESTS.iter().chain(&[
-        "cli.mjs",
-        "types.ts",
-        "released.ts",
-        "tsconfig.json",
-        "figure.ts",
-        "tsconfig.figure.json",
-    ]) {
-        let from = project.root().join("npm").join("tests").join(name);
-        fs::copy(&from, folder.join(name)).with_context(|| format!("{} can't be copied", from.display()))?;
-    }
-    super::pack::copy_folder(&project.root().join("tests/fixtures/released"), &folder.join("released"))?;
-    let mut tally = Tally::default();
-    let mut node = command("node");
-    node.current_dir(&folder).args(["--test", "--test-reporter=tap"]).args(TESTS).env("REPLICARIUM_NATIVE", &native);
-    node.env("REPLICARIUM_PROGRAM", &program).env("REPLICARIUM_SITE", project.dist());
-    let status = tee(&mut node, |line| {
-        if let Some(more) = Tally::of_node_line(line) {
-            tally.add(more);
-        }
-    })?;
-    tally = tally.of_suite(status.success());
-    for configuration in ["tsconfig.json", "tsconfig.figure.json"] {
+    write(&native, native_runs(project, &program)?)?;
+    let tests = project.root().join(test_files::NPM);
+    files::copy_folder(&tests, &folder)?;
+    files::copy_folder(&project.root().join("tests/fixtures/released"), &folder.join("released"))?;
+    let mut node = test_files::node(&folder, None)?;
+    node.env("REPLICARIUM_NATIVE", &native)
+        .env("REPLICARIUM_PROGRAM", &program)
+        .env("REPLICARIUM_SITE", project.dist());
+    let mut tally = Tally::of_command(&mut node)?;
+    for configuration in files::below(&tests)?.iter().filter(|name| name.starts_with("tsconfig")) {
         tally.add(check_types(&folder, configuration)?);
     }
     Ok(tally)
@@ -107,9 +76,5 @@ fn check_types(folder: &Path, configuration: &str) -> Result<Tally> {
     let mut node = command("node");
     let status = tee(node.current_dir(folder).arg(compiler).args(["--project", configuration]), |_| ())?;
     println!("{} {configuration}", if status.success() { "ok" } else { "not ok" });
-    Ok(Tally { passed: u64::from(status.success()), failed: u64::from(!status.success()), ignored: 0 })
-}
-
-fn write(path: &Path, text: &str) -> Result<()> {
-    fs::write(path, text).with_context(|| format!("{} can't be written", path.display()))
+    Ok(Tally::of_one(status.success()))
 }

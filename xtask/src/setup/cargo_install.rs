@@ -1,13 +1,13 @@
 //! Programs that come as Rust packages.
 
 use std::fs;
+use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Result, bail};
 
 use crate::process::{command, find, stream};
 use crate::project;
-use crate::setup::conda;
 use crate::setup::release::Release;
 use crate::setup::step::Way;
 
@@ -35,51 +35,42 @@ pub struct Tool {
     pub options: &'static [&'static str],
     /// Its prebuilt release for this machine, if there is one.
     pub release: Option<Release>,
-    /// Whether conda-forge has it under the same name.
-    pub is_in_conda: bool,
 }
 
-/// The ways to install a program: prebuilt if possible, and otherwise from source.
-pub fn ways(tool: impl Fn() -> Tool) -> Vec<Way> {
+/// The ways to download a program.
+pub fn prebuilt(tool: &Tool) -> Vec<Way> {
     let mut ways = Vec::new();
-    if let Some(release) = tool().release
-        && find("curl").is_some()
-        && find("tar").is_some()
-    {
+    let Some(release) = tool.release.clone() else { return ways };
+    if find("curl").is_some() && find("tar").is_some() {
         ways.push(Way::new("its page of releases", move || release.install()));
     }
-    if tool().is_in_conda {
-        ways.extend(conda::way(tool().package, &tool().version));
-    }
     if find("cargo-binstall").is_some() {
-        let tool = tool();
-        ways.push(Way::new("cargo binstall", move || binstall(&tool)));
+        let package = format!("{}@{}", tool.package, tool.version);
+        let options = ["binstall", "--no-confirm", "--force", "--disable-strategies", "compile"];
+        let binstall = move || stream(command("cargo").args(options).arg(&package), Some(BINSTALL_LIMIT));
+        ways.push(Way::new("cargo binstall", binstall));
     }
-    let tool = tool();
-    ways.push(Way::new("cargo install", move || install(&tool)));
     ways
 }
 
-fn binstall(tool: &Tool) -> Result<()> {
+/// The ways to install a program: prebuilt if possible, and otherwise from source.
+pub fn ways(tool: Tool) -> Vec<Way> {
+    let mut ways = prebuilt(&tool);
     let package = format!("{}@{}", tool.package, tool.version);
-    let options = ["binstall", "--no-confirm", "--force", "--disable-strategies", "compile"];
-    stream(command("cargo").args(options).arg(package), Some(BINSTALL_LIMIT))
+    ways.push(Way::new("cargo install", move || install(tool.package, |cargo| cargo.arg(&package).args(tool.options))));
+    ways
 }
 
-fn install(tool: &Tool) -> Result<()> {
+/// Runs `cargo install` with the arguments that `select` adds.
+pub fn install(name: &str, select: impl Fn(&mut Command) -> &mut Command) -> Result<()> {
     if find("cargo").is_none() {
         bail!("there is no cargo");
     }
     // A persistent build folder lets an interrupted install resume.
-    let build = project::cache().join("build").join(tool.package);
+    let build = project::cache().join("build").join(name);
     let mut cargo = command("cargo");
-    cargo
-        .args(["install", "--force"])
-        .arg(format!("{}@{}", tool.package, tool.version))
-        .args(tool.options)
-        .env("CARGO_TARGET_DIR", &build)
-        .envs(FAST_BUILD_PROFILE);
-    stream(&mut cargo, None)?;
+    cargo.args(["install", "--quiet", "--force"]).env("CARGO_TARGET_DIR", &build).envs(FAST_BUILD_PROFILE);
+    stream(select(&mut cargo), None)?;
     // The tool is installed, so its intermediate files are no longer needed.
     let _ = fs::remove_dir_all(&build);
     Ok(())

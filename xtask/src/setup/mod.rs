@@ -9,9 +9,9 @@ mod node_step;
 mod other_browsers;
 mod platforms;
 mod release;
+mod splitter;
 mod step;
 mod toolchain;
-mod trunk;
 mod typescript;
 mod wasm_bindgen;
 mod wasm_opt;
@@ -29,13 +29,26 @@ pub use crate::setup::axe_core::script as axe_script;
 pub use crate::setup::conda::install as conda_install;
 use crate::setup::other_browsers::{Firefox, OtherBrowsers, Puppeteer, WebKit};
 pub use crate::setup::platforms::packages as platform_packages;
+pub use crate::setup::splitter::SPLITTER;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
 pub use crate::setup::typescript::compiler as typescript_compiler;
+pub use crate::setup::wasm_bindgen::bindgen;
 
 /// Whether a usable wasm-opt is installed. The page also builds without one.
 pub fn has_wasm_opt() -> bool {
     wasm_opt::WasmOpt.detect().is_ok()
+}
+
+/// Whether the splitter is installed. The page also builds without it.
+pub fn has_splitter() -> bool {
+    splitter::Splitter.detect().is_ok()
+}
+
+/// Gets the tools that only an optimized build uses.
+pub fn optimizers() -> Result<()> {
+    let steps: [Box<dyn Step>; 2] = [Box::new(wasm_opt::WasmOpt), Box::new(splitter::Splitter)];
+    step::run_range(&steps, 0..steps.len())
 }
 
 /// Gets Node and the tools that check JavaScript, and returns the folder with their packages.
@@ -54,10 +67,12 @@ pub fn other_browsers() -> Result<OtherBrowsers> {
 }
 
 /// Which tools are needed.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Scope {
     /// The tools for building the page.
     Build,
+    /// Those, and the runner of Wasm tests.
+    Runner,
     /// Those, and a browser with its driver.
     Browser,
     /// The tools for all suites.
@@ -87,39 +102,36 @@ pub type Work<'a> = &'a dyn Fn(Toolchain) -> Result<Beside>;
 ///
 /// Much of the setup uses one core or waits for a server, so the work adds little time.
 pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Result<Ready> {
-    let mut steps: Vec<Box<dyn Step>> = vec![
-        Box::new(wasm_target::WasmTarget),
-        Box::new(wasm_bindgen::WasmBindgen::of(project)?),
-        Box::new(trunk::Trunk),
-    ];
-    // Node comes before the npm packages, so that the error names it if it is missing.
-    if scope == Scope::Everything {
+    let bindgen = || wasm_bindgen::WasmBindgen::of(project);
+    let mut steps: Vec<Box<dyn Step>> = vec![Box::new(wasm_target::WasmTarget), Box::new(bindgen()?)];
+    if scope >= Scope::Runner {
+        steps.push(Box::new(wasm_bindgen::TestRunner(bindgen()?)));
+        // Node comes before the npm packages, so that the error names it if it is missing.
         steps.push(Box::new(node_step::Node));
     }
-    steps.push(Box::new(wasm_opt::WasmOpt));
     if scope == Scope::Everything {
         steps.push(Box::new(axe_core::AxeCore));
         steps.push(Box::new(typescript::TypeScript));
         steps.push(Box::new(platforms::Platforms));
     }
-    if scope != Scope::Build {
+    if scope >= Scope::Browser {
         steps.push(Box::new(chrome::Chrome));
     }
     step::run_range(&steps, 0..1)?;
     let beside = match work {
         Some(work) if steps.iter().any(|step| step.without().is_none() && step.detect().is_err()) => {
-            println!("      the page is compiled beside the next steps");
+            println!("      the front page is compiled beside the next steps");
             Some(work(Toolchain::find()?)?)
         }
         _ => None,
     };
     step::run_range(&steps, 1..steps.len())?;
     if let Some(beside) = beside {
-        println!("      what compiling the page said:");
+        println!("      waiting for the front page");
         beside.finish(None).context("the page can't be compiled")?;
     }
     let ready = present(scope)?;
-    if scope != Scope::Build && ready.browser.is_none() {
+    if scope >= Scope::Browser && ready.browser.is_none() {
         bail!("the browser is there no longer");
     }
     Ok(ready)
@@ -128,6 +140,6 @@ pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Resu
 /// The tools that are already installed.
 pub fn present(scope: Scope) -> Result<Ready> {
     let toolchain = Toolchain::find().context("no toolchain builds for Wasm")?;
-    let browser = if scope == Scope::Build { None } else { browser::find().ok() };
+    let browser = if scope < Scope::Browser { None } else { browser::find().ok() };
     Ok(Ready { toolchain, browser })
 }

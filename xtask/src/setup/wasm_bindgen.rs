@@ -1,50 +1,71 @@
-//! Step: wasm-bindgen's command-line tools, of exactly the locked version.
+//! Steps: wasm-bindgen's command-line tools, of exactly the locked version.
 
-use anyhow::{Context as _, Result, bail};
+use std::path::PathBuf;
+use std::process::Command;
+
+use anyhow::{Context as _, Result, ensure};
 
 use crate::process::{command, find, output};
-use crate::project::Project;
+use crate::project::{self, Project};
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::release::{self, Release};
 use crate::setup::step::{Step, Way};
 
 const RELEASES: &str = "https://github.com/wasm-bindgen/wasm-bindgen/releases/download";
 
-/// The programs of the package that are used here.
-const PROGRAMS: [&str; 2] = ["wasm-bindgen", "wasm-bindgen-test-runner"];
+const BINDGEN: &str = "wasm-bindgen";
+const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
 
-/// `wasm-bindgen` and `wasm-bindgen-test-runner`.
+/// The program of `xtask/bindgen`, which stands in for `wasm-bindgen` and has a third of its dependencies.
+const STAND_IN: &str = "replicarium-bindgen";
+
+/// The command that makes a program's bindings for JavaScript.
+pub fn bindgen(project: &Project) -> Result<Command> {
+    find_bindgen(&project.locked_version(BINDGEN)?).map(command)
+}
+
+fn find_bindgen(version: &str) -> Result<PathBuf> {
+    find_version(BINDGEN, version).or_else(|error| find_version(STAND_IN, version).map_err(|_| error))
+}
+
+/// The tools refuse Wasm that was built with another version of the library.
+fn find_version(program: &str, version: &str) -> Result<PathBuf> {
+    let path = find(program).with_context(|| format!("{program} is not installed"))?;
+    let found = output(command(program).arg("--version")).unwrap_or_default();
+    ensure!(found.split_whitespace().nth(1) == Some(version), "{program} is of another version: {found}");
+    Ok(path)
+}
+
+fn tool(version: &str) -> Tool {
+    Tool {
+        package: "wasm-bindgen-cli",
+        version: version.to_owned(),
+        // No `--locked`, because a registry mirror can lag behind the package's lock file. No TLS, because the tests'
+        // driver is local.
+        options: &["--no-default-features", "--bin", TEST_RUNNER],
+        release: release::platform("musl").map(|platform| Release {
+            archive: format!("{RELEASES}/{version}/wasm-bindgen-{version}-{platform}.tar.gz"),
+            checksum_suffix: ".sha256sum",
+            programs: &[BINDGEN, TEST_RUNNER],
+        }),
+    }
+}
+
+/// `wasm-bindgen`, or its stand-in.
 pub struct WasmBindgen {
     version: String,
+    stand_in: PathBuf,
 }
 
 impl WasmBindgen {
-    /// The step for the version in the project's lock file: the tools refuse any other.
     pub fn of(project: &Project) -> Result<Self> {
-        Ok(Self { version: project.locked_version("wasm-bindgen")? })
-    }
-
-    fn tool(&self) -> Tool {
-        let version = &self.version;
-        Tool {
-            package: "wasm-bindgen-cli",
-            version: version.clone(),
-            // No `--locked`, because a registry mirror can lag behind the package's lock file. No TLS, because the
-            // tests' driver is local.
-            options: &["--no-default-features"],
-            release: release::platform("musl").map(|platform| Release {
-                archive: format!("{RELEASES}/{version}/wasm-bindgen-{version}-{platform}.tar.gz"),
-                checksum_suffix: ".sha256sum",
-                programs: &PROGRAMS,
-            }),
-            is_in_conda: false,
-        }
+        Ok(Self { version: project.locked_version(BINDGEN)?, stand_in: project.root().join("xtask").join("bindgen") })
     }
 }
 
 impl Step for WasmBindgen {
     fn name(&self) -> String {
-        format!("wasm-bindgen-cli {}", self.version)
+        format!("{BINDGEN} {}", self.version)
     }
 
     fn usual_duration(&self) -> &'static str {
@@ -52,22 +73,47 @@ impl Step for WasmBindgen {
     }
 
     fn detect(&self) -> Result<String> {
-        let path = find("wasm-bindgen").context("wasm-bindgen is not installed")?;
-        find("wasm-bindgen-test-runner").context("wasm-bindgen-test-runner is not installed")?;
-        for program in PROGRAMS {
-            let version_output = output(command(program).arg("--version")).unwrap_or_default();
-            if version_output.split_whitespace().nth(1) != Some(self.version.as_str()) {
-                bail!("{program} is of another version: {version_output}");
-            }
-        }
-        Ok(path.display().to_string())
+        find_bindgen(&self.version).map(|path| path.display().to_string())
     }
 
     fn ways(&self) -> Vec<Way> {
-        cargo_install::ways(|| self.tool())
+        let source = self.stand_in.clone();
+        let build = move || {
+            cargo_install::install(STAND_IN, |cargo| {
+                cargo.args(["--locked", "--path"]).arg(&source).arg("--root").arg(project::cache())
+            })
+        };
+        let mut ways = cargo_install::prebuilt(&tool(&self.version));
+        ways.push(Way::new("compiling its library", build));
+        ways
     }
 
     fn manual_instructions(&self) -> String {
         format!("run `cargo install wasm-bindgen-cli@{} --force`", self.version)
+    }
+}
+
+/// `wasm-bindgen-test-runner`.
+pub struct TestRunner(pub WasmBindgen);
+
+impl Step for TestRunner {
+    fn name(&self) -> String {
+        format!("{TEST_RUNNER} {}", self.0.version)
+    }
+
+    fn usual_duration(&self) -> &'static str {
+        "10 s ready-made, 3 min from source"
+    }
+
+    fn detect(&self) -> Result<String> {
+        find_version(TEST_RUNNER, &self.0.version).map(|path| path.display().to_string())
+    }
+
+    fn ways(&self) -> Vec<Way> {
+        cargo_install::ways(tool(&self.0.version))
+    }
+
+    fn manual_instructions(&self) -> String {
+        self.0.manual_instructions()
     }
 }

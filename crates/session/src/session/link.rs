@@ -109,7 +109,10 @@ impl Session {
     ///
     /// If the run exceeds the limits of a link, or its scenario no longer matches its source text.
     pub fn to_checked_link(&self) -> Result<String, LinkError> {
-        if PackedScenario::of(&self.scenario).open()? != self.scenario {
+        // Not through `PackedScenario::open`, which would bring every built-in scenario into the front page's program.
+        let Scenario { source, overrides, .. } = &*self.scenario;
+        let parsed = Scenario::parse_with(&self.scenario.file_name(), source, overrides);
+        if parsed.map_err(LinkError::ScenarioText)? != *self.scenario {
             return Err(LinkError::ScenarioChanged(self.scenario.slug.clone()));
         }
         if self.given > COMMANDS_LIMIT {

@@ -15,11 +15,20 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::gallery::GALLERY;
+use crate::parts::part;
 use crate::run::Run;
 
 const THUMBNAIL: (f64, f64) = (640.0, 320.0);
 
-pub(super) fn gallery(chosen: &Callback<MouseEvent>) -> Html {
+#[derive(Clone, Copy)]
+pub(super) struct Examples {
+    pub(super) gallery: fn(&Callback<MouseEvent>) -> Html,
+    pub(super) about: fn(&Scenario) -> Html,
+}
+
+part!(pub(super) EXAMPLES: Examples in stories = Examples { gallery, about });
+
+fn gallery(chosen: &Callback<MouseEvent>) -> Html {
     let example = |slug: &String| {
         let scenario = Scenario::by_slug(slug)?;
         Some(html! {
@@ -63,7 +72,7 @@ pub(super) fn gallery(chosen: &Callback<MouseEvent>) -> Html {
     }
 }
 
-pub(super) fn about(scenario: &Scenario) -> Html {
+fn about(scenario: &Scenario) -> Html {
     html! {
         <>
             <p>{ scenario.story.clone() }</p>

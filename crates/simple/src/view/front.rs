@@ -6,15 +6,16 @@ use gloo::events::EventListener;
 use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
-use super::database::{self, Database, address};
+use super::database::{self, address};
 use super::dialog::Dialog;
+use super::examples::EXAMPLES;
 use super::lab_link::LabLink;
 use super::player::{Notice, Player};
 use super::save::Save;
 use super::shared_run::SharedRun;
-use super::{examples, share};
+use super::{loading, share};
 use crate::action::Button;
-use crate::options::{Options, Source, built_in};
+use crate::options::{Options, STORIES, Source};
 use crate::suggestion::OPENING;
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
@@ -34,6 +35,8 @@ pub(crate) const BUTTONS: [Button; 11] = [
 
 pub(crate) enum Message {
     Routed,
+    /// A part of the program has arrived.
+    Loaded,
     Open(Option<Sheet>),
     Failed(String),
 }
@@ -51,7 +54,8 @@ pub(crate) struct Front {
     fragment: String,
     /// Counts the changes of the address, each of which makes the content anew.
     visits: usize,
-    source: Result<Source, String>,
+    /// None until the stories have arrived, if the address needs them.
+    source: Option<Result<Source, String>>,
     run: SharedRun,
     sheet: Option<Sheet>,
     _route: Option<EventListener>,
@@ -62,13 +66,15 @@ fn location() -> Option<web_sys::Location> {
 }
 
 /// The run of a fragment; `static/route.js` sends all other fragments to the lab.
-fn source(fragment: &str) -> Result<Source, String> {
+fn source(fragment: &str) -> Option<Result<Source, String>> {
     if let Some(link) = fragment.strip_prefix("#/view/") {
-        return Ok(Source::Link(link.to_owned()));
+        return STORIES.get().map(|_| Ok(Source::Link(link.to_owned())));
     }
-    let scenario = built_in(fragment.strip_prefix("#/example/").unwrap_or(OPENING))?;
-    let seed = scenario.seed;
-    Ok(Source::Scenario(scenario, seed))
+    let scenario = match fragment.strip_prefix("#/example/") {
+        Some(slug) => (STORIES.get()?.built_in)(slug),
+        None => Scenario::parse(OPENING, Scenario::FIRST_LOOK).map(Arc::new).map_err(|error| error.to_string()),
+    };
+    Some(scenario.map(|scenario| Source::Scenario(Arc::clone(&scenario), scenario.seed)))
 }
 
 impl Component for Front {
@@ -87,8 +93,9 @@ impl Component for Front {
     fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         match message {
             Message::Routed => *self = Self { visits: self.visits + 1, ..<Self as Component>::create(ctx) },
+            Message::Loaded => self.source = self.source.take().or_else(|| source(&self.fragment)),
             Message::Open(sheet) => self.sheet = sheet,
-            Message::Failed(error) => self.source = Err(error),
+            Message::Failed(error) => self.source = Some(Err(error)),
         }
         true
     }
@@ -126,19 +133,24 @@ impl Front {
     /// The scenario that was chosen from the gallery.
     fn example(&self) -> Option<&Arc<Scenario>> {
         match &self.source {
-            Ok(Source::Scenario(scenario, _)) if scenario.slug != OPENING => Some(scenario),
+            Some(Ok(Source::Scenario(scenario, _))) if scenario.slug != OPENING => Some(scenario),
             _ => None,
         }
     }
 
     fn content(&self, ctx: &Context<Self>) -> Html {
+        let loaded = ctx.link().callback(|()| Message::Loaded);
+        let keyed = |name: &str, content| html! { <key={format!("{name}-{}", self.visits)}>{ content }</> };
         if address::is_route(&self.fragment) {
-            let page = |initial| html! { <Database key={self.visits} {initial} run={self.run.clone()} /> };
-            return address::read(&self.fragment).map_or_else(failure, page);
+            let Some(page) = database::PAGE.get() else {
+                return keyed("loading", loading::wait_for(&database::PAGE, loaded));
+            };
+            return page(&self.fragment, self.run.clone()).map_or_else(failure, |page| keyed("page", page));
         }
         let source = match self.source.clone() {
-            Ok(source) => source,
-            Err(error) => return failure(error),
+            Some(Ok(source)) => source,
+            Some(Err(error)) => return failure(error),
+            None => return keyed("loading", loading::wait_for(&STORIES, loaded)),
         };
         let mut buttons = BUTTONS.to_vec();
         if self.example().is_some() {
@@ -157,9 +169,16 @@ impl Front {
 
     fn dialog(&self, ctx: &Context<Self>, sheet: &Sheet) -> Html {
         let closed = ctx.link().callback(|()| Message::Open(None));
+        let examples = EXAMPLES.get();
+        let wait = || loading::wait_for(&EXAMPLES, ctx.link().callback(|()| Message::Loaded));
         let (title, class, content) = match sheet {
-            Sheet::Examples => ("Examples".to_owned(), "gallery", examples::gallery(&closed.reform(|_| ()))),
-            Sheet::About(scenario) => (scenario.title.clone(), "", examples::about(scenario)),
+            Sheet::Examples => {
+                let gallery = examples.map_or_else(wait, |examples| (examples.gallery)(&closed.reform(|_| ())));
+                ("Examples".to_owned(), "gallery", gallery)
+            }
+            Sheet::About(scenario) => {
+                (scenario.title.clone(), "", examples.map_or_else(wait, |examples| (examples.about)(scenario)))
+            }
             Sheet::Share => {
                 let address = location().and_then(|location| location.href().ok()).unwrap_or_default();
                 let settings = address::is_route(&self.fragment).then(|| share::settings(&address));

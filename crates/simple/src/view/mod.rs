@@ -9,6 +9,7 @@ mod examples;
 pub(crate) mod front;
 mod history;
 mod lab_link;
+mod loading;
 mod pictures;
 pub(crate) mod player;
 pub(crate) mod save;

@@ -1,18 +1,19 @@
 //! Saves the picture of a run as a file.
 
-use replicarium_stage::export::{Drawing, download};
+use replicarium_stage::export::download;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Blob, Element, HtmlElement};
 use yew::prelude::*;
 
 use super::shared_run::SharedRun;
+use crate::parts::{NOT_LOADED, NotLoaded};
 
 const NOT_DRAWN: &str = "There is no picture to save, because the figure isn't displayed.";
 const NO_PNG: &str = "The browser can't create the PNG. A content security policy must allow img-src blob:.";
 
 /// The file of a picture. `format` is `svg` or `png`.
-pub(crate) async fn file(picture: Option<Drawing>, format: &str) -> Result<Blob, &'static str> {
-    let picture = picture.ok_or(NOT_DRAWN)?;
+pub(crate) async fn file(run: &SharedRun, format: &str) -> Result<Blob, &'static str> {
+    let picture = run.picture().await.map_err(|NotLoaded| NOT_LOADED)?.ok_or(NOT_DRAWN)?;
     if format == "svg" { Ok(picture.to_svg().into()) } else { picture.to_png().await.ok_or(NO_PNG) }
 }
 
@@ -22,9 +23,10 @@ fn buttons(run: &SharedRun, done: &Callback<String>) -> Html {
         let (run, done) = (run.clone(), done.clone());
         let onclick = Callback::from(move |_| {
             let slug = run.read(|run| run.session().scenario().slug.clone()).unwrap_or_default();
-            let (name, picture, done) = (format!("{slug}.{format}"), run.picture(), done.clone());
+            let (name, run, done) = (format!("{slug}.{format}"), run.clone(), done.clone());
+            done.emit(format!("Preparing {name}…"));
             wasm_bindgen_futures::spawn_local(async move {
-                done.emit(match file(picture, format).await.map(|blob| download(&name, blob.into())) {
+                done.emit(match file(&run, format).await.map(|blob| download(&name, blob.into())) {
                     Ok(Some(())) => format!("Saved {name}."),
                     Ok(None) => format!("The browser can't save {name}."),
                     Err(error) => error.to_owned(),

@@ -5,10 +5,11 @@ use std::rc::Rc;
 
 use replicarium_stage::export::Drawing;
 
+use crate::parts::{Download, NotLoaded};
 use crate::run::Run;
 
 /// Draws a run as its player shows it.
-type Exporter = Box<dyn Fn(&Run) -> Option<Drawing>>;
+type Exporter = Box<dyn Fn(SharedRun) -> Download<Option<Drawing>>>;
 
 #[derive(Default)]
 struct Shared {
@@ -45,8 +46,10 @@ impl SharedRun {
     }
 
     /// The run as it is on screen; none before it has been drawn.
-    pub(crate) fn picture(&self) -> Option<Drawing> {
-        self.read(self.0.exporter.borrow().as_ref()?)?
+    pub(crate) async fn picture(&self) -> Result<Option<Drawing>, NotLoaded> {
+        let picture = self.0.exporter.borrow().as_ref().map(|exporter| exporter(self.clone()));
+        let Some(picture) = picture else { return Ok(None) };
+        picture.await
     }
 
     pub(super) fn borrow(&self) -> Ref<'_, Option<Run>> {

@@ -1,52 +1,63 @@
-//! The dialog that explains a loss.
+//! The explanation of a loss.
 
-use std::rc::Rc;
-use std::time::Duration;
-
-use replicarium_session::Session;
 use replicarium_session::analysis::{CauseSearch, Explanation};
-use yew::platform::{spawn_local, time::sleep};
 use yew::prelude::*;
 
-use super::dialog::Dialog;
-use super::time_slice::time_slice;
+use super::shared_run::SharedRun;
+use super::time_slice::{NextSlice, time_slice};
 
-/// An open question why. Dropping it ends the search for the causes.
-pub(super) struct Question {
-    pub(super) explanation: Explanation,
-    _is_open: Rc<()>,
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub(super) run: SharedRun,
+    pub(super) file: String,
 }
 
-impl Question {
-    /// Has what the events show at once, and tells `answered` when the reruns have found the causes.
-    pub(super) fn ask(session: &Session, file: &str, answered: Callback<Box<Explanation>>) -> Result<Self, String> {
-        let mut search =
-            CauseSearch::new(session, file).map_err(|error| format!("There is no explanation: {error}."))?;
-        let (explanation, is_open) = (search.explanation().clone(), Rc::new(()));
-        let question = Rc::downgrade(&is_open);
-        spawn_local(async move {
-            loop {
-                sleep(Duration::ZERO).await;
-                if question.strong_count() == 0 {
-                    return;
-                }
-                if search.go_on(time_slice()).is_none() {
-                    return answered.emit(Box::new(search.explanation().clone()));
-                }
-            }
-        });
-        Ok(Self { explanation, _is_open: is_open })
+/// Has what the events show at once, and the causes when the reruns have found them.
+pub(super) struct Why {
+    search: Result<CauseSearch, String>,
+    /// What the events show, and in the end the causes too.
+    explanation: Option<Explanation>,
+    next: Option<NextSlice>,
+}
+
+fn next_slice(ctx: &Context<Why>) -> NextSlice {
+    let link = ctx.link().clone();
+    NextSlice::new(move || link.send_message(()))
+}
+
+impl Component for Why {
+    type Message = ();
+    type Properties = Props;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let Props { run, file } = ctx.props();
+        let search = run.read(|run| CauseSearch::new(run.session(), file).map_err(|error| error.to_string()));
+        let search = search.unwrap_or_else(|| Err("there is no run".to_owned()));
+        let explanation = search.as_ref().ok().map(|search| search.explanation().clone());
+        Self { search, explanation, next: Some(next_slice(ctx)) }
     }
 
-    pub(super) fn draw(&self, closed: Callback<()>) -> Html {
-        let Explanation { summary, steps, causes, .. } = &self.explanation;
+    fn update(&mut self, ctx: &Context<Self>, (): ()) -> bool {
+        let Ok(search) = &mut self.search else { return false };
+        self.next = search.go_on(time_slice()).map(|_| next_slice(ctx));
+        if self.next.is_none() {
+            self.explanation = Some(search.explanation().clone());
+        }
+        self.next.is_none()
+    }
+
+    fn view(&self, _: &Context<Self>) -> Html {
+        let Some(Explanation { summary, steps, causes, .. }) = &self.explanation else {
+            let error = self.search.as_ref().err().map_or("", String::as_str);
+            return html! { <p role="alert">{ format!("There is no explanation: {error}.") }</p> };
+        };
         let causes = causes.as_ref().map_or("Repeating the run with fewer faults…", |causes| &causes.sentence);
         html! {
-            <Dialog title="Why it is lost" class="why" {closed}>
+            <>
                 <p data-testid="why-summary">{ summary.clone() }</p>
                 <ol>{ for steps.iter().map(|step| html! { <li>{ step.sentence.clone() }</li> }) }</ol>
                 <p data-testid="why-causes" role="status">{ causes.to_owned() }</p>
-            </Dialog>
+            </>
         }
     }
 }

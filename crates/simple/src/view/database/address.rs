@@ -15,7 +15,7 @@ pub(super) fn write(configuration: &Configuration) -> String {
     format!("{ROUTE}/{}{separator}{query}", configuration.system().name())
 }
 
-pub(in crate::view) fn read(fragment: &str) -> Result<Configuration, String> {
+pub(super) fn read(fragment: &str) -> Result<Configuration, String> {
     let rest = fragment.strip_prefix(ROUTE).unwrap_or_default();
     let (path, query) = rest.split_once('?').unwrap_or((rest, ""));
     let system = match path.trim_matches('/') {

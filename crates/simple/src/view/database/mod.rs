@@ -22,8 +22,16 @@ use super::shared_run::SharedRun;
 use super::time_slice::{NextSlice, time_slice};
 use crate::action::Button;
 use crate::options::{Options, Source};
+use crate::parts::part;
 
 pub(super) const TITLE: &str = "What would my database lose?";
+
+/// Draws the page with the configuration in the fragment of an address.
+type Page = fn(&str, SharedRun) -> Result<Html, String>;
+
+part!(pub(super) PAGE: Page in databases = |fragment, run| {
+    address::read(fragment).map(|initial| html! { <Database {initial} {run} /> })
+});
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {

@@ -93,7 +93,7 @@ impl Player {
                     if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
                 </div>
                 { below }
-                { self.question.as_ref().map(|question| question.draw(ctx.link().callback(|()| Message::Why(None)))) }
+                { self.why_dialog(ctx) }
                 { self.search_dialog(ctx) }
             </>
         }

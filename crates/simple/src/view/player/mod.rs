@@ -16,7 +16,6 @@ use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Opening;
-use replicarium_session::analysis::Explanation;
 use replicarium_stage::geometry::Point;
 use replicarium_stage::scene::Topology;
 use replicarium_stage::view::{Stage, placed};
@@ -30,7 +29,6 @@ use super::pictures::{self, Upload};
 use super::search::Searched;
 use super::shared_run::SharedRun;
 use super::time_slice::NextSlice;
-use super::why::Question;
 use crate::action::{Action, Button};
 use crate::options::{Options, Source, varied};
 use crate::run::{Run, Shown};
@@ -94,7 +92,8 @@ pub(crate) enum Message {
     Set(Vec<Override>),
     /// Explains the loss of a file, or closes the explanation.
     Why(Option<String>),
-    Explained(Box<Explanation>),
+    /// A part of the program has arrived.
+    Loaded,
     /// Opens or closes the search.
     Search(bool),
     /// Tells the story of a failure that the search has found.
@@ -139,7 +138,8 @@ pub(crate) struct Player {
     selectors: Vec<Selector>,
     /// The write of the visitor's own file, with which each replay of an erasure code begins.
     own_file: Option<Action>,
-    question: Option<Question>,
+    /// The file whose loss is being explained.
+    question: Option<String>,
     walkthrough: Option<Walkthrough>,
     /// The step that was asked for while the run was being opened.
     first_step: Option<usize>,
@@ -355,18 +355,8 @@ impl Player {
                 self.replay_as(ctx, |scenario| settings::with(scenario, &values));
                 ctx.props().notify.emit(Notice::Action("settings", None));
             }
-            Message::Why(file) => {
-                let answered = ctx.link().callback(Message::Explained);
-                match file.and_then(|file| run.read(|run| Question::ask(run.session(), &file, answered))).transpose() {
-                    Ok(question) => self.question = question,
-                    Err(error) => self.show_notice(ctx, error),
-                }
-            }
-            Message::Explained(explanation) => {
-                if let Some(question) = &mut self.question {
-                    question.explanation = *explanation;
-                }
-            }
+            Message::Why(file) => self.question = file,
+            Message::Loaded => {}
             Message::Search(is_open) => self.show_search(ctx, is_open),
             Message::LeaveFailure => self.tell(ctx, ctx.props().options.source.clone(), ctx.props().options.step),
             Message::Watch(scenario) => self.tell(ctx, Source::Scenario(Arc::clone(&scenario), scenario.seed), Some(0)),

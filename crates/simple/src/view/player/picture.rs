@@ -4,6 +4,7 @@ use replicarium_stage::export::{Drawing, Surroundings};
 use yew::prelude::*;
 
 use super::Player;
+use crate::parts::part;
 use crate::run::Run;
 
 const PARTS: [&str; 2] = [".caption", ".history-panel"];
@@ -11,10 +12,20 @@ const PARTS: [&str; 2] = [".caption", ".history-panel"];
 const OMITTED: &str = "button, .button, [data-testid=suggestion]";
 const MARGIN: f64 = 12.0;
 
+type Take = fn(&Player, &Run) -> Option<Drawing>;
+
+part!(TAKE: Take in pictures = take);
+
 /// Lets everything that shares the player's run take its picture.
 pub(super) fn offer(ctx: &Context<Player>) {
     let player = ctx.link().clone();
-    ctx.props().run.set_exporter(Box::new(move |run| take(&*player.get_component()?, run)));
+    ctx.props().run.set_exporter(Box::new(move |run| {
+        let player = player.clone();
+        Box::pin(async move {
+            let take = TAKE.load().await?;
+            Ok(run.read(|run| take(&*player.get_component()?, run)).flatten())
+        })
+    }));
 }
 
 fn take(player: &Player, run: &Run) -> Option<Drawing> {

@@ -1,11 +1,33 @@
-//! Opens the search, and tells the story of what it finds.
+//! Opens the search and *why*, and tells the story of what the search finds.
 
+use std::sync::Arc;
+
+use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
 use super::{Message, Notice, Player};
 use crate::options::Source;
+use crate::parts::part;
 use crate::view::dialog::Dialog;
+use crate::view::loading;
 use crate::view::search::{SearchPanel, Searched, TITLE};
+use crate::view::shared_run::SharedRun;
+use crate::view::why::Why;
+
+#[derive(Clone, Copy)]
+struct Analyses {
+    search: fn(Searched, Callback<Arc<Scenario>>) -> Html,
+    why: fn(SharedRun, String) -> Html,
+}
+
+part!(ANALYSES: Analyses in analyses = Analyses {
+    search: |searched, watch| html! { <SearchPanel {searched} {watch} /> },
+    why: |run, file| html! { <Why {run} {file} /> },
+});
+
+fn analysis(ctx: &Context<Player>, draw: impl FnOnce(Analyses) -> Html) -> Html {
+    ANALYSES.get().map_or_else(|| loading::wait_for(&ANALYSES, ctx.link().callback(|()| Message::Loaded)), draw)
+}
 
 impl Player {
     pub(super) fn show_search(&mut self, ctx: &Context<Self>, is_open: bool) {
@@ -19,7 +41,16 @@ impl Player {
         let Some(searched) = self.searched.clone() else { return Html::default() };
         html! {
             <Dialog title={TITLE} closed={ctx.link().callback(|()| Message::Search(false))}>
-                <SearchPanel {searched} watch={ctx.link().callback(Message::Watch)} />
+                { analysis(ctx, |analyses| (analyses.search)(searched, ctx.link().callback(Message::Watch))) }
+            </Dialog>
+        }
+    }
+
+    pub(super) fn why_dialog(&self, ctx: &Context<Self>) -> Html {
+        let Some(file) = self.question.clone() else { return Html::default() };
+        html! {
+            <Dialog title="Why it is lost" class="why" closed={ctx.link().callback(|()| Message::Why(None))}>
+                { analysis(ctx, |analyses| (analyses.why)(ctx.props().run.clone(), file)) }
             </Dialog>
         }
     }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::{Message, Move, Props};
 use crate::action::Button;
-use crate::gallery::GALLERY;
+use crate::options::STORIES;
 use crate::story::Caption;
 use crate::view::caption;
 use crate::view::save::Save;
@@ -97,10 +97,11 @@ impl StepControls<'_> {
     }
 
     fn next_example(&self) -> Option<Html> {
-        let next = GALLERY.after(&self.scenario.slug).filter(|_| self.props.is_front && self.story.is_over())?;
-        let title = Scenario::by_slug(next)?.title.clone();
+        let stories = STORIES.get().filter(|_| self.props.is_front && self.story.is_over())?;
+        let next = (stories.after)(&self.scenario.slug)?;
+        let title = next.title.clone();
         Some(html! {
-            <a class="button next offer" href={format!("#/example/{next}")} data-testid="offer-example" title={title.clone()}>
+            <a class="button next offer" href={format!("#/example/{}", next.slug)} data-testid="offer-example" title={title.clone()}>
                 <span><b>{ "Next example: " }</b>{ title }</span>
             </a>
         })

@@ -1,0 +1,62 @@
+//! The parts of the program that are downloaded when a visitor first needs them.
+//!
+//! A part is a table of functions. The splitter moves whatever only that table reaches into a file of its own, so the
+//! rest of this crate must use these functions through their table.
+
+use std::pin::Pin;
+use std::sync::OnceLock;
+
+/// A download that has failed, and can be tried again.
+pub(crate) struct NotLoaded;
+
+pub(crate) const NOT_LOADED: &str =
+    "This part of the simulator could not be loaded. Check your connection, then try again.";
+
+pub(crate) type Download<T> = Pin<Box<dyn Future<Output = Result<T, NotLoaded>>>>;
+
+pub(crate) struct Part<T> {
+    table: OnceLock<T>,
+    download: fn() -> Download<T>,
+}
+
+impl<T: Copy> Part<T> {
+    pub(crate) const fn new(download: fn() -> Download<T>) -> Self {
+        Self { table: OnceLock::new(), download }
+    }
+
+    /// The table, if the part has arrived.
+    pub(crate) fn get(&self) -> Option<T> {
+        self.table.get().copied()
+    }
+
+    pub(crate) async fn load(&self) -> Result<T, NotLoaded> {
+        let table = (self.download)().await?;
+        Ok(*self.table.get_or_init(|| table))
+    }
+}
+
+/// Declares a part. Its functions go into the file `split_FILE.wasm`, which several parts may share.
+macro_rules! part {
+    ($visibility:vis $name:ident: $table:ident in $file:ident = $functions:expr) => {
+        $visibility static $name: $crate::parts::Part<$table> = $crate::parts::Part::new(|| Box::pin($file()));
+
+        #[cfg(feature = "split")]
+        #[wasm_split_helpers::wasm_split($file, fallible)]
+        fn $file() -> Result<$table, $crate::parts::NotLoaded> {
+            Ok($functions)
+        }
+
+        #[cfg(not(feature = "split"))]
+        fn $file() -> std::future::Ready<Result<$table, $crate::parts::NotLoaded>> {
+            std::future::ready(Ok($functions))
+        }
+    };
+}
+pub(crate) use part;
+
+#[cfg(feature = "split")]
+impl From<wasm_split_helpers::SplitLoaderError> for NotLoaded {
+    fn from(_: wasm_split_helpers::SplitLoaderError) -> Self {
+        Self
+    }
+}

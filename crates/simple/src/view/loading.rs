@@ -1,0 +1,63 @@
+//! What stands in for a part of the program until it has arrived.
+
+use yew::prelude::*;
+
+use crate::parts::{Download, NOT_LOADED, Part};
+
+/// Downloads a part, says so, and offers to try again after a failure. `done` is called once the part is there.
+pub(super) fn wait_for<T: Copy>(part: &'static Part<T>, done: Callback<()>) -> Html {
+    let start = Callback::from(move |()| -> Download<()> { Box::pin(async { part.load().await.map(drop) }) });
+    html! { <Loading {start} {done} /> }
+}
+
+#[derive(PartialEq, Properties)]
+struct Props {
+    start: Callback<(), Download<()>>,
+    done: Callback<()>,
+}
+
+enum Message {
+    Start,
+    Ended { is_loaded: bool },
+}
+
+struct Loading {
+    has_failed: bool,
+}
+
+impl Component for Loading {
+    type Message = Message;
+    type Properties = Props;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        ctx.link().send_message(Message::Start);
+        Self { has_failed: false }
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        self.has_failed = matches!(message, Message::Ended { is_loaded: false });
+        match message {
+            Message::Start => {
+                let download = ctx.props().start.emit(());
+                ctx.link().send_future(async { Message::Ended { is_loaded: download.await.is_ok() } });
+            }
+            Message::Ended { is_loaded: true } => ctx.props().done.emit(()),
+            Message::Ended { is_loaded: false } => {}
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        html! {
+            <div class="loading" data-testid="loading">
+                if self.has_failed {
+                    <p role="alert">{ NOT_LOADED }</p>
+                    <button type="button" onclick={ctx.link().callback(|_| Message::Start)}>{ "Try again" }</button>
+                } else {
+                    <p role="status">{ "Loading…" }</p>
+                    <progress aria-label="Loading" />
+                }
+            </div>
+        }
+    }
+}

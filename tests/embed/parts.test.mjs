@@ -1,0 +1,77 @@
+// The parts of the simple view's program, which the optimized site downloads when they are first needed.
+
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { dist, folder, serve, visit } from "./browser.mjs";
+import { assertAccessible } from "./simple.mjs";
+
+const files = folder(dist);
+const isSplit = readdirSync(join(dist, "figure")).some((name) => name.startsWith("split_"));
+const options = { skip: !isSplit && "the quick site is not split: run `cargo xtask test platforms --full`" };
+
+/** Serves the site and a page with a figure. Requests for parts wait, until `answerWith` says how they end. */
+async function gatedSite() {
+  const [requested, held] = [[], []];
+  let status;
+  // The type is wrong on purpose, as it is on some learning platforms.
+  const answer = ([request, response]) => response.writeHead(status, { "Content-Type": "text/plain" }).end(status === 200 ? files(request.url) : "");
+  const part = (request, response) => {
+    requested.push(request.url);
+    return status ? answer([request, response]) : held.push([request, response]);
+  };
+  const figure = '<!doctype html><script type="module" src="figure/figure.js"></script><replicarium-figure scenario="chain"></replicarium-figure>';
+  const { origin } = await serve({ "/figure/split_": part, "/figure/chunk_": part, "/blog": () => figure, "/": files });
+  const answerWith = (code) => {
+    status = code;
+    held.splice(0).forEach(answer);
+  };
+  const named = () => requested.flatMap((path) => /split_([a-z]+)/.exec(path)?.[1] ?? []);
+  return { origin, answerWith, named };
+}
+
+/** Fails every request for a part until the page says so, and then lets the next ones succeed. */
+async function failAndRetry(site, page) {
+  const retry = page.getByRole("button", { name: "Try again" });
+  site.answerWith(503);
+  assert.match(await page.getByRole("alert").innerText(), /could not be loaded/);
+  site.answerWith(200);
+  await retry.click();
+}
+
+test("the main part has only the front page's own story", options, () => {
+  const main = files(`figure/${readdirSync(join(dist, "figure")).find((name) => name.endsWith("_bg.wasm"))}`);
+  assert.equal(main.toString("latin1").match(/^teaches = "/gm).length, 1);
+});
+
+test("the front page plays without any part, and a click waits visibly for its own part and can try again", options, async () => {
+  const site = await gatedSite();
+  const page = await visit(site.origin);
+  await page.getByTestId("button-S1").click();
+  await page.getByTestId("share").click();
+  await page.getByTestId("share-link").waitFor();
+  await page.getByTestId("close").click();
+  assert.deepEqual(site.named(), []);
+
+  await page.getByTestId("examples").click();
+  await page.getByTestId("loading").getByRole("progressbar").waitFor();
+  await assertAccessible(page);
+  await failAndRetry(site, page);
+  await page.getByTestId("example-chain").waitFor();
+  assert.deepEqual([...new Set(site.named())], ["stories"]);
+  await page.getByTestId("open-database").click();
+  await page.getByLabel("synchronous_commit").waitFor();
+  assert.deepEqual([...new Set(site.named())], ["stories", "databases"]);
+  await page.context().close();
+});
+
+test("a figure whose story can't be downloaded says so, and can try again", options, async () => {
+  const site = await gatedSite();
+  const page = await visit(`${site.origin}/blog`);
+  await page.getByText("Loading the simulator…").waitFor();
+  await failAndRetry(site, page);
+  await page.getByTestId("server-S1").waitFor();
+  await page.context().close();
+});

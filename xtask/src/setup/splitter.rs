@@ -1,0 +1,41 @@
+//! Step: the tool that moves the parts of the front page's program into files of their own.
+
+use anyhow::{Context as _, Result};
+
+use crate::process::find;
+use crate::setup::cargo_install::{self, Tool};
+use crate::setup::step::{Step, Way};
+
+pub const SPLITTER: &str = "wasm-split-cli";
+
+const PACKAGE: &str = "wasm_split_cli_support";
+const VERSION: &str = "0.2.4";
+
+pub struct Splitter;
+
+impl Step for Splitter {
+    fn name(&self) -> String {
+        SPLITTER.into()
+    }
+
+    fn usual_duration(&self) -> &'static str {
+        "1 min"
+    }
+
+    fn detect(&self) -> Result<String> {
+        Ok(find(SPLITTER).with_context(|| format!("{SPLITTER} is not installed"))?.display().to_string())
+    }
+
+    fn ways(&self) -> Vec<Way> {
+        let options = &["--features", "build-binary"];
+        cargo_install::ways(Tool { package: PACKAGE, version: VERSION.into(), options, release: None })
+    }
+
+    fn without(&self) -> Option<&'static str> {
+        Some("the front page is built in one piece, and takes longer to load")
+    }
+
+    fn manual_instructions(&self) -> String {
+        format!("run `cargo install {PACKAGE}@{VERSION} --features build-binary`")
+    }
+}

@@ -1,0 +1,94 @@
+//! The table at the end of the tests: each step's counts, and its time beside its budget.
+
+use std::time::Duration;
+
+use crate::headings::human;
+use crate::tally::Tally;
+
+/// What became of a step.
+#[derive(Clone, Copy)]
+pub enum Outcome {
+    /// It prepares suites, and has no tests.
+    Prepared,
+    Tested(Tally),
+    NotRun,
+}
+
+pub struct Row {
+    pub name: &'static str,
+    pub outcome: Outcome,
+    pub took: Duration,
+    pub budget: Option<Duration>,
+}
+
+impl Row {
+    fn line(&self) -> String {
+        let counts = match self.outcome {
+            Outcome::Prepared => String::new(),
+            Outcome::Tested(Tally { passed, failed, skipped }) => {
+                format!("{passed:>5} passed {failed:>3} failed {skipped:>3} skipped")
+            }
+            Outcome::NotRun => "could not be run".to_owned(),
+        };
+        let over = |budget| if self.took > budget { ", exceeded" } else { "" };
+        let budget = self.budget.map(|budget| format!("  budget {}{}", human(budget), over(budget)));
+        format!("{:<35}{counts:>35}{:>13}{}\n", self.name, human(self.took), budget.unwrap_or_default())
+    }
+}
+
+/// A line for each row and one for all tests at the end, and whether all passed.
+pub fn summary(rows: &[Row]) -> (String, bool) {
+    let (mut total, mut not_run) = (Tally::default(), Vec::new());
+    for row in rows {
+        match row.outcome {
+            Outcome::Prepared => {}
+            Outcome::Tested(tally) => total.add(tally),
+            Outcome::NotRun => not_run.push(row.name),
+        }
+    }
+    let Tally { passed, failed, skipped } = total;
+    let table: String = rows.iter().map(Row::line).collect();
+    let missing = if not_run.is_empty() { String::new() } else { format!("; not run: {}", not_run.join("; ")) };
+    (
+        format!("{table}\n{passed} passed, {failed} failed, {skipped} skipped{missing}"),
+        failed == 0 && not_run.is_empty(),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn row(name: &'static str, counts: Option<(u64, u64, u64)>) -> Row {
+        let tested = |(passed, failed, skipped)| Outcome::Tested(Tally { passed, failed, skipped });
+        Row { name, outcome: counts.map_or(Outcome::NotRun, tested), took: Duration::from_secs(2), budget: None }
+    }
+
+    #[test]
+    fn the_last_line_counts_all_suites() {
+        let (lines, clean) = summary(&[row("native", Some((3, 0, 1))), row("Node", Some((2, 0, 0)))]);
+        assert!(clean);
+        assert_eq!(lines.lines().last(), Some("5 passed, 0 failed, 1 skipped"));
+        let (lines, clean) = summary(&[row("native", Some((3, 1, 0)))]);
+        assert!(!clean);
+        assert_eq!(lines.lines().last(), Some("3 passed, 1 failed, 0 skipped"));
+    }
+
+    #[test]
+    fn the_last_line_names_the_suites_that_could_not_run() {
+        let (lines, clean) = summary(&[row("native", Some((3, 0, 0))), row("Node", None), row("page", None)]);
+        assert!(!clean);
+        assert_eq!(lines.lines().last(), Some("3 passed, 0 failed, 0 skipped; not run: Node; page"));
+    }
+
+    #[test]
+    fn a_time_stands_beside_its_budget_and_fails_nothing() {
+        let within = |seconds| Row { budget: Some(Duration::from_secs(seconds)), ..row("native", Some((1, 0, 0))) };
+        let (lines, clean) = summary(&[within(3), within(1)]);
+        assert!(clean);
+        assert!(
+            lines.contains("2.0 s  budget 3.0 s\n") && lines.contains("2.0 s  budget 1.0 s, exceeded\n"),
+            "{lines}"
+        );
+    }
+}
