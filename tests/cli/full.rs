@@ -20,15 +20,24 @@ fn time_limit(message: &str) -> &str {
 
 #[test]
 fn a_run_at_its_limit_is_reported_up_to_the_time_in_its_message() {
-    let ended = replicarium(&[&["run", "three-copies", "--until", "60 min", "--json"], &BUSY[..]].concat());
+    assert_reported_up_to_limit(&["--set", BIG], "268435456 written bytes");
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --deep` runs it"]
+fn so_is_a_run_at_the_limit_on_events() {
+    assert_reported_up_to_limit(&BUSY, "2000000 events");
+}
+
+fn assert_reported_up_to_limit(load: &[&str], limit: &str) {
+    let ended = replicarium(&[&["run", "three-copies", "--until", "60 min", "--json"], load].concat());
     assert_eq!((ended.code, ended.err.as_str()), (Some(3), ""));
     let report = ended.json();
     let message = report["full"].as_str().unwrap();
-    assert!(message.starts_with("the run reached its limit of 2000000 events after "), "{message}");
+    assert!(message.starts_with(&format!("the run reached its limit of {limit} after ")), "{message}");
     assert_eq!((&report["passed"], &report["interrupted"]), (&false.into(), &false.into()));
     // Following the message's advice gives the same run, now complete.
-    let followed =
-        replicarium(&[&["run", "three-copies", "--until", time_limit(message), "--json"], &BUSY[..]].concat());
+    let followed = replicarium(&[&["run", "three-copies", "--until", time_limit(message), "--json"], load].concat());
     assert_eq!(followed.code, Some(0), "{}", followed.err);
     let followed = followed.json();
     assert_eq!((&followed["full"], &followed["passed"]), (&serde_json::Value::Null, &true.into()));

@@ -19,7 +19,10 @@ pub struct Browser {
     pub major: u32,
 }
 
+/// The headless shell has no user interface to start for each window, and so takes half the processor time.
 const CHROMES: &[&str] = &[
+    "chromium-headless-shell",
+    "chrome-headless-shell",
     "chromium",
     "google-chrome",
     "google-chrome-stable",

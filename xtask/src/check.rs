@@ -52,21 +52,7 @@ fn check_rust(project: &Project, failed: &mut Vec<&str>) {
             "lints, everything",
             &["clippy", "--workspace", "--all-targets", "--test", "page", "--all-features", "--", "-D", "warnings"],
         ),
-        (
-            "lints, engine only",
-            &[
-                "clippy",
-                "-p",
-                "replicarium",
-                "-p",
-                "replicarium-engine",
-                "--all-targets",
-                "--no-default-features",
-                "--",
-                "-D",
-                "warnings",
-            ],
-        ),
+        ("lints, engine only", &["clippy", "--lib", "--no-default-features", "--", "-D", "warnings"]),
         // With the examples, the dependencies have the features that the lints have just compiled them with.
         ("docs", &["doc", "--no-deps", "--workspace", "--all-features", "--lib", "--examples"]),
     ];

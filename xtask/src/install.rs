@@ -67,6 +67,12 @@ fn package(project: &Project, folder: &Path, packages: Packages) -> Result<()> {
         cargo
     };
     run(package().arg("--workspace").args((packages == Packages::Listed).then_some("--no-verify")))?;
+    if packages == Packages::Compiled {
+        // The docs run single tests and benchmarks without the default features.
+        let mut check = cargo(folder);
+        check.current_dir(project.root()).args(["check", "--all-targets", "--no-default-features"]);
+        run(check.args(["--package", "replicarium", "--package", "replicarium-engine"]))?;
+    }
     for (name, file) in LINKED_FILES {
         let list = output(package().args(["--list", "--package", name])).context("cargo lists no files")?;
         ensure!(list.lines().any(|line| Path::new(line) == Path::new(file)), "the package {name} lacks {file}");

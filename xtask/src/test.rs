@@ -22,7 +22,10 @@ use crate::{build, cross_browser, databases, embed, install, native, npm, sizes,
 /// The built page is tested below a path like this one, since a static host may serve it from any.
 const SUB_PATH: &str = "/some/sub/path/";
 
-/// Node runs all portable tests on the same JavaScript engine, so Chrome runs only those that compare bits.
+/// The exercises are checked natively, and the suite `npm` compares grades in Wasm with the native ones.
+const NOT_IN_NODE: [&str; 3] = ["--", "--skip", "exercises::"];
+
+/// Node runs the portable tests on the same JavaScript engine, so Chrome runs only those that compare bits.
 const IN_CHROME: [&str; 2] = ["golden", "same_bits"];
 
 /// The page tests that only take screenshots or measure.
@@ -118,12 +121,15 @@ fn run_suite(
             let mut cargo = native::tests(project);
             cargo.args(filter);
             if let Level::Deep(seconds) = level {
+                // With all seeds, the tests' own models are worth optimizing.
+                cargo.args(["--config", "profile.test.package.replicarium.opt-level=1"]);
                 // Without `--tests`, the examples in the docs that are not meant to compile would be included too.
                 cargo.args(["--tests", "--", "--include-ignored"]).env("REPLICARIUM_DEEP_SECONDS", seconds.to_string());
             }
             count(&mut cargo)
         }
-        Suite::Node => count(&mut wasm_tests("portable", filter)?),
+        Suite::Node if is_deep || filter.is_some() => count(&mut wasm_tests("portable", filter)?),
+        Suite::Node => count(wasm_tests("portable", None)?.args(NOT_IN_NODE)),
         Suite::Chrome if is_deep || filter.is_some() => in_chrome("portable", filter),
         Suite::Chrome => IN_CHROME.into_iter().try_fold(Tally::default(), |mut tally, filter| {
             tally.add(in_chrome("portable", Some(filter))?);

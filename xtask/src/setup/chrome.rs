@@ -24,7 +24,8 @@ impl Step for Chrome {
 
     fn ways(&self) -> Vec<Way> {
         vec![
-            Way::new("apt-get", || apt::install(&["chromium", "chromium-driver"])),
+            Way::new("apt-get", || apt::install(&["chromium", "chromium-driver", "chromium-headless-shell"])),
+            Way::new("apt-get, without the headless shell", || apt::install(&["chromium", "chromium-driver"])),
             Way::new("apt-get, by other names", || apt::install(&["chromium-browser", "chromium-chromedriver"])),
         ]
     }
