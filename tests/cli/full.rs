@@ -33,7 +33,7 @@ fn assert_reported_up_to_limit(load: &[&str], limit: &str) {
     let ended = replicarium(&[&["run", "three-copies", "--until", "60 min", "--json"], load].concat());
     assert_eq!((ended.code, ended.err.as_str()), (Some(3), ""));
     let report = ended.json();
-    let message = report["full"].as_str().unwrap();
+    let message = report["full"].as_str().expect("it names the limit");
     assert!(message.starts_with(&format!("the run reached its limit of {limit} after ")), "{message}");
     assert_eq!((&report["passed"], &report["interrupted"]), (&false.into(), &false.into()));
     // Following the message's advice gives the same run, now complete.

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { article, close, events, figure, linkOf, requested, site } from "./article.mjs";
 import { serve, throttle, until, visit } from "./browser.mjs";
-import { assertAccessible, hasSaid, misplaced, says, tabTo } from "./simple.mjs";
+import { assertAccessible, hasSaid, misplaced, sample, says, tabTo } from "./simple.mjs";
 
 /** Whether a figure's time moves within some frames. */
 async function moves(locator) {
@@ -178,7 +178,7 @@ test("each figure of the article shows what its text says", async () => {
   await close(page);
 });
 
-for (const [width, height] of [[1366, 768], [390, 844]]) {
+for (const [width, height] of sample([[1366, 768], [390, 844]], 1)) {
   const isInWindow = async (locator) => {
     const box = await locator.boundingBox();
     return box.y >= -1 && box.y + box.height <= height + 1 && box.x >= 0 && box.x + box.width <= width;

@@ -5,6 +5,9 @@ import { readFileSync } from "node:fs";
 
 import { require, until } from "./browser.mjs";
 
+/** All items with `cargo xtask test --deep`, and otherwise the last ones. */
+export const sample = (items, count) => (process.env.REPLICARIUM_DEEP ? items : items.slice(-count));
+
 /** Waits until an element's text matches. */
 export const says = (locator, pattern) =>
   until(async () => pattern.test(await locator.textContent()), `${locator} says ${pattern}`);

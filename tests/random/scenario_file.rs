@@ -130,8 +130,6 @@ mod tests {
     use super::super::trial::Draw;
     use super::*;
 
-    const SEEDS: u64 = 12;
-
     fn is_the_same_run(family: impl Draw, seed: u64) {
         let trial = family.draw(seed);
         let outcome = trial.generate();
@@ -161,12 +159,12 @@ mod tests {
     #[test]
     fn each_file_parses_and_replays_the_same_trace() {
         for family in Family::ALL {
-            for seed in 0..SEEDS {
+            for seed in 0..crate::depth::count(3, 12) {
                 is_the_same_run(family, seed);
             }
         }
         for family in scripted::ALL {
-            for seed in 0..SEEDS {
+            for seed in 0..crate::depth::count(3, 12) {
                 is_the_same_run(family, seed);
             }
         }

@@ -50,11 +50,11 @@ fn only_the_registry_names_a_protocol_outside_its_folder() {
         let may_name =
             |module: &[String]| module.starts_with(folder) || module.starts_with(&REGISTRY.map(str::to_owned));
         let others = all.iter().filter(|one| one.of.starts_with(folder) && !may_name(one.by));
-        complaints.extend(others.map(|one| one.to_string()));
+        complaints.extend(others.map(ToString::to_string));
         // The registry refers to protocols through a macro, so the cycle check would miss a protocol that imports it.
         let knowing =
             all.iter().filter(|one| one.by.starts_with(folder) && one.of.starts_with(&REGISTRY.map(str::to_owned)));
-        complaints.extend(knowing.map(|one| one.to_string()));
+        complaints.extend(knowing.map(ToString::to_string));
         // The registry's enums have a variant for each protocol.
         for (module, source) in sources.iter().filter(|(module, _)| !may_name(module)) {
             let named = source.paths.iter().filter(|path| path[1..].contains(name));

@@ -54,10 +54,10 @@ pub fn prebuilt(tool: &Tool) -> Vec<Way> {
 }
 
 /// The ways to install a program: prebuilt if possible, and otherwise from source.
-pub fn ways(tool: Tool) -> Vec<Way> {
-    let mut ways = prebuilt(&tool);
+pub fn ways(tool: &Tool) -> Vec<Way> {
+    let (mut ways, name, options) = (prebuilt(tool), tool.package, tool.options);
     let package = format!("{}@{}", tool.package, tool.version);
-    ways.push(Way::new("cargo install", move || install(tool.package, |cargo| cargo.arg(&package).args(tool.options))));
+    ways.push(Way::new("cargo install", move || install(name, |cargo| cargo.arg(&package).args(options))));
     ways
 }
 

@@ -28,7 +28,7 @@ impl Step for Splitter {
 
     fn ways(&self) -> Vec<Way> {
         let options = &["--features", "build-binary"];
-        cargo_install::ways(Tool { package: PACKAGE, version: VERSION.into(), options, release: None })
+        cargo_install::ways(&Tool { package: PACKAGE, version: VERSION.into(), options, release: None })
     }
 
     fn without(&self) -> Option<&'static str> {

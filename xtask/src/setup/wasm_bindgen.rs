@@ -110,7 +110,7 @@ impl Step for TestRunner {
     }
 
     fn ways(&self) -> Vec<Way> {
-        cargo_install::ways(tool(&self.0.version))
+        cargo_install::ways(&tool(&self.0.version))
     }
 
     fn manual_instructions(&self) -> String {

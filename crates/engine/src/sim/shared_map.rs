@@ -106,12 +106,14 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
                 Some(own) => *own = value,
                 None => entries[place].1 = Arc::new(value),
             },
-            Err(place) => entries.insert(place, (key, Arc::new(value))),
+            Err(place) => insert_exact(entries, place, (key, Arc::new(value))),
         }
         if entries.len() > LEAF_ENTRIES_MAX {
-            let upper = entries.split_off(LEAF_ENTRIES_MAX / 2);
+            // Most keys arrive in ascending order, and then the leaves stay full.
+            let kept = if place == Err(LEAF_ENTRIES_MAX) { LEAF_ENTRIES_MAX } else { LEAF_ENTRIES_MAX / 2 };
+            let upper = entries.split_off(kept);
             entries.shrink_to_fit();
-            Arc::make_mut(&mut self.leaves).insert(leaf + 1, (upper[0].0.clone(), Arc::new(upper)));
+            insert_exact(Arc::make_mut(&mut self.leaves), leaf + 1, (upper[0].0.clone(), Arc::new(upper)));
         }
     }
 
@@ -139,6 +141,12 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
         };
         entries(&self.leaves[leaf..]).skip(place).take_while(move |(key, _)| keys.contains(key))
     }
+}
+
+/// Every saved world holds its own copies of the vectors that changed, so they keep no spare room.
+fn insert_exact<T>(items: &mut Vec<T>, place: usize, item: T) {
+    items.reserve_exact(1);
+    items.insert(place, item);
 }
 
 fn entries<K, V>(leaves: &[(K, Leaf<K, V>)]) -> impl Iterator<Item = (&K, &V)> {
