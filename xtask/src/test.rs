@@ -55,7 +55,7 @@ const DRIVER_START_SECONDS: &str = "60";
 /// If the setup fails, the suites whose tools are installed still run.
 pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Level) -> bool {
     let start = Instant::now();
-    let is_optimized = level > Level::Usual || suites.contains(&Suite::Downloads);
+    let is_optimized = level > Level::Usual || suites.contains(&Suite::Downloads) || suites.contains(&Suite::Npm);
     let (how, project) = if is_optimized { (How::Small, project) } else { (How::Quick, &project.with_quick_site()) };
     let mut rows = Vec::new();
     let row = |name, outcome, took, budget: Option<_>| Row {
@@ -143,10 +143,7 @@ fn run_suite(
         Suite::Platforms => count(&mut embed::platforms(project, browser()?, filter)?),
         Suite::Downloads => sizes::check_site(&project.dist()),
         Suite::Serve => count(&mut embed::serve(project, browser()?)?),
-        Suite::Npm => {
-            let profile = if is_deep { npm::Profile::Release } else { npm::Profile::Test };
-            npm::test::test(project, &npm::build(project, ready()?.toolchain, profile)?)
-        }
+        Suite::Npm => npm::test::test(project, &npm::build(project, ready()?.toolchain)?),
         Suite::Install => install::test(project, if is_deep { Packages::Compiled } else { Packages::Listed }),
         Suite::Solution => {
             count(wasm(project, ready()?).args(["--package", "solution", "--test", "solution"]).args(filter))

@@ -14,40 +14,28 @@ use crate::process::{command, run};
 use crate::project::Project;
 use crate::setup::{self, TARGET, Toolchain};
 
-/// How the package's engine is compiled.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Profile {
-    /// For speed, to be published.
-    Release,
-    /// In a third of the time, to test the package's interface and commands.
-    Test,
-}
+const PROFILE: &str = "release";
 
 /// Builds the package with the site in `dist/`, and returns its folder.
-pub fn build(project: &Project, toolchain: Toolchain, profile: Profile) -> Result<PathBuf> {
-    let wasm = under("build the engine for npm", || compile(project, toolchain, profile)).0?;
-    under("make the npm package", || make(project, &wasm, profile)).0
+pub fn build(project: &Project, toolchain: Toolchain) -> Result<PathBuf> {
+    let wasm = under("build the engine for npm", || compile(project, toolchain)).0?;
+    under("make the npm package", || make(project, &wasm)).0
 }
 
-/// Compiles the engine with its JavaScript interface.
-fn compile(project: &Project, toolchain: Toolchain, profile: Profile) -> Result<PathBuf> {
-    let profile = if profile == Profile::Release { "release" } else { "npm-test" };
+/// Compiles the engine with its JavaScript interface, optimized for speed.
+fn compile(project: &Project, toolchain: Toolchain) -> Result<PathBuf> {
     let mut cargo = command("cargo");
     cargo
         .current_dir(project.root())
-        .args(["rustc", "--lib", "--crate-type", "cdylib", "--target", TARGET, "--profile", profile])
+        .args(["rustc", "--lib", "--crate-type", "cdylib", "--target", TARGET, "--profile", PROFILE])
         .args(["--no-default-features", "--features", "api"]);
     toolchain.choose_for(&mut cargo, project);
     run(&mut cargo).context("the engine can't be built")?;
-    Ok(toolchain.target(project).join(TARGET).join(profile).join("replicarium.wasm"))
+    Ok(toolchain.target(project).join(TARGET).join(PROFILE).join("replicarium.wasm"))
 }
 
-fn make(project: &Project, wasm: &Path, profile: Profile) -> Result<PathBuf> {
-    let package = if profile == Profile::Release {
-        project.root().join("dist-npm")
-    } else {
-        project.target().join("npm-package")
-    };
+fn make(project: &Project, wasm: &Path) -> Result<PathBuf> {
+    let package = project.root().join("dist-npm");
     let work = project.target().join("npm");
     files::empty(&package)?;
     files::empty(&work)?;
@@ -61,7 +49,7 @@ fn make(project: &Project, wasm: &Path, profile: Profile) -> Result<PathBuf> {
         bail!("wasm-bindgen made another file of Wasm for Node than for browsers, so they can't share one");
     }
     let packaged = package.join("replicarium_bg.wasm");
-    if profile == Profile::Release && setup::has_wasm_opt() {
+    if setup::has_wasm_opt() {
         // Enable only the features that the file lists, since not every Node and browser supports more.
         run(command("wasm-opt").arg("-O2").arg(&one).arg("-o").arg(packaged)).context("the Wasm can't be optimized")?;
     } else {
