@@ -4,8 +4,8 @@
 mod depth;
 mod engine;
 mod exercises;
+mod golden_bits;
 mod measure;
 mod model;
-mod same_bits;
 mod scenarios;
 mod search;

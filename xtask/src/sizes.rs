@@ -20,19 +20,19 @@ struct Download {
 }
 
 const DOWNLOADS: [Download; 5] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_100_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_190_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &["figure/figure.js", "figure/program-", "figure/wasm_split-", "figure/split_stories-"],
-        budget: 1_150_000,
+        budget: 1_265_000,
     },
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 500_000,
+        budget: 335_000,
     },
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_450_000 },
-    Download { name: "durability calculator", paths: &["nines/"], budget: 140_000 },
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_380_000 },
+    Download { name: "durability calculator", paths: &["nines/"], budget: 130_000 },
 ];
 
 /// Prints the sizes of the scripts and the Wasm at the top of `folder`.

@@ -26,7 +26,7 @@ const SUB_PATH: &str = "/some/sub/path/";
 const NOT_IN_NODE: [&str; 3] = ["--", "--skip", "exercises::"];
 
 /// Node runs the portable tests on the same JavaScript engine, so Chrome runs only those that compare bits.
-const IN_CHROME: [&str; 2] = ["golden", "same_bits"];
+const IN_CHROME: &str = "golden";
 
 /// The page tests that only take screenshots or measure.
 const NOT_PAGE_TESTS: [&str; 4] = ["--skip", "shots", "--skip", "speed_of"];
@@ -130,11 +130,7 @@ fn run_suite(
         }
         Suite::Node if is_deep || filter.is_some() => count(&mut wasm_tests("portable", filter)?),
         Suite::Node => count(wasm_tests("portable", None)?.args(NOT_IN_NODE)),
-        Suite::Chrome if is_deep || filter.is_some() => in_chrome("portable", filter),
-        Suite::Chrome => IN_CHROME.into_iter().try_fold(Tally::default(), |mut tally, filter| {
-            tally.add(in_chrome("portable", Some(filter))?);
-            Ok(tally)
-        }),
+        Suite::Chrome => in_chrome("portable", filter.or((!is_deep).then_some(IN_CHROME))),
         Suite::Components => in_chrome("components", filter),
         Suite::Page => {
             let arguments: Vec<&str> = NOT_PAGE_TESTS.into_iter().chain([PAGE_WORKERS]).chain(filter).collect();
