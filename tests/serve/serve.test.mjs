@@ -28,6 +28,6 @@ test("serve prints an address whose front page plays, and its links work before 
   await printed(/^The whole site is ready/);
   await within(lab)("server-S1").waitFor();
   const nines = await visit(`${address}nines/`);
-  await nines.getByText(/\d nines/).first().waitFor();
+  await nines.getByText(/\d nines/).filter({ visible: true }).first().waitFor();
   assert.deepEqual([front, lab, nines].flatMap((page) => page.complaints), []);
 });
