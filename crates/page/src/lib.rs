@@ -33,6 +33,10 @@ mod time;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod vocabulary_tests;
 
+#[cfg(test)]
+#[path = "../../../tests/support/depth.rs"]
+mod depth;
+
 use browser::{crash, dom, shelf, tab, theme};
 use entrance::Entrance;
 use replicarium_stage::{geometry, handover};

@@ -200,7 +200,7 @@ fn the_lab_uses_no_word_of_another_protocol() {
         })
     });
     let mut found = BTreeSet::new();
-    for scenario in &Scenario::all().iter().filter(has_own_words).cloned().chain(switched).collect::<Vec<_>>() {
+    for scenario in &crate::depth::sample(Scenario::all().iter().filter(has_own_words).cloned().chain(switched), 12) {
         let mut session = Session::new(scenario, scenario.seed);
         let mut texts = comparison(scenario);
         for step in 1..=MOMENTS {

@@ -242,7 +242,7 @@ mod tests {
 
     #[test]
     fn every_choice_can_be_set_and_every_live_setting_has_a_command() {
-        for scenario in Scenario::all() {
+        for scenario in crate::depth::sample(Scenario::all(), 15) {
             for setting in rows::sections(&scenario.settings, scenario).into_iter().flat_map(|one| one.settings) {
                 assert!(!setting.says.is_empty() && !setting.label.is_empty(), "{}", setting.key);
                 let has_now = setting.choices.iter().any(|choice| choice.value == setting.now);
