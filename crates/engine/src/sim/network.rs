@@ -112,7 +112,7 @@ pub struct Network<M> {
     nodes: BTreeMap<NodeId, Option<ZoneId>>,
     /// Created on first use, because with a thousand servers most pairs never communicate.
     /// By the `key` of both ends, which is quicker to compare than their IDs.
-    links: BTreeMap<(u64, u64), Link>,
+    links: BTreeMap<u64, Link>,
     /// The cuts, with the time of each.
     cuts: BTreeMap<(NodeId, NodeId), Time>,
     qualities: BTreeMap<(NodeId, NodeId), LinkQuality>,
@@ -146,7 +146,7 @@ impl<M: Clone> Network<M> {
     /// Removes a node and its links. Returns the messages in flight to or from it, which are lost.
     pub fn remove(&mut self, node: NodeId, now: Time) -> Vec<MessageId> {
         self.nodes.remove(&node);
-        self.links.retain(|(from, to), _| *from != key(node) && *to != key(node));
+        self.links.retain(|link, _| link >> 32 != short_key(node) && link & 0xffff_ffff != short_key(node));
         self.cuts.retain(|(from, to), _| *from != node && *to != node);
         self.qualities.retain(|(from, to), _| *from != node && *to != node);
         self.lose(now, |from, to| from == node || to == node)
@@ -315,7 +315,7 @@ impl<M: Clone> Network<M> {
 
     fn link(&mut self, from: NodeId, to: NodeId) -> (&mut Link, &Latency) {
         let (settings, nodes, streams) = (&self.settings, &self.nodes, &self.streams);
-        let link = self.links.entry((key(from), key(to))).or_insert_with(|| {
+        let link = self.links.entry(short_key(from) << 32 | short_key(to)).or_insert_with(|| {
             let zone = |node| nodes.get(&node).copied().flatten();
             let distance = match (zone(from), zone(to)) {
                 (Some(first), Some(second)) if first == second => Distance::WithinZone,
@@ -368,6 +368,11 @@ fn key(node: NodeId) -> u64 {
         NodeId::Coordinator(node) => (1 << 32) + u64::from(node.0),
         NodeId::Client(client) => (2 << 32) + u64::from(client.0),
     }
+}
+
+/// Like `key`, in 32 bits, so that one number names a link.
+fn short_key(node: NodeId) -> u64 {
+    key(node) >> 16 | key(node) & 0xffff
 }
 
 #[cfg(test)]

@@ -44,6 +44,13 @@ impl<T> Default for Queue<T> {
     }
 }
 
+impl<T> Entry<T> {
+    /// The time and then the sequence, as one number that is compared without a branch.
+    fn key(&self) -> u128 {
+        u128::from(self.at.as_micros()) << 64 | u128::from(self.sequence)
+    }
+}
+
 impl<T> PartialEq for Entry<T> {
     fn eq(&self, other: &Self) -> bool {
         self.cmp(other) == Ordering::Equal
@@ -61,7 +68,7 @@ impl<T> PartialOrd for Entry<T> {
 impl<T> Ord for Entry<T> {
     fn cmp(&self, other: &Self) -> Ordering {
         // `BinaryHeap` is a max-heap, so reverse the order.
-        (other.at, other.sequence).cmp(&(self.at, self.sequence))
+        other.key().cmp(&self.key())
     }
 }
 

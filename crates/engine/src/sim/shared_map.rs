@@ -3,8 +3,10 @@
 use core::borrow::Borrow;
 use core::fmt;
 use core::ops::{Bound, RangeBounds};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+
+// It has no weak count, so a change of what no clone shares needs no atomic write.
+use triomphe::Arc;
 
 /// A leaf with more entries is split in two.
 const LEAF_ENTRIES_MAX: usize = 64;

@@ -17,7 +17,6 @@ pub(super) struct Envelope {
 #[derive(Clone, Debug)]
 pub(super) struct Delivery {
     pub from: NodeId,
-    pub group: Option<GroupId>,
-    pub packet: Packet,
+    pub envelope: Box<Envelope>,
     pub cause: Option<EventId>,
 }

@@ -92,7 +92,7 @@ impl From<&Answer> for Reply {
 #[derive(Clone, Debug, Default)]
 pub(super) struct OperationRecords {
     count: u64,
-    all: BTreeMap<OperationId, Operation>,
+    all: BTreeMap<OperationId, Box<Operation>>,
     /// The finished ones among them, in the order in which they ended.
     ended: VecDeque<OperationId>,
 }
@@ -110,7 +110,7 @@ impl OperationRecords {
     }
 
     pub fn begin(&mut self, id: OperationId, operation: Operation) {
-        self.all.insert(id, operation);
+        self.all.insert(id, Box::new(operation));
     }
 
     /// Records an operation's outcome, and evicts the oldest finished one if there are too many. Returns its kind, file
@@ -186,11 +186,11 @@ impl OperationRecords {
     }
 
     pub fn get(&self, id: OperationId) -> Option<&Operation> {
-        self.all.get(&id)
+        self.all.get(&id).map(Box::as_ref)
     }
 
     /// All remembered operations, in the order in which they started.
     pub fn iter(&self) -> impl Iterator<Item = (OperationId, &Operation)> {
-        self.all.iter().map(|(id, operation)| (*id, operation))
+        self.all.iter().map(|(id, operation)| (*id, &**operation))
     }
 }

@@ -113,7 +113,8 @@ impl World {
     pub(super) fn on_arrival(&mut self, id: MessageId) {
         let Some(flight) = self.network.arrive(id) else { return };
         let (from, to, lost) = (flight.from, flight.to, flight.lost);
-        let Envelope { packet, group, cargo, sent_event } = *flight.message;
+        let envelope = flight.message;
+        let Envelope { group, cargo, sent_event, .. } = *envelope;
         self.log.set_cause(Some(sent_event));
         if lost.is_some() {
             // Its loss was already emitted, when it was sent or when the link was cut.
@@ -126,17 +127,17 @@ impl World {
         let received = self.emit_as_cause(EventKind::MessageReceived { message: id, from, to, cargo });
         match to {
             NodeId::Server(server) => {
-                let delivery = Delivery { from, group, packet, cause: Some(received) };
+                let delivery = Delivery { from, envelope, cause: Some(received) };
                 self.on_arrival_at_server(server, delivery);
             }
-            NodeId::Coordinator(node) => self.with_coordinator(node, |coordinator, now, out| match packet {
+            NodeId::Coordinator(node) => self.with_coordinator(node, |coordinator, now, out| match envelope.packet {
                 Packet::Control(message) => coordinator.on_message(now, from, group, message, out),
                 Packet::Client(ClientMessage::WhoIsPrimary(asked)) => coordinator.on_question(from, asked, out),
                 // Nobody sends these to a coordinator.
                 Packet::Client(_) | Packet::Peer(_) => {}
             }),
             NodeId::Client(client) => {
-                if let Packet::Client(message) = packet {
+                if let Packet::Client(message) = envelope.packet {
                     self.with_client(client, |client, now, effects| client.on_message(now, from, message, effects));
                 }
             }
@@ -157,7 +158,7 @@ impl World {
         let (now, service_time) = (self.now, self.settings.service_time);
         let Some(server) = self.servers.get_mut(id) else { return };
         let incarnation = server.incarnation();
-        if let Packet::Client(message) = &delivery.packet
+        if let Packet::Client(message) = &delivery.envelope.packet
             && let Some((operation, ..)) = message.request()
         {
             self.operations.on_received(operation, id, incarnation);
@@ -166,8 +167,8 @@ impl World {
             server.runs_or_defers(|| Due::Served { server: id, incarnation, delivery: Box::new(delivery) });
             return;
         }
-        let group = delivery.group;
-        if let (Some(group), NodeId::Server(from), Packet::Peer(message)) = (group, delivery.from, &delivery.packet)
+        let Envelope { group, packet, .. } = &*delivery.envelope;
+        if let (Some(group), NodeId::Server(from), Packet::Peer(message)) = (*group, delivery.from, packet)
             && message.brings_data()
         {
             let effects = self.servers.step(id, |server, effects| {
@@ -178,7 +179,7 @@ impl World {
             });
             self.apply_effects(id, group, effects, None);
         }
-        if service_time == Span::ZERO || !needs_service_time(&delivery.packet) {
+        if service_time == Span::ZERO || !needs_service_time(packet) {
             self.handle(id, delivery);
             return;
         }
@@ -198,20 +199,20 @@ impl World {
     }
 
     fn handle(&mut self, id: ServerId, delivery: Delivery) {
-        let Delivery { from, group, packet, .. } = delivery;
-        match (group, packet) {
+        let Delivery { from, envelope, .. } = delivery;
+        match (envelope.group, &envelope.packet) {
             (None, Packet::Control(ControlMessage::Lease { clock })) => {
-                self.with_all_instances(id, || Input::Lease(clock));
+                self.with_all_instances(id, || Input::Lease(*clock));
             }
             (None, Packet::Control(ControlMessage::PartIn { groups, membership, incarnation })) => {
-                self.drop_other_groups(id, &groups, membership, incarnation);
+                self.drop_other_groups(id, groups, *membership, *incarnation);
             }
             (Some(group), packet) => {
                 let server = self.servers.get(id);
-                if server.is_some_and(|server| server.has_no_room(group, &packet)) {
-                    self.refuse_for_full_disk(id, from, group, &packet);
+                if server.is_some_and(|server| server.has_no_room(group, packet)) {
+                    self.refuse_for_full_disk(id, from, group, packet);
                 } else {
-                    self.handle_in_group(id, from, group, packet);
+                    self.handle_in_group(id, from, group, envelope.packet);
                 }
             }
             (None, _) => {}

@@ -143,7 +143,7 @@ impl Server {
     /// The messages that have arrived while it was paused.
     pub fn unread(&self) -> impl Iterator<Item = &Packet> {
         self.deferred.iter().filter_map(|due| match due {
-            Due::Served { delivery, .. } => Some(&delivery.packet),
+            Due::Served { delivery, .. } => Some(&delivery.envelope.packet),
             _ => None,
         })
     }
