@@ -21,20 +21,36 @@ export function notice(text, topic = "page") {
 /** Shows the exercise of an assignment, or the map if there are several, and has the record follow what is done. */
 export function show(record, { onChange, onResult }) {
   const [first, ...others] = record.exercises;
-  return embed(document.getElementById("page"), {
+  /** Progress that the record has not taken yet, so that no report has it without the score that it earned. */
+  let pending = null;
+  const takeProgress = () => {
+    const isNew = pending !== null;
+    if (isNew) {
+      record.progress = pending;
+      pending = null;
+    }
+    return isNew;
+  };
+  const page = embed(document.getElementById("page"), {
     site: SITE,
     exercise: others.length ? null : first,
     state: record.progress,
     onProgress({ state }) {
-      record.progress = state;
-      onChange();
+      pending = state;
+      // The page reports progress just before the result that caused it. Its reply to a command comes after both.
+      page.result().catch(() => {}).then(() => takeProgress() && onChange());
     },
     onResult(result) {
-      if (record.take(result)) {
+      const hasProgress = takeProgress();
+      const counts = record.take(result);
+      if (counts) {
         onResult?.(result);
+      }
+      if (counts || hasProgress) {
         onChange();
       }
     },
     onProblem: notice,
   });
+  return page;
 }

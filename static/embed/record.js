@@ -152,9 +152,9 @@ export class Record {
     return standings(this.#progress)[exercise]?.done === true;
   }
 
-  /** Whether every exercise is done: a lesson to its end, a challenge solved. */
+  /** Whether every exercise is done and graded. A platform may keep the score that comes with the completion. */
   get isComplete() {
-    return this.#before.isComplete || this.share === 1;
+    return this.#before.isComplete || (this.share === 1 && this.isGraded);
   }
 
   /** Whether every exercise got all its points. */

@@ -192,13 +192,10 @@ async function launch() {
       say("completed", { result: whole() }, isLast);
     }
   }
-  const page = show(record, {
+  show(record, {
     onChange() {
       save();
-      if (record.isComplete && record.isGraded) {
-        // The page reports progress just before the result that caused it. Its reply to a command comes after both.
-        page.result().catch(() => {}).then(() => complete(false));
-      }
+      complete(false);
     },
     onResult({ exercise, title, score, maximum, passed, submission, tries, streak }) {
       if (!record.exercises.includes(exercise)) {

@@ -31,6 +31,8 @@ const platform = (version, saved) => `<!doctype html><title>School</title>
     // The time of a visit can only be written.
     told = {};
     ${version.api}.on("${version.prefix}SetValue.cmi.*", (name, value) => { told[name] = value; });
+    commits = [];
+    ${version.api}.on("${version.prefix}Commit", () => commits.push({ ...told }));
   </script>
   <iframe title="Assignment" src="/package/embed/scorm.html?scorm=${version.name}" style="width: 100%; height: 760px"></iframe>`;
 
@@ -76,6 +78,8 @@ for (const version of VERSIONS) {
     await takeLesson(page(window));
     await until(async () => (await read(window, status)) !== "incomplete", "the lesson is completed");
     assert.equal(await read(window, score), "100");
+    const completions = (await window.evaluate("commits")).filter((values) => values[status] !== "incomplete");
+    assert.deepEqual([...new Set(completions.map((values) => values[score]))], ["100"], "no completion comes before its score");
     assert.match(await window.evaluate((name) => told[name], time), version.name === "1.2" ? /^\d{4}:\d\d:\d\d\.\d\d$/ : /^PT\d+\.\d\dS$/);
     const text = await until(async () => ifFinished(await read(window, "cmi.suspend_data")), "the progress is saved");
     assert.ok(text.length <= version.limit, `${text.length} characters`);
