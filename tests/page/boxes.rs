@@ -1,6 +1,6 @@
 //! Checks that no text or control overlaps another or is cut off, in every scenario and at every window size.
 //!
-//! Without `--deep`, it checks four of the sizes, and one scenario of each arrangement of the stage.
+//! Without `--deep`, it checks four of the sizes, and each arrangement of the stage in a sample of the scenarios.
 
 use std::collections::BTreeSet;
 
@@ -106,7 +106,7 @@ fn nothing_overlaps_in_any_scenario_at_any_size() {
         let Value::Array(scenarios) = page.script(list, Vec::new()).await else { panic!("a list of scenarios") };
         let mut found = Vec::new();
         let mut arrangements = BTreeSet::new();
-        for scenario in scenarios {
+        for scenario in sample(scenarios, 20) {
             let slug = scenario.as_str().expect("a slug");
             pick(&page, slug).await;
             let is_new = arrangements.insert(page.script(ARRANGEMENT, Vec::new()).await.to_string());

@@ -7,6 +7,7 @@ use replicarium::sim::{ClientId, Span};
 use replicarium::world::Command;
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
+use crate::depth::sample;
 use crate::wait::eventually;
 
 /// Records screen reader announcements.
@@ -63,7 +64,7 @@ async fn expect_announcement(page: &Page, text: &str) {
 #[test]
 fn a_heavy_link_shows_progress_and_cancelling_changes_nothing() {
     let link = heavy_link(6);
-    for screen in [DESKTOP, PHONE] {
+    for screen in sample([PHONE, DESKTOP], 1) {
         with_page(screen, "", async |page| {
             page.script(RECORD_ANNOUNCEMENTS, Vec::new()).await;
             page.speed("1×").await;

@@ -48,14 +48,18 @@
 
   /** While this is above zero the page gets no frames, and so its simulation stands still. */
   let frameHolds = 0;
+  // Drawing a running cluster without a GPU takes a whole core at 60 frames a second. The page keeps its speed at 15.
+  const SHORTEST_FRAME_MS = 60;
+  let lastFrame = -Infinity;
   /** The browser's current request for each request of the page. @type {Map<number, number>} */
   const frames = new Map();
   window.requestAnimationFrame = (callback) => {
     const deliver = (time) => {
-      if (frameHolds > 0) {
+      if (frameHolds > 0 || (time !== lastFrame && time - lastFrame < SHORTEST_FRAME_MS)) {
         frames.set(id, real.requestAnimationFrame(deliver));
       } else {
         frames.delete(id);
+        lastFrame = time;
         callback(time);
       }
     };

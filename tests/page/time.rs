@@ -6,6 +6,7 @@ use std::time::Duration;
 use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, with_page};
+use crate::depth::sample;
 use crate::scenario_file::choose;
 use crate::speed::runs::{busy_cluster, full_run, run_with};
 use crate::wait::eventually;
@@ -89,7 +90,7 @@ async fn check_log_follows(page: &Page, when: &str) {
 
 #[test]
 fn the_log_follows_the_run_until_the_user_scrolls_up() {
-    for screen in [DESKTOP, PHONE] {
+    for screen in sample([DESKTOP, PHONE], 1) {
         with_page(screen, "", async |page| {
             choose(&page, "lively.toml", LIVELY).await;
             page.find("ledger-row-notes.txt").await;

@@ -16,7 +16,7 @@ pub fn is_from_before_drawn_timers(family: Family, seed: u64) -> bool {
 }
 
 /// Add new entries at the end.
-pub const FAILED: [Failed; 111] = [
+pub const FAILED: [Failed; 112] = [
     (Family::Calm, 2_505, Some((Mutation::IgnoreWindow, "the-window-holds"))),
     (Family::Calm, 1_004_261, Some((Mutation::AnswerWithoutAcks, "ack-means-what-it-says"))),
     (Family::Calm, 1_006_488, Some((Mutation::AckBeforeDisk, "ack-means-what-it-says"))),
@@ -128,4 +128,5 @@ pub const FAILED: [Failed; 111] = [
     (Family::ChainsAnything, 1_764_277_768, None),
     (Family::ChainsAnything, 1_775_768_111, None),
     (Family::ChainsAnything, 1_799_234_848, None),
+    (Family::ChainsDisks, 57, None),
 ];

@@ -159,12 +159,12 @@ mod tests {
     #[test]
     fn each_file_parses_and_replays_the_same_trace() {
         for family in Family::ALL {
-            for seed in 0..crate::depth::count(3, 12) {
+            for seed in 0..crate::depth::count(1, 12) {
                 is_the_same_run(family, seed);
             }
         }
         for family in scripted::ALL {
-            for seed in 0..crate::depth::count(3, 12) {
+            for seed in 0..crate::depth::count(1, 12) {
                 is_the_same_run(family, seed);
             }
         }

@@ -29,6 +29,7 @@ mod process;
 mod programs;
 mod project;
 mod request_path;
+mod rustc_wrapper;
 mod scorm;
 mod serve;
 mod setup;
@@ -175,6 +176,9 @@ enum Task {
 }
 
 fn main() -> ExitCode {
+    if let Some(code) = rustc_wrapper::run_if_called() {
+        return code;
+    }
     match run(Cli::parse().task) {
         Ok(code) => code,
         Err(error) => {

@@ -8,6 +8,7 @@ use anyhow::{Context as _, Result, bail};
 
 use crate::process::{command, run};
 use crate::project::Project;
+use crate::rustc_wrapper;
 
 /// The cargo arguments of all native tests, so that each crate is compiled once. `student` is excluded, because its
 /// tests fail until the blanks are filled.
@@ -25,7 +26,7 @@ pub fn cargo_test(project: &Project) -> Command {
 /// `cargo test` in the one native build.
 pub fn tests(project: &Project) -> Command {
     let mut cargo = cargo_test(project);
-    cargo.args(ONE_BUILD);
+    rustc_wrapper::install(cargo.args(ONE_BUILD));
     cargo
 }
 

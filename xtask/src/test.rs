@@ -41,8 +41,8 @@ const FULL_BUDGET: Duration = Duration::from_secs(35 * 60);
 
 const NOT_SET_UP: &str = "the set-up failed; above it says what is missing and how to get it";
 
-/// How many browsers test the page at once.
-const PAGE_WORKERS: &str = "--test-threads=2";
+/// How many browsers test the page at once. Each spends part of its time waiting for the simulated clock.
+const PAGE_WORKERS: &str = "--test-threads=3";
 
 /// Seconds that the tests of one Wasm file may take. They block the page, so `webdriver.json` has the same script timeout.
 const BROWSER_TEST_SECONDS: &str = "300";

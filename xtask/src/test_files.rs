@@ -24,7 +24,7 @@ pub fn node(folder: &Path, filter: Option<&str>) -> Result<Command> {
     names.retain(|name| is_javascript_test(name) && !name.starts_with("node_modules/"));
     ensure!(!names.is_empty(), "there are no tests in {}", folder.display());
     let mut node = command("node");
-    node.current_dir(folder).args(["--test", "--test-reporter=tap", "--test-concurrency=2"]);
+    node.current_dir(folder).args(["--test", "--test-reporter=tap", "--test-concurrency=3"]);
     node.args(filter.map(|filter| format!("--test-name-pattern={filter}"))).args(names);
     Ok(node)
 }
