@@ -16,7 +16,8 @@ export const says = (locator, pattern) =>
 export async function hasSaid(locator, pattern) {
   let texts;
   const hasMatched = async () => {
-    texts = await locator.evaluate((element) => [...element.getRootNode().said[element.dataset.testid]]);
+    // An element that the page has just replaced is in no shadow tree.
+    texts = await locator.evaluate((element) => [...(element.getRootNode().said?.[element.dataset.testid] ?? [])]);
     return texts.some((text) => pattern.test(text));
   };
   await until(hasMatched, `${locator} has said ${pattern}`).catch((error) => assert.fail(`${error.message}\n${texts?.join("\n")}`));

@@ -35,8 +35,9 @@ pub fn test(project: &Project, packages: Packages) -> Result<Tally> {
     let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
     let folder = temporary.path();
     let mut tally = Tally::default();
+    // The install comes first, because it checks what has been compiled in the folder.
     for (name, result) in
-        [("cargo package", package(project, folder, packages)), ("cargo install", install(project, folder))]
+        [("cargo install", install(project, folder)), ("cargo package", package(project, folder, packages))]
     {
         match result {
             Ok(()) => {

@@ -88,7 +88,8 @@ families! {
 #[test]
 fn seeds_that_once_found_a_false_claim() {
     let [_, chain, raft, quorum, erasure] = ALL;
-    let seeds = [(chain, &[320, 358, 370][..]), (raft, &[21, 67]), (quorum, &[394]), (erasure, &[48, 59, 389])];
+    let seeds =
+        [(chain, &[320, 358, 370][..]), (raft, &[21, 67, 2_482_777_003]), (quorum, &[394]), (erasure, &[48, 59, 389])];
     for (family, seeds) in seeds {
         for seed in seeds {
             passed(&family.draw(*seed));

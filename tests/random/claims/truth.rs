@@ -286,7 +286,11 @@ impl<'a> Moment<'a> {
                 servers.iter().all(|server| !then.on_disk(*server).iter().any(is_it))
             }
             Claim::LostAt(losses) => losses.iter().all(|(server, at)| {
-                anywhere(&self.at(*at, false), *server, &may_be_it) && !self.at(*at, true).in_memory(*server).iter().any(is_it)
+                let after = self.at(*at, true);
+                // Without checksums, a server replaces what it shows with its newer copy, even if that is corrupt.
+                let is_newer_rot = |copy: &Copy| copy.is_corrupt() && Some(copy.version) > version;
+                let is_superseded = !after.world.policy().checksums && after.on_disk(*server).iter().any(is_newer_rot);
+                anywhere(&self.at(*at, false), *server, &may_be_it) && (is_superseded || !after.in_memory(*server).iter().any(is_it))
             }),
             Claim::Sources { at, servers } => match self.session.events().find(*at).map(|event| event.kind) {
                 Some(EventKind::QuorumReached { servers: quorum, .. }) => servers.iter().all(|server| quorum.contains(server)),
