@@ -33,9 +33,11 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -
         .filter_map(|one| Some((one, layout.nodes.iter().find(|node| node.id == NodeId::Client(one.id))?)));
     let all = placed.map(|(client, node)| {
         let note = client.result.clone().or_else(|| client.is_cut_off.then(|| "cut off".to_owned()));
+        let title = scene.names.get(client.id).map(str::to_owned);
+        let class = title.is_some().then_some("client-name");
         let name = html! {
             <>
-                <span dir="auto" title={scene.names.get(client.id).map(str::to_owned)}>{ client.name.clone() }</span>
+                <span {class} dir="auto" {title}>{ client.name.clone() }</span>
                 if let Some(note) = note { <small>{ note }</small> }
             </>
         };
