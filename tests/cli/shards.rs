@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use replicarium::session::ENGINE_VERSION;
 
 use crate::{Ended, ended, program, replicarium, scratch};
@@ -161,6 +163,15 @@ fn no_prefix_of_a_part_and_no_changed_byte_is_accepted() {
     }
     let ended = merge(&folder, &[".", "--missing", "--shards", "1"]);
     assert_eq!((ended.out.as_str(), ended.err.lines().count()), ("1\n", 2 * whole.len()));
+}
+
+#[test]
+fn a_small_part_that_unpacks_past_the_limit_is_refused() {
+    let (folder, part) = (empty_folder("expanding"), part(&SMALL, "1/1"));
+    let lines: Vec<&str> = part.lines().collect();
+    let zeros = STANDARD.encode(miniz_oxide::deflate::compress_to_vec(&vec![0; 257 << 20], 1));
+    save(&folder, "1.part", rewritten(&part, &lines[2..lines.len() - 1].join("\n"), &zeros));
+    assert_problems(&merge(&folder, &["."]), &["unpacks to more than 256 MiB"]);
 }
 
 #[test]

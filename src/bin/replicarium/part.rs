@@ -37,7 +37,9 @@ const VERSION: &str = "1";
 const CHECKSUM: &str = "checksum ";
 /// The bytes in a line of 76 Base64 characters.
 const LINE_BYTES: usize = 57;
-const PAYLOAD_LIMIT_BYTES: usize = u32::MAX as usize;
+/// A payload may be this large, or this many times as large as its compressed form.
+const PAYLOAD_LIMIT_BYTES: usize = 256 << 20;
+const EXPANSION_LIMIT: usize = 50;
 const RERUN: &str = "run its shard again and replace the file";
 
 #[derive(Serialize, Deserialize)]
@@ -62,7 +64,11 @@ pub struct Part {
 pub fn write(job: Job, shard: Shard, payload: &impl Serialize) -> Result<ExitStatus> {
     let mut lines = vec![format!("{MARKER}{VERSION}"), serde_json::to_string(&Header { shard, job })?];
     let payload = postcard::to_allocvec(payload).ok().context("the part can't be encoded")?;
-    lines.extend(deflate::compress_to_vec(&payload, 6).chunks(LINE_BYTES).map(|bytes| STANDARD.encode(bytes)));
+    let mut deflated = deflate::compress_to_vec(&payload, 6);
+    if payload.len() > payload_limit(&deflated) {
+        deflated = deflate::compress_to_vec(&payload, 0);
+    }
+    lines.extend(deflated.chunks(LINE_BYTES).map(|bytes| STANDARD.encode(bytes)));
     lines.push(format!("{CHECKSUM}{}\n", checksum(&lines)));
     Target::Output.write(&lines.join("\n"))?;
     Ok(ExitStatus::Success)
@@ -118,9 +124,20 @@ impl Part {
 
     /// What the shard gave to [`write`].
     pub fn payload<T: DeserializeOwned>(&self) -> Result<T> {
-        let bytes = inflate::decompress_to_vec_with_limit(&self.deflated, PAYLOAD_LIMIT_BYTES).ok();
-        bytes.and_then(|bytes| postcard::from_bytes(&bytes).ok()).with_context(|| damaged(&self.name))
+        let limit = payload_limit(&self.deflated);
+        let bytes = inflate::decompress_to_vec_with_limit(&self.deflated, limit);
+        ensure!(
+            !bytes.as_ref().is_err_and(|error| error.status == inflate::TINFLStatus::HasMoreOutput),
+            "{} unpacks to more than {} MiB, the limit for a part of its size; {RERUN}",
+            self.name,
+            limit >> 20
+        );
+        bytes.ok().and_then(|bytes| postcard::from_bytes(&bytes).ok()).with_context(|| damaged(&self.name))
     }
+}
+
+fn payload_limit(deflated: &[u8]) -> usize {
+    PAYLOAD_LIMIT_BYTES.max(deflated.len().saturating_mul(EXPANSION_LIMIT))
 }
 
 fn damaged(name: &str) -> String {
