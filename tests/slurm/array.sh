@@ -73,7 +73,8 @@ test_killed_task() {
 
 folder='100% of parts'
 sweep=(sweep stormy-weather --set 'protocol.acks = none' --seeds 60)
-test_killed_task "$folder" "${sweep[@]}"
+# A user's defaults for squeue must not hide the tasks.
+SQUEUE_STATES=suspended SQUEUE_ACCOUNT=other test_killed_task "$folder" "${sweep[@]}"
 expect "the exit code with failing seeds" "$code" 1
 
 rm "$folder"/{1,5}.part
@@ -119,6 +120,27 @@ finish
 expect_error "did you mean stormy-weather?"
 expect_started "1 2"
 echo "ok a mistake in the command is shown and not retried"
+
+# The option needs Slurm's database, so these programs note it and leave it out.
+mkdir noting
+for tool in sbatch squeue; do
+  cat >noting/$tool <<END
+#!/usr/bin/env bash
+arguments=()
+for word; do if [[ \$word != --clusters=test ]]; then arguments+=("\$word"); fi; done
+((\${#arguments[@]} < \$#)) || echo $tool >>'$PWD/local'
+[[ $tool == sbatch ]] || echo 'CLUSTER: test'
+exec $(command -v $tool) "\${arguments[@]}"
+END
+  chmod +x noting/$tool
+done
+: >local
+PATH=$PWD/noting:$PATH start --clusters=test remote 2 sweep three-copies --seeds 4
+finish
+expect "the calls without --clusters" "$(cat local)" ""
+expect_started "1 2"
+expect_report_of sweep three-copies --seeds 4
+echo "ok the tasks are looked for on the clusters that they were sent to"
 
 hold 1
 start --attempts=1 mistyped 2 sweep three-copies --seeds 4
