@@ -53,3 +53,13 @@ fn shards_merge_into_the_result_of_one_process() {
     );
     assert_eq!(assert_merges("search-none", &["search", "raft-membership", "--schedules", "5"], 7).code, Some(0));
 }
+
+#[test]
+fn the_stars_in_a_name_are_kept_in_a_saved_find() {
+    let (names, saved) = (r#"cluster.names=["**a***"]"#, scratch("stars.toml").display().to_string());
+    let scenario = "version = 2\nfiles = [{ name = 'a.txt', text = 'x' }]\nprotocol = { acks = 'none' }\n";
+    let search = ["search", "-", "--set", names, "--schedules", "200", "--no-remedy", "--save", &saved];
+    assert_eq!(crate::replicarium_reading(&search, scenario).code, Some(1));
+    let run = replicarium(&["run", &saved]).out;
+    assert!(run.lines().any(|line| line.contains("met at") && line.contains("only **a*** had it")), "{run}");
+}

@@ -228,16 +228,18 @@ fn highlight(name: &str) -> Highlight {
         .map_or_else(|_| Highlight::File(name.to_owned()), |node| Highlight::Node(node.0))
 }
 
-/// Splits a text at pairs of `**`. One without a partner stays as it is.
+/// Splits a text at pairs of `**`. One without a partner stays as it is, and `*\*` is two plain stars.
 fn parts(text: &str) -> Vec<(bool, String)> {
+    // Twice, because the matches in a longer row of stars overlap.
+    let unescaped = |text: &str| text.replace("*\\*", "**").replace("*\\*", "**");
     let (mut parts, mut rest) = (Vec::new(), text.trim());
     while let Some((plain, after)) = rest.split_once("**")
         && let Some((bold, after)) = after.split_once("**")
     {
-        parts.extend([(false, plain.to_owned()), (true, bold.to_owned())]);
+        parts.extend([(false, unescaped(plain)), (true, unescaped(bold))]);
         rest = after;
     }
-    parts.push((false, rest.to_owned()));
+    parts.push((false, unescaped(rest)));
     parts.retain(|(_, text)| !text.is_empty());
     parts
 }

@@ -106,7 +106,8 @@ pub(super) fn tables(session: &Session, steps: &[CounterexampleStep], end: Time,
     let last = CounterexampleStep { at: end.since(session.start()), text: conclusion.to_owned(), nodes: Vec::new() };
     let mut text = String::new();
     for step in steps.iter().chain([&last]) {
-        text.push_str(&table(step.at, &step.text));
+        // The stars in a name are no markup. Twice, because the matches in a longer row overlap.
+        text.push_str(&table(step.at, &step.text.replace("**", "*\\*").replace("**", "*\\*")));
         let nodes: Vec<String> = step.nodes.iter().filter(is_initial).map(|node| format!("\"{node}\"")).collect();
         if !nodes.is_empty() {
             let _ = writeln!(text, "highlight = [{}]", nodes.join(", "));
