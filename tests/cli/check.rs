@@ -107,3 +107,14 @@ fn a_history_of_another_model_is_rejected_without_a_verdict() {
     let ended = replicarium_reading(&["check", "-"], &LOG.replace(":cas", ":transfer"));
     assert!(ended.refusal().contains("Line 3: This looks like a history of a bank"));
 }
+
+#[test]
+fn a_results_file_is_recognized_and_a_long_path_keeps_its_end() {
+    let path = saved(&format!("{}-results.edn", "a".repeat(100)), "{:perf {:valid? true} :valid? true}");
+    let ended = replicarium(&["check", &path]);
+    assert!(
+        ended.refusal().contains("aaa-results.edn\": Line 1: This is a Jepsen test's results file"),
+        "{}",
+        ended.err
+    );
+}

@@ -11,6 +11,7 @@ use replicarium::consistency::json::ConsistencyReport;
 use replicarium::consistency::picture::{Picture, View};
 use replicarium::consistency::{Answer, Budget, Level, Report, check_within};
 use replicarium::text::{quoted, shortened, visible};
+use replicarium_classroom::quoted_path;
 use serde::Serialize;
 
 use crate::ExitStatus;
@@ -124,7 +125,7 @@ pub fn check(arguments: &Arguments) -> Result<ExitStatus> {
 }
 
 fn read(path: &Path, arguments: &Arguments) -> Result<HistoryFile> {
-    let name = quoted(&path.to_string_lossy());
+    let name = quoted_path(path);
     let unreadable = || format!("{name} can't be read");
     let refused = |error| anyhow!("{name}: {error}");
     let source: Box<dyn io::Read> = if path.as_os_str() == "-" {

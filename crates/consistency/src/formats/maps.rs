@@ -107,6 +107,12 @@ impl Maps {
                 _ => Err(ReadError::at(line, format!("This entry has the key \"{name}\" twice. Remove one."))),
             }
         };
+        if field("valid?")?.is_some() && field("process")?.is_none() {
+            return Err(error(
+                "This is a Jepsen test's results file. Give the history.edn in the same folder.",
+                "This is a Jepsen test's results file. Give the history in the same folder.",
+            ));
+        }
         let kind = field("type")?.and_then(Form::name).and_then(Kind::parse);
         self.is_jepsen |= kind.is_some();
         let (process, function, value) = (field("process")?, field("f")?.and_then(Form::name), field("value")?);
