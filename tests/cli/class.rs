@@ -182,6 +182,39 @@ fn the_rows_of_namesakes_say_that_the_match_is_ambiguous() {
 }
 
 #[test]
+fn notes_tell_namesakes_apart() {
+    let roster =
+        file("roster-notes.csv", b"Identifier,Name\nParticipant 1,Twin\nParticipant 2,Twin\nParticipant 3,Twin\n");
+    let files: &Files<'_> =
+        &[("Twin_1_assignsubmission_file/a.toml", PASS), ("Twin_2_assignsubmission_file/a.toml", PASS)];
+    let ended = grade(&zip("notes.zip", files), &["--roster", &roster, "--format", "moodle"]);
+    for note in
+        ["Twin (Moodle 1): Identical to the submission of Twin (Moodle 2)", "submitted nothing: Twin (Moodle 3)"]
+    {
+        assert!(ended.err.contains(note), "{}", ended.err);
+    }
+}
+
+#[test]
+fn a_canvas_file_never_goes_to_a_namesake() {
+    let canvas = file("roster-canvas.csv", b"Student,ID,Section\n\"Lee, Sam\",18,A\n\"Roe, Kim\",19,A\n");
+    let own = file("roster-own.csv", b"name,id\nSam Lee,s18\nKim Roe,s19\n");
+    let partial = partial();
+    // The members of a group share an attachment.
+    let shared: &Files<'_> =
+        &[("leesam_17_900_a.toml", PASS), ("leesam_18_901_a.toml", &partial), ("roekim_19_900_a.toml", PASS)];
+    let among_others: &Files<'_> = &[("a.pdf", PDF), ("b.pdf", PDF), ("leesam_17_900_a.toml", PASS)];
+    for (files, roster, field, expected) in [
+        (shared, &canvas, "canvasId", &["17 3", "18 1", "19 3"][..]),
+        (shared, &own, "id", &["3", "1", "s19 3", "s18 ungradable"]),
+        (among_others, &canvas, "canvasId", &["ungradable", "ungradable", "17 3", "18 missing", "19 missing"]),
+    ] {
+        let rows = grade(&zip("canvas-namesakes.zip", files), &["--roster", roster, "--format", "json"]).json();
+        assert_eq!(results(&rows, field), expected);
+    }
+}
+
+#[test]
 fn an_oversized_archive_is_rejected_and_a_students_archive_affects_only_that_student() {
     let huge = file("huge.zip", b"");
     fs::File::options().write(true).open(&huge).unwrap().set_len((512 << 20) + 1).unwrap();

@@ -67,7 +67,12 @@ fn a_class_is_graded_at_once_with_a_reason_for_each_invalid_submission() {
     assert!(refusal.starts_with("Nothing is graded: the command wipe is locked"), "{refusal}");
     // The CSV and the table give the reasons too.
     let csv = replicarium(&["grade", "lose-an-ok", &folder, "--format", "csv"]).out;
-    let line = |name: &str| csv.lines().find(|line| line.contains(name)).unwrap_or_default().to_owned();
+    let line = |name: &str| {
+        csv.lines()
+            .find(|line| line.split(',').next().is_some_and(|path| path.ends_with(name)))
+            .unwrap_or_default()
+            .to_owned()
+    };
     assert!(line("e.toml").contains("the command wipe is locked"), "{csv}");
     assert!(line("g.toml").contains("made with version 9.9.9 of the engine"), "{csv}");
     let table = replicarium(&["grade", "lose-an-ok", &folder]).out;

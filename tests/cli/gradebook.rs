@@ -179,3 +179,22 @@ fn the_teachers_page_says_when_it_cannot_tell_the_beliefs() {
     let page = grade(&file("page-copy/b.toml", PASS), &["--format", "html"]).out;
     assert!(section(&page, "Most common").contains("No submission matches"), "{page}");
 }
+
+#[test]
+fn a_moodle_draft_counts_only_on_request() {
+    for status in ["Draft (not submitted) -  - ", "Reopened"] {
+        let ended = with_column("draft", "Status", status, "moodle");
+        assert!(lines(&ended.out)[1].starts_with("Participant 11,Student A,,,,,3,"), "{}", ended.out);
+        assert!(
+            ended.err.contains("never submitted") && ended.err.contains("--drafts it gets 1 of 3"),
+            "{}",
+            ended.err
+        );
+    }
+    let roster = file("drafts.csv", b"Identifier,Full name,Status\nParticipant 11,Student A,Draft (not submitted)\n");
+    let download = zip("drafts.zip", &[("Student A_11_assignsubmission_file/a.toml", &partial())]);
+    let row = &grade(&download, &["--roster", &roster, "--drafts", "--format", "json"]).json()[0];
+    assert_eq!(row["grade"]["score"], 1);
+    assert_eq!(row["notes"][0], "Uploaded as a draft, and never submitted.");
+    assert!(with_column("draft", "Status", "No submission", "moodle").err.contains("but there is a file"));
+}

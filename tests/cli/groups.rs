@@ -140,6 +140,13 @@ fn each_member_of_a_canvas_group_gets_its_grade() {
 }
 
 #[test]
+fn the_best_file_of_a_canvas_group_counts_whoever_uploaded_it() {
+    let files: &Files<'_> = &[("team_1_21_901_a.toml", &partial()), ("team_1_22_902_a.toml", PASS)];
+    let rows = run("two-files", CANVAS_GROUPS, files, &["--format", "json"]).json();
+    assert_eq!(results(&rows, "canvasId"), ["21 3", "22 3", "1 missing", "24 missing"]);
+}
+
+#[test]
 fn canvas_members_who_are_graded_individually_keep_their_own_grades() {
     let rows = run("individual", CANVAS_GROUPS, &[("astudent_21_901_a.toml", PASS)], &["--format", "json"]).json();
     assert_eq!(results(&rows, "canvasId"), ["21 3", "22 missing", "1 missing", "24 missing"]);

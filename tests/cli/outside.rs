@@ -130,7 +130,6 @@ fn a_long_quotation_is_truncated_and_shows_its_length() {
         replicarium(&["run", "three-copies", "--set", &long]),
         replicarium(&["run", "three-copies", "--set", &key]),
         replicarium(&["run", "three-copies", "--set", &acks]),
-        replicarium(&["run", "three-copies", "--trace", &long]),
         replicarium_reading(&["run", "-"], &named),
         replicarium_reading(&["run", "-"], &field),
     ];
@@ -138,11 +137,15 @@ fn a_long_quotation_is_truncated_and_shows_its_length() {
         let refusal = ended.refusal();
         assert!(refusal.contains(&cut) && refusal.contains("(5000 characters)"), "{refusal}");
     }
+    // Paths differ at their ends.
+    let unwritten = replicarium(&["run", "three-copies", "--trace", &long]);
+    let end = format!("\"…{}\" (5000 characters)", "x".repeat(80));
+    assert!(unwritten.refusal().contains(&end), "{}", unwritten.err);
     for option in ["--until", "--seed"] {
         let ended = replicarium(&["run", "three-copies", option, &long]);
         assert!(ended.err.contains(&cut) && ended.err.contains("(5000 characters)"), "{}", ended.err);
     }
-    for ended in refused {
+    for ended in refused.into_iter().chain([unwritten]) {
         assert!(ended.err.chars().count() < 1_000, "{}", ended.err);
     }
 }

@@ -52,7 +52,11 @@ impl<'a> Catalog<'a> {
                 }
                 Exercise::parse(&path.display().to_string(), &read_text(self.host, &path, EXERCISE_SIZE_LIMIT_BYTES)?)?
             };
-            ensure!(earlier.revision == revision, "{} must say revision = {revision}", quoted(&earlier.file));
+            ensure!(
+                earlier.revision == revision,
+                "{} must say revision = {revision}",
+                quoted_path(earlier.file.as_ref())
+            );
             found.push(earlier);
         }
         Ok(found)

@@ -13,7 +13,7 @@ use crate::export::gradebook::{self, Points};
 use crate::export::{Class, csv, html, junit, table};
 use crate::host::{Host, Outcome};
 use crate::intake::{Collector, Intake};
-use crate::results::{Grader, Row, Rules, Status, note_identical};
+use crate::results::{Grader, Row, Rules, Status, distinguish_namesakes, note_identical};
 use crate::students::{self, ROSTER_SIZE_LIMIT_BYTES, Roster, Work};
 use crate::text::{count, has_extension, json, list, quoted_path};
 
@@ -21,6 +21,7 @@ use crate::text::{count, has_extension, json, list, quoted_path};
 const LOCAL_SITE: &str = "http://127.0.0.1:8080/";
 
 #[derive(Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct Arguments {
     /// A built-in exercise, such as lose-an-ok, or an exercise file.
     exercise: String,
@@ -42,6 +43,9 @@ pub struct Arguments {
     /// Don't grade a submission that doesn't record its tries, such as one from an earlier release.
     #[arg(long)]
     require_tries: bool,
+    /// Grade the files that a Moodle worksheet lists as drafts too.
+    #[arg(long, requires = "roster")]
+    drafts: bool,
     /// Don't grade submissions to revisions of the exercise before this one.
     #[arg(long, value_name = "N")]
     min_revision: Option<u32>,
@@ -145,6 +149,7 @@ pub fn grade(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         assignment_key: arguments.assignment_key.clone(),
         is_first_try_only: arguments.first_try,
         requires_tries: arguments.require_tries,
+        counts_drafts: arguments.drafts,
         min_revision: arguments.min_revision,
     };
     let grader = Grader::new(&revisions, secret, rules, arguments.format == Format::Html)?;
@@ -158,6 +163,7 @@ pub fn grade(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         Err(error) if arguments.autograder => (vec![Row::ungradable(String::new(), format!("{error:#}"))], 0),
         Err(error) => return Err(error),
     };
+    distinguish_namesakes(&mut rows);
     note_identical(&mut rows);
     let class = Class { exercise: &exercise, rows: &rows };
     let is_interrupted = host.is_interrupted();
@@ -230,7 +236,7 @@ fn export(
             if gradebook::has_unconfirmed_participants(class, roster) {
                 host.note(
                     "if students submitted in groups, don't upload these grades, because they would go to the wrong \
-                     students; give the grading worksheet as --roster",
+                     students; give the grading worksheet as --roster, which also shows what is only a draft",
                 );
             }
             gradebook::moodle(class, scale(roster.maximum.as_deref())?)

@@ -17,3 +17,5 @@ mod text;
 
 pub use command::{Command, run_arguments};
 pub use host::{FileKind, Host, Metadata, Outcome};
+#[doc(hidden)]
+pub use text::quoted_path;

@@ -4,7 +4,7 @@ use std::fmt::Display;
 use std::path::Path;
 
 use anyhow::Result;
-use replicarium_engine::text::{quoted, visible};
+use replicarium_engine::text::{SHOWN_LIMIT_CHARACTERS, quoted, visible};
 use serde::Serialize;
 
 /// The most items that a message lists.
@@ -45,8 +45,16 @@ pub fn list(items: &[String]) -> String {
     }
 }
 
+/// A path in quotation marks. A long one loses its beginning, since paths differ at their ends.
+#[must_use]
 pub fn quoted_path(path: &Path) -> String {
-    quoted(&path.display().to_string())
+    let path = path.to_string_lossy();
+    let characters = path.chars().count();
+    if characters <= SHOWN_LIMIT_CHARACTERS {
+        return quoted(&path);
+    }
+    let end: String = path.chars().skip(characters - SHOWN_LIMIT_CHARACTERS).collect();
+    format!("\"…{} ({characters} characters)", &quoted(&end)[1..])
 }
 
 /// Whether a file name ends with this extension, in any case.

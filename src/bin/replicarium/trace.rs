@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, bail};
 use replicarium::report::write_json_lines;
 use replicarium::session::Session;
-use replicarium::text::quoted;
+use replicarium_classroom::quoted_path;
 
 use crate::load::Choice;
 use crate::output::ignore_broken_pipe;
@@ -30,7 +30,7 @@ impl Trace {
             Box::new(io::stdout())
         } else {
             if is_same(scenario, path) {
-                bail!("the trace {} would overwrite the scenario", name(path));
+                bail!("the trace {} would overwrite the scenario", quoted_path(path));
             }
             Box::new(File::create(path).with_context(|| failed(path))?)
         };
@@ -65,9 +65,9 @@ impl OutputFile {
             bail!("{flag} needs a file name because the report goes to standard output");
         }
         if is_same(choice.path(), path) {
-            bail!("{what} {} would overwrite the scenario", name(path));
+            bail!("{what} {} would overwrite the scenario", quoted_path(path));
         }
-        let failure = format!("{what} {} can't be written", name(path));
+        let failure = format!("{what} {} can't be written", quoted_path(path));
         Ok(Self { file: File::create(path).context(failure.clone())?, failure })
     }
 
@@ -83,9 +83,5 @@ fn is_same(scenario: Option<&Path>, path: &Path) -> bool {
 }
 
 fn failed(path: &Path) -> String {
-    format!("the trace {} can't be written", name(path))
-}
-
-fn name(path: &Path) -> String {
-    quoted(&path.to_string_lossy())
+    format!("the trace {} can't be written", quoted_path(path))
 }

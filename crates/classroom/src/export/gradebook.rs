@@ -11,7 +11,7 @@ use super::csv::{BYTE_ORDER_MARK, write};
 use super::{Class, ungradable};
 use crate::results::{Row, Status};
 use crate::students::{Roster, Student};
-use crate::text::{is_number, list};
+use crate::text::{is_number, list, quoted_path};
 
 /// A number of points, in hundredths.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -127,7 +127,7 @@ pub fn check_canvas(class: &Class<'_>) -> Result<()> {
 fn check_identified(class: &Class<'_>, platform: &str, ids: fn(&Student) -> [&String; 4]) -> Result<()> {
     let unknown = class.rows.iter().filter(|row| ids(&row.student).iter().all(|id| id.is_empty()));
     let describe = |row: &Row| {
-        let name = quoted(if row.file.is_empty() { row.label() } else { &row.file });
+        let name = if row.file.is_empty() { quoted(row.label()) } else { quoted_path(row.file.as_ref()) };
         if row.notes.is_empty() { name } else { format!("{name} ({})", row.notes.join(" ")) }
     };
     let unknown: Vec<String> = unknown.map(describe).collect();

@@ -33,7 +33,7 @@ fn cells(row: &Row) -> [String; 4] {
     let missed = (!missed.is_empty()).then(|| format!("Missed: {}.", missed.join(", ")));
     let problem = row.problem().map(|problem| format!("{}.", problem.trim_end_matches('.')));
     let notes: Vec<&str> = problem.iter().chain(&missed).map(String::as_str).chain(row.all_notes()).collect();
-    [row.file.as_str(), row.name(), &points(row), &notes.join(" ")].map(|cell| visible(cell).into_owned())
+    [row.file.as_str(), row.unique_name(), &points(row), &notes.join(" ")].map(|cell| visible(cell).into_owned())
 }
 
 fn in_full(row: &Row, lines: &mut Lines) {

@@ -18,6 +18,7 @@ pub struct Rules {
     pub assignment_key: Option<String>,
     pub is_first_try_only: bool,
     pub requires_tries: bool,
+    pub counts_drafts: bool,
     pub min_revision: Option<u32>,
 }
 

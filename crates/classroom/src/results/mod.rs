@@ -3,6 +3,8 @@
 mod beliefs;
 mod integrity;
 
+use std::collections::BTreeMap;
+
 use anyhow::Result;
 use replicarium_course::{Attempt, Exercise, Grading, Provenance, Secret, Submission};
 use replicarium_engine::text::quoted;
@@ -17,6 +19,7 @@ use crate::text::{has_extension, list};
 
 /// The most submissions to the exercise that one student may have.
 const ATTEMPTS_LIMIT: usize = 20;
+const DRAFT: &str = "it was uploaded to Moodle as a draft, and never submitted";
 const AMBIGUOUS: &str = "the match is ambiguous, because a submission may be this student's or someone else's";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -60,6 +63,9 @@ pub struct Row {
     pub review: Review,
     #[serde(skip)]
     fingerprint: Option<String>,
+    /// The name with an ID or the file, if another row has the same name.
+    #[serde(skip)]
+    unique_name: Option<String>,
 }
 
 /// What only the teacher's page shows.
@@ -86,6 +92,7 @@ impl Row {
             notes: Vec::new(),
             review: Review::default(),
             fingerprint: None,
+            unique_name: None,
         }
     }
 
@@ -102,9 +109,14 @@ impl Row {
         if self.student.label().is_empty() { self.typed_name() } else { self.student.label() }
     }
 
-    /// The name, or else the file.
+    /// The name, so that it tells namesakes apart.
+    pub fn unique_name(&self) -> &str {
+        self.unique_name.as_deref().unwrap_or_else(|| self.name())
+    }
+
+    /// The unique name, or else the file.
     pub fn label(&self) -> &str {
-        if self.name().is_empty() { &self.file } else { self.name() }
+        if self.name().is_empty() { &self.file } else { self.unique_name() }
     }
 
     /// Why the criteria were not checked.
@@ -120,6 +132,18 @@ impl Row {
 
     pub fn all_notes(&self) -> impl Iterator<Item = &str> {
         self.grade.iter().flat_map(|grade| &grade.notes).chain(&self.notes).map(String::as_str)
+    }
+}
+
+/// Gives the rows of namesakes different labels.
+pub fn distinguish_namesakes(rows: &mut [Row]) {
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for row in rows.iter().filter(|row| !row.name().is_empty()) {
+        *counts.entry(row.name().to_lowercase()).or_default() += 1;
+    }
+    for row in rows.iter_mut().filter(|row| counts.get(&row.name().to_lowercase()).is_some_and(|count| *count > 1)) {
+        let distinction = row.student.distinction().or_else(|| (!row.file.is_empty()).then(|| row.file.clone()));
+        row.unique_name = distinction.map(|distinction| format!("{} ({distinction})", row.name()));
     }
 }
 
@@ -156,6 +180,14 @@ impl Grader {
         } else {
             self.best(&work.uploads, work.authors())
         };
+        if work.is_draft && self.rules.counts_drafts {
+            row.notes.push("Uploaded as a draft, and never submitted.".to_owned());
+        } else if work.is_draft {
+            let worth =
+                |grade: GradeReport| format!("With --drafts it gets {} of {} points.", grade.score, grade.maximum);
+            let notes = Vec::from_iter(row.grade.map(worth));
+            row = Row { other_files: row.other_files, notes, ..Row::ungradable(row.file, DRAFT.to_owned()) };
+        }
         row.student = work.student.clone();
         row.late = work.is_late;
         row.notes.extend(work.notes.iter().cloned());

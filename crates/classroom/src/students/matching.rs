@@ -6,12 +6,15 @@ use std::sync::Arc;
 use replicarium_engine::text::quoted;
 
 use super::groups::Groups;
-use super::roster::Roster;
+use super::roster::{Enrollment, Roster};
 use super::{Student, Work, names, platform};
 use crate::text::list;
 
 /// A shorter ID or name must be the whole name of a file or folder: `61` in `lose-an-ok-61.toml` is a seed.
 const PARTIAL_KEY_MIN: usize = 5;
+
+const NO_SUBMISSION: &str =
+    "The worksheet says \"No submission\", but there is a file; download both again, and compare them.";
 
 /// Lines of the roster by the keys of their names, IDs, logins and emails.
 struct Index<'a> {
@@ -45,7 +48,7 @@ impl Match {
 pub fn apply<'a>(mut class: Vec<Work<'a>>, roster: &Roster) -> Vec<Work<'a>> {
     let index = Index::new(roster);
     let mut matches: Vec<Match> = class.iter_mut().map(|work| index.find(work)).collect();
-    reject_shared_lines(&mut class, &mut matches);
+    reject_shared_lines(&mut class, &mut matches, index.is_from("Canvas"));
     let listed = |line: usize| Work { student: roster.students[line].clone(), ..Work::default() };
     let mut matched: Vec<Work<'a>> = Vec::new();
     let mut positions: BTreeMap<usize, usize> = BTreeMap::new();
@@ -70,7 +73,9 @@ pub fn apply<'a>(mut class: Vec<Work<'a>>, roster: &Roster) -> Vec<Work<'a>> {
         for &line in &lines {
             let position = *positions.entry(line).or_insert(matched.len());
             if position == matched.len() {
-                matched.push(Work { is_late: roster.enrollments[line].is_late, ..listed(line) });
+                let Enrollment { is_late, is_draft, has_no_submission, .. } = roster.enrollments[line];
+                let notes = Vec::from_iter(has_no_submission.then(|| NO_SUBMISSION.to_owned()));
+                matched.push(Work { is_late, is_draft, notes, ..listed(line) });
             }
             matched[position].absorb(work.clone());
         }
@@ -85,10 +90,17 @@ pub fn apply<'a>(mut class: Vec<Work<'a>>, roster: &Roster) -> Vec<Work<'a>> {
     matched
 }
 
-/// Two accounts on a platform are two students or two groups, so they can't share a line.
-fn reject_shared_lines(class: &mut [Work<'_>], matches: &mut [Match]) {
+/// Two accounts on a platform are two students or two groups, so they can't share a line. But Canvas names a group's
+/// file after any member, and its roster shows that two such files are the same group's.
+fn reject_shared_lines(class: &mut [Work<'_>], matches: &mut [Match], is_canvas_roster: bool) {
     let mut accounts: BTreeMap<usize, usize> = BTreeMap::new();
-    for (found, _) in matches.iter().zip(&*class).filter(|(_, work)| work.student.platform_id().is_some()) {
+    let mut canvas_groups = BTreeSet::new();
+    for (found, work) in matches.iter().zip(&*class).filter(|(_, work)| work.student.platform_id().is_some()) {
+        let is_canvas_group =
+            is_canvas_roster && !work.student.canvas_id.is_empty() && matches!(found, Match::Group(_));
+        if is_canvas_group && !canvas_groups.insert(found.lines()) {
+            continue;
+        }
         for line in found.lines() {
             *accounts.entry(line).or_default() += 1;
         }

@@ -42,6 +42,12 @@ impl Student {
         if self.id.is_empty() { self.platform_id().map_or("", |(_, id)| id) } else { &self.id }
     }
 
+    /// What tells the student from another of the same name.
+    pub fn distinction(&self) -> Option<String> {
+        let own = [&self.id, &self.email, &self.login].into_iter().find(|text| !text.is_empty()).cloned();
+        own.or_else(|| self.platform_id().map(|(platform, id)| format!("{platform} {id}")))
+    }
+
     /// The name, or else whatever identifies the student.
     pub fn label(&self) -> &str {
         let known = [self.name.as_str(), &self.email, &self.login, self.any_id()];
@@ -59,6 +65,8 @@ pub struct Work<'a> {
     /// All members of the group that submitted the files. Empty for a student's own work.
     pub members: Arc<[Student]>,
     pub is_late: bool,
+    /// Whether the worksheet says that the files were uploaded but not submitted.
+    pub is_draft: bool,
     /// Whether the student has no files, but some that could not be matched may be theirs.
     pub is_ambiguous: bool,
     pub notes: Vec<String>,
@@ -104,8 +112,7 @@ impl<'a> Work<'a> {
 pub fn group<'a>(uploads: &'a [Upload], roster: Option<&Roster>) -> Vec<Work<'a>> {
     let mut accounts: BTreeMap<(String, String), Work<'a>> = BTreeMap::new();
     let mut unnamed: Vec<&Upload> = Vec::new();
-    let groups = roster.iter().flat_map(|roster| &roster.enrollments).map(|enrollment| enrollment.group.as_str());
-    for (upload, owner) in uploads.iter().zip(platform::owners(uploads, groups)) {
+    for (upload, owner) in uploads.iter().zip(platform::owners(uploads, roster)) {
         if let Some(platform::Owner { student, is_late }) = owner {
             let account = accounts.entry((student.moodle_id.clone(), student.canvas_id.clone())).or_default();
             account.absorb(Work { student, is_late, uploads: vec![upload], ..Work::default() });

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Student;
+use super::{Roster, Student, names};
 use crate::intake::Upload;
 use crate::text::is_number;
 
@@ -19,7 +19,10 @@ pub fn is_student_file(name: &str) -> bool {
 }
 
 /// The owner of each upload, where its path names one.
-pub fn owners<'a>(uploads: &[Upload], groups: impl Iterator<Item = &'a str>) -> Vec<Option<Owner>> {
+pub fn owners(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Option<Owner>> {
+    let groups = roster.iter().flat_map(|roster| &roster.enrollments).map(|enrollment| enrollment.group.as_str());
+    let canvas_users = roster.iter().flat_map(|roster| &roster.students).filter(|one| !one.canvas_id.is_empty());
+    let canvas_names: BTreeSet<String> = canvas_users.flat_map(|student| names::keys(&student.name)).collect();
     // In `team_1_17_900_a.toml`, only the roster can tell that 1 is a part of the group's name and not a user's ID.
     let prefix = |group: &str| group.to_lowercase().replace(|one: char| !one.is_alphanumeric() && one != '_', "") + "_";
     let prefixes: BTreeSet<String> = groups.filter(|group| group.contains('_')).map(prefix).collect();
@@ -35,7 +38,12 @@ pub fn owners<'a>(uploads: &[Upload], groups: impl Iterator<Item = &'a str>) -> 
         if downloads.contains_key(&download(upload)) {
             canvas_with_groups(parts.last()?, &prefixes).map(|(owner, _)| owner)
         } else {
-            parts.iter().find_map(|part| moodle(part))
+            // Among other files too, a Canvas user's name with an ID must not be matched by the name alone.
+            let listed = || {
+                let (owner, _) = canvas(parts.last()?)?;
+                canvas_names.contains(&names::key(&owner.student.name)).then_some(owner)
+            };
+            parts.iter().find_map(|part| moodle(part)).or_else(listed)
         }
     };
     uploads.iter().map(owner).collect()
@@ -84,15 +92,16 @@ fn canvas_after(file: &str, name_parts: usize) -> Option<(Owner, Option<&str>)> 
 }
 
 /// A name like `hw_1_2_final.toml` fits Canvas's pattern by chance. In a real download most files fit it, they are all
-/// in one folder, and each has its own attachment ID.
+/// in one folder, and a user has one name. An attachment repeats only for the members of a group.
 fn is_canvas_download(files: &BTreeSet<&[String]>, prefixes: &BTreeSet<String>) -> bool {
-    let (mut folders, mut attachments, mut matches) = (BTreeSet::new(), BTreeSet::new(), 0);
+    let (mut folders, mut attachments, mut users, mut matches) = (BTreeSet::new(), BTreeSet::new(), BTreeMap::new(), 0);
     for (name, folder) in files.iter().filter_map(|parts| parts.split_last()) {
         let found = canvas_with_groups(name, prefixes);
-        if let Some((_, attachment)) = found.filter(|_| !folder.iter().any(|part| moodle(part).is_some())) {
-            matches += 1;
+        if let Some((owner, attachment)) = found.filter(|_| !folder.iter().any(|part| moodle(part).is_some())) {
+            let Student { name, canvas_id, .. } = owner.student;
             folders.insert(folder);
-            if attachment.is_some_and(|id| !attachments.insert(id)) {
+            matches += usize::from(attachment.is_none_or(|id| attachments.insert((name.clone(), id))));
+            if *users.entry(canvas_id).or_insert_with(|| name.clone()) != name {
                 return false;
             }
         }

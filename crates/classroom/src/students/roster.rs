@@ -68,6 +68,8 @@ pub struct Enrollment {
     group_id: String,
     pub is_late: bool,
     pub has_no_submission: bool,
+    /// Whether the student has uploaded files in Moodle, but has not submitted them.
+    pub is_draft: bool,
 }
 
 impl Enrollment {
@@ -248,6 +250,7 @@ impl<'a> Header<'a> {
             group: self.extra(cells, &["groupname", "group"]).to_owned(),
             group_id: self.extra(cells, &["canvasgroupid"]).to_owned(),
             is_late: status.iter().any(|word| word == "late"),
+            is_draft: status.first().is_some_and(|word| word == "draft" || word == "reopened"),
             has_no_submission: status.concat().starts_with("nosubmission"),
         }
     }
