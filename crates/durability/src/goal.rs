@@ -12,7 +12,7 @@ use crate::format::{self, tenths};
 use crate::inputs::{InputError, Parameters, parse};
 use crate::math::{at_least_once, nines};
 use crate::model::Model;
-use crate::transitions;
+use crate::{notes, transitions};
 
 const COMMON_DESIGNS: [Design; 4] = [Design::coded(17, 3), Design::coded(4, 2), Design::coded(6, 3), Design::copies(3)];
 
@@ -95,12 +95,16 @@ impl Goal {
             false => "misses",
         };
         let found = |point: &Point| {
-            format!(
+            let Design { data, parity } = point.design;
+            let cheapest = format!(
                 "The cheapest design for {self} is {}. It costs {} per TB a year, and has {:.1} nines of availability.",
                 point.design,
                 format::dollars(point.price_per_terabyte),
                 point.availability_nines
-            )
+            );
+            let zone_loss = notes::zone_loss(&Parameters { data, parity, ..model.parameters().clone() });
+            let left_out = (self.nines > notes::CREDIBLE_NINES).then(|| notes::LEFT_OUT.to_owned());
+            [cheapest].into_iter().chain(zone_loss).chain(left_out).collect::<Vec<_>>().join(" ")
         };
         format!("This {verdict} the goal. {}", cheapest.map_or_else(|| self.obstacle(model.parameters()), found))
     }
@@ -115,8 +119,25 @@ impl Goal {
         }
         let (zones, width) =
             (format::counted(parameters.zones.into(), "zone"), parameters.max_width.min(parameters.disks));
+        // No design is safer than the most copies.
+        let most = Design::MAX_PARITY + 1;
+        let safest = Parameters { data: 1, parity: most - 1, disks: parameters.disks.max(most), ..parameters.clone() };
         let limit = if parameters.disks < parameters.max_width { "more disks" } else { "a higher max_width" };
-        format!("No design with up to {width} copies or shards in {zones} reaches {self}. Try more zones, or {limit}.")
+        let has_zone_failures =
+            parameters.zone_losses > 0.0 || (self.availability_nines > 0.0 && parameters.zone_outages > 0.0);
+        let cures = [
+            (has_zone_failures && parameters.zones < width, "more zones"),
+            (width < most && !transitions::exceeds(&safest, self.hopeless_rate()), limit),
+        ];
+        let cures: Vec<&str> = cures.into_iter().filter(|(helps, _)| *helps).map(|(_, cure)| cure).collect();
+        let cures = if cures.is_empty() { "rarer or shorter failures".to_owned() } else { cures.join(", or ") };
+        format!("No design with up to {width} copies or shards in {zones} reaches {self}. Try {cures}.")
+    }
+
+    /// A yearly loss rate above this certainly misses the goal. The margin covers rounding, and the difference between
+    /// the chain and the sum at high failure rates.
+    fn hopeless_rate(&self) -> f64 {
+        -libm::log1p(-libm::exp10(1.0 - self.nines).min(1.0))
     }
 }
 
@@ -205,11 +226,9 @@ impl Model {
                 candidates.insert(candidates.partition_point(|(other, _)| *other <= key), (key, candidate.design()));
             }
         }
-        // The margin covers rounding, and the difference between the chain and the sum at high failure rates.
-        let hopeless = -libm::log1p(-libm::exp10(1.0 - goal.nines).min(1.0));
         let promising = candidates.into_iter().filter(|&(_, Design { data, parity })| {
             let candidate = Parameters { data, parity, ..parameters.clone() };
-            candidate.check().is_ok() && !transitions::exceeds(&candidate, hopeless)
+            candidate.check().is_ok() && !transitions::exceeds(&candidate, goal.hopeless_rate())
         });
         let mut models = promising.filter_map(|(_, design)| self.with_design(design));
         let found = models

@@ -26,6 +26,7 @@ mod loss;
 mod loss_story;
 mod math;
 mod model;
+mod notes;
 mod random;
 mod report;
 mod sampler;

@@ -72,8 +72,8 @@ impl Model {
 
     /// Without redundancy, every latent error is a loss.
     pub(crate) fn unprotected_latent_rate(&self, disk_share: f64) -> f64 {
-        let Parameters { data, parity, latent_errors, .. } = *self.parameters();
-        if parity == 0 { f64::from(data) * latent_errors * disk_share } else { 0.0 }
+        let Parameters { data, parity, .. } = *self.parameters();
+        if parity == 0 { f64::from(data) * self.parameters().latent_error_rate() * disk_share } else { 0.0 }
     }
 
     /// The rate of losing any file, by cause, if there is no redundancy or the groups are lost independently.
@@ -85,7 +85,7 @@ impl Model {
                 f64::from(disks) * parameters.failure_rate,
                 parameters.burst_rate * at_least_once(equivalent_mean(disks, parameters.burst_share)),
                 f64::from(parameters.zones) * parameters.zone_losses,
-                f64::from(disks) * parameters.latent_errors,
+                f64::from(disks) * parameters.latent_error_rate(),
             ]);
         }
         let is_separable = groups == 1 || groups * parameters.width() == disks && parameters.is_independent();

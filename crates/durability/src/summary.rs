@@ -8,9 +8,10 @@ use crate::cost::Cost;
 use crate::design::Design;
 use crate::format;
 use crate::goal::Point;
-use crate::inputs::{Input, Parameters, Placement};
+use crate::inputs::Parameters;
 use crate::math::YEAR;
 use crate::model::Model;
+use crate::notes::notes;
 use crate::sampler::Estimate;
 
 /// A design's durability for one given file, its availability and its cost.
@@ -67,37 +68,8 @@ impl Model {
             repair_seconds: parameters.window() * YEAR,
             availability: Availability::new(parameters),
             cost,
-            notes: self.notes(),
+            notes: notes(self, point.nines),
         }
-    }
-
-    fn notes(&self) -> Vec<String> {
-        let parameters = self.parameters();
-        let is_set = |name| Input::find(name).is_some_and(|input| !self.inputs().is_default(input));
-        let (is_copyset, window) = (parameters.placement == Placement::Copyset, parameters.window());
-        let has_bandwidth = parameters.repair_bandwidth.is_some();
-        let has_zone_failures = parameters.zone_losses + parameters.zone_outages > 0.0;
-        let notes = [
-            (
-                has_bandwidth && is_set("repair"),
-                "The given repair time is not used, because a repair bandwidth is set.",
-            ),
-            (is_copyset && is_set("groups_per_disk"), "Copyset placement uses the scatter width, not groups per disk."),
-            (!is_copyset && is_set("scatter_width"), "The scatter width applies only to copyset placement."),
-            (
-                has_zone_failures && parameters.width().div_ceil(parameters.zones) > parameters.parity,
-                "A file can't be read while its fullest zone is down. To avoid that, no zone may hold more of it than it can lose.",
-            ),
-            (
-                has_bandwidth && !parameters.is_independent(),
-                "Repairs don't compete for bandwidth in this model, which is optimistic after a burst or a zone loss.",
-            ),
-            (
-                f64::from(parameters.width()) * parameters.destruction_rate() * window > 0.05,
-                "Repairs overlap often, so the computed chances depend on how repair times vary, and are approximate.",
-            ),
-        ];
-        notes.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned()).collect()
     }
 }
 

@@ -129,7 +129,10 @@ pub fn unreadable_share(parameters: &Parameters, exposure: Exposure) -> f64 {
 /// The chance that a repair with no shard to spare meets a latent error, if it reads this share of each disk.
 pub fn latent_chance(parameters: &Parameters, disk_share: f64) -> f64 {
     let since_scrub = f64::midpoint(parameters.scrub, parameters.window());
-    at_least_once(f64::from(parameters.data) * parameters.latent_errors * disk_share * since_scrub)
+    let data = f64::from(parameters.data);
+    at_least_once(
+        data * parameters.latent_errors * disk_share * since_scrub + data * parameters.errors_per_read() * disk_share,
+    )
 }
 
 /// Visits every transition, and returns the sum of their rates.

@@ -54,6 +54,11 @@ impl InputError {
     }
 }
 
+fn is_count(name: &str) -> bool {
+    let name = Input::find(name).map_or(name, |input| input.name);
+    ["copies", "data", "parity", "disks", "zones", "groups_per_disk", "scatter_width", "max_width"].contains(&name)
+}
+
 fn excerpt(text: &str) -> String {
     let start = text.chars().take(60).map(|letter| if letter.is_control() { '\u{fffd}' } else { letter });
     start.chain(text.chars().nth(60).map(|_| '…')).collect()
@@ -119,7 +124,7 @@ impl Inputs {
     /// Unless `zones` is given, it is lowered to the number of disks.
     ///
     /// # Errors
-    /// If one is not valid, or two contradict each other. Nothing changes then.
+    /// If one is not valid or is an ambiguous count, or two contradict each other. Nothing changes then.
     pub fn set_all(&mut self, given: &[(String, String)]) -> Result<(), InputError> {
         let mut inputs = self.clone();
         let mut names = Vec::new();
@@ -129,6 +134,11 @@ impl Inputs {
                 ("independent", "false") => continue,
                 ("independent", _) => return Err(InputError::invalid(name, text, "use true or false")),
                 _ => inputs.set(name, text)?,
+            }
+            // Nobody writes a count with decimals. `set` only notes this, because stored inputs must keep opening.
+            if let Some(number) = parse::ambiguous_number(text).filter(|_| is_count(name)) {
+                let cure = format!("write {} or {}", number.replace('.', ""), number.trim_end_matches(".000"));
+                return Err(InputError::new(name, &format!("\"{number}\" is ambiguous; {cure}")));
             }
             if !parse::is_none(text) {
                 names.push(Input::find(name).map_or(name.as_str(), |input| input.name));

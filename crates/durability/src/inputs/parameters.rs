@@ -37,6 +37,8 @@ pub struct Parameters {
     pub repair_bandwidth: Option<f64>,
     pub detection: f64,
     pub latent_errors: f64,
+    /// The chance that a bit can't be read. It replaces `latent_errors`.
+    pub errors_per_bit: f64,
     pub scrub: f64,
     pub zone_losses: f64,
     pub zone_outages: f64,
@@ -55,7 +57,7 @@ impl Parameters {
         let is_none = parse::is_none(text);
         match name {
             "redundancy" => Design { data: self.data, parity: self.parity } = text.parse()?,
-            "failure_rate" => self.failure_rate = parse::share(text, 1e-5..=100.0)?,
+            "failure_rate" => self.failure_rate = parse::failure_rate(text)?,
             "repair" => self.repair = parse::years(text, 1e-3..=LONGEST_REPAIR)?,
             "burst" => (self.burst_share, self.burst_rate) = parse::burst(text)?,
             "disks" => self.disks = parse::count(text, 1, 100_000)?,
@@ -68,8 +70,7 @@ impl Parameters {
             "repair_bandwidth" if is_none => self.repair_bandwidth = None,
             "repair_bandwidth" => self.repair_bandwidth = Some(parse::bandwidth(text)? * YEAR),
             "detection" => self.detection = parse::years(text, 0.0..=LONGEST_REPAIR)?,
-            "latent_errors" if is_none => self.latent_errors = 0.0,
-            "latent_errors" => self.latent_errors = parse::share(text, 0.0..=100.0)?,
+            "latent_errors" => (self.latent_errors, self.errors_per_bit) = latent_errors(text)?,
             "scrub" if is_none => self.scrub = DISK_LIFE_YEARS,
             "scrub" => self.scrub = parse::years(text, 1e-3..=DISK_LIFE_YEARS * YEAR)?,
             "zone_losses" => self.zone_losses = parse::frequency(text)?,
@@ -122,6 +123,25 @@ impl Parameters {
     /// The share of a disk that one file takes.
     pub fn file_share(&self) -> f64 {
         (self.file_size / f64::from(self.data) / self.disk_size).min(self.group_share())
+    }
+
+    /// The most of a file's copies or shards that one zone may hold.
+    pub fn most_in_a_zone(&self) -> u32 {
+        if self.placement == Placement::Random {
+            self.width().min(self.disks.div_ceil(self.zones))
+        } else {
+            self.width().div_ceil(self.zones)
+        }
+    }
+
+    /// The errors that reading a whole disk meets, by the data sheet.
+    pub fn errors_per_read(&self) -> f64 {
+        self.errors_per_bit * 8.0 * self.disk_size
+    }
+
+    /// The bad sectors that the scrubs of a disk find in a year.
+    pub fn latent_error_rate(&self) -> f64 {
+        self.latent_errors + self.errors_per_read() / self.scrub
     }
 
     /// How often a disk is destroyed, by any cause.
@@ -178,6 +198,17 @@ impl Parameters {
             return refuse("disks", "a year has too many failures to simulate; use fewer disks, groups or failures");
         }
         Ok(())
+    }
+}
+
+/// The errors per disk and year, or else per bit.
+fn latent_errors(text: &str) -> Result<(f64, f64), String> {
+    if parse::is_none(text) {
+        Ok((0.0, 0.0))
+    } else if text.contains('%') || parse::quantity(text) == Some((0.0, "")) {
+        Ok((parse::share(text, 0.0..=100.0)?, 0.0))
+    } else {
+        Ok((0.0, parse::errors_per_bit(text)?))
     }
 }
 

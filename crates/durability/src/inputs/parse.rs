@@ -18,6 +18,23 @@ pub fn quantity(text: &str) -> Option<(f64, &str)> {
     value.is_finite().then(|| (value, text[digits.len()..].trim()))
 }
 
+/// A number such as `10.000`, which is ten in some countries and ten thousand in others. Percentages are not meant.
+pub fn ambiguous_number(text: &str) -> Option<&str> {
+    let mut rest = text;
+    while let Some(start) = rest.find(|letter: char| letter.is_ascii_digit()) {
+        let after = rest[start..].trim_start_matches(|letter: char| letter.is_ascii_digit() || ".,".contains(letter));
+        let number = rest[start..rest.len() - after.len()].trim_end_matches([',', '.']);
+        let is_grouped = number.split_once('.').is_some_and(|(whole, fraction)| {
+            whole.len() <= 3 && !whole.starts_with('0') && fraction.len() == 3 && !number.contains(',')
+        });
+        if is_grouped && !after.trim_start().starts_with('%') && !after.starts_with(['e', 'E']) {
+            return Some(number);
+        }
+        rest = after;
+    }
+    None
+}
+
 pub fn is_none(text: &str) -> bool {
     ["none", "never", "off"].iter().any(|word| text.eq_ignore_ascii_case(word))
 }
@@ -49,12 +66,49 @@ pub fn share(text: &str, range: RangeInclusive<f64>) -> Result<f64, String> {
     within(value, range, |value| format!("{} %", format::number(value * 100.0)))
 }
 
+/// Failures per disk and year, from a percentage or from a data sheet's MTBF.
+pub fn failure_rate(text: &str) -> Result<f64, String> {
+    let range = 1e-5..=100.0;
+    match mtbf_seconds(text) {
+        Some(seconds) => Ok(YEAR / within(seconds, YEAR / range.end()..=YEAR / range.start(), format::duration)?),
+        None if text.contains('%') => share(text, range),
+        None => Err("write a percentage, like \"1.5 %\", or an MTBF, like \"2.5 million hours\"".into()),
+    }
+}
+
+/// `2,500,000 hours`, `MTBF 2.5 million h` or `2.5M hours MTTF`.
+pub fn mtbf_seconds(text: &str) -> Option<f64> {
+    let text = text.to_ascii_lowercase().replace("mtbf", "").replace("mttf", "");
+    let (value, unit) = quantity(text.trim_start_matches([' ', ':']))?;
+    let millions = ["million", "m ", "m-"].iter().find_map(|word| unit.strip_prefix(word));
+    Some(value * millions.map_or(1.0, |_| 1e6) * time_unit(millions.unwrap_or(unit))?)
+}
+
+/// Errors per bit that is read: `1 in 10^15 bits`, `<1 per 1e14 bits read` or `1e-15 per bit`.
+pub fn errors_per_bit(text: &str) -> Result<f64, String> {
+    let text = text.to_ascii_lowercase();
+    if text.contains("10e") {
+        return Err("data sheets write 10^15 as 10E15, which is ten times as much elsewhere; write 10^15".into());
+    }
+    let text = text.replace("10^", "1e");
+    let read = || {
+        let (errors, rest) = quantity(text.trim_start_matches(['<', '≤']))?;
+        let rest = ["sectors", "sector"].iter().find_map(|word| rest.strip_prefix(word)).unwrap_or(rest).trim();
+        let rest = ["in ", "per ", "/"].iter().find_map(|word| rest.strip_prefix(word))?.trim();
+        let (bits, unit) = quantity(rest).unwrap_or((1.0, rest));
+        let is_bits = matches!(unit, "bit" | "bits" | "bit read" | "bits read") || (unit.is_empty() && bits > 1.0);
+        is_bits.then_some(errors / bits)
+    };
+    let rate = read().ok_or("write a percentage, like \"1.5 %\", or read errors, like \"1 in 10^15 bits\"")?;
+    within(rate, 1e-21..=1e-12, |rate| format!("1 in {:.0e} bits", 1.0 / rate))
+}
+
 fn time_unit(unit: &str) -> Option<f64> {
     Some(match unit.trim().to_ascii_lowercase().as_str() {
         "ms" => 1e-3,
         "s" | "sec" | "second" | "seconds" => 1.0,
         "min" | "minute" | "minutes" => 60.0,
-        "h" | "hour" | "hours" => 3600.0,
+        "h" | "hr" | "hrs" | "hour" | "hours" => 3600.0,
         "d" | "day" | "days" => DAY,
         "w" | "week" | "weeks" => 7.0 * DAY,
         "month" | "months" => YEAR / 12.0,

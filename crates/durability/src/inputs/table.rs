@@ -52,7 +52,7 @@ pub const INPUTS: &[Input] = &[
     Input {
         name: "failure_rate",
         label: "Disks that fail in a year",
-        about: "The annualized failure rate of one disk.",
+        about: "The annualized failure rate of one disk, or its MTBF, like \"2.5 million hours\".",
         default: "1.36 %",
         choices: &["0.5 %", "1.36 %", "5 %", "10 %"],
         source: Some("Backblaze Drive Stats for 2025"),
@@ -172,7 +172,7 @@ pub const INPUTS: &[Input] = &[
     Input {
         name: "latent_errors",
         label: "Disks that get a bad sector in a year",
-        about: "The yearly rate of latent sector errors on one disk.",
+        about: "The yearly rate of latent sector errors on one disk, or read errors, like \"1 in 10^15 bits\".",
         default: "1.3 %",
         choices: &["none", "1.3 %", "10 %", "100 %"],
         source: None,

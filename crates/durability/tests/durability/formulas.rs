@@ -62,6 +62,18 @@ fn a_raid_5_rebuild_meets_latent_errors() {
 }
 
 #[test]
+fn a_data_sheets_figures_give_the_usual_raid_5_result() {
+    let sheet = "failure_rate=MTBF 1,000,000 hours|latent_errors=<1 sector per 10^14 bits read|disk_size=2 TB";
+    let array = simple(&format!("redundancy=7+1|disks=8|repair=1 min|{sheet}"));
+    let rebuild_fails = 1.0 - (-7.0 * 2e12 * 8.0 * 1e-14_f64).exp();
+    assert_close(
+        Sampler::new(&array, 1).finish().probability.unwrap(),
+        1.0 - (-8.0 * 0.00876 * rebuild_fails).exp(),
+        0.005,
+    );
+}
+
+#[test]
 fn a_zone_loss_takes_the_files_that_have_too_many_shards_in_it() {
     let rate = |more| simple(&format!("zone_losses=every 1000 years|repair=1 s|disks=30|{more}")).file_loss_rate();
     assert_close(rate("redundancy=17+3"), 3e-3, 1e-5);

@@ -25,6 +25,13 @@ fn other_spellings_mean_the_same() {
     assert_eq!(model(defaults).inputs().changed(), []);
     assert_eq!(model("parity=3|data=6"), model("redundancy=6+3"));
     assert_eq!(model("repair_bandwidth=1 Gbit/s").summary(), model("repair_bandwidth=125 MB/s").summary());
+    for (name, spellings) in [
+        ("failure_rate", ["2500000 h", "MTBF: 2.5 million hours", "2.5M hrs MTTF"]),
+        ("latent_errors", ["1 in 10^15", "<1 per 1e15 bits", "1e-15 per bit"]),
+    ] {
+        let [first, others @ ..] = spellings.map(|text| model(&format!("{name}={text}")).summary());
+        assert!(others.iter().all(|other| *other == first), "{name}");
+    }
     for goal in ["11", "11 nines", "99.999999999 %", "1e-11"] {
         assert_eq!(goal.parse(), Ok(Goal::new(11.0)));
     }
@@ -38,6 +45,8 @@ fn impossible_inputs_get_an_error_with_the_cure() {
         ("failure_rate=-1 %", "write a percentage"),
         ("failure_rate=NaN", "write a percentage"),
         ("failure_rate=0 %", "from 0.001 % to 10,000 %"),
+        ("latent_errors=1 per 10E15", "write 10^15"),
+        ("latent_errors=1e-15", "or read errors"),
         ("failur_rate=1 %", "did you mean failure_rate?"),
         ("repair=5", "write a time"),
         ("burst=101 %", "from 0 % to 100 %"),

@@ -4,6 +4,7 @@ mod availability;
 mod formulas;
 mod inputs;
 mod losses;
+mod notes;
 mod reference;
 mod sampling;
 
