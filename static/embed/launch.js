@@ -4,6 +4,10 @@ import { embed } from "./replicarium.js";
 
 /** Where the page itself is. It names the file, because Moodle answers 404 for a folder. */
 export const SITE = new URL("../index.html", import.meta.url);
+const feedback = new URLSearchParams(location.search).get("feedback");
+if (feedback) {
+  SITE.searchParams.set("feedback", feedback);
+}
 
 const notices = new Map();
 

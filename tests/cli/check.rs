@@ -113,7 +113,8 @@ fn a_results_file_is_recognized_and_a_long_path_keeps_its_end() {
     let path = saved(&format!("{}-results.edn", "a".repeat(100)), "{:perf {:valid? true} :valid? true}");
     let ended = replicarium(&["check", &path]);
     assert!(
-        ended.refusal().contains("aaa-results.edn\": Line 1: This is a Jepsen test's results file"),
+        ended.refusal().contains("aaa-results.edn\" (")
+            && ended.refusal().contains("Line 1: This is a Jepsen test's results file"),
         "{}",
         ended.err
     );

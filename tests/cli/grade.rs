@@ -46,6 +46,17 @@ fn a_submission_is_graded_in_every_format() {
 }
 
 #[test]
+fn an_assessment_says_what_happened_and_gives_no_advice() {
+    let path = file("grade-assessment", "late.toml", &GOOD.replace("338 ms", "900 ms"));
+    for format in ["json", "gradescope", "prairielearn"] {
+        let [practice, assessment] = [&[][..], &["--assessment"]]
+            .map(|flag| replicarium(&[&["grade", "lose-an-ok", &path, "--format", format], flag].concat()).out);
+        assert!(practice.contains("Write twice") && !assessment.contains("Write twice"), "{assessment}");
+        assert!(assessment.contains("No acknowledged file"), "{assessment}");
+    }
+}
+
+#[test]
 fn a_class_is_graded_at_once_with_a_reason_for_each_invalid_submission() {
     file("grade-class", "a.toml", GOOD);
     file("grade-class", "b.toml", &GOOD.replace("338 ms", "900 ms"));

@@ -59,6 +59,8 @@ fn a_lesson_is_packed_with_only_its_own_challenge() {
     let first = fs::read(&path).expect("it is there");
     pack();
     assert_eq!(fs::read(&path).expect("it is there"), first);
+    replicarium(&["package", &site, "lose-an-ok", "--assessment", "--to", &to]);
+    assert!(contents(&path)[0].1.contains("?scorm=1.2&amp;feedback=assessment") && !files[0].1.contains("feedback"));
 }
 
 #[test]

@@ -57,6 +57,18 @@ fn an_assignment_gives_each_student_id_its_variant_and_counts_a_second_try() {
 }
 
 #[test]
+fn an_assessment_has_no_hints_and_no_advice() {
+    for (address, is_practice) in [("#/course/lose-an-ok", true), ("?feedback=assessment#/course/lose-an-ok", false)] {
+        with_page(DESKTOP, address, async |page| {
+            page.find(if is_practice { "hint-more" } else { "assessment" }).await;
+            page.click("hand-in").await;
+            page.expect("grade", "data-passed", "false").await;
+            assert_eq!(page.text("grade").await.contains("Write twice"), is_practice);
+        });
+    }
+}
+
+#[test]
 fn every_browser_draws_its_own_variant_and_gets_no_solution() {
     with_page(DESKTOP, "?lab#/course/how-long-it-waits", async |page| {
         let mut seeds = Vec::new();

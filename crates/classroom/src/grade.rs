@@ -43,6 +43,9 @@ pub struct Arguments {
     /// Don't grade a submission that doesn't record its tries, such as one from an earlier release.
     #[arg(long)]
     require_tries: bool,
+    /// After a missed criterion, say only what happened, and give no advice.
+    #[arg(long)]
+    assessment: bool,
     /// Grade the files that a Moodle worksheet lists as drafts too.
     #[arg(long, requires = "roster")]
     drafts: bool,
@@ -150,6 +153,7 @@ pub fn grade(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         is_first_try_only: arguments.first_try,
         requires_tries: arguments.require_tries,
         counts_drafts: arguments.drafts,
+        is_assessment: arguments.assessment,
         min_revision: arguments.min_revision,
     };
     let grader = Grader::new(&revisions, secret, rules, arguments.format == Format::Html)?;

@@ -39,7 +39,12 @@ impl Dialect {
 }
 
 /// The document for a package with these files.
-pub(super) fn manifest<'a>(version: Version, title: &str, files: impl Iterator<Item = &'a str>) -> Result<String> {
+pub(super) fn manifest<'a>(
+    version: Version,
+    title: &str,
+    is_assessment: bool,
+    files: impl Iterator<Item = &'a str>,
+) -> Result<String> {
     let dialect = Dialect::of(version);
     let title = visible(title);
     let mut writer = Writer::new_with_indent(Vec::new(), b' ', 2);
@@ -60,7 +65,8 @@ pub(super) fn manifest<'a>(version: Version, title: &str, files: impl Iterator<I
                 |writer| {
                     text(writer, "title", &title)?;
                     // Some platforms offer both versions, so the address tells the page which one to use.
-                    let parameters = format!("?scorm={}", version.name());
+                    let feedback = if is_assessment { "&feedback=assessment" } else { "" };
+                    let parameters = format!("?scorm={}{feedback}", version.name());
                     let item = writer.create_element("item").with_attributes([
                         ("identifier", "assignment"),
                         ("identifierref", "page"),

@@ -36,6 +36,9 @@ pub struct Arguments {
     /// Package exercise files even if `lint` finds problems in them.
     #[arg(long)]
     no_lint: bool,
+    /// Give no hints, and say after a miss only what happened.
+    #[arg(long)]
+    assessment: bool,
 }
 
 /// A version of SCORM.
@@ -70,7 +73,8 @@ pub fn package(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
         (None, [only]) => &only.title,
         (None, _) => &course.title,
     };
-    let manifest = manifest::manifest(arguments.scorm, title, site.files().map(|(path, _)| path))?;
+    let manifest =
+        manifest::manifest(arguments.scorm, title, arguments.assessment, site.files().map(|(path, _)| path))?;
     let bytes = zip(&manifest, &site).context("the package can't be made")?;
     if host.is_interrupted() {
         return Ok(Outcome::Interrupted);

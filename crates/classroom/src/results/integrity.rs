@@ -19,6 +19,7 @@ pub struct Rules {
     pub is_first_try_only: bool,
     pub requires_tries: bool,
     pub counts_drafts: bool,
+    pub is_assessment: bool,
     pub min_revision: Option<u32>,
 }
 

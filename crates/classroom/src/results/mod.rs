@@ -6,7 +6,7 @@ mod integrity;
 use std::collections::BTreeMap;
 
 use anyhow::Result;
-use replicarium_course::{Attempt, Exercise, Grading, Provenance, Secret, Submission};
+use replicarium_course::{Attempt, CriterionGrade, Exercise, Grading, Provenance, Secret, Submission};
 use replicarium_engine::text::quoted;
 use replicarium_report::{CriterionReport, GradeReport};
 use serde::Serialize;
@@ -292,6 +292,10 @@ impl Grader {
         let counterexamples = grading.take_counterexamples();
         let mut grade = grading.finish();
         grade.check_streak(exercise, submission, provenance)?;
+        let is_missed = |one: &&mut CriterionGrade| !one.passed && exercise.criteria.iter().any(|of| of.id == one.id);
+        for criterion in grade.criteria.iter_mut().filter(|one| self.rules.is_assessment && is_missed(one)) {
+            criterion.feedback.clone_from(&criterion.found);
+        }
         let grade = GradeReport::from(&grade);
         let mut review = Review::default();
         if self.with_review && grade.refusal.is_none() {

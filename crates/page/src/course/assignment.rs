@@ -24,6 +24,11 @@ pub(crate) fn key() -> Option<String> {
     parameter("assignment")
 }
 
+/// Whether the address has `?feedback=assessment`, so that a challenge gives no hints and no advice.
+pub(crate) fn is_assessment() -> bool {
+    parameter("feedback").as_deref() == Some("assessment")
+}
+
 /// A student ID as it is stored; `None` if nothing was typed.
 pub(crate) fn student_id(typed: &str) -> Option<String> {
     Some(typed.trim().chars().take(ID_LIMIT_CHARACTERS).collect::<String>()).filter(|id| !id.is_empty())

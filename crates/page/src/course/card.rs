@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::course::CourseAct;
 use crate::course::state::Opened;
-use crate::course::{allowance, ask, graded};
+use crate::course::{allowance, ask, assignment, graded};
 use crate::markdown::markdown;
 use crate::names;
 
@@ -124,6 +124,9 @@ pub(crate) fn criteria(opened: &Opened) -> Html {
 
 /// The hints so far, and the button for the next one.
 pub(crate) fn hints(opened: &Opened, act: &Callback<Act>) -> Html {
+    if assignment::is_assessment() {
+        return html! { <p key="hints" class="quiet-note" data-testid="assessment">{ "This is an assessment, so there are no hints." }</p> };
+    }
     let all = &opened.exercise.hints;
     html! {
         <div key="hints" class="hints">

@@ -49,7 +49,7 @@ pub(crate) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, 
                         if grade.passed || opened.counting.needed.is_none() {
                             <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
                         }
-                        if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) {
+                        if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) && !assignment::is_assessment() {
                             <p key="feedback">{ with_non_breaking_units(&one.feedback) }</p>
                         }
                         if !one.found.is_empty() { <p key="found"><small>{ with_non_breaking_units(&one.found) }</small></p> }
