@@ -3,6 +3,7 @@
 
 #[cfg(all(feature = "api", feature = "cli"))]
 mod api;
+mod criteria;
 mod growth;
 mod links;
 mod other_engine;
