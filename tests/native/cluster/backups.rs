@@ -237,3 +237,26 @@ fn the_example_in_the_manual_meets_its_expectations() {
     let example = manual.split("version = 2").nth(1).and_then(|rest| rest.split("```").next());
     assert_eq!(losses(&played(example.expect("an example"))), (0, 1));
 }
+
+#[test]
+fn a_backup_gets_nothing_from_servers_that_are_cut_off_from_it() {
+    let newest = |session: &Session| session.backups()[0].files[0].1.0;
+    let archive = "log_archive = '100 ms'";
+    for (place, cut) in
+        [(", server = 'S3'", "partition S3"), (", zone = 'C'", "partition S3"), ("", "partition S1, S2, S3")]
+    {
+        let zones = "cluster.zones = ['A', 'B', 'C']";
+        let before = if place.is_empty() { format!("write a two; 85; {cut}") } else { format!("{cut}; write a two") };
+        let mut session = run(zones, &format!("{archive}{place}"), &format!("{before}; 1000"));
+        assert_eq!(
+            (session.ledger().rows[0].acknowledged.map(|version| version.0), newest(&session)),
+            (Some(2), 1),
+            "{place}"
+        );
+        let mut sentences = session.events().iter().map(|event| session.sentence(&event));
+        assert!(sentences.any(|sentence| sentence.contains("cut off from the servers with the data")), "{place}");
+        assert_eq!(try_script(&mut session.clone(), "restore").is_ok(), place.is_empty(), "{place}");
+        assert_eq!(try_script(&mut session, "heal all; 2000"), Ok(()));
+        assert_eq!((newest(&session), session.backups()[0].status), (2, BackupStatus::Ready), "{place}");
+    }
+}

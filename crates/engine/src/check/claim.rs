@@ -118,6 +118,13 @@ pub enum Claim {
     Restorable { backup: String, to: Option<Span>, version: Version },
     /// No restore that can start now would bring back the file.
     NotRestorable,
+
+    /// The leader has stopped, and only an operator can replace it.
+    FailoverIsManual,
+    /// This leader runs, but has stopped serving clients.
+    SteppedDown(ServerId),
+    /// These servers have the data, but belong to a cluster that a forced configuration has replaced.
+    InOlderCluster(Vec<ServerId>),
 }
 
 impl fmt::Display for Claim {
@@ -136,6 +143,7 @@ impl fmt::Display for Claim {
             | Self::InMemory(servers)
             | Self::InTransit(servers)
             | Self::InLog(servers)
+            | Self::InOlderCluster(servers)
             | Self::Unsynced(servers)
             | Self::Copies { servers, .. }
             | Self::Readers(servers)
@@ -178,6 +186,7 @@ impl fmt::Display for Claim {
             Self::Stopped { server, is_paused } => {
                 write!(formatter, "{server} {is} {}", if *is_paused { "paused" } else { "down" })
             }
+            Self::SteppedDown(server) => write!(formatter, "{server} {} stepped down", tense("has", "had")),
             Self::DiskFull(server) => write!(formatter, "the disk of {server} {is} full"),
             Self::Cut(first, second) => write!(formatter, "{first} {} reach {second}", tense("can't", "could not")),
             Self::Voters { needed, running } => {
@@ -193,19 +202,7 @@ impl fmt::Display for Claim {
             Self::NotDelivered { client, server } => {
                 write!(formatter, "the request from {client} {} reach {server}", tense("does not", "did not"))
             }
-            Self::Waited { server, wait: Wait::Rule(rule) } => {
-                write!(formatter, "{server} {} {rule}", tense("can't", "could not"))
-            }
-            Self::Waited { server, wait: Wait::Replies { noun, has, needed, missing } } => {
-                let (gets, needs) = (tense("gets", "got"), tense("needs", "needed"));
-                let got = if *has == 0 { "none".to_owned() } else { format!("only {has}") };
-                write!(formatter, "{server} {needs} {} and {gets} {got}", count_of(*needed, noun))?;
-                if missing.is_empty() {
-                    Ok(())
-                } else {
-                    write!(formatter, ", waiting for {}", listed(&Vec::from_iter(BTreeSet::from_iter(missing))))
-                }
-            }
+            Self::Waited { server, wait } => write_wait(formatter, *server, wait),
             Self::Restorable { backup, to, version } => {
                 let to = to.map(|to| format!(" to {}", exact(to))).unwrap_or_default();
                 write!(formatter, "A restore from {backup}{to} would bring back {version}")
@@ -220,7 +217,24 @@ impl fmt::Display for Claim {
             | Self::VotersLost
             | Self::CoordinatorDown
             | Self::Undetected
+            | Self::FailoverIsManual
             | Self::WaitsForOperator => Ok(()),
+        }
+    }
+}
+
+fn write_wait(formatter: &mut fmt::Formatter<'_>, server: ServerId, wait: &Wait) -> fmt::Result {
+    let (cannot, needs, gets) =
+        if formatter.alternate() { ("could not", "needed", "got") } else { ("can't", "needs", "gets") };
+    match wait {
+        Wait::Rule(rule) => write!(formatter, "{server} {cannot} {rule}"),
+        Wait::Replies { noun, has, needed, missing } => {
+            let got = if *has == 0 { "none".to_owned() } else { format!("only {has}") };
+            write!(formatter, "{server} {needs} {} and {gets} {got}", count_of(*needed, noun))?;
+            if missing.is_empty() {
+                return Ok(());
+            }
+            write!(formatter, ", waiting for {}", listed(&Vec::from_iter(BTreeSet::from_iter(missing))))
         }
     }
 }

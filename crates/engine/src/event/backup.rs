@@ -40,6 +40,8 @@ pub enum BackupFailure {
     Unavailable,
     /// The running servers lack acknowledged data that the job has to copy.
     MissingData,
+    /// Links are cut between the backup and the servers that have that data.
+    Unreachable,
 }
 
 impl fmt::Display for BackupFailure {
@@ -48,6 +50,7 @@ impl fmt::Display for BackupFailure {
             Self::Broken => "its job is broken",
             Self::Unavailable => "its storage is unavailable",
             Self::MissingData => "the running servers lack acknowledged data",
+            Self::Unreachable => "it is cut off from the servers with the data",
         })
     }
 }

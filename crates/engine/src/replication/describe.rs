@@ -85,6 +85,11 @@ pub trait Describe {
         false
     }
 
+    /// Whether the leader serves clients from now on, if the fact reports that it stops or resumes in its epoch.
+    fn serves_clients(&self) -> Option<bool> {
+        None
+    }
+
     /// What a queued update waits for, in a few words, if the fact reports one. This lasts until the next update is
     /// sent.
     fn waits_for(&self) -> Option<String> {

@@ -488,6 +488,11 @@ pub trait Observed: Protocol {
         None
     }
 
+    /// Whether it is the leader of its epoch, but has stopped serving clients until it is confirmed again.
+    fn has_stepped_down(&self) -> bool {
+        false
+    }
+
     /// Whether it serves acknowledged data to any reader, although it is not the primary.
     fn answers_anyone(&self) -> bool {
         false

@@ -10,7 +10,7 @@ use crate::check::{CopyHealth, Oracle as _};
 use crate::event::{BackupAction, BackupFailure, EventKind, RestoreFailure};
 use crate::notation::PERIOD_MIN;
 use crate::replication::{Revision, Version, WriteOrder};
-use crate::sim::{FileId, OperationId, ServerId, ZoneId};
+use crate::sim::{FileId, NodeId, OperationId, ServerId, ZoneId};
 
 impl World {
     /// Gives a new world its backups, before any file is written. They are empty until [`Self::begin_backups`].
@@ -71,9 +71,7 @@ impl World {
 
     fn take_snapshot(&mut self, index: usize) -> Result<(), BackupFailure> {
         let present = self.present();
-        if !self.backups.journal.files(present.length).all(|entry| self.can_back_up(entry.file)) {
-            return Err(BackupFailure::MissingData);
-        }
+        self.backups.journal.files(present.length).try_for_each(|entry| self.check_copy(index, entry.file))?;
         if self.backups.all[index].has_log() {
             // The snapshot is valid even if the log before it is incomplete.
             let _ = self.ship_log(index);
@@ -89,9 +87,11 @@ impl World {
         let present = self.present();
         let Some(last) = self.backups.all[index].segments.back() else { return Ok(()) };
         let range = last.end.length..present.length;
-        if self.backups.journal.entries(range.clone()).any(|entry| entry.follows_loss || !self.can_back_up(entry.file))
-        {
-            return Err(BackupFailure::MissingData);
+        for entry in self.backups.journal.entries(range.clone()) {
+            if entry.follows_loss {
+                return Err(BackupFailure::MissingData);
+            }
+            self.check_copy(index, entry.file)?;
         }
         let backup = &mut self.backups.all[index];
         if let Some(last) = backup.segments.back_mut() {
@@ -118,10 +118,49 @@ impl World {
         }
     }
 
-    /// Whether the running servers have what was acknowledged of a file.
-    fn can_back_up(&self, file: FileId) -> bool {
+    /// Checks that a backup can copy a file now.
+    fn check_copy(&self, index: usize, file: FileId) -> Result<(), BackupFailure> {
+        let place = self.backups.all[index].settings.place;
+        if self.can_back_up(file, &|server| self.reaches_place(server, place)) {
+            Ok(())
+        } else if self.can_back_up(file, &|_| true) {
+            Err(BackupFailure::Unreachable)
+        } else {
+            Err(BackupFailure::MissingData)
+        }
+    }
+
+    /// The servers whose links a backup shares. One without any is outside the cluster, like the clients.
+    fn servers_at(&self, place: BackupPlace) -> Vec<ServerId> {
+        match place {
+            BackupPlace::OffSite => Vec::new(),
+            BackupPlace::Zone(zone) => {
+                self.servers.iter().filter(|(_, server)| server.zone() == zone).map(|(id, _)| id).collect()
+            }
+            BackupPlace::Server(host) => vec![host],
+        }
+    }
+
+    fn reaches_place(&self, server: ServerId, place: BackupPlace) -> bool {
+        let reaches = |node: NodeId| self.can_communicate(server.into(), node);
+        let hosts = self.servers_at(place);
+        if hosts.is_empty() {
+            self.has_client(server) || self.coordinators.ids().map(NodeId::Coordinator).any(reaches)
+        } else {
+            hosts.contains(&server) || hosts.into_iter().map(NodeId::Server).any(reaches)
+        }
+    }
+
+    /// Whether a restore, which a client carries out, can read a backup.
+    pub(super) fn is_place_readable(&self, place: BackupPlace) -> bool {
+        let hosts = self.servers_at(place);
+        self.is_place_up(place) && (hosts.is_empty() || hosts.into_iter().any(|host| self.has_client(host)))
+    }
+
+    /// Whether those running servers that are in reach have what was acknowledged of a file.
+    fn can_back_up(&self, file: FileId, is_in_reach: &dyn Fn(ServerId) -> bool) -> bool {
         let Some(group) = self.catalogue.group(file) else { return false };
-        let running = || self.servers.ids().filter(|server| self.servers.is_up(*server));
+        let running = || self.servers.ids().filter(|server| self.servers.is_up(*server) && is_in_reach(*server));
         let is_stored = |write: &Revision| {
             self.have_together(running(), group, file, *write) || self.history.has_forgotten_deletion(file, *write)
         };
@@ -214,7 +253,7 @@ impl World {
     pub(super) fn check_restore_source(&mut self) {
         let reading = self.backups.restore.as_ref().filter(|restore| restore.queue.is_none());
         let source = reading.map(|restore| &self.backups.all[restore.backup]);
-        if source.is_some_and(|backup| backup.segments.is_empty() || !self.is_place_up(backup.settings.place)) {
+        if source.is_some_and(|backup| backup.segments.is_empty() || !self.is_place_readable(backup.settings.place)) {
             self.end_restore(Some(RestoreFailure::BackupLost));
         }
     }
@@ -224,7 +263,7 @@ impl World {
         servers.peek().is_some() && servers.all(|(_, server)| server.status() == ServerStatus::Killed)
     }
 
-    pub(super) fn is_place_up(&self, place: BackupPlace) -> bool {
+    fn is_place_up(&self, place: BackupPlace) -> bool {
         match place {
             BackupPlace::OffSite => true,
             BackupPlace::Zone(zone) => !self.zones_without_power.contains(&zone) && !self.is_zone_destroyed(zone),

@@ -3,7 +3,7 @@
 use super::backup::{Backup, BackupSettings};
 use super::command::Command;
 use super::engine::World;
-use crate::check::{Claim, Statement};
+use crate::check::{Claim, Statement, Verdict};
 use crate::replication::Version;
 use crate::say;
 use crate::sim::{Content, FileId, Span};
@@ -15,7 +15,7 @@ pub enum BackupStatus {
     Ready,
     /// It can be restored, but its jobs store nothing new.
     Failing,
-    /// Its server or its zone is down.
+    /// Its server or its zone is down, or cut off from the clients.
     Unavailable,
     /// It holds nothing.
     Empty,
@@ -69,7 +69,7 @@ impl World {
         let point = planned.map(|plan| restore.map_or(plan.point, |restore| restore.point));
         let status = match point {
             None => BackupStatus::Empty,
-            _ if !self.is_place_up(backup.settings.place) => BackupStatus::Unavailable,
+            _ if !self.is_place_readable(backup.settings.place) => BackupStatus::Unavailable,
             _ if restore.is_some() => BackupStatus::Restoring,
             _ if backup.is_broken || backup.has_failed_job => BackupStatus::Failing,
             _ => BackupStatus::Ready,
@@ -124,8 +124,9 @@ impl World {
     }
 
     /// A ledger's reason, followed by what a restore would bring back.
-    pub(super) fn with_restorable(&self, file: FileId, reason: Statement) -> Statement {
-        if self.backups.all.is_empty() {
+    pub(super) fn with_restorable(&self, file: FileId, verdict: Verdict, reason: Statement) -> Statement {
+        // If a deletion was undone, the trouble is that the content is back.
+        if self.backups.all.is_empty() || (verdict == Verdict::LostAcknowledged && self.is_about_deletion(file)) {
             reason
         } else if self.is_restoring() {
             say![reason, " A restore is running."]

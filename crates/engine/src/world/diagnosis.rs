@@ -8,15 +8,30 @@ use super::view::ServerStatus;
 use crate::check::{Claim, Obstacle, Oracle as _, Statement};
 use crate::client::{Outcome, Refusal};
 use crate::event::{MAIN_GROUP, OperationKind};
-use crate::replication::{Inquiry, Wait};
+use crate::replication::{Failover, Inquiry, Instance, Wait};
 use crate::say;
-use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
+use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span};
+
+/// No operation counts as overdue sooner, however short its client's attempts are.
+const OVERDUE_MIN: Span = Span::from_millis(1_000);
 
 impl World {
     /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or too long ago.
     #[must_use]
     pub fn failure(&self, operation: OperationId) -> Option<&Statement> {
         self.operations.get(operation)?.failure.as_deref()
+    }
+
+    /// The oldest operation on a file that has waited for a second and for a whole attempt, and a clause that says why.
+    #[must_use]
+    pub fn overdue(&self, file: FileId) -> Option<(OperationId, Statement)> {
+        let is_overdue = |operation: &Operation| {
+            let client = self.settings.clients.get(usize::from(operation.client.0).wrapping_sub(1));
+            let attempt = client.map_or(Span::ZERO, |client| client.attempt_time_out);
+            operation.ended.is_none() && self.now.since(operation.started) > attempt.max(OVERDUE_MIN)
+        };
+        let (id, operation) = self.operations.iter().find(|(_, found)| found.file == file && is_overdue(found))?;
+        Some((id, self.diagnose(id, operation, &Outcome::Unknown)))
     }
 
     /// Why the leader of a file can't serve it now, or why there is none, as a clause.
@@ -177,22 +192,28 @@ impl World {
         let is_suspected =
             |leader| self.coordinators.best_informed().is_some_and(|node| node.suspects().any(|one| one == leader));
         let (has, role) = ((" has", " had"), roles.leader);
+        let manual = |claim: Claim| say![claim, "failover is manual and no operator", has, " promoted a server"];
         let why = if !roles.is_appointed {
             say!["no candidate", has, " won the votes of a majority"]
         } else if !self.has_coordinator_majority() {
             say![coordinator_down(), " and ", ("can't", "could not"), " choose a new ", role]
         } else if self.waits_for_operator(group) {
-            say![Claim::WaitsForOperator, "failover is manual and no operator", has, " promoted a server"]
+            manual(Claim::WaitsForOperator)
         } else if self.is_failover_deferred() && self.is_electing(group) {
             say!["the coordinator ", ("waits", "waited"), " for a server that may have more acknowledged writes"]
         } else if self.is_electing(group) {
             say!["too few up-to-date servers ", ("have", "had"), " replied for the coordinator to choose a new ", role]
+        } else if stopped.is_some() && self.policy().failover == Failover::Manual {
+            manual(Claim::FailoverIsManual)
         } else if stopped.is_some() && !status.leader.is_some_and(is_suspected) {
             say![Claim::Undetected, "the coordinator's failure detector", has, " not noticed yet"]
         } else {
             say!["no server", has, " taken over as ", role, " yet"]
         };
-        Some(say![Claim::NoLeader, stopped.map(|stopped| say!["the ", role, " ", stopped, ", and "]), why])
+        let has_stepped_down =
+            |leader: &ServerId| self.servers.instance(*leader, group).is_some_and(Instance::has_stepped_down);
+        let former = stopped.or(status.leader.filter(has_stepped_down).map(Claim::SteppedDown));
+        Some(say![Claim::NoLeader, former.map(|former| say!["the ", role, " ", former, ", and "]), why])
     }
 }
 

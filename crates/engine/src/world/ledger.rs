@@ -70,7 +70,7 @@ impl World {
     #[must_use]
     pub fn ledger_reason(&self, file: FileId) -> (Verdict, Statement) {
         let Assessment { verdict, reason, .. } = self.assess_file(file, self.history.losses(file));
-        (verdict, self.with_restorable(file, reason))
+        (verdict, self.with_restorable(file, verdict, reason))
     }
 
     /// Whether the last acknowledged data is lost, ignoring earlier losses.
@@ -87,7 +87,7 @@ impl World {
 
     fn row(&self, file: FileId, assessment: Assessment) -> LedgerRow {
         let Assessment { evidence, verdict, reason, is_reachable, obstacle } = assessment;
-        let (last, lost) = (self.history.last_acknowledged(file), self.history.losses(file));
+        let lost = self.history.losses(file);
         // Under last-writer-wins, the last acknowledged write may be one that was dropped.
         let outranked = lost.iter().filter(|lost| lost.outranked_by.is_some()).map(|lost| lost.version).max();
         LedgerRow {
@@ -96,11 +96,17 @@ impl World {
             acknowledged: evidence.acknowledged.max(outranked),
             copies: evidence.holdings.iter().map(|holding| (holding.server, holding.health)).collect(),
             verdict,
-            reason: self.with_restorable(file, reason).to_string(),
+            reason: self.with_restorable(file, verdict, reason).to_string(),
             is_reachable,
             obstacle,
-            is_deletion: lost.first().map_or(last.is_some_and(|last| last.deletes), |lost| lost.deletes),
+            is_deletion: self.is_about_deletion(file),
         }
+    }
+
+    /// Whether the change that the ledger judges is a deletion.
+    pub(super) fn is_about_deletion(&self, file: FileId) -> bool {
+        let last = || self.history.last_acknowledged(file).is_some_and(|last| last.deletes);
+        self.history.losses(file).first().map_or_else(last, |lost| lost.deletes)
     }
 
     /// Judges a file, given the servers with an instance of its group, whether a change of it is under way, and the earlier
@@ -172,9 +178,22 @@ impl World {
         {
             (verdict, reason) = evidence.assess_leader(roles, leader);
         }
+        // The old cluster may still answer reads when the forced one has stopped.
+        if paths.votes.is_some()
+            && reason.claims().any(|claim| *claim == Claim::CouldBlock)
+            && self.has_older_cluster(group)
+        {
+            reason = say![evidence.intact(), ", but one more failure would leave the new cluster without a majority."];
+        }
         let lacks = reason.claims().find(|claim| matches!(claim, Claim::Lacks(_))).cloned();
-        if let Some(lacks) = lacks.filter(|_| self.policy().keep_diverged && self.membership(group).is_some()) {
-            reason = say!["The ", roles.leader, " ", lacks, " lacks it, although ", evidence.intact(), "."];
+        if let Some(lacks) = lacks {
+            let (leader, holders) = (say!["The ", roles.leader, " ", lacks], evidence.holders());
+            if self.policy().keep_diverged && self.membership(group).is_some() {
+                reason = say![leader, " lacks it, although ", evidence.intact(), "."];
+            } else if holders.iter().all(|holder| self.cluster_of(*holder, group) < self.current_cluster(group)) {
+                let old = say!["It is only in the old cluster, on ", Claim::InOlderCluster(holders), "."];
+                reason = say![leader, " does not have ", evidence.data(), ". ", old];
+            }
         }
         if verdict == Verdict::Safe {
             let mut in_reach = evidence.running_holders().into_iter().filter(|server| paths.in_reach.contains(server));

@@ -130,10 +130,11 @@ impl World {
             tombstones.iter().any(|(_, copy)| self.history.descends_from(file, copy.revision(), last.revision));
         // A tombstone doesn't suppress a concurrent value that it has not seen.
         let returned = values.iter().find(|value| tombstones.is_empty() || (are_concurrent && !is_deleted(value)));
-        // A deletion outlasts its tombstones, unless a member still has a value that it can serve and spread again.
+        // A deletion outlasts its tombstones, unless a running member has a value that it can serve and spread again.
         let is_forgotten = || {
-            let is_served =
-                |value: &(ServerId, &Copy)| self.catalogue.members(group).contains(&value.0) && !is_deleted(value);
+            let is_served = |value: &(ServerId, &Copy)| {
+                self.catalogue.members(group).contains(&value.0) && self.servers.is_up(value.0) && !is_deleted(value)
+            };
             self.history.frontier(file).iter().all(|write| self.history.has_forgotten_deletion(file, *write))
                 && !values.iter().any(is_served)
         };

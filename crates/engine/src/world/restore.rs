@@ -38,7 +38,7 @@ impl World {
         let (backup, journal) = (&self.backups.all[index], &self.backups.journal);
         let name = || backup.settings.name.clone();
         let oldest = *backup.segments.front().ok_or_else(|| CommandError::BackupEmpty(name()))?;
-        if !self.is_place_up(backup.settings.place) {
+        if !self.is_place_readable(backup.settings.place) {
             return Err(CommandError::BackupUnavailable(name()));
         }
         backup.plan(journal, self.now, to).ok_or_else(|| {
@@ -94,10 +94,14 @@ impl World {
 
     /// Continues the restore that began with this event.
     pub(super) fn on_restore_due(&mut self, event: EventId, repeats: bool) {
+        // A link to the backup may have been cut while it was read.
+        if self.backups.restore.as_ref().is_some_and(|restore| restore.event == event) {
+            self.log.set_cause(Some(event));
+            self.check_restore_source();
+        }
         // Earlier writes have to end first, or they could overwrite what is restored.
         let has_writes = self.files_under_way().next().is_some();
         let Some(restore) = self.backups.restore.as_mut().filter(|restore| restore.event == event) else { return };
-        self.log.set_cause(Some(event));
         if restore.queue.is_none() && !has_writes {
             restore.queue = Some(self.history.files().collect());
         }

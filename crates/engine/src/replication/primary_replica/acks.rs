@@ -225,6 +225,9 @@ impl PrimaryReplica {
             WhenShort::TimeOut { after } => {
                 while let Some(oldest) = self.leadership.as_ref().filter(|leadership| late(leadership, after)) {
                     let Some(update) = oldest.in_flight.front().map(|oldest| (*oldest.update).clone()) else { break };
+                    if let Some(waiting) = self.waiting() {
+                        out.note(Note::GaveUp { operation: update.write.operation, wait: waiting.into() });
+                    }
                     out.note(Note::NotConfirmed(update));
                     self.finish(0, Answer::NotConfirmed, out);
                 }

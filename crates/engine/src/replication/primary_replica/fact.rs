@@ -158,6 +158,14 @@ impl Describe for Fact {
         }
     }
 
+    fn serves_clients(&self) -> Option<bool> {
+        match self {
+            Self::LostCoordinator => Some(false),
+            Self::RegainedCoordinator => Some(true),
+            _ => None,
+        }
+    }
+
     fn waits_for(&self) -> Option<String> {
         if let Self::UpdateWaits { window, .. } = self { Some(format!("window {window}")) } else { None }
     }

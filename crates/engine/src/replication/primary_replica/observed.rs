@@ -33,8 +33,12 @@ impl Observed for PrimaryReplica {
     }
 
     fn wait(&self, now: Time, inquiry: Inquiry) -> Option<Wait> {
+        let waiting = self.waiting().filter(|_| inquiry.is_write);
+        if waiting.is_none() && self.has_stepped_down() {
+            return Some(Wait::Rule("serve clients after it lost the coordinator and stepped down"));
+        }
         if inquiry.is_write {
-            let waiting = self.waiting()?;
+            let waiting = waiting?;
             let has_too_few = waiting.acks + waiting.missing.len() < waiting.acks_needed
                 && self.leadership.as_ref()?.peers.len() < waiting.acks_needed;
             return Some(if has_too_few {
@@ -49,6 +53,10 @@ impl Observed for PrimaryReplica {
             "serve reads before enough replicas have the updates from earlier epochs"
         };
         (self.is_primary() && !self.may_answer_reads(now)).then_some(Wait::Rule(rule))
+    }
+
+    fn has_stepped_down(&self) -> bool {
+        self.is_primary() && !self.serves_clients()
     }
 
     fn answers_reads(&self, now: Time) -> bool {

@@ -208,6 +208,10 @@ impl Instance {
         with_member!(self, member => member.state().and_then(Observed::station))
     }
 
+    pub(crate) fn has_stepped_down(&self) -> bool {
+        with_member!(self, member => member.state().is_some_and(Observed::has_stepped_down))
+    }
+
     /// Whether it serves acknowledged data to any reader, although it is not the primary.
     #[must_use]
     pub fn answers_anyone(&self) -> bool {

@@ -166,6 +166,12 @@ macro_rules! words {
                 }
             }
 
+            fn serves_clients(&self) -> Option<bool> {
+                match self {
+                    $($(#[$on])* Self::$name(own) => own.serves_clients()),+
+                }
+            }
+
             fn hands_over(&self) -> bool {
                 match self {
                     $($(#[$on])* Self::$name(own) => own.hands_over()),+

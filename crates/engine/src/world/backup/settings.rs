@@ -8,7 +8,7 @@ use crate::sim::{ServerId, Span, ZoneId};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BackupPlace {
-    /// No failure of the cluster affects it.
+    /// No failure of the cluster destroys it.
     OffSite,
     /// It is unavailable while the zone has no power, and destroyed once all the zone's servers are killed.
     Zone(ZoneId),
