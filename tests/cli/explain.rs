@@ -123,7 +123,7 @@ fn why_names_the_faults_that_a_loss_needs_and_how_the_remedy_was_confirmed() {
 fn why_reports_that_nothing_is_wrong() {
     let ended = replicarium(&["why", "three-copies", "notes.txt"]);
     assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));
-    let sentence = "Nothing is wrong with notes.txt; no copy is stale or corrupt, its last operation succeeded, and no read was out of order.";
+    let sentence = "Nothing is wrong with notes.txt; no copy is stale or corrupt, its last finished operation succeeded, and no read was out of order.";
     assert_eq!(ended.out, format!("{sentence}\n"));
     let ended = replicarium(&["why", "three-copies", "notes.txt", "--json"]);
     assert_eq!(ended.code, Some(0));

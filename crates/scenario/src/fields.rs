@@ -142,7 +142,12 @@ pub fn without_entry(scenario: &Scenario, number: usize) -> Option<Override> {
 }
 
 fn section(header: &str, table: &DeTable<'_>) -> String {
-    let lines = table.iter().map(|(key, value)| assignment(key.get_ref(), value.get_ref()));
+    let mut entries: Vec<_> = table.iter().collect();
+    if header == "[system]" {
+        // Of the names of one setting, the last one wins.
+        replicarium_engine::sort::by_key(&mut entries, |(_, value)| value.span().start);
+    }
+    let lines = entries.into_iter().map(|(key, value)| assignment(key.get_ref(), value.get_ref()));
     core::iter::once(format!("\n{header}\n")).chain(lines).collect()
 }
 

@@ -1,6 +1,7 @@
 //! The changes that may prevent a loss. Only a search shows whether they do.
 
 use crate::configuration::Configuration;
+use crate::setting::Support;
 use crate::system::System;
 
 const SERVER_COUNTS: [&str; 5] = ["standbys", "replicas", "members", "brokers", "nodes"];
@@ -19,6 +20,15 @@ pub struct Safeguard {
     system: System,
     first: (&'static str, Target),
     second: Option<(&'static str, Target)>,
+    kind: Kind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Recommended,
+    Alternative,
+    /// An alternative that a safeguard would undo.
+    Weaker,
 }
 
 impl Safeguard {
@@ -37,6 +47,24 @@ impl Safeguard {
         self.settings()
             .filter_map(|(name, value)| changed.set(name, &value).ok().map(|()| changed.instruction(name)))
             .collect()
+    }
+
+    /// Whether it is one of [`Configuration::alternatives`].
+    #[must_use]
+    pub fn is_alternative(self) -> bool {
+        self.kind != Kind::Recommended
+    }
+
+    /// Whether it makes writes less durable.
+    #[must_use]
+    pub fn weakens(self) -> bool {
+        self.kind == Kind::Weaker
+    }
+
+    /// What its first setting does, in one sentence.
+    #[must_use]
+    pub fn about(self) -> &'static str {
+        self.system.setting(self.first.0).map_or("", |setting| setting.about)
     }
 
     /// Whether it adds servers or copies.
@@ -108,11 +136,36 @@ impl Configuration {
             ],
         };
         changes.push(self.one_of("backups", &[if self.flag("backups") { "hourly" } else { "nightly" }]));
-        let system = self.system();
+        let (system, kind) = (self.system(), Kind::Recommended);
         changes
             .iter()
-            .filter_map(|change| Some(Safeguard { system, first: *change.first()?, second: change.get(1).copied() }))
+            .filter_map(|change| {
+                Some(Safeguard { system, first: *change.first()?, second: change.get(1).copied(), kind })
+            })
             .collect()
+    }
+
+    /// The other usual values of each simulated setting, such as a longer timeout. Nothing says that they help.
+    #[must_use]
+    pub fn alternatives(&self) -> Vec<Safeguard> {
+        let (system, safeguards) = (self.system(), self.safeguards());
+        let mut alternatives = Vec::new();
+        for setting in system.settings().iter().filter(|setting| setting.support != Support::Ignored) {
+            for value in setting.choices {
+                let mut changed = self.clone();
+                if changed.set(setting.name, value).is_ok() && changed != *self {
+                    let undoes = |one: &Safeguard| one.first.0 == setting.name && !safeguards.contains(one);
+                    let kind = if changed.safeguards().iter().any(undoes) { Kind::Weaker } else { Kind::Alternative };
+                    alternatives.push(Safeguard {
+                        system,
+                        first: (setting.name, Target::Word(value)),
+                        second: None,
+                        kind,
+                    });
+                }
+            }
+        }
+        alternatives
     }
 
     /// The line that gives a setting its value, with whatever else the real system needs for that.
@@ -129,6 +182,7 @@ impl Configuration {
             "acks" => format!("{line} (in the producer)"),
             "wait" => format!("WAIT {value} 1000 (after each write, and check its result)"),
             "write_consistency" => format!("CONSISTENCY {value} (for writes)"),
+            "read_consistency" => format!("CONSISTENCY {value} (for reads)"),
             "backups" => format!("{value} backups"),
             name if SERVER_COUNTS.contains(&name) => format!("{value} {name}"),
             _ => line,

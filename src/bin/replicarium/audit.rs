@@ -125,7 +125,8 @@ impl Audited {
             section("No harm so far, but the cluster had not settled:", described(&report.unsettled));
         }
         let tried = format!("The audit tried {} single faults and {} pairs.", report.singles_tried, report.pairs_tried);
-        section("Coverage:", core::iter::once(tried).chain(report.notes.iter().cloned()).collect());
+        let moments = "It tries an idle cluster and the moment of an ack. `replicarium search` tries more.".to_owned();
+        section("Coverage:", [tried, moments].into_iter().chain(report.notes.iter().cloned()).collect());
         lines
     }
 }

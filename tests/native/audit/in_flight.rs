@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replicarium::check::Verdict;
 use replicarium::session::{Audit, AuditFindings, AuditSettings, Fault, Finding, Harm, Scenario, Session};
-use replicarium::sim::{DiskCondition, NodeId, Span, ZoneId};
+use replicarium::sim::{DiskCondition, Span, ZoneId};
 use replicarium::world::Command;
 
 use super::{S1, S2, S3, crash, kill, opened, run, sentences, singles};
@@ -87,12 +87,51 @@ fn a_power_cut_loses_a_write_that_was_acknowledged_from_memory() {
 }
 
 #[test]
-fn a_write_quorum_of_one_loses_a_write_to_a_pair_of_faults() {
+fn a_write_quorum_of_one_loses_a_write_with_the_server_that_took_it() {
     let protocol = "protocol = { name = \"quorum\", replication_factor = 2, write_quorum = 1 }";
     let session = cluster(&format!("{ONE_FILE}\ncluster = {{ servers = 2 }}\n{protocol}"));
-    // An update that has been sent outlives its sender, so its link or its receiver must fail too.
-    let cut = Fault::LinkCut { first: NodeId::Server(S1), second: NodeId::Server(S2) };
-    assert_eq!(replayed(&session, AuditSettings::default()), [[kill(S1), crash(S2)], [kill(S1), cut]]);
+    let faults = replayed(&session, AuditSettings::default());
+    assert!(
+        faults.starts_with(&[vec![kill(S1)], vec![kill(S2)]]) && faults.iter().all(|set| set.len() == 1),
+        "{faults:?}"
+    );
+}
+
+#[test]
+fn a_replica_that_lags_loses_a_write_although_updates_are_sent_at_once() {
+    let session = cluster(&format!("{ONE_FILE}\nprotocol = {{ acks = \"none\", window = 100 }}"));
+    assert_eq!(replayed(&session, SINGLES), [[kill(S1)], [crash(S1)]]);
+    let zones = "cluster = { zones = [\"A\", \"A\", \"B\"] }";
+    let session = cluster(&format!("{ONE_FILE}\n{zones}\nprotocol = {{ acks = 1, window = 100 }}"));
+    assert!(replayed(&session, SINGLES).contains(&vec![Fault::ZoneLoss { zone: ZoneId(0) }]));
+}
+
+#[test]
+fn a_primary_that_stepped_down_is_the_reason_for_an_outage() {
+    let report = singles(&cluster(&format!("{ONE_FILE}\nsystem.name = 'patroni'")));
+    let sentence = "Crashing the coordinator blocks reads of notes.txt because pg1 can't serve clients after it lost \
+                    the coordinator and stepped down. It also blocks writes to notes.txt because the primary pg1 has \
+                    stepped down, and the coordinator is down and can't choose a new primary.";
+    assert!(report.findings.iter().any(|finding| finding.sentence == sentence), "{:#?}", sentences(&report));
+}
+
+#[test]
+fn a_loss_says_what_a_restore_does_about_it() {
+    let file = "files = [{ name = 'a', text = 'one', copies = 1 }]\ncluster.servers = 1";
+    for (place, is_written, outcome) in [
+        ("", false, "(a restore from vault brings it back)."),
+        ("", true, "(a restore from vault does not bring back the last write)."),
+        (", server = 'S1'", false, "(no backup can be restored)."),
+    ] {
+        let mut session = cluster(&format!("{file}\nbackups = [{{ name = 'vault'{place} }}]"));
+        if is_written {
+            super::write(&mut session, "a", "two");
+            run(&mut session, 500);
+        }
+        let report = singles(&session);
+        let found = report.findings.iter().find(|finding| finding.faults == [kill(S1)]).expect("it is the only copy");
+        assert!(found.sentence.contains(outcome), "{}", found.sentence);
+    }
 }
 
 #[test]

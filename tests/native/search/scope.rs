@@ -129,3 +129,35 @@ fn wrong_settings_are_refused_with_their_cure() {
     run.apply(Command::Kill { server: ServerId(1) }).expect("it is up");
     assert!(refusal(&run, |settings| settings.file = Some("notes.txt".to_owned())).contains("already lost"));
 }
+
+#[test]
+fn a_search_takes_an_override_of_a_setting_that_the_file_spells_differently() {
+    let scenario = session("system = { name = 'kafka', replication.factor = 2 }").scenario().clone();
+    let scenario = Arc::new(scenario.set("system.default.replication.factor", "3").expect("it is a setting"));
+    let result = Session::new(&scenario, scenario.seed).search(few(1)).expect("the run can be written");
+    assert_eq!(result.coverage.schedules, 1);
+}
+
+#[test]
+fn a_remedy_is_tried_with_as_many_faults_as_the_failure_took() {
+    let mut settings = looking_for(SearchGoal::LostWrite, 1);
+    settings.schedules = 300;
+    let mut search =
+        Search::new(&session("system = { name = 'kafka', replication.factor = 2 }"), settings).expect("it fits");
+    assert_eq!(search.finish().expect("it runs").counterexample.expect("a loss").faults, 2);
+    let mut remedies = search.remedies().expect("there is a failure");
+    while remedies.go_on(|| true).is_some() {}
+    // A third copy withstands every single fault, but not two.
+    assert!(remedies.sentence().starts_with("No remedy was found"), "{}", remedies.sentence());
+}
+
+#[test]
+fn a_lost_write_says_what_a_restore_does_about_it() {
+    let design = "protocol.acks = 'none'\nbackups = [{ name = 'vault' }]";
+    let found = find(&session(design), looking_for(SearchGoal::LostWrite, 1));
+    assert!(
+        found.why.ends_with("Afterwards, a restore from vault does not bring back the last write."),
+        "{}",
+        found.why
+    );
+}

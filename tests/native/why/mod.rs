@@ -5,6 +5,7 @@ mod cases;
 mod causes;
 mod chain;
 mod deletion;
+mod incidents;
 mod remedies;
 mod systems;
 mod texts;

@@ -4,6 +4,7 @@
 mod audit;
 mod causality;
 mod compare;
+mod experiment;
 mod search;
 mod why;
 

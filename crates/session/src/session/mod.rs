@@ -387,7 +387,17 @@ impl Session {
     /// The sentence of one of this session's events.
     #[must_use]
     pub fn sentence(&self, event: &Event) -> String {
-        self.named(self.world.sentence(event))
+        let is_of_process = |server| {
+            let last = self.events().before(event.id).incidents().last();
+            last.is_some_and(|last| last.at == event.at && last.kind == EventKind::ProcessCrashed { server })
+        };
+        self.named(match event.kind {
+            EventKind::ServerCrashed { server, unsynced } if is_of_process(server) => {
+                let writes = if unsynced { ", including its unsynced writes" } else { "" };
+                format!("{server} lost what its process had in memory{writes}. Its disk is intact.")
+            }
+            _ => self.world.sentence(event),
+        })
     }
 
     /// Whether an event is irrelevant: it is about the leadership of the file group in a world that has only services.

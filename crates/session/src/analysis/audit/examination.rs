@@ -8,8 +8,9 @@ use replicarium_engine::sim::{Content, GroupId, OperationId, Span, Time};
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
 use super::asker::ProbeClient;
-use super::probe::{Aftermath, STEPS_PER_SLICE, Subject, Subjects, losses};
+use super::probe::{Aftermath, Subject, Subjects, losses};
 use super::reason;
+use crate::analysis::experiment::settling::STEPS_PER_SLICE;
 use crate::session::patience::{client_timeout, client_timeout_limit};
 
 /// The number of concurrent reads.

@@ -12,14 +12,19 @@ use super::asker::probe_clients;
 use super::examination::NEW_FILE;
 use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms};
-use super::probe::{STEPS_PER_SLICE, Settling, Subjects, losses};
+use super::probe::{Subjects, losses};
 use super::report::{Harm, IN_FLIGHT};
+use crate::analysis::experiment::lag;
+use crate::analysis::experiment::settling::{STEPS_PER_SLICE, Settling};
 use crate::session::Session;
 use crate::session::patience::{client_timeout, client_timeout_limit};
 
 /// Each file is written twice, because the first write may be on its way to the other servers when it is acknowledged,
 /// while the second still waits behind it.
 const CONTENTS: [&[u8]; 2] = [b"The first write in flight.\n", b"The second write in flight.\n"];
+
+/// The most ways to lag that are tried for one fault.
+const LAGS_LIMIT: usize = 4;
 
 /// The writes that a finding needs. To replay it, apply [`Self::writes`] at the time of the audit, advance to
 /// [`Self::fault_time`], and inject the faults.
@@ -32,7 +37,7 @@ pub struct WritesInFlight {
 }
 
 impl WritesInFlight {
-    /// The writes, in order.
+    /// The writes, in order. If the finding needs replicas that lag, commands that cut their links come first.
     #[must_use]
     pub fn writes(&self) -> &[Command] {
         &self.commands
@@ -75,7 +80,9 @@ struct Write {
     /// When a server acknowledged it, and which.
     ack: Option<(Time, ServerId)>,
     has_ended: bool,
-    /// The servers that should have it on disk, but don't yet.
+    /// The servers that should have it on disk.
+    holders: Vec<ServerId>,
+    /// Those that don't have it yet.
     missing_on: Vec<ServerId>,
     /// When the last of them had it.
     stored_at: Option<Time>,
@@ -89,10 +96,22 @@ impl Write {
     }
 }
 
+/// Writes during which replicas lag.
+#[derive(Clone, Debug)]
+pub(super) struct LaggingWrites {
+    cuts: Vec<Command>,
+    file: String,
+    /// The server that takes the writes, if no leader does.
+    via: Option<ServerId>,
+    /// The lag ends in the fault at this time at the latest. A longer one would be a fault of its own.
+    until: Time,
+}
+
 /// The writes, run without any fault.
 #[derive(Clone, Debug)]
 pub(super) struct Rehearsal {
     world: World,
+    cuts: Vec<Command>,
     writes: Vec<Write>,
     until: Time,
     settling: Option<Settling>,
@@ -101,19 +120,27 @@ pub(super) struct Rehearsal {
 impl Rehearsal {
     /// Starts two writes to one file of each group, or to a new file if there is neither file nor service.
     pub(super) fn new(world: &World, subjects: &Subjects) -> Self {
+        Self::begin(world, Vec::new(), &files_to_write(world, subjects), None)
+    }
+
+    pub(super) fn lagging(world: &World, LaggingWrites { cuts, file, via, until }: LaggingWrites) -> Self {
+        Self { until, ..Self::begin(world, cuts, &[file], via) }
+    }
+
+    fn begin(world: &World, mut cuts: Vec<Command>, files: &[String], via: Option<ServerId>) -> Self {
         let mut world = world.clone();
         let (mut writes, mut until) = (Vec::new(), world.now());
+        cuts.retain(|cut| world.apply(cut.clone()).is_ok());
         if let Some(asker) = probe_clients(&world, &[]).first() {
             until = until + client_timeout(asker.settings(&world)).min(client_timeout_limit(&world));
-            for file in files_to_write(&world, subjects) {
+            for file in files {
                 for content in CONTENTS.map(Content::new) {
                     let request = FileRequest::Write { file: file.clone(), content, placement: Placement::EveryServer };
-                    let command = Command::ByClient { client: asker.client, via: None, request };
-                    writes.extend(start(&mut world, command, &file));
+                    writes.extend(start(&mut world, Command::ByClient { client: asker.client, via, request }, file));
                 }
             }
         }
-        Self { world, writes, until, settling: None }
+        Self { world, cuts, writes, until, settling: None }
     }
 
     /// Does one small unit of work. Returns the schedule once the rehearsal is over.
@@ -125,7 +152,7 @@ impl Rehearsal {
             if self.writes.iter().all(|write| write.has_ended) || self.world.next_at().is_none_or(|at| at > self.until)
             {
                 if !self.writes.iter().any(|write| write.ack.is_some_and(|(at, _)| write.is_exposed(at))) {
-                    return Some(Schedule::default());
+                    return Some(Schedule { writes: std::mem::take(&mut self.writes), ..Schedule::default() });
                 }
                 self.settling = Some(Settling::new(&self.world));
                 break;
@@ -160,7 +187,8 @@ impl Rehearsal {
     }
 
     fn schedule(&mut self) -> Schedule {
-        Schedule { writes: std::mem::take(&mut self.writes), lost_anyway: losses(&self.world).into_keys().collect() }
+        let (cuts, writes) = (std::mem::take(&mut self.cuts), std::mem::take(&mut self.writes));
+        Schedule { cuts, writes, lost_anyway: losses(&self.world).into_keys().collect() }
     }
 }
 
@@ -183,7 +211,7 @@ fn start(world: &mut World, command: Command, name: &str) -> Option<Write> {
     let operation = world.apply(command.clone()).ok()??;
     let group = world.group_named(name)?;
     // A new file has no row in the ledger yet.
-    let missing_on = match world.files().find(|file| world.file_name(*file) == name) {
+    let holders: Vec<ServerId> = match world.files().find(|file| world.file_name(*file) == name) {
         Some(file) => world.ledger_row(file).copies.iter().map(|(server, _)| *server).collect(),
         None => world.answering(group, true),
     };
@@ -194,14 +222,16 @@ fn start(world: &mut World, command: Command, name: &str) -> Option<Write> {
         survives_crashes: world.promises(group).keeps != Keeps::Nothing,
         ack: None,
         has_ended: false,
-        missing_on,
+        missing_on: holders.clone(),
+        holders,
         stored_at: None,
     })
 }
 
-/// The result of the rehearsal. It is empty if every write is on all its disks before it is acknowledged.
+/// The result of a rehearsal.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Schedule {
+    cuts: Vec<Command>,
     writes: Vec<Write>,
     /// The files that lose a write even without a fault.
     lost_anyway: Vec<String>,
@@ -225,8 +255,27 @@ impl Strike {
 }
 
 impl Schedule {
-    pub(super) fn commands(&self) -> impl Iterator<Item = Command> + '_ {
-        self.writes.iter().map(|write| write.command.clone())
+    /// The same writes with lagging replicas, for the first file whose writes one of these servers can acknowledge.
+    pub(super) fn lags(&self, world: &World, hit: &[ServerId], idle: &Harms) -> Vec<LaggingWrites> {
+        let is_open = |write: &&Write| !idle.contains_key(&Harmed::new(Harm::LosesData, None, &write.file));
+        let of_write = |write: &Write| {
+            let (at, acknowledger) = write.ack?;
+            let has_leader =
+                world.group_named(&write.file).is_none_or(|group| world.description(group).roles().is_some());
+            let is_sender =
+                |server: &ServerId| if has_leader { *server == acknowledger } else { write.holders.contains(server) };
+            let server = hit.iter().copied().find(is_sender)?;
+            let replicas: Vec<ServerId> =
+                write.holders.iter().copied().filter(|holder| !hit.contains(holder)).collect();
+            let lagging = |spared| LaggingWrites {
+                cuts: lag::commands(server, &replicas, spared),
+                file: write.file.clone(),
+                via: (!has_leader).then_some(server),
+                until: at + at.since(world.now()),
+            };
+            Some(lag::variants(&replicas).take(LAGS_LIMIT).map(lagging).collect())
+        };
+        self.writes.iter().filter(is_open).find_map(of_write).unwrap_or_default()
     }
 
     /// The faults strike at the last ack by a server that they hit, or else at the last ack of all. `idle` has their
@@ -260,6 +309,7 @@ impl Schedule {
     }
 
     pub(super) fn replay(&self, strike: &Strike) -> WritesInFlight {
-        WritesInFlight { commands: self.commands().collect(), awaited: strike.awaited, acked_at: strike.at }
+        let commands = self.cuts.iter().chain(self.writes.iter().map(|write| &write.command)).cloned().collect();
+        WritesInFlight { commands, awaited: self.cuts.len() + strike.awaited, acked_at: strike.at }
     }
 }

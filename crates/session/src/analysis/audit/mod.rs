@@ -6,7 +6,7 @@
 //! and call the services on behalf of all clients. Each client with a cut link tries separately. The faults of a pair
 //! happen at the same time unless [`AuditSettings::second_after`] says otherwise.
 //!
-//! A second trial of each case injects the faults just as a write is acknowledged, and looks only at that write's fate.
+//! Further trials of each case inject the faults just as a write is acknowledged, and look only at that write's fate.
 
 pub(super) mod asker;
 pub(super) mod examination;
@@ -17,6 +17,7 @@ mod list;
 pub(super) mod probe;
 mod reason;
 pub(super) mod report;
+mod strikes;
 mod trial;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,11 +33,13 @@ pub use self::fault::Fault;
 use self::fault::Topology;
 use self::harmed::{Harmed, Harms, by_reason};
 pub use self::in_flight::WritesInFlight;
-use self::in_flight::{Rehearsal, Schedule, Strike};
-use self::probe::{Subjects, settling_limit, settling_time};
+use self::in_flight::{Rehearsal, Schedule};
+use self::probe::Subjects;
 use self::report::sentence;
 pub use self::report::{AuditFindings, Finding, Harm, HarmDone};
+use self::strikes::Strikes;
 use self::trial::{InitialState, Trial, TrialStatus};
+use super::experiment::settling::{settling_limit, settling_time};
 use crate::session::Session;
 use crate::session::patience::{client_timeout, client_timeout_limit};
 
@@ -81,7 +84,7 @@ enum Work {
     Idle(Trial),
     /// The second part of the baseline.
     Rehearsal(Harms, Rehearsal),
-    InFlight(Harms, Strike, Trial),
+    InFlight(Strikes),
 }
 
 /// An audit in progress. Each [`Audit::step`] tries one case, and [`Audit::go_on`] part of one. It can be dropped or
@@ -104,7 +107,7 @@ pub struct Audit {
     is_idle_only: bool,
     schedule: Schedule,
     /// The cases that harm a write in flight.
-    in_flight: Vec<(Case, Strike, Harms)>,
+    in_flight: Vec<(Case, WritesInFlight, Harms)>,
     notes: Vec<String>,
     names: Names,
 }
@@ -202,16 +205,14 @@ impl Audit {
                 self.schedule = schedule;
                 Some(std::mem::take(harms))
             }
-            Work::InFlight(harms, strike, trial) => {
-                let found = match trial.step(&self.initial, second_after) {
-                    TrialStatus::Open => return Some(work),
-                    TrialStatus::Inapplicable => Harms::new(),
-                    TrialStatus::Harmed(found) => strike.harms(&found),
-                };
-                if let Some(case) = self.waiting.last().filter(|_| !found.is_empty()) {
-                    self.in_flight.push((*case, strike.clone(), found));
+            Work::InFlight(strikes) => {
+                if !strikes.step(&self.world, &self.initial, second_after) {
+                    return Some(work);
                 }
-                Some(std::mem::take(harms))
+                if let Some((case, (writes, harms))) = self.waiting.last().zip(strikes.found.take()) {
+                    self.in_flight.push((*case, writes, harms));
+                }
+                Some(std::mem::take(&mut strikes.idle))
             }
         };
         self.take(harms);
@@ -228,13 +229,11 @@ impl Audit {
         }
         let case = *self.waiting.last()?;
         let faults = self.faults_of(case);
-        let strike = self.schedule.strike(&faults, &self.initial.topology, idle)?;
         // A single fault is tried even then, to learn whether it is survived.
         if faults.len() > 1 && self.is_covered_in_flight(case, Harm::LosesData) {
             return None;
         }
-        let trial = Trial::with_writes(&self.world, faults, self.schedule.commands(), strike.at);
-        Some(Work::InFlight(idle.clone(), strike, trial))
+        Some(Work::InFlight(Strikes::new(&self.world, &self.initial, &self.schedule, faults, idle.clone())))
     }
 
     /// Records the harms of the current case, which are none if it could not be tried.
@@ -293,8 +292,8 @@ impl Audit {
     /// The writes to replay with one of this audit's findings, if it needs writes in flight.
     #[must_use]
     pub fn writes_in_flight(&self, finding: &Finding) -> Option<WritesInFlight> {
-        let (_, strike, _) = self.in_flight.iter().find(|(case, ..)| self.faults_of(*case) == finding.faults)?;
-        finding.needs_writes_in_flight().then(|| self.schedule.replay(strike))
+        let (_, writes, _) = self.in_flight.iter().find(|(case, ..)| self.faults_of(*case) == finding.faults)?;
+        finding.needs_writes_in_flight().then(|| writes.clone())
     }
 
     fn harms_done(&self, harms: &Harms) -> Vec<HarmDone> {

@@ -1,30 +1,10 @@
-//! Lets a world settle, before a client probes it with an [`Examination`](super::examination::Examination).
-//!
-//! *Why* lets its reruns settle in the same way.
+//! What an [`Examination`](super::examination::Examination) probes in a settled world, and what it finds.
 
 use std::collections::BTreeMap;
 
 use replicarium_engine::check::Verdict;
-use replicarium_engine::notation::WAIT_LIMIT;
-use replicarium_engine::replication::{ControlPolicy, Detector};
-use replicarium_engine::sim::{FileId, Span, Time};
+use replicarium_engine::sim::FileId;
 use replicarium_engine::world::World;
-
-/// The time for elections beyond the policy's timeouts: the coordinator's own election, the promises, and a few
-/// messages. Like the other durations here, it is scaled for clusters slower than the default.
-const ELECTIONS: Span = Span::from_millis(1_000);
-/// The maximum settling time, because an audit has many cases. A world with longer timeouts is checked before it has
-/// settled.
-const SETTLING_LIMIT: Span = Span::from_millis(60_000);
-/// The length and maximum number of extensions while a server is still catching up.
-const EXTENSION: Span = Span::from_millis(200);
-const EXTENSIONS: usize = 20;
-/// The number of further extensions that cover the coordinator's longest wait for a replica.
-const FAILOVER_EXTENSIONS: usize = 50;
-/// The maximum number of scrubs per server while settling. It bounds the work if heartbeats are far rarer.
-const SCRUBS_LIMIT: u64 = 60_000;
-/// The number of world steps between chances to yield.
-pub(super) const STEPS_PER_SLICE: usize = 100;
 
 /// A file that is examined.
 #[derive(Clone, Debug)]
@@ -64,80 +44,6 @@ impl Subjects {
         files.truncate(limit);
         let services = world.settings().services.iter().map(|service| service.name.clone()).collect();
         Self { files, left_out, services }
-    }
-}
-
-/// The time that a world needs to react to a fault: to detect it, elect a leader or give up, drop unresponsive
-/// replicas, and start repairs.
-pub(crate) fn settling_time(world: &World) -> Span {
-    let elections = world.settings().timing().stretch(ELECTIONS);
-    let repair_after = world.settings().policy.control.repair_after;
-    let repair = if world.has_ring_files() { repair_after + elections } else { Span::ZERO };
-    failover_time(world) + elections + repair
-}
-
-/// The timeouts that may expire before a failed leader is replaced.
-pub(crate) fn failover_time(world: &World) -> Span {
-    let ControlPolicy { heartbeat_every, detector, read_lease, .. } = world.settings().policy.control;
-    let suspicion = match detector {
-        Detector::TimeOut { after } => after,
-        Detector::PhiAccrual { deviation_min, pause_accepted, .. } => {
-            pause_accepted + times(deviation_min.max(heartbeat_every), 10)
-        }
-    };
-    suspicion + times(heartbeat_every, 2) + read_lease.unwrap_or(Span::ZERO) + world.settings().patience()
-}
-
-/// The maximum settling time for this world.
-pub(crate) fn settling_limit(world: &World) -> Span {
-    let limit = world.settings().timing().stretch(SETTLING_LIMIT);
-    let scrub_every = world.settings().policy.control.scrub_every;
-    scrub_every.map_or(limit, |every| limit.min(times(every, SCRUBS_LIMIT))).min(WAIT_LIMIT).max(SETTLING_LIMIT)
-}
-
-fn times(span: Span, factor: u64) -> Span {
-    Span::from_micros(span.as_micros().saturating_mul(factor))
-}
-
-/// Runs a world for its settling time, capped at [`settling_limit`], and a little longer if a failover or repair is
-/// still in progress.
-#[derive(Clone, Debug)]
-pub(crate) struct Settling {
-    until: Time,
-    /// The remaining extensions.
-    extensions: usize,
-    failover_extensions: usize,
-}
-
-impl Settling {
-    pub(crate) fn new(world: &World) -> Self {
-        let (needed, limit) = (settling_time(world), settling_limit(world));
-        let (extensions, failover_extensions) = if needed > limit { (0, 0) } else { (EXTENSIONS, FAILOVER_EXTENSIONS) };
-        Self { until: world.now() + needed.min(limit), extensions, failover_extensions }
-    }
-
-    /// Does one small unit of work, and returns whether the world has settled.
-    pub(crate) fn step(&mut self, world: &mut World) -> bool {
-        for _ in 0..STEPS_PER_SLICE {
-            if world.next_at().is_none_or(|at| at > self.until) {
-                world.advance(self.until);
-                break;
-            }
-            world.step();
-        }
-        world.drop_events();
-        if world.now() < self.until || world.next_at().is_some_and(|at| at <= self.until) {
-            return false;
-        }
-        if self.failover_extensions > 0 && world.is_failover_deferred() {
-            self.failover_extensions -= 1;
-        } else if self.extensions > 0 && world.is_repairing() {
-            self.extensions -= 1;
-        } else {
-            return true;
-        }
-        self.until = world.now() + world.settings().timing().stretch(EXTENSION);
-        false
     }
 }
 

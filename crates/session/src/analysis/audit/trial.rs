@@ -12,8 +12,10 @@ use super::asker::{ProbeClient, probe_clients};
 use super::examination::Examination;
 use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms, stopped};
-use super::probe::{self, STEPS_PER_SLICE, Settling, Subjects};
+use super::probe::{self, Subjects};
 use super::report::{self, Harm};
+use crate::analysis::experiment::recovery::Restoration;
+use crate::analysis::experiment::settling::{STEPS_PER_SLICE, Settling};
 
 /// The initial state that all cases share.
 #[derive(Clone, Debug)]
@@ -39,6 +41,8 @@ enum Stage {
     /// The index of the next fault to inject.
     Faults(usize),
     Settling(Settling),
+    /// A backup is restored, to see whether these lost files come back.
+    Restoring(Box<Restoration>, Vec<String>, Harms),
     /// The remaining clients, the first one's examination in its own copy of the world, and the harms so far.
     Probing(VecDeque<ProbeClient>, Option<Box<(World, Examination)>>, Harms),
 }
@@ -97,13 +101,27 @@ impl Trial {
             }
             Stage::Settling(settling) => {
                 if settling.step(&mut self.world) {
-                    let hit: Vec<ClientId> = self.faults.iter().flat_map(|fault| fault.clients()).collect();
-                    let mut harms = losses(&self.world, &self.faults, initial);
+                    let (mut harms, destroyed) = losses(&self.world, &self.faults, initial);
                     if self.has_writes {
                         harms.extend(stranded(&self.world, &self.faults, &initial.topology));
                         return TrialStatus::Harmed(harms);
                     }
-                    self.stage = Stage::Probing(probe_clients(&self.world, &hit).into(), None, harms);
+                    self.stage = match destroyed.first().and_then(|_| Restoration::new(&self.world)) {
+                        Some(restoration) => Stage::Restoring(Box::new(restoration), destroyed, harms),
+                        None => self.probing(harms),
+                    };
+                }
+            }
+            Stage::Restoring(restoration, files, harms) => {
+                if restoration.step() {
+                    for file in files.iter() {
+                        let reason = harms.get_mut(&Harmed::new(Harm::LosesData, None, file));
+                        if let Some((reason, outcome)) = reason.zip(restoration.outcome(file)) {
+                            *reason = format!("{reason} ({outcome})");
+                        }
+                    }
+                    let harms = std::mem::take(harms);
+                    self.stage = self.probing(harms);
                 }
             }
             Stage::Probing(probe_clients, current, harms) => {
@@ -124,16 +142,24 @@ impl Trial {
         }
         TrialStatus::Open
     }
+
+    fn probing(&self, harms: Harms) -> Stage {
+        let hit: Vec<ClientId> = self.faults.iter().flat_map(|fault| fault.clients()).collect();
+        Stage::Probing(probe_clients(&self.world, &hit).into(), None, harms)
+    }
 }
 
-/// The lost files, each with the reason.
-fn losses(world: &World, faults: &[Fault], initial: &InitialState) -> Harms {
+/// The lost files, each with the reason, and those among them whose fresh copies the faults destroyed. The others have
+/// the ledger's reason, which speaks of backups itself.
+fn losses(world: &World, faults: &[Fault], initial: &InitialState) -> (Harms, Vec<String>) {
+    let mut destroyed = Vec::new();
     let hit: BTreeSet<ServerId> = faults.iter().flat_map(|fault| fault.servers(&initial.topology)).collect();
     let losses = probe::losses(world).into_iter().map(|(file, reason)| {
         let own = initial.rows.iter().find(|row| row.name == file).and_then(|row| reason_of_loss(row, &hit));
+        destroyed.extend(own.as_ref().map(|_| file.clone()));
         (Harmed::new(Harm::LosesData, None, &file), own.unwrap_or_else(|| report::as_clause(&reason)))
     });
-    losses.collect()
+    (losses.collect(), destroyed)
 }
 
 /// The files whose last acknowledged write is only on servers that the faults have stopped.

@@ -23,6 +23,8 @@ pub(super) struct Timeline {
     /// The intervals without a primary: start, group and end.
     pub vacancies: Vec<(Span, GroupId, Option<Span>)>,
     primaries: BTreeMap<GroupId, ServerId>,
+    /// The groups whose primary has stepped down, but may resume.
+    suspended: BTreeSet<GroupId>,
     /// The files whose loss has been recorded.
     lost: BTreeSet<String>,
     /// The number of the session's events that have been read.
@@ -148,7 +150,8 @@ impl Timeline {
                 self.vacate(at, *group);
             }
             EventKind::ServerResumed { server } => {
-                let is_leader = |group: &GroupId| self.primaries.get(group) == Some(server);
+                let is_leader =
+                    |group: &GroupId| self.primaries.get(group) == Some(server) && !self.suspended.contains(group);
                 let groups: Vec<GroupId> = self.primaries.keys().filter(|group| is_leader(group)).copied().collect();
                 for group in groups {
                     self.fill(at, group);
@@ -156,7 +159,21 @@ impl Timeline {
             }
             EventKind::BecamePrimary { server, group, .. } => {
                 self.primaries.insert(*group, *server);
+                self.suspended.remove(group);
                 self.fill(at, *group);
+            }
+            EventKind::Protocol { server, group, fact } if self.primaries.get(group) == Some(server) => {
+                match fact.serves_clients() {
+                    Some(true) => {
+                        self.suspended.remove(group);
+                        self.fill(at, *group);
+                    }
+                    Some(false) => {
+                        self.suspended.insert(*group);
+                        self.vacate(at, *group);
+                    }
+                    None => {}
+                }
             }
             _ => {}
         }

@@ -40,13 +40,16 @@ pub(super) struct RunOutcome {
     pub repair_bytes: u64,
     /// The number of further disk losses that it can survive.
     pub losses_survived: Option<usize>,
+    pub deleted: usize,
+    /// The number of restores that have finished; none if no restore has started.
+    pub restores: Option<usize>,
 }
 
 impl RunOutcome {
     pub fn of(world: &Contender, timeline: &Timeline) -> Self {
         let session: &Session = world.session();
         let Ledger { rows } = session.ledger();
-        let clock = world.clock();
+        let (clock, recoveries) = (world.clock(), session.world.recoveries());
         let lost = rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged).count();
         let kept = rows.iter().filter(|row| row.acknowledged.is_some() && row.verdict != Verdict::Deleted);
         let (mut fresh, mut files) = ((0, 0), Vec::new());
@@ -66,6 +69,8 @@ impl RunOutcome {
             protocols: protocols(session),
             repair_bytes: session.world.repair_bytes(),
             losses_survived: session.world.losses_survived(),
+            deleted: rows.iter().filter(|row| row.verdict == Verdict::Deleted).count(),
+            restores: (!recoveries.is_empty()).then(|| recoveries.iter().filter(|one| one.finished.is_some()).count()),
         }
     }
 }

@@ -60,6 +60,11 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     if has_files || rows.any(|world| world.metrics.writes.started > 0) {
         rows.add("lost", "Acknowledged files lost", Favours::Less, |world| count(world.lost));
     }
+    // The ledger has nothing against a deletion, but whoever restores a backup wants it undone.
+    if rows.any(|world| world.restores.is_some()) {
+        rows.add("restoresFinished", "Restores finished", Favours::More, |world| count(world.restores.unwrap_or(0)));
+        rows.add("deleted", "Files still deleted", Favours::Less, |world| count(world.deleted));
+    }
     if rows.any(|world| world.metrics.reads.started > 0) {
         rows.add("staleReads", "Stale reads", Favours::Less, |world| Measure::Count(world.metrics.stale_reads));
         rows.add("corruptReads", "Corrupt reads", Favours::Less, |world| Measure::Count(world.metrics.corrupt_reads));
@@ -181,7 +186,9 @@ pub(super) fn summary(rows: &[OutcomeRow]) -> String {
             sentences.push(format!("B loses {}, and A loses {}.", plural(*b, "acknowledged file"), files(*a)));
         }
     }
-    let differences: [(&str, Describe); 8] = [
+    let differences: [(&str, Describe); 10] = [
+        ("deleted", |row| counted(row, "deleted file")),
+        ("restoresFinished", |row| counted(row, "finished restore")),
         ("staleReads", |row| counted(row, "stale read")),
         ("corruptReads", |row| counted(row, "corrupt read")),
         ("writesOk", |row| answered(row, "writes are acknowledged")),

@@ -16,6 +16,7 @@ use super::shrink::Shrinker;
 use super::story::{self, CounterexampleStep};
 use super::trial::Failure;
 use crate::analysis::Step;
+use crate::analysis::experiment::recovery::Restoration;
 use crate::session::Session;
 
 /// A schedule that breaks the design.
@@ -52,7 +53,7 @@ impl Counterexample {
         let violation = session.violations().get(origin.session.violations().len());
         let violation = violation.filter(|_| failure.goal == SearchGoal::Invariant);
         let invariant = violation.map(|violation| violation.invariant);
-        let (why, explained) = match violation {
+        let (mut why, explained) = match violation {
             Some(violation) => {
                 let fact = session.named(violation.sentence.trim_end_matches('.').to_owned());
                 (
@@ -65,6 +66,10 @@ impl Counterexample {
             }
             None => explain(session, target, failure),
         };
+        if let Some(outcome) = (failure.goal == SearchGoal::LostWrite).then(|| restore(session, &target.name)).flatten()
+        {
+            why = format!("{why} Afterwards, {outcome}.");
+        }
         let sentence = headline(origin, target, failure.goal, invariant, trial.faults);
         let steps = story::steps(session, origin.first_event, target, &explained);
         let is_coordinated = steps.iter().any(|step| step.text.contains("coordinator"));
@@ -111,6 +116,12 @@ fn explain(session: &Session, target: &Target, failure: Failure) -> (String, Vec
     };
     explanation
         .map_or_else(|| (format!("This is a {}.", failure.goal.noun()), vec![]), |told| (told.summary, told.steps))
+}
+
+fn restore(session: &Session, file: &str) -> Option<String> {
+    let mut restoration = Restoration::new(&session.world)?;
+    while !restoration.step() {}
+    restoration.outcome(file)
 }
 
 fn headline(origin: &Origin, target: &Target, goal: SearchGoal, invariant: Option<Invariant>, faults: usize) -> String {

@@ -9,7 +9,6 @@ mod coverage;
 mod database;
 mod explorer;
 mod fault;
-mod moment;
 mod origin;
 mod remedy;
 mod role;

@@ -11,7 +11,7 @@ use replicarium_scenario::Scenario;
 use super::fault::repair_of;
 use super::role::Roles;
 use super::settings::{SearchError, SearchFault, SearchGoal, SearchSettings};
-use crate::analysis::audit::probe::{failover_time, settling_limit, settling_time};
+use crate::analysis::experiment::settling::{failover_time, settling_limit, settling_time};
 use crate::session::patience::client_timeout;
 use crate::session::{HistoryRecorder, Session};
 

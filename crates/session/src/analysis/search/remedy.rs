@@ -15,6 +15,7 @@ use super::origin::Origin;
 use super::schedule::{Decision, Ending, Schedule};
 use super::settings::{SearchGoal, SearchSettings};
 use super::shrink::Shrinker;
+use super::space::Counts;
 use super::trial::Trial;
 use crate::analysis::why::Candidates;
 use crate::analysis::{Progress, RemedyChange, Trouble};
@@ -193,7 +194,13 @@ impl RemedySearch {
         let origin = Origin::new(session, &self.settings, &[]).ok().filter(|origin| !origin.goals.is_empty())?;
         let healthy = Schedule { target: 0, decisions: vec![Decision::RepairAll], ending: Ending::Probe };
         let trial = Box::new(Trial::new(&origin, healthy, None));
-        let explorer = Explorer::new(origin, self.settings.schedules, self.settings.seed, (0, 1));
+        let mut explorer = Explorer::new(origin, self.settings.schedules, self.settings.seed, (0, 1));
+        // Schedules with one fault come first. They must not use up the budget if the failure took more.
+        let Counts { faultless, singles, .. } = explorer.space.before(u64::MAX);
+        if self.needed_faults > 1 {
+            let schedules = self.settings.schedules + faultless + singles;
+            explorer = Explorer::new(explorer.origin, schedules, self.settings.seed, (0, 1));
+        }
         Some(Stage::Repeating(Box::new(explorer), trial, false))
     }
 }

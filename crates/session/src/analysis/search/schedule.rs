@@ -5,8 +5,8 @@ use replicarium_engine::sim::Time;
 use replicarium_engine::world::Command;
 
 use super::fault::Fault;
-use super::moment::Moment;
 use super::role::Role;
+use crate::analysis::experiment::moment::Moment;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Decision {

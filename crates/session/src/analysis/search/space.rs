@@ -3,13 +3,13 @@
 use replicarium_engine::world::Direction;
 
 use super::fault::{ClientSide, Fault, Peer};
-use super::moment::Moment;
 use super::origin::{Origin, Target};
 use super::role::Role;
 use super::schedule::{Decision, Ending, Schedule, Wait};
 use super::settings::SearchFault;
 use super::trial::Trial;
 use super::walk;
+use crate::analysis::experiment::moment::Moment;
 
 /// The most moments of the two writes at which a fault is placed.
 const MOMENTS_LIMIT: u64 = 40;

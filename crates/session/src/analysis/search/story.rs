@@ -7,9 +7,9 @@ use replicarium_engine::text::turns_direction;
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::{STEP_TEXT_LIMIT_CHARACTERS, STEPS_LIMIT, exact_span, toml_string};
 
-use super::moment::Moment;
 use super::origin::Target;
 use crate::analysis::Step;
+use crate::analysis::experiment::moment::Moment;
 use crate::session::Session;
 use crate::session::events::{Place, Traits};
 

@@ -5,11 +5,11 @@ use replicarium_engine::sim::{Purpose, Stream, Streams};
 use replicarium_engine::world::Direction;
 
 use super::fault::{ClientSide, Fault, Peer};
-use super::moment::Moment;
 use super::origin::{Origin, Target};
 use super::role::Role;
 use super::schedule::{Decision, Ending, Schedule, Wait};
 use super::settings::SearchFault;
+use crate::analysis::experiment::moment::Moment;
 
 /// Separates the walks' streams from those of chaos.
 const STREAM_OWNER: u64 = u64::MAX;

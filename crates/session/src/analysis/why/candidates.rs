@@ -53,15 +53,13 @@ pub(super) fn helpful(
     since: EventId,
 ) -> Vec<Vec<RemedyChange>> {
     let (scenario, commands) = (session.scenario(), session.commands_since_entry());
-    if let Some(sets) =
-        trouble.is_loss().then(|| system::sets(scenario, session.events().incidents())).filter(|sets| !sets.is_empty())
-    {
-        return sets;
-    }
     let mut singles = RemedyChange::candidates(scenario, &weakest_since(session, file, since), copies);
     singles.retain(|change| change.can_help(trouble, session.events().incidents()));
     singles.retain(|change| change.has_effect(scenario, &commands, file));
-    by_cost(&singles)
+    match scenario.system() {
+        Some(configuration) => system::sets(scenario, &configuration, singles, trouble, session.events().incidents()),
+        None => by_cost(&singles),
+    }
 }
 
 pub(super) fn changed(scenario: &Scenario, changes: &[RemedyChange], file: &str) -> Scenario {
@@ -121,11 +119,11 @@ fn order_and_cost(changes: &[RemedyChange], scenario: &Scenario) -> String {
     let mut characters = orders.chars();
     let first = characters.next().map_or_else(String::new, |first| first.to_uppercase().collect());
     let order = format!("{first}{}.", characters.as_str());
-    match changes {
-        [RemedyChange::Setting(setting)] if setting.weakens() => {
-            format!("{order} This weakens a guarantee. About this setting: {}", setting.trade_off())
-        }
-        [RemedyChange::Setting(setting)] => format!("{order} About this setting: {}", setting.trade_off()),
-        _ => format!("{order} The cost is {}.", costs.join(", plus ")),
-    }
+    let about = match changes {
+        [RemedyChange::Setting(setting)] => setting.trade_off(),
+        [RemedyChange::System(safeguard)] if safeguard.is_alternative() => safeguard.about(),
+        _ => return format!("{order} The cost is {}.", costs.join(", plus ")),
+    };
+    let warning = if changes.iter().any(|change| change.weakens()) { " This weakens a guarantee." } else { "" };
+    format!("{order}{warning} About this setting: {about}")
 }

@@ -2,17 +2,24 @@
 //! settings.
 
 use replicarium_engine::client::{ClientSettings, ReadTarget};
-use replicarium_engine::replication::{ControlRemedy, Policy, PolicyChange, PolicyRemedy, Price};
-use replicarium_engine::sim::{ServerId, ZoneId};
-use replicarium_engine::world::{Command, Event, EventKind, FileRequest, Placement, ReadFrom, WorldSettings};
-use replicarium_scenario::{Scenario, TimedCommand};
+use replicarium_engine::notation::exact;
+use replicarium_engine::replication::{
+    Acks, ControlRemedy, OperationOptions, Policy, PolicyChange, PolicyRemedy, Price, Standbys,
+};
+use replicarium_engine::sim::{ServerId, Span, ZoneId};
+use replicarium_engine::world::{
+    BackupSettings, Command, Event, EventKind, FileRequest, Placement, ReadFrom, WorldSettings,
+};
+use replicarium_scenario::{Override, Scenario, TimedCommand};
 use replicarium_systems::Safeguard;
 
 use super::Trouble;
+use super::ack_level;
 use super::offers::SettingValue;
 
 /// The maximum number of pairs of changes to try.
 const PAIRS_LIMIT: usize = 150;
+const LOG_ARCHIVE: Span = Span::from_millis(100);
 
 /// One change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,6 +43,12 @@ pub enum RemedyChange {
     DefaultTimeouts,
     /// Change a setting of the real database that the scenario names.
     System(Safeguard),
+    /// Raise the ack levels of clients and operations to at least this one.
+    AckLevel(OperationOptions),
+    /// Count the acks of every replica, instead of those of the named standbys.
+    AnyStandby,
+    /// Ship the log to every backup, so that a restore loses less.
+    ArchiveLog,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -51,7 +64,14 @@ impl RemedyChange {
     pub(super) fn candidates(scenario: &Scenario, policy: &Policy, copies: FileCopies) -> Vec<Self> {
         let settings = &scenario.settings;
         let servers = settings.servers.len();
-        let rules = policy.remedies(servers, copies.promoted_by_hand).into_iter().map(Self::Rule);
+        let has_standbys = policy.control.standbys != Standbys::default();
+        // Named standbys need a number of acks.
+        let fits = |remedy: &PolicyRemedy| {
+            let mut changed = *policy;
+            remedy.apply(&mut changed);
+            !has_standbys || changed.promises().acks.by != Acks::All
+        };
+        let rules = policy.remedies(servers, copies.promoted_by_hand).into_iter().filter(fits).map(Self::Rule);
         let protocol = policy.description();
         let mut found: Vec<Self> = rules.chain(protocol.quorums().is_none().then_some(Self::ReadFromPrimary)).collect();
         if let Some(now) = copies.now.filter(|now| *now == 1 || protocol.shards_needed().is_none()) {
@@ -62,7 +82,8 @@ impl RemedyChange {
         if settings.coordinators < 3 && settings.needs_coordinator() {
             found.push(Self::ThreeCoordinators);
         }
-        found.push(Self::OneMoreServer);
+        found.extend([Self::OneMoreServer, Self::AckLevel(ack_level::of_protocol(policy)), Self::ArchiveLog]);
+        found.extend(has_standbys.then_some(Self::AnyStandby));
         found.extend(
             settings
                 .clients
@@ -84,6 +105,9 @@ impl RemedyChange {
         match self {
             Self::Rule(remedy) => (remedy.price(), 0),
             Self::ReadFromPrimary => (Price::Load, 0),
+            Self::AnyStandby => (Price::Trust, 0),
+            Self::AckLevel(_) => (Price::Waiting, 0),
+            Self::ArchiveLog => (Price::Disks, 0),
             Self::DefaultTimeouts | Self::System(_) => (Price::Waiting, 1),
             Self::Copies { copies } => (Price::Disks, copies),
             Self::OneMoreServer => (Price::Machines, 1),
@@ -100,26 +124,37 @@ impl RemedyChange {
         let happened = |is_it: fn(&EventKind) -> bool| incidents.iter().any(|event| is_it(&event.kind));
         match self {
             Self::ThreeCoordinators => happened(|kind| matches!(kind, EventKind::CoordinatorCrashed { .. })),
-            Self::DefaultTimeouts => trouble == Trouble::Failed,
+            Self::DefaultTimeouts | Self::AnyStandby => trouble == Trouble::Failed,
+            Self::ArchiveLog => trouble.is_loss() && happened(|kind| matches!(kind, EventKind::RestoreStarted { .. })),
             Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums | ControlRemedy::Scrub)) => {
                 happened(|kind| matches!(kind, EventKind::CopyRotted { .. }))
             }
             Self::Rule(PolicyRemedy::Control(ControlRemedy::ReadLease)) | Self::ReadFromPrimary => !trouble.is_loss(),
-            Self::Setting(setting) if setting.weakens() => matches!(trouble, Trouble::Unavailable | Trouble::Failed),
+            _ if self.weakens() => matches!(trouble, Trouble::Unavailable | Trouble::Failed),
             _ => true,
         }
     }
 
     /// Whether the protocol doesn't recommend it, so that it may help only by shifting the timing of one run.
-    pub(super) const fn is_speculative(self) -> bool {
-        matches!(self, Self::Setting(_))
+    pub(super) fn is_speculative(self) -> bool {
+        matches!(self, Self::Setting(_)) || matches!(self, Self::System(safeguard) if safeguard.is_alternative())
+    }
+
+    /// Whether the design then promises less.
+    pub(super) fn weakens(self) -> bool {
+        match self {
+            Self::Setting(setting) => setting.weakens(),
+            Self::System(safeguard) => safeguard.weakens(),
+            _ => false,
+        }
     }
 
     /// The name of the rule that it changes, if it changes one.
-    fn rule(self) -> Option<&'static str> {
+    pub(super) fn rule(self) -> Option<&'static str> {
         match self {
             Self::Rule(remedy) => Some(remedy.name()),
             Self::Setting(setting) => Some(setting.name()),
+            Self::AnyStandby => Some("standbys"),
             _ => None,
         }
     }
@@ -154,6 +189,13 @@ impl RemedyChange {
             Self::ThreeCoordinators => settings.coordinators = 3,
             // One may be valid only with another, so `system::changed` applies them together.
             Self::System(_) => {}
+            Self::AckLevel(least) => ack_level::raise_clients(&mut settings.policy, least),
+            Self::AnyStandby => settings.policy.control.standbys = Standbys::default(),
+            // A scenario reads its backups from its text.
+            Self::ArchiveLog => {
+                let overrides = log_archives(scenario);
+                scenario.overrides.extend(overrides);
+            }
             Self::DefaultTimeouts => settings.clients = settings.clients.iter().map(with_default_timeouts).collect(),
             Self::OneMoreServer => {
                 let used = |zone: &ZoneId| settings.servers.contains(zone);
@@ -168,14 +210,25 @@ impl RemedyChange {
         let is_changed = |timed: &TimedCommand| {
             self.translate(timed.command.clone(), file, scenario).as_ref() != Some(&timed.command)
         };
-        self != Self::ReadFromPrimary
-            || scenario.settings.clients.iter().any(|client| client.read_from != ReadTarget::Primary)
-            || scenario.plan.iter().chain(commands).any(is_changed)
+        let changes_settings = match self {
+            Self::ReadFromPrimary => {
+                scenario.settings.clients.iter().any(|client| client.read_from != ReadTarget::Primary)
+            }
+            Self::AckLevel(least) => {
+                scenario.settings.policy.clients.iter().any(|(_, own)| ack_level::raised(own, least) != own)
+            }
+            Self::ArchiveLog => !log_archives(scenario).is_empty(),
+            _ => true,
+        };
+        changes_settings || scenario.plan.iter().chain(commands).any(is_changed)
     }
 
     /// The equivalent command in the changed run; none if it should be dropped.
     pub(super) fn translate(self, command: Command, file: &str, scenario: &Scenario) -> Option<Command> {
         match (self, command) {
+            (Self::AckLevel(least), Command::WithOptions { client, via, request, options }) => {
+                Some(Command::WithOptions { client, via, request, options: ack_level::raised(options, least) })
+            }
             (_, Command::WithOptions { client, via, request, options }) => {
                 match self.translate(Command::ByClient { client, via, request }, file, scenario)? {
                     Command::ByClient { client, via, request } => {
@@ -209,7 +262,7 @@ impl RemedyChange {
                 Some(Command::Write { file: name, content, placement: placement_of(copies, &scenario.settings) })
             }
             // The changed rule holds for the whole run, so drop the operator's changes to it.
-            (Self::Rule(_) | Self::Setting(_), Command::SetPolicy { changes }) => {
+            (Self::Rule(_) | Self::Setting(_) | Self::AnyStandby, Command::SetPolicy { changes }) => {
                 let changes: Vec<PolicyChange> =
                     changes.into_iter().filter(|other| Some(other.name()) != self.rule()).collect();
                 (!changes.is_empty()).then_some(Command::SetPolicy { changes })
@@ -223,14 +276,17 @@ impl RemedyChange {
     pub fn cost(self) -> &'static str {
         match self {
             Self::Rule(remedy) => remedy.cost(),
-            Self::System(safeguard) => safeguard.cost(),
+            Self::System(safeguard) if !safeguard.is_alternative() => safeguard.cost(),
+            Self::AckLevel(_) => "slower operations, which fail while too few servers answer",
+            Self::AnyStandby => "no control over which replicas have a write",
+            Self::ArchiveLog => "storage for the log, and a slower restore",
             Self::ReadFromPrimary => "more load on the primary and higher latency for distant clients",
             Self::Copies { .. } => "more disk space and more acks for each write",
             Self::ThreeCoordinators => "two more machines for the coordinator",
             Self::OneMoreServer => "one more machine",
             Self::DefaultTimeouts => "a longer wait before a client learns of a failure",
-            Self::Setting(setting) if setting.weakens() => "a weaker guarantee",
-            Self::Setting(_) => "the setting's usual trade-off",
+            Self::Setting(_) | Self::System(_) if self.weakens() => "a weaker guarantee",
+            Self::Setting(_) | Self::System(_) => "the setting's usual trade-off",
         }
     }
 
@@ -246,8 +302,21 @@ impl RemedyChange {
             Self::OneMoreServer => "add one server in a new zone".to_owned(),
             Self::Setting(setting) => setting.describe(),
             Self::DefaultTimeouts => "raise the clients' timeouts to their defaults".to_owned(),
+            Self::AckLevel(_) => "let no client or operation ask for a lower ack level than the protocol's".to_owned(),
+            Self::AnyStandby => "remove the list of standbys, so that the ack of any replica counts".to_owned(),
+            Self::ArchiveLog => format!("ship the log to the backups every {}", exact(LOG_ARCHIVE)),
         }
     }
+}
+
+/// The overrides for the backups that get the log rarely or never.
+pub(super) fn log_archives(scenario: &Scenario) -> Vec<Override> {
+    let is_behind =
+        |backup: &BackupSettings| backup.delay.is_none() && backup.log_archive.is_none_or(|every| every > LOG_ARCHIVE);
+    let behind = (1..).zip(scenario.backups()).filter(|(_, backup): &(usize, _)| is_behind(backup));
+    behind
+        .map(|(number, _)| Override { key: format!("backups[{number}].log_archive"), value: exact(LOG_ARCHIVE) })
+        .collect()
 }
 
 /// A comment in a configuration line becomes a parenthesis.

@@ -129,11 +129,13 @@ impl Goal {
             Symptom::Unavailable => true,
             Symptom::NoLeader => !has_no_leader(&session.world, row.file),
             Symptom::Copy(_, health) => row.copies.iter().all(|(_, found)| found != health),
-            Symptom::Operation(ending) if ending.trouble == Trouble::Failed => {
-                let last = last_ending(session, row.file).map(|last| Symptom::of_operation(session, last));
-                last.is_some_and(|last| last.is_err())
+            Symptom::Operation(ending) if ending.trouble != Trouble::Failed => {
+                troubles.all(|trouble| trouble == Trouble::Failed)
             }
-            Symptom::Operation(_) => troubles.all(|trouble| trouble == Trouble::Failed),
+            Symptom::Operation(_) | Symptom::Overdue => {
+                let last = last_ending(session, row.file).map(|last| Symptom::of_operation(session, last));
+                last.is_some_and(|last| last.is_err()) && session.world.overdue(row.file).is_none()
+            }
             Symptom::Anomaly => !has_anomaly(session, &self.file),
         }
     }

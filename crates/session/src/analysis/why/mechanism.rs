@@ -30,6 +30,7 @@ pub(super) fn explain(session: &Session, name: &str, symptom: &Symptom, attribut
         }
         Symptom::Operation(ending) if ending.trouble == Trouble::Failed => explain_failure(&mut steps, session, ending),
         Symptom::Operation(ending) => copies::explain_read(&mut steps, session, ending),
+        Symptom::Overdue => file().and_then(|file| explain_wait(&mut steps, session, file)),
         Symptom::Anomaly => anomaly::explain(&mut steps, session, name),
     };
     // If the events don't explain it, fall back to the ledger's reason.
@@ -84,13 +85,27 @@ fn explain_failure(steps: &mut Steps<'_>, session: &Session, ending: &Ending) ->
         earlier.seek(end.at);
         earlier.failure(*operation).cloned()
     });
+    let outcome =
+        if matches!(end.kind, EventKind::OperationUnknown { .. }) { " was not acknowledged" } else { " failed" };
+    Some(say![request(session, *kind, file), outcome, why.map(|why| say![" because ", why]), "."])
+}
+
+fn explain_wait(steps: &mut Steps<'_>, session: &Session, file: FileId) -> Option<Statement> {
+    let (operation, why) = session.world.overdue(file)?;
+    let events = || session.events().about(Subject::Operation(operation));
+    let started = events().next()?;
+    let EventKind::OperationStarted { kind, .. } = started.kind else { return None };
+    steps.list(started.id);
+    steps.list_all(events().find(|event| matches!(event.kind, EventKind::UpdateLogged { .. })).map(|event| event.id));
+    Some(say![request(session, kind, file), " still has no answer, because so far ", why, "."])
+}
+
+fn request(session: &Session, kind: OperationKind, file: FileId) -> Statement {
     let request = match kind {
         OperationKind::Write => "The write of ",
         OperationKind::Read => "The read of ",
         OperationKind::Delete => "The deletion of ",
         OperationKind::Call => "The call to ",
     };
-    let outcome =
-        if matches!(end.kind, EventKind::OperationUnknown { .. }) { " was not acknowledged" } else { " failed" };
-    Some(say![request, Statement::quote(session.file_name(file)), outcome, why.map(|why| say![" because ", why]), "."])
+    say![request, Statement::quote(session.file_name(file))]
 }

@@ -4,6 +4,7 @@
 //! events and the servers' own accounts show. The `causes` are a minimal set of faults that produces the symptom in a
 //! rerun, and the `remedies` are changes of settings that prevent it, also when the failure is varied.
 
+mod ack_level;
 mod anomaly;
 mod attribution;
 mod builder;
@@ -117,7 +118,7 @@ pub enum WhyError {
     #[error("there is no {0} in this run")]
     NoSuchOperation(OperationId),
     /// Nothing is wrong.
-    #[error("nothing is wrong with {}; no copy is stale or corrupt, its last operation succeeded, and no read was out of order", shortened(.0))]
+    #[error("nothing is wrong with {}; no copy is stale or corrupt, its last finished operation succeeded, and no read was out of order", shortened(.0))]
     NothingWrong(String),
 }
 

@@ -267,7 +267,9 @@ impl Remedies {
             self.waiting.pop();
             // A change that the protocol recommends removes the cause, while any other may only narrow the window for
             // it.
-            self.waiting.retain(|changes| !changes.iter().any(|change| change.is_speculative()));
+            if !candidate.changes.iter().any(|change| change.is_speculative()) {
+                self.waiting.retain(|changes| !changes.iter().any(|change| change.is_speculative()));
+            }
             *(if remedy.withholds { &mut self.withholding } else { &mut self.remedy }) = Some(remedy.clone());
             return;
         };

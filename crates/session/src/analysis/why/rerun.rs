@@ -8,7 +8,7 @@ use replicarium_engine::world::Event;
 use replicarium_scenario::TimedCommand;
 
 use super::symptom::Symptom;
-use crate::analysis::audit::probe::Settling;
+use crate::analysis::experiment::settling::Settling;
 use crate::session::Session;
 use crate::session::stride::Stride;
 

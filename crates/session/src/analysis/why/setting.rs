@@ -6,7 +6,7 @@ use replicarium_engine::sim::ZoneId;
 use replicarium_engine::world::{Command, Placement, ReadFrom};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
-use super::change::{RemedyChange, placement_of, with_default_timeouts};
+use super::change::{RemedyChange, log_archives, placement_of, with_default_timeouts};
 
 /// The overrides that turn a scenario's text into exactly the scenario that was tried. Empty if there are none, for
 /// example because a planned command was dropped.
@@ -54,6 +54,9 @@ impl RemedyChange {
                 Vec::from_iter(value.map(|value| set(format!("protocol.{table}{}", setting.name()), value.setting())))
             }
             Self::System(safeguard) => super::system::overrides(safeguard).collect(),
+            Self::AckLevel(least) => super::ack_level::overrides(scenario, least),
+            Self::AnyStandby => vec![set("policy.standbys", "all")],
+            Self::ArchiveLog => log_archives(scenario),
             Self::ReadFromPrimary => reads_from_primary(scenario),
             Self::DefaultTimeouts => default_timeouts(scenario),
             Self::Copies { copies } => copies_of(scenario, file, placement_of(copies, &scenario.settings)),

@@ -21,6 +21,8 @@ pub(super) enum Symptom {
     Copy(ServerId, CopyHealth),
     /// An operation failed, or a read was stale or corrupt.
     Operation(Box<Ending>),
+    /// An operation has waited for long, and has not ended.
+    Overdue,
     Anomaly,
 }
 
@@ -55,6 +57,7 @@ impl Symptom {
             _ => last_ending(session, row.file)
                 .and_then(|operation| Self::of_operation(session, operation).ok())
                 .or_else(|| has_no_leader(&session.world, row.file).then_some(Self::NoLeader))
+                .or_else(|| session.world.overdue(row.file).map(|_| Self::Overdue))
                 .or_else(|| copy(CopyHealth::Corrupt))
                 .or_else(|| copy(CopyHealth::Stale))
                 .or_else(|| has_anomaly(session, name).then_some(Self::Anomaly)),
@@ -85,6 +88,7 @@ impl Symptom {
             Self::Copy(_, CopyHealth::Corrupt) => Trouble::Corrupt,
             Self::Copy(..) => Trouble::Stale,
             Self::Operation(ending) => ending.trouble,
+            Self::Overdue => Trouble::Failed,
             Self::Anomaly => Trouble::Inconsistent,
         }
     }
@@ -97,6 +101,7 @@ impl Symptom {
             (Self::Operation(_), Trouble::Stale) => "stale read",
             (_, Trouble::Stale) => "stale copy",
             (_, Trouble::Corrupt) => "corruption",
+            (Self::Overdue, _) => "wait",
             (_, Trouble::Failed) => "failure",
             (_, Trouble::Inconsistent) => "anomaly",
         }
@@ -110,6 +115,7 @@ impl Symptom {
             Self::Unavailable => row().is_some_and(|row| row.verdict == Verdict::Unavailable),
             Self::NoLeader => row().is_some_and(|row| has_no_leader(&rerun.world, row.file)),
             Self::Copy(server, health) => row().is_some_and(|row| row.copies.contains(&(*server, *health))),
+            Self::Overdue => row().is_some_and(|row| rerun.world.overdue(row.file).is_some()),
             Self::Anomaly => has_anomaly(rerun, name),
             Self::Operation(ending) => {
                 let Some(operation) = starts_at(rerun, ending.started.at).nth(ending.rank) else { return Some(false) };

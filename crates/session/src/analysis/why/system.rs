@@ -2,16 +2,53 @@
 
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::{Override, Scenario};
-use replicarium_systems::Safeguard;
+use replicarium_systems::{Configuration, Safeguard};
 
-use super::change::RemedyChange;
+use super::Trouble;
+use super::change::{RemedyChange, by_cost};
 
 /// The most safeguards in one remedy.
 const SAFEGUARDS_LIMIT: usize = 4;
 
-/// The sets of safeguards that alter the cluster, each after its subsets. Empty if the scenario names no system.
-pub(super) fn sets(scenario: &Scenario, incidents: &[Event]) -> Vec<Vec<RemedyChange>> {
-    let Some(configuration) = scenario.system() else { return Vec::new() };
+/// The sets of changes to try: the system's safeguards, its other settings, and those of the `usual` changes that its
+/// user can make.
+pub(super) fn sets(
+    scenario: &Scenario,
+    configuration: &Configuration,
+    mut usual: Vec<RemedyChange>,
+    trouble: Trouble,
+    incidents: &[Event],
+) -> Vec<Vec<RemedyChange>> {
+    let alternatives = configuration.alternatives().into_iter();
+    // More copies help only with the settings that make writes wait for them, which the safeguards combine.
+    let alternatives = alternatives.filter(|one| !(one.adds_copies() && trouble.is_loss())).map(RemedyChange::System);
+    let (weaker, others): (Vec<_>, Vec<_>) =
+        alternatives.filter(|change| change.can_help(trouble, incidents)).partition(|change| change.weakens());
+    let mut own = safeguards(scenario, configuration, incidents);
+    own.extend(others.into_iter().chain(weaker).map(|change| vec![change]));
+    let mut seen = vec![scenario.settings.clone()];
+    own.retain(|set| {
+        let new = changed(scenario, set).map(|changed| changed.settings).filter(|settings| !seen.contains(settings));
+        new.map(|settings| seen.push(settings)).is_some()
+    });
+    let named = scenario.named_settings();
+    usual.retain(|change| match change {
+        RemedyChange::Copies { .. } | RemedyChange::OneMoreServer => false,
+        // Another program provides it, as Patroni does for PostgreSQL.
+        &RemedyChange::AutomaticFailover if !trouble.is_loss() => true,
+        _ => change.rule().is_none_or(|rule| named.iter().any(|(key, _)| is_rule(key, rule))),
+    });
+    own.extend(by_cost(&usual));
+    own
+}
+
+/// Whether a scenario's key sets a rule of the simulator, or a part of it.
+fn is_rule(key: &str, rule: &str) -> bool {
+    !key.starts_with("system.") && key.split('.').any(|part| part == rule)
+}
+
+/// The sets of safeguards, each after its subsets.
+fn safeguards(scenario: &Scenario, configuration: &Configuration, incidents: &[Event]) -> Vec<Vec<RemedyChange>> {
     let (mut copies, rules): (Vec<_>, Vec<_>) =
         configuration.safeguards().into_iter().partition(|one| one.adds_copies());
     let loses_disk = |event: &Event| {
@@ -34,11 +71,6 @@ pub(super) fn sets(scenario: &Scenario, incidents: &[Event]) -> Vec<Vec<RemedyCh
     sets.retain(|set| {
         let has = |one: &Safeguard| set.contains(&RemedyChange::System(*one));
         !copies.iter().any(has) || rules.iter().filter(|one| one.makes_synchronous()).all(has)
-    });
-    let mut seen = vec![scenario.settings.clone()];
-    sets.retain(|set| {
-        let new = changed(scenario, set).map(|changed| changed.settings).filter(|settings| !seen.contains(settings));
-        new.map(|settings| seen.push(settings)).is_some()
     });
     sets
 }

@@ -136,7 +136,8 @@ impl Trace {
             EventKind::MessageReceived { to: NodeId::Server(server), .. }
                 if self.is_brought_by(event)
                     && !is_paused(events.before(event.id), *server)
-                    && !is_rejected(events, event) =>
+                    && !is_rejected(events, event)
+                    && !self.is_split(events.before(event.id)) =>
             {
                 self.gain(*server, Medium::Memory);
             }
@@ -218,6 +219,14 @@ impl Trace {
     /// A member of a quorum has a write only once it is on disk, and its coordinator need not have it at all.
     fn counts_memory(&self) -> bool {
         self.protocol.quorums().is_none()
+    }
+
+    /// Whether a configuration was forced. Servers then ignore the other cluster in silence, so only disks count.
+    fn is_split(&self, events: EventList<'_>) -> bool {
+        events
+            .incidents()
+            .iter()
+            .any(|event| matches!(event.kind, EventKind::ConfigurationForced { group, .. } if group == self.group))
     }
 
     fn has_rotted(&self, events: EventList<'_>, server: ServerId) -> bool {

@@ -1,13 +1,13 @@
 //! One incremental run with changed settings, and what happens to the file afterwards.
 
 use replicarium_engine::check::Verdict;
-use replicarium_engine::sim::{CoordinatorId, DiskCondition};
-use replicarium_engine::world::{Command, World};
+use replicarium_engine::world::World;
 
 use super::Trouble;
 use super::evidence::Goal;
 use super::symptom::row_of;
-use crate::analysis::audit::probe::Settling;
+use crate::analysis::experiment::recovery::heal;
+use crate::analysis::experiment::settling::Settling;
 use crate::session::{Opening, Session};
 
 /// A run that has reached the moment of the search.
@@ -97,20 +97,5 @@ impl Prospect {
         heal(&mut self.world);
         (self.settling, self.is_healed) = (Settling::new(&self.world), true);
         None
-    }
-}
-
-/// Restores every link, and starts every server and coordinator. A lost disk comes back empty.
-fn heal(world: &mut World) {
-    let of_server = |server| {
-        let condition = DiskCondition::default();
-        [Command::Resume { server }, Command::Restart { server }, Command::SetDisk { server, condition }]
-    };
-    let nodes =
-        (1..=world.settings().coordinators).map(|number| Command::RestartCoordinator { node: CoordinatorId(number) });
-    let commands: Vec<Command> = world.servers().flat_map(of_server).chain(nodes).chain([Command::HealAll]).collect();
-    for command in commands {
-        // The world refuses to repair what is not broken.
-        let _ = world.apply(command);
     }
 }

@@ -5,6 +5,7 @@ use replicarium_engine::sim::{ServerId, Span};
 use super::super::fault::ClientSide;
 use super::deployment::{Deployment, HOLD_LIMIT};
 use super::failure::DatabaseFailure;
+use crate::analysis::experiment::lag;
 
 /// How soon a supervisor restarts a process, and how soon an operator acts.
 const QUICK_RESTART: Span = Span::from_millis(200);
@@ -86,9 +87,7 @@ pub(super) fn schedules(deployment: &Deployment, failure: DatabaseFailure, momen
         before.push(isolation);
         before.extend(load(deployment.hold()));
     } else if !failure.needs_backup() {
-        let replicas = &deployment.replicas;
-        let spared = replicas.iter().copied().filter(|_| replicas.len() > 1).map(Some);
-        let lags = replicas.first().map(|_| None).into_iter().chain(spared);
+        let lags = lag::variants(&deployment.replicas);
         onsets.extend(lags.map(|spared| vec![Lag(spared), WriteUnderTest, AwaitResponse, EndLag]));
         onsets.extend((1..=moments).map(|count| [vec![WriteUnderTest], vec![AwaitMoment; count]].concat()));
     }

@@ -7,10 +7,11 @@ use replicarium_engine::sim::{Content, FileId, NodeId, OperationId, ServerId, Sp
 use replicarium_engine::world::{Command, Direction, EventKind, FileRequest, MAIN_GROUP};
 
 use super::super::fault::{ClientSide, partition};
-use super::super::moment::Moment;
 use super::deployment::{Deployment, HOLD_LIMIT};
 use super::impact::{DataLoss, WriteOutage};
 use super::schedules::{Action, LONGEST_WARM_UP, Schedule};
+use crate::analysis::experiment::lag;
+use crate::analysis::experiment::moment::Moment;
 use crate::session::Session;
 
 const STEPS_PER_SLICE: usize = 500;
@@ -125,9 +126,7 @@ impl Trial {
         let (world, server) = (&self.session.world, deployment.primary);
         let (replicas, last) = (deployment.replicas.iter().copied(), deployment.replicas.last().copied());
         match action {
-            Action::Lag(spared) => (replicas.filter(|replica| Some(*replica) != spared))
-                .map(|replica| Command::CutOneWay { from: server.into(), to: replica.into() })
-                .collect(),
+            Action::Lag(spared) => lag::commands(server, &deployment.replicas, spared),
             Action::EndLag | Action::Heal => vec![Command::HealAll],
             Action::CrashProcess => vec![Command::CrashProcess { server }],
             Action::Destroy(server) => vec![Command::Kill { server }],

@@ -4,7 +4,7 @@ use replicarium_engine::sim::{GroupId, NodeId, ServerId};
 use replicarium_engine::world::{EventKind, MessageKind};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Moment {
+pub(crate) enum Moment {
     /// A server has an update, but not yet on disk.
     Update,
     Sync,
@@ -20,7 +20,7 @@ pub(super) enum Moment {
 
 impl Moment {
     /// The moment that an event marks for a group, and the server at which it happens.
-    pub(super) fn of(kind: &EventKind, group: GroupId) -> Option<(Self, Option<ServerId>)> {
+    pub(crate) fn of(kind: &EventKind, group: GroupId) -> Option<(Self, Option<ServerId>)> {
         use EventKind as E;
         let server_of = |node| if let NodeId::Server(server) = node { Some(server) } else { None };
         let (moment, server, of) = match *kind {
@@ -57,7 +57,7 @@ impl Moment {
     }
 
     /// Whether it comes only after a timeout has expired.
-    pub(super) fn follows_timeout(self) -> bool {
+    pub(crate) fn follows_timeout(self) -> bool {
         matches!(self, Self::Suspicion | Self::Election | Self::Vote | Self::NewLeader | Self::Membership)
     }
 }

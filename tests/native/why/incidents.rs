@@ -1,0 +1,178 @@
+//! Public incidents in real databases, whose outcomes were right but whose explanations were once false or useless.
+
+use std::sync::Arc;
+
+use replicarium::check::Verdict;
+use replicarium::session::{Comparison, Contender, Judgement, Measure, Override, Scenario, Session, Trouble};
+use replicarium::sim::Span;
+
+use super::texts::{FILE, remedy_by_settings};
+
+/// `plan` has entries such as `2 s: kill = 'S1'`, separated by semicolons. The last one is the end of the run.
+fn opened(design: &str, plan: &str, overrides: &[&str]) -> Session {
+    let (plan, until) = plan.rsplit_once("; ").expect("a plan and an end");
+    let entry = |entry: &str| {
+        let (time, command) = entry.split_once(": ").expect("a time and a command");
+        let command = command.replace("WRITE", "write = { file = 'a', text = 'two' }");
+        format!("[[at]]\ntime = '{time}'\n{command}\n")
+    };
+    let plan: String = plan.split("; ").map(entry).collect();
+    let text = format!("version = 2\nuntil = '{until}'\n{design}\n{FILE}{plan}");
+    let overrides: Vec<Override> = overrides.iter().filter_map(|line| Override::from_line(line)).collect();
+    let scenario =
+        Arc::new(Scenario::parse_with("t.toml", &text, &overrides).unwrap_or_else(|error| panic!("{error}")));
+    Session::new(&scenario, scenario.seed)
+}
+
+fn played(design: &str, plan: &str) -> Session {
+    let mut session = opened(design, plan, &[]);
+    session.advance(session.start() + session.scenario().until);
+    session
+}
+
+fn compared(design: &str, plan: &str, change: &str) -> Comparison {
+    let [a, b] = [&[][..], &[change]].map(|overrides| Contender::new("run", opened(design, plan, overrides)));
+    let until = a.session().scenario().until;
+    let mut comparison = Comparison::new(a, b, until);
+    while comparison.step().is_some() {}
+    comparison
+}
+
+#[test]
+fn the_summary_names_what_held_the_operation_up() {
+    for (design, plan, words) in [
+        ("system.name = 'postgresql'", "2 s: kill = 'pg1'; 10 s", "failover is manual and no operator has promoted"),
+        (
+            "protocol = { acks = 2, when_short = { time_out = '500 ms' } }",
+            "0.5 s: crash = 'S3'; 1 s: WRITE; 3 s",
+            "S1 needed 2 acks and got only 1, waiting for S3",
+        ),
+        (
+            "system.name = 'patroni'",
+            "1 s: crash = 'coordinator'; 40 s: WRITE; 90 s",
+            "because the primary pg1 has stepped down, and the coordinator is down",
+        ),
+    ] {
+        let summary = played(design, plan).why("a").expect("something is wrong").summary;
+        assert!(summary.contains(words), "{summary}");
+    }
+}
+
+#[test]
+fn a_write_that_is_stuck_is_a_trouble_with_a_cause_and_a_remedy() {
+    let design = "system = { name = 'postgresql', synchronous_standby_names = 'ANY 2 (*)' }";
+    let session = played(design, "1 s: crash = 'pg3'; 2 s: WRITE; 20 s");
+    let found = session.why("a").expect("the write waits");
+    let summary =
+        "The write of a still has no answer, because so far pg1 needed 2 acks and got only 1, waiting for pg3.";
+    assert_eq!((found.trouble, found.summary.as_str()), (Trouble::Failed, summary));
+    assert_eq!(super::causes(&session, &found), ["pg3 crashed. Its disk is intact."]);
+    assert!(remedy_by_settings(&session, "a").evidence.with.acknowledged == 2);
+    let early = played(design, "1 s: crash = 'pg3'; 2 s: WRITE; 2.1 s").why("a").expect_err("it has just begun");
+    assert!(early.to_string().contains("its last finished operation succeeded"), "{early}");
+}
+
+#[test]
+fn the_remedy_is_a_setting_that_the_user_has() {
+    let isolated = "0.5 s: partition = ['S1']; 0.5 s: heal = ['S1', 'client 1']";
+    let (of_client, of_write) = (
+        format!("{isolated}; 0.55 s: WRITE; 2 s: heal_all = true; 4 s"),
+        format!("{isolated}; 0.55 s: write = {{ file = 'a', text = 'two', acks = 'none' }}; 2 s: heal_all = true; 4 s"),
+    );
+    let standby_is_down = "1 s: crash = 'S2'; 2 s: WRITE; 40 s";
+    for (design, plan, settings) in [
+        (
+            "system = { name = 'postgresql', synchronous_standby_names = 'FIRST 1 (east)' }",
+            standby_is_down,
+            "system.synchronous_standby_names=ANY 1 (*)",
+        ),
+        (
+            "protocol.acks = 1\npolicy.standbys = { any = ['S2'] }",
+            "1 s: crash = 'S2'; 2 s: WRITE; 5 s",
+            "policy.standbys=all",
+        ),
+        (
+            "system = { name = 'kafka', replication.factor = 2 }",
+            "1 s: crash_process = 'S2'; 15 s: WRITE; 20 s: crash_process = 'S1'; 20 s: restart = 'S2'; 50 s",
+            "system.default.replication.factor=3",
+        ),
+        ("protocol.acks = 1\nclients = [{ acks = 'none' }]", &of_client, "clients[1].acks=1"),
+        ("protocol.acks = 1", &of_write, "at[3].write.acks=1"),
+        (
+            "system = { name = 'cassandra', gc_grace_seconds = 5, write_consistency = 'QUORUM', read_consistency = 'QUORUM' }",
+            "1 s: crash_process = 'S3'; 2 s: delete = 'a'; 20 s: restart = 'S3'; 25 s: read = { file = 'a', via = 'S3' }; 40 s",
+            "system.gc_grace_seconds=3600",
+        ),
+        (
+            "backups = [{ name = 'vault' }]",
+            "1 s: WRITE; 2 s: wipe = ['S1', 'S2', 'S3']; 3 s: restore = {}; 8 s",
+            "backups[1].log_archive=100 ms",
+        ),
+    ] {
+        let remedy = remedy_by_settings(&played(design, plan), "a");
+        let lines: Vec<String> = remedy.settings.iter().map(ToString::to_string).collect();
+        assert!(lines.iter().any(|line| line == settings) && !remedy.sentence.contains("simulator"), "{remedy:#?}");
+    }
+}
+
+#[test]
+fn the_ledger_says_what_became_of_the_write() {
+    for (design, plan, verdict, reason) in [
+        (
+            "system.name = 'etcd'",
+            "1 s: crash_process = 'S3'; 2 s: WRITE; 3 s: crash = ['S1', 'S2']; 4 s: restart = 'S3'; \
+             6 s: force_configuration = 'S3'; 30 s",
+            Verdict::LostAcknowledged,
+            "The leader etcd3 does not have v2. It is only in the old cluster, on etcd1 and etcd2.",
+        ),
+        (
+            "protocol.acks = 'none'\nbackups = [{ name = 'vault', log_archive = '50 ms' }]",
+            "0.5 s: cut = ['S1', 'S2']; 0.5 s: cut = ['S1', 'S3']; 0.55 s: delete = 'a'; 0.8 s: kill = 'S1'; 4 s",
+            Verdict::LostAcknowledged,
+            "Its deletion was acknowledged and then undone. S2 has v1.",
+        ),
+        (
+            "protocol = { name = 'quorum', tombstone_lifetime = '1500 ms' }",
+            "100 ms: crash = 'S3'; 100 ms: cut_one_way = ['S1', 'client 1']; \
+             200 ms: delete = { file = 'a', via = 'S1' }; 1200 ms: heal_all = true; 5 s",
+            Verdict::Deleted,
+            "It was deleted, but the deletion was not acknowledged.",
+        ),
+    ] {
+        let row = played(design, plan).ledger().rows.remove(0);
+        assert_eq!((row.verdict, row.reason.as_str()), (verdict, reason));
+    }
+}
+
+#[test]
+fn the_crash_of_a_process_is_not_told_as_a_power_cut() {
+    let design = "system = { name = 'postgresql', synchronous_commit = 'off' }";
+    let session = played(design, "1 s: WRITE; 1.1 s: crash_process = 'pg1'; 2 s: restart = 'pg1'; 5 s");
+    let steps: Vec<String> =
+        session.why("a").expect("it is lost").steps.into_iter().map(|step| step.sentence).collect();
+    assert!(
+        steps.iter().any(|step| step == "pg1 lost what its process had in memory. Its disk is intact."),
+        "{steps:#?}"
+    );
+    assert!(steps.iter().all(|step| !step.contains("crashed")), "{steps:#?}");
+}
+
+#[test]
+fn compare_counts_a_primary_that_stepped_down_as_none() {
+    let plan = "1 s: crash = 'coordinator'; 60 s: restart = 'coordinator'; 200 s";
+    let rows = compared("system.name = 'patroni'", plan, "disk.sync_time = 3 ms").outcome_at_end();
+    let row = rows.iter().find(|row| row.key == "withoutPrimary").expect("there is a primary");
+    // It steps down 20 to 30 s after its last contact, and resumes within two rounds of the restart.
+    let expected = Span::from_millis(28_000)..Span::from_millis(70_000);
+    assert!(matches!(row.a, Measure::Span(span) if expected.contains(&span)), "{row:?}");
+}
+
+#[test]
+fn compare_notices_a_restore_that_was_refused() {
+    let plan = "1.5 s: delete = 'a'; 4.5 s: restore = { backup = 'vault', to = '1 s' }; 7 s";
+    let comparison = compared("backups = [{ name = 'vault', every = '1 s' }]", plan, "backups[1].keep = 1");
+    assert!(comparison.summary().ends_with("A has 0 deleted files, and B has 1."), "{}", comparison.summary());
+    for key in ["restoresFinished", "deleted"] {
+        assert!(comparison.outcome_at_end().iter().any(|row| row.key == key && row.judgement == Judgement::Worse));
+    }
+}
