@@ -9,6 +9,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod ack_levels;
+mod agreement;
 mod backups;
 mod claims;
 #[path = "../support/depth.rs"]

@@ -86,7 +86,13 @@ pub fn check_findings(session: &Session, report: &AuditFindings) -> Result<(), F
             let leader = after.group_status(moment.group()).and_then(|status| status.leader);
             let is_kept = moment.is_on_disks() && leader.is_none_or(|leader| moment.has_exactly(leader));
             let is_gone = !moment.may_be_whole() && after.ledger_row(row.file).verdict != Verdict::Deleted;
-            if (is_reported && is_kept) || (!is_reported && is_gone) {
+            // What a crash loses is not reported again for a kill.
+            let is_covered = report.findings.iter().any(|finding| {
+                finding.faults == [Fault::Crash { server }]
+                    && names(&finding.harms, &row.name)
+                    && !finding.needs_writes_in_flight()
+            });
+            if (is_reported && is_kept) || (!is_reported && !is_covered && is_gone) {
                 return failure(
                     CHECK,
                     format!("at {} the audit is wrong about {} without {server}: {finding:?}", session.now(), row.name),

@@ -1,4 +1,5 @@
-//! What the ledger, the diagnoses, *why*, the audit and compare say about random runs of all five protocols.
+//! What the ledger, the diagnoses, *why*, the audit and compare say about random runs of all five protocols, and of real
+//! databases.
 //!
 //! Each claim is checked without the code that made it: by reading the disks or the events ([`truth`]), or by an
 //! experiment on a copy of the world ([`experiments`]).
@@ -6,6 +7,7 @@
 mod analyses;
 mod experiments;
 mod falsified;
+mod systems;
 mod truth;
 mod why;
 
@@ -40,10 +42,10 @@ impl Draw for Claims {
 }
 
 macro_rules! families {
-    ($($name:ident: $protocol:expr,)+) => {
-        pub const ALL: [Claims; 5] = [$(Claims(Scripted {
+    ($($name:ident: $draft:expr,)+) => {
+        pub const ALL: [Claims; 6] = [$(Claims(Scripted {
             name: concat!("claims::", stringify!($name)),
-            draft: |seed, _, stream| { let protocol: fn(&mut Stream) -> String = $protocol; draft(seed, &protocol(stream), stream) },
+            draft: |seed, _, stream| { let draft: fn(u64, &mut Stream) -> Draft = $draft; draft(seed, stream) },
             judge,
         })),+];
         $(
@@ -57,19 +59,23 @@ macro_rules! families {
 }
 
 families! {
-    primary_replica: |stream| {
+    primary_replica: |seed, stream| {
         let acks = pick(stream, &["\"none\"", "1", "\"all\""]);
         let when = pick(stream, &["on disk", "on disk", "in memory"]);
-        format!("servers = 3\n[protocol]\nacks = {acks}\nack_when = \"{when}\"\nmin_in_sync = {}", pick(stream, &[1, 2]))
+        let in_sync = pick(stream, &[1, 2]);
+        draft(seed, &format!("servers = 3\n[protocol]\nacks = {acks}\nack_when = \"{when}\"\nmin_in_sync = {in_sync}"), stream)
     },
-    chain: |stream| format!("servers = 3\n[protocol]\nname = \"chain\"\napportioned_reads = {}", pick(stream, &[false, true])),
-    raft: |stream| {
+    chain: |seed, stream| {
+        let apportioned = pick(stream, &[false, true]);
+        draft(seed, &format!("servers = 3\n[protocol]\nname = \"chain\"\napportioned_reads = {apportioned}"), stream)
+    },
+    raft: |seed, stream| {
         let (servers, no_op) = (pick(stream, &[3, 3, 5]), pick(stream, &[true, true, false]));
-        format!("servers = {servers}\n[protocol]\nname = \"raft\"\nno_op_on_election = {no_op}")
+        draft(seed, &format!("servers = {servers}\n[protocol]\nname = \"raft\"\nno_op_on_election = {no_op}"), stream)
     },
-    quorum: |stream| {
+    quorum: |seed, stream| {
         let (write, read) = pick(stream, &[(2, 2), (2, 2), (1, 1), (3, 1), (1, 3)]);
-        format!(
+        let cluster = format!(
             "servers = {}\n[protocol]\nname = \"quorum\"\nwrite_quorum = {write}\nread_quorum = {read}\nsloppy = {}\n\
              conflicts = \"{}\"\ntombstone_lifetime = \"{}\"\nanti_entropy_every = \"{}\"",
             pick(stream, &[3, 5]),
@@ -77,19 +83,27 @@ families! {
             pick(stream, &["version vectors", "last writer wins"]),
             pick(stream, &["never", "300 ms"]),
             pick(stream, &["never", "500 ms"]),
-        )
+        );
+        draft(seed, &cluster, stream)
     },
-    erasure: |stream| {
+    erasure: |seed, stream| {
         let (servers, data, parity) = pick(stream, &[(3, 2, 1), (4, 2, 2), (5, 2, 2), (5, 3, 2)]);
-        format!("servers = {servers}\n[protocol]\nname = \"erasure\"\ndata_shards = {data}\nparity_shards = {parity}")
+        let shards = format!("data_shards = {data}\nparity_shards = {parity}");
+        draft(seed, &format!("servers = {servers}\n[protocol]\nname = \"erasure\"\n{shards}"), stream)
     },
+    real_systems: systems::draft,
 }
 
 #[test]
 fn seeds_that_once_found_a_false_claim() {
-    let [_, chain, raft, quorum, erasure] = ALL;
-    let seeds =
-        [(chain, &[320, 358, 370][..]), (raft, &[21, 67, 2_482_777_003]), (quorum, &[394]), (erasure, &[48, 59, 389])];
+    let [_, chain, raft, quorum, erasure, real_systems] = ALL;
+    let seeds = [
+        (chain, &[320, 358, 370][..]),
+        (raft, &[21, 67, 2_482_777_003]),
+        (quorum, &[394]),
+        (erasure, &[48, 59, 389]),
+        (real_systems, &[24, 88]),
+    ];
     for (family, seeds) in seeds {
         for seed in seeds {
             passed(&family.draw(*seed));
@@ -98,18 +112,20 @@ fn seeds_that_once_found_a_false_claim() {
 }
 
 fn draft(seed: u64, cluster: &str, stream: &mut Stream) -> Draft {
-    let files = FILES.map(|name| format!("[[files]]\nname = \"{name}\"\ntext = \"first\"\n")).concat();
     let failover = if cluster.contains("name =") && !cluster.contains("chain") {
         "automatic"
     } else {
         pick(stream, &["automatic", "automatic", "manual"])
     };
+    let policy = format!("checksums = {}\nfailover = \"{failover}\"", pick(stream, &[true, true, false]));
+    draft_of(seed, &format!("[cluster]\n{cluster}\n[policy]\n{policy}\n[[clients]]\n[[clients]]\n"), stream)
+}
+
+/// Files, requests and faults for a design with two clients and at least three servers.
+fn draft_of(seed: u64, design: &str, stream: &mut Stream) -> Draft {
+    let files = FILES.map(|name| format!("[[files]]\nname = \"{name}\"\ntext = \"first\"\n")).concat();
     // The planned command is refused, which shifts the numbers of all later events against those of a rerun.
-    let sections = format!(
-        "[cluster]\n{cluster}\n[policy]\nchecksums = {}\nfailover = \"{failover}\"\n[[clients]]\n[[clients]]\n{files}\
-         [[at]]\ntime = \"0 ms\"\nrestart = \"S1\"\n",
-        pick(stream, &[true, true, false]),
-    );
+    let sections = format!("{design}{files}[[at]]\ntime = \"0 ms\"\nrestart = \"S1\"\n");
     let (mut commands, mut at) = (Vec::new(), 0);
     while at < FAULTS_MS {
         let (client, file) = (ClientId(pick(stream, &[1, 2])), pick(stream, &FILES).to_owned());
@@ -201,7 +217,12 @@ fn diagnoses(session: &Session) -> Vec<(Moment<'_>, Statement)> {
 }
 
 fn world_at_end(session: &mut Session, operation: OperationId, at: Time) -> Option<World> {
-    session.seek(Some(at).filter(|at| *at > session.start())? - Span::from_micros(1));
+    session.seek(Some(at).filter(|at| *at > session.start())?);
+    // A restore refuses a write as soon as a command asks for it.
+    if session.events().about(Subject::Operation(operation)).next()?.at == at {
+        return Some(session.copy_of_world());
+    }
+    session.seek(at - Span::from_micros(1));
     let mut world = session.copy_of_world();
     while world.outcome_of(operation).is_none() {
         world.step();

@@ -1,7 +1,7 @@
 //! Checks a claim against the disks, the links and the events.
 
 use replicarium::check::{Claim, CopyHealth, Obstacle, Oracle as _};
-use replicarium::replication::{Copy, Describe as _, EntryKind, Version, Wait};
+use replicarium::replication::{Copy, Describe as _, EntryKind, Failover, Version, Wait};
 use replicarium::session::{Session, Subject};
 use replicarium::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span};
 use replicarium::world::{Command, Event, EventKind, LogEntryView, MessageKind, Role, ServerStatus, World};
@@ -88,6 +88,26 @@ impl<'a> Moment<'a> {
             Claim::InLog(servers) => {
                 all(servers, &|server| self.on_disk(server).iter().any(Copy::is_corrupt) && self.has_in_log(server))
             }
+            Claim::Unsynced(servers) => {
+                // A server that is down has lost what it could lose.
+                let is_lost = |server| !self.after(Command::Crash { server }).has_exactly(server);
+                all(servers, &|server| has(server) && (is_lost(server) || !self.world.is_up(server)))
+            }
+            Claim::InOlderCluster(servers) => {
+                let forced = self.events().rev().find_map(|event| match event.kind {
+                    EventKind::ConfigurationForced { server, .. } => Some(server),
+                    _ => None,
+                });
+                all(servers, &|server| has(server) && forced.is_some_and(|forced| forced != server))
+            }
+            Claim::Restorable { backup, to, version } => {
+                let restore = Command::Restore { backup: Some(backup.clone()), to: *to };
+                self.was_acknowledged(*version) && self.world.clone().apply(restore).is_ok()
+            }
+            Claim::NotRestorable => self.world.backups().iter().all(|backup| {
+                let restore = Command::Restore { backup: Some(backup.settings.name.clone()), to: None };
+                backup.files.iter().all(|(file, ..)| *file != self.file) || self.world.clone().apply(restore).is_err()
+            }),
             Claim::Gone => !self.is_on_disks() && !self.world.servers().any(|server| self.has_in_log(server)),
             Claim::SurvivesOneLoss => {
                 self.world.servers().all(|server| self.after(Command::Kill { server }).may_be_whole())
@@ -176,6 +196,17 @@ impl<'a> Moment<'a> {
                 world.view().servers.iter().any(|server| {
                     Some(server.id) == status.as_ref().and_then(|status| status.leader) && !server.suspected
                 })
+            }
+            Claim::SteppedDown(leader) => {
+                let serves = |event: Event| match event.kind {
+                    EventKind::Protocol { server, fact, .. } if server == *leader => fact.serves_clients(),
+                    _ => None,
+                };
+                world.is_up(*leader) && self.events().rev().find_map(serves) == Some(false)
+            }
+            Claim::FailoverIsManual => {
+                let leader = status.as_ref().and_then(|status| status.leader);
+                world.policy().failover == Failover::Manual && leader.is_some_and(|leader| !world.is_up(leader))
             }
             Claim::WaitsForOperator => {
                 let is_decision = |event: &Event| {
@@ -275,11 +306,11 @@ impl<'a> Moment<'a> {
             }
             Claim::WasOnDisks { at, servers } => {
                 let then = self.at(*at, true);
-                then.world.servers().all(|server| if servers.contains(&server) { then.on_disk(server).iter().any(|copy| may_be_it(copy) || copy.is_corrupt()) } else { !then.on_disk(server).iter().any(is_it) })
+                then.world.servers().all(|server| if servers.contains(&server) { then.synced(server).iter().any(|copy| may_be_it(copy) || copy.is_corrupt()) } else { !then.synced(server).iter().any(is_it) })
             }
             Claim::WasInMemory { at, servers } => {
                 let then = self.at(*at, true);
-                servers.iter().all(|server| anywhere(&then, *server, &may_be_it)) && then.world.servers().all(|server| !then.on_disk(server).iter().any(is_it))
+                servers.iter().all(|server| anywhere(&then, *server, &may_be_it)) && then.world.servers().all(|server| !then.synced(server).iter().any(is_it))
             }
             Claim::Lacked { at, servers } => {
                 let then = self.at(*at, false);
@@ -369,6 +400,15 @@ impl<'a> Moment<'a> {
 
     fn on_disk(&self, server: ServerId) -> &[Copy] {
         self.world.held_on_disk(server, self.group(), self.file).all()
+    }
+
+    /// What a server's disk has after a power cut.
+    fn synced(&self, server: ServerId) -> Vec<Copy> {
+        if self.world.policy().defers_syncs() {
+            self.after(Command::Crash { server }).on_disk(server).to_vec()
+        } else {
+            self.on_disk(server).to_vec()
+        }
     }
 
     fn in_memory(&self, server: ServerId) -> Vec<Copy> {

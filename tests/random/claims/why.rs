@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use replicarium::check::{Claim, CopyHealth, LedgerRow, Oracle as _, Verdict};
 use replicarium::session::{CauseSearch, Explanation, Remedies, Scenario, Session, Subject, Trouble};
-use replicarium::sim::{EventId, OperationId, ServerId, Span};
-use replicarium::world::{Event, EventKind};
+use replicarium::sim::{EventId, OperationId, ServerId, Span, Time};
+use replicarium::world::{Command, Event, EventKind};
 
 use super::truth::Moment;
 use super::{CHECK, verify};
@@ -31,7 +31,8 @@ pub fn check(session: &Session, with_remedy: bool) -> Result<(), Failure> {
         if found.trouble != Trouble::Failed {
             verify(&moment_of(session, &row, &search), search.claims().iter(), &found.summary)?;
         }
-        check_causes(session, &row, &search).or_else(|problem| failure(CHECK, format!("{problem}: {found:#?}")))?;
+        check_causes(session, &row, &search)
+            .or_else(|problem| failure(CHECK, format!("at {} {problem}: {found:?}", session.now())))?;
         if with_remedy {
             check_remedy(session, &row, found.trouble).or_else(|problem| failure(CHECK, problem))?;
         }
@@ -67,15 +68,15 @@ fn rerun(session: &Session, scenario: &Arc<Scenario>, keeps: impl Fn(EventId) ->
     original.stop_saving_worlds();
     other.stop_saving_worlds();
     for timed in session.commands_since_entry() {
-        let since = timed.at.since(replicarium::sim::Time::ZERO);
+        let since = timed.at.since(Time::ZERO);
         original.advance(original.start() + since);
         other.advance(other.start() + since);
         let before = original.events().len();
         original.apply(timed.command.clone()).expect("it was accepted before");
         let event = original.events().skip(before).incidents().iter().find(|event| event.cause.is_none());
-        let is_reset =
-            matches!(timed.command, replicarium::world::Command::SkewClock { offset_us: 0, drift_ppm: 0, .. });
-        if !timed.command.is_fault() || is_reset || event.is_some_and(|event| keeps(event.id)) {
+        let is_reset = matches!(timed.command, Command::SkewClock { offset_us: 0, drift_ppm: 0, .. });
+        let is_intervention = matches!(timed.command, Command::Restore { .. } | Command::ForceConfiguration { .. });
+        if !(timed.command.is_fault() || is_intervention) || is_reset || event.is_some_and(|event| keeps(event.id)) {
             let _ = other.apply(timed.command);
         }
     }
@@ -86,7 +87,8 @@ fn rerun(session: &Session, scenario: &Arc<Scenario>, keeps: impl Fn(EventId) ->
 /// What to look for in another run.
 struct Wanted {
     trouble: Trouble,
-    operation: Option<OperationId>,
+    /// When the operation began. A restore takes numbers of operations too, so they differ between runs.
+    operation: Option<Time>,
     copy: Option<(ServerId, CopyHealth)>,
     is_unreadable: bool,
 }
@@ -101,11 +103,12 @@ impl Wanted {
             _ => None,
         });
         let last = session.events().about(Subject::File(row.file)).rev().find_map(|event| end_of(&event));
+        let started = |operation| Some(session.events().about(Subject::Operation(operation)).next()?.at);
         let is_about_operation =
             copy.is_none() && matches!(trouble, Trouble::Stale | Trouble::Corrupt | Trouble::Failed);
         Self {
             trouble,
-            operation: last.filter(|_| is_about_operation),
+            operation: last.filter(|_| is_about_operation).and_then(started),
             copy,
             is_unreadable: row.verdict == Verdict::Unavailable,
         }
@@ -114,7 +117,11 @@ impl Wanted {
     /// Whether the same trouble occurs in `run`; `None` if this test can't decide.
     fn is_in(&self, mut run: Session, row: &LedgerRow) -> Option<bool> {
         let now = run.ledger().rows.into_iter().find(|other| other.name == row.name)?;
-        if let Some(operation) = self.operation {
+        if let Some(at) = self.operation {
+            let operation = run.events().about(Subject::File(row.file)).find_map(|event| match event.kind {
+                EventKind::OperationStarted { operation, .. } if event.at == at => Some(operation),
+                _ => None,
+            })?;
             run.advance(run.now() + AFTERMATH);
             return Some(
                 match run.events().about(Subject::Operation(operation)).find(|event| end_of(event).is_some())?.kind {

@@ -1,0 +1,106 @@
+//! What one tool loses under a failure, no other calls survived.
+
+use std::sync::Arc;
+
+use replicarium::session::{
+    Audit, AuditFindings, AuditSettings, DatabaseFailure, DatabaseSearch, Fault, Harm, Scenario, SearchFault,
+    SearchGoal, SearchSettings, Session,
+};
+use replicarium::sim::{Purpose, Stream, Streams};
+use replicarium::systems::{Configuration, System};
+use replicarium::world::{Command, Role};
+
+use crate::depth;
+use crate::options::pick;
+
+fn stream(seed: u64) -> Stream {
+    Streams::new(seed).stream(Purpose::Exercise, (0, 0))
+}
+
+fn opened(design: &str) -> Session {
+    let text = format!("version = 2\n{design}\n[[files]]\nname = 'a'\ntext = 'one'\n");
+    let scenario = Arc::new(Scenario::parse("drawn.toml", &text).unwrap_or_else(|error| panic!("{error}\n{text}")));
+    Session::new(&scenario, scenario.seed)
+}
+
+fn audited(session: &Session) -> AuditFindings {
+    let mut audit = Audit::new(session, AuditSettings { pairs: false, ..AuditSettings::default() });
+    while audit.step().is_some() {}
+    audit.finish()
+}
+
+/// The defaults, or other usual values of the main settings. Backups stay off, since only `database` counts a restore.
+fn configuration(seed: u64) -> Configuration {
+    let systems = System::ALL.len() as u64;
+    let (system, stream) = (System::ALL[usize::try_from(seed % systems).expect("it is small")], &mut stream(seed));
+    loop {
+        let mut configuration = Configuration::new(system);
+        for setting in system.settings().iter().filter(|setting| setting.is_main && setting.name != "backups") {
+            if seed >= systems && stream.below(2) == 0 {
+                configuration.set(setting.name, pick(stream, setting.choices)).expect("it is a usual value");
+            }
+        }
+        if DatabaseSearch::new(&configuration).is_ok() {
+            return configuration;
+        }
+    }
+}
+
+#[test]
+fn the_audit_and_the_database_answer_agree_on_a_destroyed_machine() {
+    let mut losses = 0;
+    let seeds = depth::count(12, 120);
+    for configuration in (0..seeds).map(configuration) {
+        let mut search = DatabaseSearch::new(&configuration).expect("it was checked").with_remedies(false);
+        let row = |search: &DatabaseSearch| {
+            search.answer().rows.iter().find(|row| row.failure == DatabaseFailure::PrimaryDestroyed).cloned()
+        };
+        while row(&search).is_none() && !search.go_on(|| false).expect("it runs") {}
+        let Some(row) = row(&search) else { continue };
+        let session = opened(&configuration.to_toml());
+        let servers = session.view().servers;
+        let server = servers.iter().find(|server| server.role == Role::Primary).unwrap_or(&servers[0]).id;
+        let report = audited(&session);
+        // What a crash loses is not reported again for a kill.
+        let faults = [Fault::Kill { server }, Fault::Crash { server }];
+        let is_lost = report.single_points(Harm::LosesData).any(|found| faults.contains(&found.faults[0]));
+        assert!(!is_lost || !report.survived.contains(&faults[0]));
+        assert_eq!(is_lost, row.has_loss(), "{}\n{report:#?}", configuration.to_toml());
+        losses += u64::from(is_lost);
+    }
+    assert!((1..seeds).contains(&losses), "{losses}");
+}
+
+fn design(seed: u64) -> String {
+    let stream = &mut stream(seed);
+    let when = pick(stream, &["on disk", "in memory"]);
+    let protocol = match seed % 5 {
+        0 => format!("acks = '{}', ack_when = '{when}'", pick(stream, &["none", "none", "all"])),
+        1 => format!("name = 'quorum', write_quorum = {}", pick(stream, &[1, 1, 2])),
+        2 => format!("acks = 1, ack_when = '{when}'"),
+        3 => format!("name = '{}'", pick(stream, &["raft", "chain"])),
+        _ => "name = 'erasure', data_shards = 2, parity_shards = 1".to_owned(),
+    };
+    let zones = pick(stream, &["['A', 'B', 'C']", "['A', 'A', 'B']", "['A', 'A', 'A']"]);
+    format!("cluster.zones = {zones}\nprotocol = {{ {protocol} }}")
+}
+
+#[test]
+fn the_audit_calls_no_fault_survived_with_which_the_search_loses_a_write() {
+    let mut finds = 0;
+    for design in (0..depth::count(10, 100)).map(design) {
+        let session = opened(&design);
+        let survived = audited(&session).survived;
+        for kind in [SearchFault::DiskLoss, SearchFault::PowerCut] {
+            let mut settings = SearchSettings::default();
+            (settings.goals, settings.kinds) = (vec![SearchGoal::LostWrite], Some(vec![kind]));
+            (settings.faults, settings.schedules) = (1, 100);
+            let Some(found) = session.search(settings).expect("the settings fit").counterexample else { continue };
+            let commands: Vec<Command> = found.scenario.plan.iter().map(|timed| timed.command.clone()).collect();
+            let is_used = |fault: &&Fault| fault.commands_in(&session).iter().all(|command| commands.contains(command));
+            assert_eq!(survived.iter().find(is_used), None, "{design}\n{}", found.scenario.source);
+            finds += 1;
+        }
+    }
+    assert!(finds > 0);
+}
