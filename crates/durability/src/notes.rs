@@ -62,11 +62,11 @@ fn fast_repair(parameters: &Parameters) -> Option<String> {
     let survivable = failures.into_iter().filter(|(lost, _)| *lost < disks);
     let (lost, failure) = survivable.max_by(|one, other| one.0.total_cmp(&other.0))?;
     let (bytes, seconds) = (lost * parameters.disk_size, parameters.repair * YEAR);
-    // Each rebuilt byte takes `data` reads and one write.
-    let bandwidth = bytes * f64::from(parameters.data + 1) / (disks - lost) / seconds;
+    // Each rebuilt byte takes `data` reads and one write. A replacement disk needs only to be written once.
+    let bandwidth = (bytes * f64::from(parameters.data + 1) / (disks - lost)).min(parameters.disk_size) / seconds;
     (parameters.parity > 0 && parameters.repair_bandwidth.is_none() && bandwidth > SPARE_BANDWIDTH).then(|| {
         format!(
-            "After {failure}, the model has rebuilt {} within {}. That takes at least {}/s from each remaining disk, \
+            "After {failure}, the model has rebuilt {} within {}. That takes at least {}/s per disk, \
              which is optimistic for hard disks.",
             format::bytes(bytes),
             format::duration(seconds),

@@ -195,6 +195,12 @@ impl Parameters {
             return refuse(input, "disks times groups per disk is over the limit of 10 million; lower either");
         }
         if disks.max(shards / 100.0) * self.destruction_rate() > 20_000.0 {
+            if self.failure_rate > 1.0 {
+                return refuse(
+                    "failure_rate",
+                    "each disk fails too often a year to simulate; check the number and its unit",
+                );
+            }
             return refuse("disks", "a year has too many failures to simulate; use fewer disks, groups or failures");
         }
         Ok(())
