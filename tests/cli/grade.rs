@@ -52,7 +52,8 @@ fn an_assessment_says_what_happened_and_gives_no_advice() {
         let [practice, assessment] = [&[][..], &["--assessment"]]
             .map(|flag| replicarium(&[&["grade", "lose-an-ok", &path, "--format", format], flag].concat()).out);
         assert!(practice.contains("Write twice") && !assessment.contains("Write twice"), "{assessment}");
-        assert!(assessment.contains("No acknowledged file"), "{assessment}");
+        let count = |report: &str| report.matches("No acknowledged file").count();
+        assert!(count(&assessment) > 0 && count(&assessment) == count(&practice), "{assessment}");
     }
 }
 

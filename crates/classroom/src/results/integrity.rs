@@ -14,6 +14,7 @@ const UNKNOWN_TRIES: &str = "The number of tries is unknown, as in a submission 
 
 /// The teacher's requirements for a submission, in addition to the exercise's criteria.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag of the command line")]
 pub struct Rules {
     pub assignment_key: Option<String>,
     pub is_first_try_only: bool,

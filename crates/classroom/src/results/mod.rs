@@ -294,7 +294,7 @@ impl Grader {
         grade.check_streak(exercise, submission, provenance)?;
         let is_missed = |one: &&mut CriterionGrade| !one.passed && exercise.criteria.iter().any(|of| of.id == one.id);
         for criterion in grade.criteria.iter_mut().filter(|one| self.rules.is_assessment && is_missed(one)) {
-            criterion.feedback.clone_from(&criterion.found);
+            criterion.feedback.clear();
         }
         let grade = GradeReport::from(&grade);
         let mut review = Review::default();
