@@ -149,6 +149,7 @@ impl From<&Fault> for FaultReport {
             Fault::Crash { server } => ("crash", vec![server.to_string()]),
             Fault::Wipe { server } => ("wipe", vec![server.to_string()]),
             Fault::Pause { server } => ("pause", vec![server.to_string()]),
+            Fault::Reboot { server } => ("reboot", vec![server.to_string()]),
             Fault::ZoneLoss { zone } => ("zone loss", vec![zone.to_string()]),
             Fault::ZoneOutage { zone } => ("zone outage", vec![zone.to_string()]),
             Fault::CoordinatorCrash { node } => ("coordinator crash", vec![node_name(NodeId::Coordinator(node))]),

@@ -27,7 +27,7 @@ pub struct Safeguard {
 enum Kind {
     Recommended,
     Alternative,
-    /// An alternative that a safeguard would undo.
+    /// An alternative that a safeguard would undo, or that waits for fewer servers.
     Weaker,
 }
 
@@ -151,11 +151,17 @@ impl Configuration {
         let (system, safeguards) = (self.system(), self.safeguards());
         let mut alternatives = Vec::new();
         for setting in system.settings().iter().filter(|setting| setting.support != Support::Ignored) {
-            for value in setting.choices {
+            // The choices are in order, and the smallest change comes first.
+            let current = setting.choices.iter().position(|value| *value == self.text(setting.name));
+            let mut choices: Vec<_> = setting.choices.iter().enumerate().collect();
+            choices.sort_by_key(|(index, _)| current.map(|current| current.abs_diff(*index)));
+            for (_, value) in choices {
                 let mut changed = self.clone();
                 if changed.set(setting.name, value).is_ok() && changed != *self {
                     let undoes = |one: &Safeguard| one.first.0 == setting.name && !safeguards.contains(one);
-                    let kind = if changed.safeguards().iter().any(undoes) { Kind::Weaker } else { Kind::Alternative };
+                    let is_weaker = changed.safeguards().iter().any(undoes)
+                        || changed.servers_required(setting.name) < self.servers_required(setting.name);
+                    let kind = if is_weaker { Kind::Weaker } else { Kind::Alternative };
                     alternatives.push(Safeguard {
                         system,
                         first: (setting.name, Target::Word(value)),
@@ -166,6 +172,26 @@ impl Configuration {
             }
         }
         alternatives
+    }
+
+    /// How many servers a setting requires for an operation; 0 if it is about something else.
+    fn servers_required(&self, name: &str) -> i64 {
+        match (name, self.text(name)) {
+            ("min-replicas-to-write" | "wait" | "min.insync.replicas" | "synchronous_node_count", _) => {
+                self.number(name)
+            }
+            ("synchronous_standby_names", _) => {
+                self.standby_names().and_then(|names| i64::try_from(names.count).ok()).unwrap_or(0)
+            }
+            ("write_consistency" | "read_consistency", level) => match level {
+                "ALL" => self.number("replication_factor"),
+                "QUORUM" => self.number("replication_factor") / 2 + 1,
+                "THREE" => 3,
+                "TWO" => 2,
+                _ => 1,
+            },
+            _ => 0,
+        }
     }
 
     /// The line that gives a setting its value, with whatever else the real system needs for that.

@@ -125,8 +125,14 @@ impl Audited {
             section("No harm so far, but the cluster had not settled:", described(&report.unsettled));
         }
         let tried = format!("The audit tried {} single faults and {} pairs.", report.singles_tried, report.pairs_tried);
-        let moments = "It tries an idle cluster and the moment of an ack. `replicarium search` tries more.".to_owned();
-        section("Coverage:", [tried, moments].into_iter().chain(report.notes.iter().cloned()).collect());
+        let method = [
+            "Faults strike an idle cluster, and at the ack of a write. They last, unless they name a restart.",
+            "A harm is listed only for the mildest fault that causes it. `replicarium search` tries more moments.",
+        ];
+        section(
+            "Coverage:",
+            [tried].into_iter().chain(method.map(str::to_owned)).chain(report.notes.iter().cloned()).collect(),
+        );
         lines
     }
 }

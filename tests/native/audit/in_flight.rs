@@ -107,6 +107,18 @@ fn a_replica_that_lags_loses_a_write_although_updates_are_sent_at_once() {
 }
 
 #[test]
+fn no_fault_is_survived_that_harms_another_client_an_unsynced_write_or_one_in_memory() {
+    for (design, fault) in [
+        ("clients = [{}, { acks = 'none' }]", kill(S1)),
+        ("system = { name = 'redis', wait = 1 }", Fault::Reboot { server: S1 }),
+        ("system = { name = 'kafka', replication.factor = 3, acks = 0 }", Fault::Pause { server: S1 }),
+    ] {
+        let report = singles(&cluster(&format!("{ONE_FILE}\n{design}")));
+        assert!(!report.survived.contains(&fault) && !in_flight(&report).is_empty(), "{design}: {report:#?}");
+    }
+}
+
+#[test]
 fn a_primary_that_stepped_down_is_the_reason_for_an_outage() {
     let report = singles(&cluster(&format!("{ONE_FILE}\nsystem.name = 'patroni'")));
     let sentence = "Crashing the coordinator blocks reads of notes.txt because pg1 can't serve clients after it lost \

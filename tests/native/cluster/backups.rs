@@ -260,3 +260,9 @@ fn a_backup_gets_nothing_from_servers_that_are_cut_off_from_it() {
         assert_eq!((newest(&session), session.backups()[0].status), (2, BackupStatus::Ready), "{place}");
     }
 }
+
+#[test]
+fn a_deletion_does_not_reach_a_backup_that_is_cut_off() {
+    let session = run("", "every = '1 s', keep = 1, server = 'S3'", "partition S3; 1500; delete a; 3000");
+    assert_eq!(session.backups()[0].files.len(), 1);
+}

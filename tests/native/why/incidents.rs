@@ -116,6 +116,36 @@ fn the_remedy_is_a_setting_that_the_user_has() {
 }
 
 #[test]
+fn a_remedy_that_weakens_a_guarantee_says_so_and_goes_no_further_than_needed() {
+    for (system, plan, setting) in [
+        (
+            "name = 'postgresql', synchronous_standby_names = 'east'",
+            "1 s: crash = 'east'; 2 s: WRITE; 40 s",
+            "system.synchronous_commit=local",
+        ),
+        (
+            "name = 'cassandra', write_consistency = 'ALL'",
+            "1 s: crash = 'S3'; 2 s: WRITE; 20 s",
+            "system.write_consistency=QUORUM",
+        ),
+    ] {
+        let remedy = remedy_by_settings(&played(&format!("system = {{ {system} }}"), plan), "a");
+        assert!(
+            remedy.settings[0].to_string() == setting && remedy.sentence.contains("weakens a guarantee"),
+            "{remedy:#?}"
+        );
+    }
+}
+
+#[test]
+fn the_backups_of_a_real_database_are_changed_only_by_its_own_settings() {
+    let design = "system = { name = 'postgresql', backups = 'nightly' }";
+    let session = played(design, "1 s: WRITE; 100 s: delete = 'a'; 101 s: restore = { to = '99 s' }; 110 s");
+    let settings: Vec<String> = remedy_by_settings(&session, "a").settings.iter().map(ToString::to_string).collect();
+    assert_eq!(settings, ["system.archive_mode=on", "system.archive_timeout=1min"]);
+}
+
+#[test]
 fn the_ledger_says_what_became_of_the_write() {
     for (design, plan, verdict, reason) in [
         (
@@ -172,7 +202,6 @@ fn compare_notices_a_restore_that_was_refused() {
     let plan = "1.5 s: delete = 'a'; 4.5 s: restore = { backup = 'vault', to = '1 s' }; 7 s";
     let comparison = compared("backups = [{ name = 'vault', every = '1 s' }]", plan, "backups[1].keep = 1");
     assert!(comparison.summary().ends_with("A has 0 deleted files, and B has 1."), "{}", comparison.summary());
-    for key in ["restoresFinished", "deleted"] {
-        assert!(comparison.outcome_at_end().iter().any(|row| row.key == key && row.judgement == Judgement::Worse));
-    }
+    let row = |key| comparison.outcome_at_end().into_iter().find(|row| row.key == key).expect("a run restores");
+    assert_eq!((row("deleted").judgement, row("restoresFinished").b), (Judgement::Worse, Measure::Count(0)));
 }

@@ -102,7 +102,7 @@ fn seeds_that_once_found_a_false_claim() {
         (raft, &[21, 67, 2_482_777_003]),
         (quorum, &[394]),
         (erasure, &[48, 59, 389]),
-        (real_systems, &[24, 88]),
+        (real_systems, &[24, 53, 88, 148, 212, 271, 515]),
     ];
     for (family, seeds) in seeds {
         for seed in seeds {

@@ -98,7 +98,9 @@ impl<'a> Moment<'a> {
                     EventKind::ConfigurationForced { server, .. } => Some(server),
                     _ => None,
                 });
-                all(servers, &|server| has(server) && forced.is_some_and(|forced| forced != server))
+                all(servers, &|server| {
+                    (has(server) || self.has_in_log(server)) && forced.is_some_and(|forced| forced != server)
+                })
             }
             Claim::Restorable { backup, to, version } => {
                 let restore = Command::Restore { backup: Some(backup.clone()), to: *to };
@@ -280,7 +282,10 @@ impl<'a> Moment<'a> {
                     _ => false,
                 };
                 let was_paused = during().any(|event| event.kind == EventKind::ServerResumed { server: *server });
-                has < needed && requests(true, Some(*server)) > 0 && (*noun != "ack" || was_paused || !during().take_while(is_pending).any(is_missing_ack))
+                // The ack of a repair looks like that of the write.
+                let is_read = |event: Event| matches!(event.kind, EventKind::OperationFound { file, .. } if file == self.file);
+                let was_repaired = self.world.policy().blocking_read_repair && during().any(is_read);
+                has < needed && requests(true, Some(*server)) > 0 && (*noun != "ack" || was_paused || was_repaired || !during().take_while(is_pending).any(is_missing_ack))
             }
             _ => return None,
         })
@@ -298,7 +303,11 @@ impl<'a> Moment<'a> {
         };
         Some(match claim {
             Claim::Written(version) => self.events().any(|event| matches!(event.kind, EventKind::UpdateLogged { file, version: logged, .. } if (file, logged) == (self.file, *version))),
-            Claim::Replaced(version) => self.was_acknowledged(*version) && self.was_replaced(*version),
+            Claim::Replaced(version) => {
+                // A diverged server can bring the write back after it was replaced.
+                let mut acks = self.events().filter(|event| matches!(event.kind, EventKind::OperationDone { file, .. } if file == self.file));
+                self.was_acknowledged(*version) && (self.was_replaced(*version) || self.world.policy().keep_diverged && acks.any(|ack| self.at(ack.id, true).was_replaced(*version)))
+            }
             Claim::Outranked { version, winner } => {
                 let is_kept = |event: Event| matches!(&event.kind, EventKind::Protocol { fact, .. } if fact.file() == Some(self.file) && fact.discards() == Some(*winner));
                 let has_both = self.was_acknowledged(*version) && self.was_acknowledged(*winner);
@@ -314,7 +323,9 @@ impl<'a> Moment<'a> {
             }
             Claim::Lacked { at, servers } => {
                 let then = self.at(*at, false);
-                servers.iter().all(|server| !then.on_disk(*server).iter().any(is_it))
+                // A retry can log one operation under another version in an old cluster.
+                let is_that_attempt = |copy: &Copy| is_it(copy) && self.acknowledged_as().is_none_or(|version| version == copy.version);
+                servers.iter().all(|server| !then.on_disk(*server).iter().any(is_that_attempt))
             }
             Claim::LostAt(losses) => losses.iter().all(|(server, at)| {
                 let after = self.at(*at, true);
@@ -473,6 +484,14 @@ impl<'a> Moment<'a> {
             self.may_have(self.on_disk(*server)) || self.may_have(&self.in_memory(*server)) || self.has_in_log(*server)
         };
         self.world.servers().filter(has).count() >= self.holders_needed()
+    }
+
+    /// The version with which the operation was acknowledged.
+    fn acknowledged_as(&self) -> Option<Version> {
+        self.events().find_map(|event| match event.kind {
+            EventKind::OperationDone { operation, version, .. } if Some(operation) == self.operation => Some(version),
+            _ => None,
+        })
     }
 
     fn was_acknowledged(&self, version: Version) -> bool {

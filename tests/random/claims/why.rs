@@ -141,7 +141,7 @@ impl Wanted {
                     world
                         .lost_writes(row.file)
                         .iter()
-                        .map(|lost| (lost.deletes, lost.outranked_by.is_some()))
+                        .map(|lost| (lost.deletes, lost.outranked_by.is_some(), lost.by_restore))
                         .collect::<BTreeSet<_>>()
                 };
                 let before = kind(&world);
@@ -151,8 +151,10 @@ impl Wanted {
                 let after = kind(&world);
                 (before == after
                     && after.len() <= 1
-                    && after.iter().all(|(deletes, is_outranked)| {
-                        *deletes == row.is_deletion && *is_outranked == row.reason.contains("timestamp")
+                    && after.iter().all(|(deletes, is_outranked, by_restore)| {
+                        *deletes == row.is_deletion
+                            && *is_outranked == row.reason.contains("timestamp")
+                            && *by_restore == row.reason.contains("a restore went back")
                     }))
                 .then_some(!after.is_empty())
             }

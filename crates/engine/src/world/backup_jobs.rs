@@ -72,6 +72,10 @@ impl World {
     fn take_snapshot(&mut self, index: usize) -> Result<(), BackupFailure> {
         let present = self.present();
         self.backups.journal.files(present.length).try_for_each(|entry| self.check_copy(index, entry.file))?;
+        // A deletion has to reach the backup too, although the snapshot needs no data for it.
+        if self.history.files().any(|file| self.check_copy(index, file) == Err(BackupFailure::Unreachable)) {
+            return Err(BackupFailure::Unreachable);
+        }
         if self.backups.all[index].has_log() {
             // The snapshot is valid even if the log before it is incomplete.
             let _ = self.ship_log(index);

@@ -12,8 +12,9 @@ use crate::replication::{Failover, Inquiry, Instance, Wait};
 use crate::say;
 use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span};
 
-/// No operation counts as overdue sooner, however short its client's attempts are.
+/// An operation is overdue after one attempt of its client, within these limits.
 const OVERDUE_MIN: Span = Span::from_millis(1_000);
+const OVERDUE_MAX: Span = Span::from_millis(5_000);
 
 impl World {
     /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or too long ago.
@@ -22,13 +23,13 @@ impl World {
         self.operations.get(operation)?.failure.as_deref()
     }
 
-    /// The oldest operation on a file that has waited for a second and for a whole attempt, and a clause that says why.
+    /// The oldest operation on a file that has waited for a whole attempt, counted as 1 to 5 s, and a clause that says why.
     #[must_use]
     pub fn overdue(&self, file: FileId) -> Option<(OperationId, Statement)> {
         let is_overdue = |operation: &Operation| {
             let client = self.settings.clients.get(usize::from(operation.client.0).wrapping_sub(1));
             let attempt = client.map_or(Span::ZERO, |client| client.attempt_time_out);
-            operation.ended.is_none() && self.now.since(operation.started) > attempt.max(OVERDUE_MIN)
+            operation.ended.is_none() && self.now.since(operation.started) > attempt.clamp(OVERDUE_MIN, OVERDUE_MAX)
         };
         let (id, operation) = self.operations.iter().find(|(_, found)| found.file == file && is_overdue(found))?;
         Some((id, self.diagnose(id, operation, &Outcome::Unknown)))
@@ -192,7 +193,10 @@ impl World {
         let is_suspected =
             |leader| self.coordinators.best_informed().is_some_and(|node| node.suspects().any(|one| one == leader));
         let (has, role) = ((" has", " had"), roles.leader);
-        let manual = |claim: Claim| say![claim, "failover is manual and no operator", has, " promoted a server"];
+        let manual = |claim: Claim| match self.servers.ids().nth(1) {
+            Some(_) => say![claim, "failover is manual and no operator", has, " promoted a server"],
+            None => say!["there", (" is", " was"), " no other server"],
+        };
         let why = if !roles.is_appointed {
             say!["no candidate", has, " won the votes of a majority"]
         } else if !self.has_coordinator_majority() {

@@ -153,7 +153,7 @@ pub enum CommandError {
     NoSuchBackup(String),
     #[error("the backup {0} is empty")]
     BackupEmpty(String),
-    #[error("the backup {0} is unavailable until its server or zone is back")]
+    #[error("the backup {0} is unavailable until its server or zone is back and a client can reach it")]
     BackupUnavailable(String),
     #[error("the backup {backup} only goes back to {}", crate::notation::exact(*.oldest))]
     BackupTooRecent { backup: String, oldest: Span },

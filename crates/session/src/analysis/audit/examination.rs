@@ -143,7 +143,8 @@ impl Examination {
                 for files in self.groups.values() {
                     let Some(reason) = failed.get(first(files)) else { continue };
                     for subject in files {
-                        let offline = reason::of_offline_file(world, subject.file);
+                        let offline = reason::of_offline_file(world, subject.file)
+                            .or_else(|| reason::of_missing_quorum(world, subject.file));
                         self.outcome.unwritable.insert(subject.name.clone(), offline.unwrap_or_else(|| reason.clone()));
                     }
                     self.outcome.unwritable.extend(files.is_empty().then(|| (NEW_FILE.to_owned(), reason.clone())));

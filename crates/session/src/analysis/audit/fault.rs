@@ -52,6 +52,11 @@ pub enum Fault {
         /// The server.
         server: ServerId,
     },
+    /// A server loses power and restarts immediately. It is tried only where writes count before they are synced.
+    Reboot {
+        /// The server.
+        server: ServerId,
+    },
 }
 
 /// The nodes that faults can target: the servers with their zones, the coordinator nodes and the clients.
@@ -104,13 +109,18 @@ impl Fault {
             Self::LinkCut { first, second } => vec![Command::CutLink { first, second }],
             Self::Wipe { server } => vec![Command::Wipe { server }],
             Self::Pause { server } => vec![Command::Pause { server }],
+            Self::Reboot { server } => vec![Command::Crash { server }, Command::Restart { server }],
         }
     }
 
     /// The servers that the fault stops or wipes.
     pub(super) fn servers(self, topology: &Topology) -> Vec<ServerId> {
         match self {
-            Self::Kill { server } | Self::Crash { server } | Self::Wipe { server } | Self::Pause { server } => {
+            Self::Kill { server }
+            | Self::Crash { server }
+            | Self::Wipe { server }
+            | Self::Pause { server }
+            | Self::Reboot { server } => {
                 vec![server]
             }
             Self::ZoneLoss { zone } | Self::ZoneOutage { zone } => topology.in_zone(zone),
@@ -144,7 +154,7 @@ impl Fault {
     /// a pause, and a kill covers a wipe.
     pub(super) fn covering_faults(self, topology: &Topology) -> Vec<Self> {
         match self {
-            Self::Kill { server } | Self::Pause { server } => vec![Self::Crash { server }],
+            Self::Kill { server } | Self::Pause { server } | Self::Reboot { server } => vec![Self::Crash { server }],
             Self::Wipe { server } => vec![Self::Kill { server }, Self::Crash { server }],
             Self::ZoneOutage { zone } => {
                 topology.in_zone(zone).into_iter().map(|server| Self::Crash { server }).collect()
@@ -183,6 +193,7 @@ impl Fault {
             Self::LinkCut { first, second } => format!("cutting the link between {first} and {second}"),
             Self::Wipe { server } => format!("wiping the disk of {server}"),
             Self::Pause { server } => format!("pausing {server}"),
+            Self::Reboot { server } => format!("crashing {server} and restarting it at once"),
         }
     }
 }

@@ -5,10 +5,10 @@
 
 use replicarium_engine::check::{Oracle as _, Verdict};
 use replicarium_engine::replication::Keeps;
-use replicarium_engine::sim::{Content, GroupId, OperationId, ServerId, Time};
+use replicarium_engine::sim::{ClientId, Content, GroupId, OperationId, ServerId, Time};
 use replicarium_engine::world::{Command, Event, EventKind, FileRequest, Placement, World};
 
-use super::asker::probe_clients;
+use super::asker::{ProbeClient, probe_clients};
 use super::examination::NEW_FILE;
 use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms};
@@ -101,6 +101,8 @@ impl Write {
 pub(super) struct LaggingWrites {
     cuts: Vec<Command>,
     file: String,
+    /// The client, if it has its own ack level.
+    client: Option<ClientId>,
     /// The server that takes the writes, if no leader does.
     via: Option<ServerId>,
     /// The lag ends in the fault at this time at the latest. A longer one would be a fault of its own.
@@ -120,18 +122,25 @@ pub(super) struct Rehearsal {
 impl Rehearsal {
     /// Starts two writes to one file of each group, or to a new file if there is neither file nor service.
     pub(super) fn new(world: &World, subjects: &Subjects) -> Self {
-        Self::begin(world, Vec::new(), &files_to_write(world, subjects), None)
+        Self::begin(world, Vec::new(), &files_to_write(world, subjects), None, None)
     }
 
-    pub(super) fn lagging(world: &World, LaggingWrites { cuts, file, via, until }: LaggingWrites) -> Self {
-        Self { until, ..Self::begin(world, cuts, &[file], via) }
+    pub(super) fn lagging(world: &World, LaggingWrites { cuts, file, client, via, until }: LaggingWrites) -> Self {
+        Self { until, ..Self::begin(world, cuts, &[file], client, via) }
     }
 
-    fn begin(world: &World, mut cuts: Vec<Command>, files: &[String], via: Option<ServerId>) -> Self {
+    fn begin(
+        world: &World,
+        mut cuts: Vec<Command>,
+        files: &[String],
+        client: Option<ClientId>,
+        via: Option<ServerId>,
+    ) -> Self {
         let mut world = world.clone();
         let (mut writes, mut until) = (Vec::new(), world.now());
         cuts.retain(|cut| world.apply(cut.clone()).is_ok());
-        if let Some(asker) = probe_clients(&world, &[]).first() {
+        let own = client.map(|client| ProbeClient::new(&world, client));
+        if let Some(asker) = own.or_else(|| probe_clients(&world, &[]).into_iter().next()) {
             until = until + client_timeout(asker.settings(&world)).min(client_timeout_limit(&world));
             for file in files {
                 for content in CONTENTS.map(Content::new) {
@@ -208,6 +217,7 @@ fn files_to_write(world: &World, subjects: &Subjects) -> Vec<String> {
 }
 
 fn start(world: &mut World, command: Command, name: &str) -> Option<Write> {
+    let has_own_level = matches!(command, Command::ByClient { client, .. } if !world.settings().policy.clients.of(client).of_write().is_empty());
     let operation = world.apply(command.clone()).ok()??;
     let group = world.group_named(name)?;
     // A new file has no row in the ledger yet.
@@ -219,7 +229,7 @@ fn start(world: &mut World, command: Command, name: &str) -> Option<Write> {
         command,
         operation,
         file: name.to_owned(),
-        survives_crashes: world.promises(group).keeps != Keeps::Nothing,
+        survives_crashes: world.promises(group).keeps != Keeps::Nothing && !has_own_level,
         ack: None,
         has_ended: false,
         missing_on: holders.clone(),
@@ -267,13 +277,16 @@ impl Schedule {
             let server = hit.iter().copied().find(is_sender)?;
             let replicas: Vec<ServerId> =
                 write.holders.iter().copied().filter(|holder| !hit.contains(holder)).collect();
-            let lagging = |spared| LaggingWrites {
+            let lagging = |(client, spared)| LaggingWrites {
                 cuts: lag::commands(server, &replicas, spared),
                 file: write.file.clone(),
+                client,
                 via: (!has_leader).then_some(server),
                 until: at + at.since(world.now()),
             };
-            Some(lag::variants(&replicas).take(LAGS_LIMIT).map(lagging).collect())
+            let clients = world.settings().policy.clients.iter().map(|(client, _)| Some(client));
+            let of_client = |client| lag::variants(&replicas).take(LAGS_LIMIT).map(move |spared| (client, spared));
+            Some([None].into_iter().chain(clients).flat_map(of_client).map(lagging).collect())
         };
         self.writes.iter().filter(is_open).find_map(of_write).unwrap_or_default()
     }

@@ -6,7 +6,7 @@ use super::Case;
 use super::fault::{Fault, Topology};
 
 /// Up to `limit` single faults, the most severe kinds first.
-pub(super) fn singles(topology: &Topology, limit: usize, notes: &mut Vec<String>) -> Vec<Fault> {
+pub(super) fn singles(topology: &Topology, has_reboots: bool, limit: usize, notes: &mut Vec<String>) -> Vec<Fault> {
     let servers: Vec<ServerId> = topology.servers.iter().map(|(server, _)| *server).collect();
     let each = |fault: fn(ServerId) -> Fault| servers.iter().copied().map(fault);
     let zones = topology.shared_zones();
@@ -21,11 +21,12 @@ pub(super) fn singles(topology: &Topology, limit: usize, notes: &mut Vec<String>
         .chain(zones.iter().map(|zone| Fault::ZoneOutage { zone: *zone }));
     let cuts_of_coordinator = links(&server_nodes, &coordinator_nodes).chain(links_among(&coordinator_nodes));
     let halts = each(|server| Fault::Wipe { server }).chain(each(|server| Fault::Pause { server }));
+    let halts = halts.chain(each(|server| Fault::Reboot { server }).filter(|_| has_reboots));
     let cuts = links_among(&server_nodes).chain(links(&client_nodes, &all_nodes));
     let all = stops.chain(cuts_of_coordinator).chain(halts).chain(cuts);
     let faults: Vec<Fault> = all.take(limit).collect();
     let pairs_of = |count: usize| count * count.saturating_sub(1) / 2;
-    let total = 4 * servers.len()
+    let total = (4 + usize::from(has_reboots)) * servers.len()
         + 2 * zones.len()
         + topology.coordinators.len()
         + pairs_of(all_nodes.len())

@@ -116,12 +116,17 @@ impl Audit {
     /// Starts an audit of a session's current state, without changing the session.
     #[must_use]
     pub fn new(session: &Session, settings: AuditSettings) -> Self {
+        Self::begin(session, settings, false)
+    }
+
+    fn begin(session: &Session, settings: AuditSettings, is_idle_only: bool) -> Self {
         let mut world = session.world.clone();
         world.drop_events();
         world.silence_clients();
         let mut notes = Vec::new();
         let topology = Topology::of(&session.view(), &world);
-        let faults = list::singles(&topology, settings.singles_limit, &mut notes);
+        let has_reboots = !is_idle_only && world.settings().policy.control.defers_syncs();
+        let faults = list::singles(&topology, has_reboots, settings.singles_limit, &mut notes);
         let mut waiting: Vec<Case> = (0..faults.len()).map(|index| (index, None)).collect();
         if settings.pairs {
             waiting.extend(list::pairs(&faults, &topology, settings.pairs_limit, &mut notes));
@@ -153,7 +158,7 @@ impl Audit {
             total,
             already: None,
             tried: BTreeMap::new(),
-            is_idle_only: false,
+            is_idle_only,
             schedule: Schedule::default(),
             in_flight: Vec::new(),
             notes,
@@ -164,7 +169,7 @@ impl Audit {
     /// Starts an audit that adds no writes of its own before the faults, as the criteria of an exercise do.
     #[must_use]
     pub fn idle_only(session: &Session, settings: AuditSettings) -> Self {
-        Self { is_idle_only: true, ..Self::new(session, settings) }
+        Self::begin(session, settings, true)
     }
 
     /// Tries the next case and returns the progress; none once all have been tried.

@@ -30,6 +30,17 @@ pub(super) fn of_offline_file(world: &World, file: FileId) -> Option<String> {
     is_offline.then(|| as_clause(&reason.to_string()))
 }
 
+/// Why no write can succeed, if fewer servers are running than its quorum needs. Which of them the client asked first
+/// is then irrelevant.
+pub(super) fn of_missing_quorum(world: &World, file: FileId) -> Option<String> {
+    let needed = world.description(world.group_of(file)?).quorums()?.write;
+    let running = world.servers().filter(|server| world.is_up(*server)).count();
+    let are = if running == 1 { "is" } else { "are" };
+    let has_usual_level = world.settings().policy.clients.iter().next().is_none();
+    (running < needed && has_usual_level)
+        .then(|| format!("a write needs {needed} servers, and {running} {are} running"))
+}
+
 pub(super) const NO_SUCH_FILE: &str = "the responding server does not have the file";
 pub(super) const NO_ANSWER: &str = "the client gets no answer while the audit waits";
 

@@ -162,12 +162,12 @@ fn losses(world: &World, faults: &[Fault], initial: &InitialState) -> (Harms, Ve
     (losses.collect(), destroyed)
 }
 
-/// The files whose last acknowledged write is only on servers that the faults have stopped.
+/// The files whose last acknowledged write is only on the disks or in the memory of servers that the faults have stopped.
 fn stranded(world: &World, faults: &[Fault], topology: &Topology) -> Vec<(Harmed, String)> {
     let hit: Vec<ServerId> = faults.iter().flat_map(|fault| fault.servers(topology)).collect();
     let is_stranded = |row: &LedgerRow| {
-        let mut fresh = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).peekable();
-        row.verdict == Verdict::Unavailable && fresh.peek().is_some() && fresh.all(|(server, _)| hit.contains(server))
+        let mut fresh = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh);
+        row.verdict == Verdict::Unavailable && fresh.all(|(server, _)| hit.contains(server))
     };
     let rows = world.ledger().rows.into_iter().filter(is_stranded);
     rows.map(|row| (Harmed::new(Harm::StopsReads, None, &row.name), report::as_clause(&row.reason))).collect()

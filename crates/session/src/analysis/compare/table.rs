@@ -62,7 +62,7 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     }
     // The ledger has nothing against a deletion, but whoever restores a backup wants it undone.
     if rows.any(|world| world.restores.is_some()) {
-        rows.add("restoresFinished", "Restores finished", Favours::More, |world| count(world.restores.unwrap_or(0)));
+        rows.add("restoresFinished", "Restores finished", Favours::Neither, |world| count(world.restores.unwrap_or(0)));
         rows.add("deleted", "Files still deleted", Favours::Less, |world| count(world.deleted));
     }
     if rows.any(|world| world.metrics.reads.started > 0) {

@@ -313,7 +313,10 @@ impl RemedyChange {
 pub(super) fn log_archives(scenario: &Scenario) -> Vec<Override> {
     let is_behind =
         |backup: &BackupSettings| backup.delay.is_none() && backup.log_archive.is_none_or(|every| every > LOG_ARCHIVE);
-    let behind = (1..).zip(scenario.backups()).filter(|(_, backup): &(usize, _)| is_behind(backup));
+    // The backups of a real database follow those in the text, and have settings of their own.
+    let named = scenario.named_settings();
+    let is_written = |number: usize| named.iter().any(|(key, _)| *key == format!("backups[{number}].name"));
+    let behind = (1..).zip(scenario.backups()).filter(|(number, backup)| is_written(*number) && is_behind(backup));
     behind
         .map(|(number, _)| Override { key: format!("backups[{number}].log_archive"), value: exact(LOG_ARCHIVE) })
         .collect()

@@ -50,6 +50,10 @@ fn explain_outage(steps: &mut Steps<'_>, session: &Session, file: FileId, sympto
         let decision = events.incidents().iter().rfind(is_decision).filter(|event| event.at >= session.start());
         steps.list_all(decision.map(|event| event.id));
     }
+    if outage.iter().flat_map(Statement::claims).any(|claim| matches!(claim, Claim::SteppedDown(_))) {
+        let steps_down = |event: &Event| matches!(&event.kind, EventKind::Protocol { fact, .. } if fact.serves_clients() == Some(false));
+        steps.list_all(events.iter().rfind(steps_down).map(|event| event.id));
+    }
     let holders = reason.claims().find(|claim| matches!(claim, Claim::Holders(_))).cloned();
     // The ledger only says that the leader is missing or not ready, and the outage says why.
     let is_unspecific =

@@ -26,10 +26,12 @@ pub(super) fn sets(
         alternatives.filter(|change| change.can_help(trouble, incidents)).partition(|change| change.weakens());
     let mut own = safeguards(scenario, configuration, incidents);
     own.extend(others.into_iter().chain(weaker).map(|change| vec![change]));
-    let mut seen = vec![scenario.settings.clone()];
+    let has_restore = incidents.iter().any(|event| matches!(event.kind, EventKind::RestoreStarted { .. }));
+    let design = |scenario: &Scenario| (scenario.settings.clone(), has_restore.then(|| scenario.backups()));
+    let mut seen = vec![design(scenario)];
     own.retain(|set| {
-        let new = changed(scenario, set).map(|changed| changed.settings).filter(|settings| !seen.contains(settings));
-        new.map(|settings| seen.push(settings)).is_some()
+        let new = changed(scenario, set).as_ref().map(design).filter(|design| !seen.contains(design));
+        new.map(|design| seen.push(design)).is_some()
     });
     let named = scenario.named_settings();
     usual.retain(|change| match change {

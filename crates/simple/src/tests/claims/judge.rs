@@ -1,7 +1,7 @@
 //! Decides whether a claim is true.
 
 use replicarium_engine::check::{self, Oracle as _};
-use replicarium_engine::replication::{Describe as _, Epoch, Version, Wait};
+use replicarium_engine::replication::{Describe as _, Epoch, Failover, Version, Wait};
 use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
 use replicarium_engine::world::{Cargo, Event, EventKind, MessageKind, OperationKind, ServerStatus, World};
 
@@ -261,6 +261,10 @@ impl Judge<'_> {
             }
             check::Claim::Undetected => {
                 self.world.servers().any(|server| !then.is_up(server) && !is_suspected(then, server))
+            }
+            check::Claim::FailoverIsManual => {
+                self.world.policy().failover == Failover::Manual
+                    && self.world.servers().any(|server| !then.is_up(server))
             }
             check::Claim::WaitsForOperator => {
                 then.kinds().any(|kind| matches!(kind, EventKind::WaitsForOperator { .. }))

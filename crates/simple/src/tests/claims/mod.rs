@@ -177,6 +177,7 @@ fn other_failures(claim: &check::Claim, server: ServerId, client: NodeId) -> Vec
     use check::Claim as Reason;
     let mut all = vec![Reason::NoLeader, Reason::Undetected, Reason::CoordinatorDown, Reason::WaitsForOperator];
     all.extend([Reason::Received(server), Reason::Answered(server), Reason::NotDelivered { client, server }]);
+    all.push(Reason::FailoverIsManual);
     all.extend([Reason::NothingSent(client), Reason::CutFromCoordinator(client), Reason::Cut(client, server.into())]);
     all.extend([Reason::Stopped { server, is_paused: false }, Reason::Voters { needed: 2, running: 1 }]);
     all.extend([Reason::DiskFull(server), Reason::VotersLost, Reason::Obstacle(check::Obstacle::NoQuorum(server))]);
