@@ -3,7 +3,7 @@
 import { GLOBAL, unknownName } from "../figure/attributes.js";
 import { followTheme } from "../figure/theme.js";
 import { Calculator } from "./calculator.js";
-import { element } from "./dom.js";
+import { button, element } from "./dom.js";
 import { Model } from "./model.js";
 import { STYLES } from "./styles.js";
 
@@ -11,9 +11,12 @@ const NAME = "replicarium-nines";
 const NOT_LOADED =
   "The calculator could not be loaded. Check the connection, and that the page's content security policy allows it.";
 
+/** @returns {HTMLElement} */
+const loading = () => element("p", { class: "status", role: "status" }, "Loading the calculator…");
+
 // A server that renders pages may import this module, and has no elements.
 export class ReplicariumNines extends (globalThis.HTMLElement ?? Object) {
-  #root = element("div", { class: "root", part: "frame" }, element("p", { class: "status", role: "status" }, "Loading the calculator…"));
+  #root = element("div", { class: "root", part: "frame" }, loading());
   /** @type {Calculator | undefined} */
   #calculator;
   /** @type {Model | undefined} */
@@ -79,7 +82,13 @@ export class ReplicariumNines extends (globalThis.HTMLElement ?? Object) {
       this.inputs = this.#inputs ?? this.#attributes();
     } catch (error) {
       console.error(error);
-      this.#root.replaceChildren(element("p", { class: "status", role: "alert" }, NOT_LOADED));
+      this.#model?.stop();
+      this.#model = undefined;
+      const retry = button("Try again", () => {
+        this.#root.replaceChildren(loading());
+        void this.#start();
+      });
+      this.#root.replaceChildren(element("div", { class: "status" }, element("p", { role: "alert" }, NOT_LOADED), retry));
     }
   }
 

@@ -110,3 +110,20 @@ test("a sandboxed frame says which permission it lacks", async () => {
   assert.equal(await frame.getByRole("button").count(), 0);
   await page.context().close();
 });
+
+test("the calculator and an exercise can be tried again after a failed download", async () => {
+  for (const [missing, address, wanted] of [
+    [/^nines\/.*\.wasm$/, "nines/index.html", "sentence"],
+    [/^exercises\/lose-an-ok\.toml$/, "#/course/lose-an-ok", "hand-in"],
+  ]) {
+    let isDown = true;
+    const site = await serve({ "/": (path) => (isDown && missing.test(path) ? null : files(path)) });
+    const page = await visit(`${site.origin}/${address}`);
+    const retry = page.getByRole("button", { name: "Try again" });
+    await retry.waitFor();
+    isDown = false;
+    await retry.click();
+    await page.getByTestId(wanted).waitFor();
+    await page.context().close();
+  }
+});

@@ -122,7 +122,7 @@ enum Task {
         /// Test the optimized site, its sizes, `serve`, the npm package and the installation too, as CI does.
         #[arg(long, conflicts_with = "quick")]
         full: bool,
-        /// Like --full, with whole matrices, new random seeds for this many seconds, Firefox and `WebKit`, a real Slurm,
+        /// Like --full, with whole matrices, new random seeds for this many seconds, other browsers, a real Slurm,
         /// and real databases.
         #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "3600")]
         deep: Option<u32>,

@@ -96,6 +96,9 @@ fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
         Act::Try(_) | Act::PlayFaults(..) | Act::Search | Act::WatchFailure(_) => {
             Some("In an exercise, you have to find the faults yourself.".to_owned())
         }
+        Act::Audit | Act::ShowTab(Tab::Audit) | Act::SeekRemedy if crate::course::assignment::is_assessment() => {
+            Some("The audit and remedies are locked in an assessment.".to_owned())
+        }
         Act::Audit | Act::ShowHistory | Act::Why(_) | Act::SeekRemedy | Act::ShowTab(Tab::Audit) => {
             opened.explanation_lock()
         }

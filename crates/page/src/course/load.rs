@@ -8,6 +8,9 @@ use web_sys::{ReadableStreamDefaultReader, Response};
 
 use crate::browser::dom;
 
+/// What every message about a failed download says.
+pub(super) const NOT_LOADED: &str = "can't be loaded";
+
 /// The folder of the built-in course, relative to the page.
 const FOLDER: &str = "exercises";
 
@@ -17,7 +20,7 @@ const FOLDER: &str = "exercises";
 /// If it can't be fetched.
 pub(crate) async fn text(file: &str) -> Result<String, String> {
     let answer = fetch(&format!("{FOLDER}/{file}")).await;
-    let answer = answer.ok_or_else(|| format!("{file} can't be loaded; check your network connection"))?;
+    let answer = answer.ok_or_else(|| format!("{file} {NOT_LOADED}; check your network connection"))?;
     if !answer.ok() {
         return Err(format!("there is no {file} in this course"));
     }
@@ -31,10 +34,10 @@ pub(crate) async fn text(file: &str) -> Result<String, String> {
 pub(crate) async fn foreign(address: &str) -> Result<String, String> {
     let shown = replicarium_engine::text::shortened(address);
     let failed =
-        || format!("{shown} can't be loaded: the server is unreachable or doesn't allow cross-origin requests (CORS)");
+        || format!("{shown} {NOT_LOADED}: the server is unreachable or doesn't allow cross-origin requests (CORS)");
     let answer = fetch(address).await.ok_or_else(failed)?;
     if !answer.ok() {
-        return Err(format!("{shown} can't be loaded: the server responded with status {}", answer.status()));
+        return Err(format!("{shown} {NOT_LOADED}: the server responded with status {}", answer.status()));
     }
     read(&shown, &answer).await
 }

@@ -4,7 +4,8 @@ use replicarium_course::{Course, Entry, Kind};
 use yew::prelude::*;
 
 use crate::act::Act;
-use crate::browser::files;
+use crate::browser::{dom, files};
+use crate::course::load::NOT_LOADED;
 use crate::course::progress::Kept;
 use crate::course::source::{self, Source};
 use crate::course::state::{CourseState, Step};
@@ -24,7 +25,7 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
         let status = state.failed.as_ref().map_or("Loading the course…", |failed| failed.as_str());
         return html! {
             <main key="map" class="course">
-                <div class="loading" role="status" data-testid="course-waiting"><p class={state.failed.as_ref().map(|_| "alarm")}>{ status }</p>if state.failed.is_some() { { built_in(state, act) } }</div>
+                <div class="loading" role="status" data-testid="course-waiting"><p class={state.failed.as_ref().map(|_| "alarm")}>{ status }</p>if state.failed.is_some() { { retry(status) }{ built_in(state, act) } }</div>
             </main>
         };
     };
@@ -36,7 +37,7 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
                     { continue_link(state, course) }
                 </div>
                 if let Some(failed) = &state.failed {
-                    <p key="failed" role="alert" class="alarm">{ failed }{ " " }{ built_in(state, act) }</p>
+                    <p key="failed" role="alert" class="alarm">{ failed }{ " " }{ retry(failed) }{ built_in(state, act) }</p>
                 }
                 if let Some(origin) = state.source.origin() {
                     <p key="origin" class="origin" data-testid="origin">{ "This course is not part of Replicarium. It comes from " }<b>{ origin }</b>{ ". " }{ built_in(state, act) }</p>
@@ -72,6 +73,15 @@ fn built_in(state: &CourseState, act: &Callback<Act>) -> Html {
     let act = act.clone();
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Course(CourseAct::OpenBuiltIn)));
     html! { <button key="built-in" class="quiet" data-testid="built-in" {onclick}>{ "Open the built-in course" }</button> }
+}
+
+/// After a failed download, the address still names what the student wanted.
+fn retry(failure: &str) -> Html {
+    if !failure.contains(NOT_LOADED) {
+        return Html::default();
+    }
+    let onclick = |_: MouseEvent| drop(dom::window().map(|window| window.location().reload()));
+    html! { <button key="retry" data-testid="course-retry" {onclick}>{ "Try again" }</button> }
 }
 
 /// The links for writing an exercise and opening a custom course.

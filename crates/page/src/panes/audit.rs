@@ -191,15 +191,16 @@ fn list(title: &'static str, none: &'static str, findings: &[&Finding], shown: &
     }
 }
 
-/// Groups the findings by their worst harm and the files it affects, in order of first occurrence.
+/// Groups the findings by their worst harm and the files it affects, losses first.
 fn group_by_harm<'a>(findings: &[&'a Finding]) -> Vec<(String, Vec<&'a Finding>)> {
     let mut groups: Vec<(String, Vec<&Finding>)> = Vec::new();
-    for finding in findings {
+    let is_loss = |finding: &&&Finding| finding.harms.first().is_some_and(|done| done.harm == Harm::LosesData);
+    for finding in findings.iter().filter(is_loss).chain(findings.iter().filter(|finding| !is_loss(finding))) {
         let Some(worst) = finding.harms.first() else { continue };
         let what = match worst.harm {
             Harm::LosesData if finding.needs_writes_in_flight() => "Loses a write to",
             Harm::LosesData => "Loses",
-            Harm::StopsReads | Harm::StopsWrites => "Stops",
+            Harm::StopsReads | Harm::StopsWrites => "Blocks access to",
             Harm::StopsService => "Stops the service",
         };
         let names = &worst.files[..worst.files.len().min(NAMES)];
