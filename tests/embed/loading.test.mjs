@@ -113,11 +113,13 @@ test("a sandboxed frame says which permission it lacks", async () => {
 
 test("the calculator and an exercise can be tried again after a failed download", async () => {
   for (const [missing, address, wanted] of [
-    [/^nines\/.*\.wasm$/, "nines/index.html", "sentence"],
-    [/^exercises\/lose-an-ok\.toml$/, "#/course/lose-an-ok", "hand-in"],
+    [`nines/${readdirSync(`${dist}/nines`).find((name) => name.endsWith(".wasm"))}`, "nines/index.html", "sentence"],
+    ["exercises/lose-an-ok.toml", "#/course/lose-an-ok", "hand-in"],
   ]) {
     let isDown = true;
-    const site = await serve({ "/": (path) => (isDown && missing.test(path) ? null : files(path)) });
+    const type = missing.endsWith(".wasm") ? "application/wasm" : "text/plain";
+    const answer = (_request, response) => response.writeHead(isDown ? 503 : 200, { "Content-Type": type }).end(isDown ? "" : files(missing));
+    const site = await serve({ [`/${missing}`]: answer, "/": files });
     const page = await visit(`${site.origin}/${address}`);
     const retry = page.getByRole("button", { name: "Try again" });
     await retry.waitFor();

@@ -21,10 +21,11 @@ const FOLDER: &str = "exercises";
 pub(crate) async fn text(file: &str) -> Result<String, String> {
     let answer = fetch(&format!("{FOLDER}/{file}")).await;
     let answer = answer.ok_or_else(|| format!("{file} {NOT_LOADED}; check your network connection"))?;
-    if !answer.ok() {
-        return Err(format!("there is no {file} in this course"));
+    match answer.status() {
+        status @ 500.. => Err(format!("{file} {NOT_LOADED}: the server responded with status {status}")),
+        _ if !answer.ok() => Err(format!("there is no {file} in this course")),
+        _ => read(file, &answer).await,
     }
-    read(file, &answer).await
 }
 
 /// Fetches the text at a URL, which may be on another server.
