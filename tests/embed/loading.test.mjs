@@ -129,3 +129,14 @@ test("the calculator and an exercise can be tried again after a failed download"
     await page.context().close();
   }
 });
+
+test("the course says that an exercise is loading until it arrives", async () => {
+  const path = "exercises/lose-an-ok.toml";
+  let pending;
+  const site = await serve({ [`/${path}`]: (_request, response) => (pending ??= response), "/": files });
+  const page = await visit(`${site.origin}/#/course/lose-an-ok`);
+  await page.getByText("Loading the exercise…").waitFor();
+  (await until(() => pending, "the exercise is requested")).end(files(path));
+  await page.getByTestId("hand-in").waitFor();
+  await page.context().close();
+});

@@ -36,6 +36,9 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
                     <div key="title"><h1 tabindex="-1">{ &course.title }</h1><p>{ about(course) }</p></div>
                     { continue_link(state, course) }
                 </div>
+                if state.awaited.is_some() {
+                    <p key="awaited" role="status" class="origin">{ "Loading the exercise…" }</p>
+                }
                 if let Some(failed) = &state.failed {
                     <p key="failed" role="alert" class="alarm">{ failed }{ " " }{ retry(failed) }{ built_in(state, act) }</p>
                 }
