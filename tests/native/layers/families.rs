@@ -37,6 +37,25 @@ fn only_the_protocols_and_the_released_views_name_a_family() {
     assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
 }
 
+/// Whether a description has roles, quorums or shards is a question about its family in disguise.
+#[test]
+fn a_description_is_asked_for_the_property_that_matters() {
+    let is_disguised = |pair: &[Vec<String>]| match (pair[0].as_slice(), pair[1].as_slice()) {
+        ([part], [test]) => {
+            ["roles", "quorums", "shards_needed"].contains(&part.as_str()) && test.starts_with("is_some")
+        }
+        _ => false,
+    };
+    let sources = project();
+    let is_exempt = |module: &[String]| module[0] == "replication" || module.join("::") == "check::invariants";
+    let askers = sources.iter().filter(|(module, source)| {
+        !module.is_empty() && !is_exempt(module) && source.paths.windows(2).any(is_disguised)
+    });
+    let askers: Vec<String> = askers.map(|(module, _)| module.join("::")).collect();
+    assert_eq!(askers, [""; 0], "use `has_leader`, `waits_for_quorums` and the like");
+    assert!(Source::read("fn f() {\n    protocol.quorums().is_some()\n}\n").paths.windows(2).any(is_disguised));
+}
+
 #[test]
 fn a_family_query_is_detected_as_a_method_and_as_a_pattern() {
     let source = Source::read(

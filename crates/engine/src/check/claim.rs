@@ -125,6 +125,13 @@ pub enum Claim {
     SteppedDown(ServerId),
     /// These servers have the data, but belong to a cluster that a forced configuration has replaced.
     InOlderCluster(Vec<ServerId>),
+
+    /// An acknowledged write or deletion is lost.
+    Lost,
+    /// The servers still have the data.
+    NotLost,
+    /// No client can read the data.
+    Unreadable,
 }
 
 impl fmt::Display for Claim {
@@ -208,6 +215,9 @@ impl fmt::Display for Claim {
                 write!(formatter, "A restore from {backup}{to} would bring back {version}")
             }
             Self::Gone
+            | Self::Lost
+            | Self::NotLost
+            | Self::Unreadable
             | Self::NotRestorable
             | Self::SurvivesOneLoss
             | Self::SurvivesOneFailure

@@ -84,46 +84,6 @@ pub struct Ledger {
     pub rows: Vec<LedgerRow>,
 }
 
-impl Ledger {
-    /// The worst verdict on any acknowledged data, with a headline and a sentence of detail.
-    #[must_use]
-    pub fn headline(&self) -> (Verdict, String, String) {
-        let names = |verdict: Verdict| self.subjects(verdict).join(", ");
-        let any = |verdict: Verdict| self.rows.iter().any(|row| row.verdict == verdict);
-        let survives_one = "Every acknowledged file can survive the loss of one more server.".to_owned();
-        let unavailable = || format!("Intact, but unavailable: {}.", names(Verdict::Unavailable));
-        if any(Verdict::LostAcknowledged) {
-            let lost = format!("Lost: {}.", names(Verdict::LostAcknowledged));
-            let detail = if any(Verdict::Unavailable) { format!("{lost} {}", unavailable()) } else { lost };
-            (Verdict::LostAcknowledged, "Acknowledged data was lost.".to_owned(), detail)
-        } else if any(Verdict::Unavailable) {
-            (Verdict::Unavailable, "Some data is unavailable.".to_owned(), unavailable())
-        } else if any(Verdict::AtRisk) {
-            (Verdict::AtRisk, "No acknowledged data lost.".to_owned(), format!("At risk: {}.", names(Verdict::AtRisk)))
-        } else if self.rows.is_empty() {
-            (Verdict::Safe, "No files yet.".to_owned(), "Write one to see where its copies go.".to_owned())
-        } else {
-            (Verdict::Safe, "No acknowledged data lost.".to_owned(), survives_one)
-        }
-    }
-
-    /// A clause that explains why no invariant is violated although acknowledged data was lost. `None` if nothing was
-    /// lost. It is true only while no invariant is violated.
-    #[must_use]
-    pub fn unpromised_loss(&self) -> Option<String> {
-        let what = match self.subjects(Verdict::LostAcknowledged).as_slice() {
-            [] => return None,
-            [one] => one.clone(),
-            several => format!("the {} lost files", several.len()),
-        };
-        Some(format!("this policy does not guarantee that {what} will survive these faults"))
-    }
-
-    fn subjects(&self, verdict: Verdict) -> Vec<String> {
-        self.rows.iter().filter(|row| row.verdict == verdict).map(LedgerRow::subject).collect()
-    }
-}
-
 /// The part of a file's acknowledged data that one server has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Share {

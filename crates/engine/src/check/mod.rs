@@ -4,6 +4,7 @@
 //! read its events and query its state through [`Oracle`].
 
 mod claim;
+mod headline;
 mod history;
 mod invariants;
 mod ledger;

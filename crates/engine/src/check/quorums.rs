@@ -45,7 +45,7 @@ impl QuorumEvidence {
 
     /// Whether a read gets an answer. Too few shards of a version are no answer.
     pub(crate) fn is_reachable(&self, file: &FileEvidence) -> bool {
-        if self.description.shards_needed().is_some() && file.acknowledged.is_some() {
+        if self.description.splits_files() && file.acknowledged.is_some() {
             self.can_read(file, None)
         } else {
             self.reachable.iter().any(|asked| asked.len() >= self.needed())

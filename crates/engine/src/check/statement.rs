@@ -3,6 +3,7 @@
 use std::fmt;
 
 use super::Claim;
+use crate::sim::FileId;
 
 /// Builds a [`Statement`] from claims, fixed words and other statements, in order.
 ///
@@ -14,7 +15,7 @@ macro_rules! say {
     };
 }
 
-/// A clause or a few sentences about one file. Every server, version and count in it comes from a [`Claim`].
+/// A clause or a few sentences, usually about one file. Every server, version and count in it comes from a [`Claim`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Statement(Vec<Part>);
 
@@ -25,6 +26,8 @@ enum Part {
     /// Text that the product only quotes: a file's name, or the sentence of an event.
     Quote(String),
     Claim(Claim),
+    /// A claim about each of these files. It prints nothing.
+    About(Vec<FileId>, Claim),
 }
 
 /// What can be added to a [`Statement`].
@@ -38,6 +41,12 @@ impl Statement {
     #[must_use]
     pub fn quote(text: impl Into<String>) -> Self {
         Self(vec![Part::Quote(text.into())])
+    }
+
+    /// The same claim about several files, without any words.
+    #[must_use]
+    pub fn about(files: impl Iterator<Item = FileId>, claim: Claim) -> Self {
+        Self(vec![Part::About(files.collect(), claim)])
     }
 
     /// The same statement, continued.
@@ -69,6 +78,15 @@ impl Statement {
     pub fn claims(&self) -> impl Iterator<Item = &Claim> {
         self.0.iter().filter_map(|part| if let Part::Claim(claim) = part { Some(claim) } else { None })
     }
+
+    /// The claims that were made with [`Self::about`], each with its file.
+    pub fn claims_by_file(&self) -> impl Iterator<Item = (FileId, &Claim)> {
+        let parts = self
+            .0
+            .iter()
+            .filter_map(|part| if let Part::About(files, claim) = part { Some((files, claim)) } else { None });
+        parts.flat_map(|(files, claim)| files.iter().map(move |file| (*file, claim)))
+    }
 }
 
 impl fmt::Display for Statement {
@@ -78,6 +96,7 @@ impl fmt::Display for Statement {
             Part::Words(words) | Part::Tenses(words, _) => formatter.write_str(words),
             Part::Quote(text) => formatter.write_str(text),
             Part::Claim(claim) => claim.fmt(formatter),
+            Part::About(..) => Ok(()),
         })
     }
 }

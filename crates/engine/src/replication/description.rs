@@ -162,6 +162,48 @@ impl Description {
         self.shards_needed
     }
 
+    /// Whether one server at a time takes the writes.
+    #[must_use]
+    pub const fn has_leader(self) -> bool {
+        self.roles.is_some()
+    }
+
+    /// Whether the coordinator chooses the leader.
+    #[must_use]
+    pub const fn has_appointed_leader(self) -> bool {
+        matches!(self.roles, Some(Roles { is_appointed: true, .. }))
+    }
+
+    /// Whether the members choose the leader.
+    #[must_use]
+    pub const fn has_elections(self) -> bool {
+        self.has_leader() && !self.has_appointed_leader()
+    }
+
+    /// Whether any member coordinates an operation, and waits for the disks of a quorum.
+    #[must_use]
+    pub const fn waits_for_quorums(self) -> bool {
+        self.quorums.is_some()
+    }
+
+    /// Whether a read compares the whole copies of several servers, and so can repair them.
+    #[must_use]
+    pub const fn compares_copies(self) -> bool {
+        self.waits_for_quorums() && !self.splits_files()
+    }
+
+    /// Whether a server has only a shard of a file.
+    #[must_use]
+    pub const fn splits_files(self) -> bool {
+        self.shards_needed.is_some()
+    }
+
+    /// Whether the protocol's settings say on how many servers a file lives.
+    #[must_use]
+    pub const fn places_files(self) -> bool {
+        self.servers.is_some()
+    }
+
     /// How many servers must keep a write for it to survive.
     #[must_use]
     pub const fn holders_needed(self) -> usize {
@@ -171,7 +213,7 @@ impl Description {
     /// The word for what one server has of a file.
     #[must_use]
     pub const fn piece(self) -> &'static str {
-        if self.shards_needed().is_some() { "shard" } else { "copy" }
+        if self.splits_files() { "shard" } else { "copy" }
     }
 
     /// The same description as a [`Redundancy`].

@@ -24,6 +24,7 @@ pub mod log_disk;
 mod membership;
 pub mod mutation;
 mod note;
+mod observed;
 pub mod offered;
 pub mod one_copy;
 mod options;
@@ -83,6 +84,7 @@ pub use group::GroupSpec;
 pub use held::{Held, intact_shards};
 pub use membership::{Appointment, Incarnation, Membership, share_of_sum};
 pub use note::Note;
+pub use observed::{Observed, Rank, Station, Waiting};
 #[doc(hidden)]
 pub use options::QuorumSizeForm;
 pub use options::{CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, OperationOptions, QuorumSize};
@@ -93,7 +95,7 @@ pub use policy::{
     UnsyncedIn,
 };
 pub use promises::{Consistency, Contract, DecidedBy, Keeps, Promises, ReadsAnywhere, ReadsForward, WriteOrder};
-pub use protocol::{Effect, Identity, Observed, Out, Protocol, Rank, RecordOf, Station, Waiting};
+pub use protocol::{Effect, Identity, Out, Protocol, RecordOf};
 pub use redundancy::Redundancy;
 pub use registry::{
     Input, Instance, InstanceEffect, PeerMessage, Policy, PolicyChange, PolicyForm, PolicyRemedy, ProtocolFact,

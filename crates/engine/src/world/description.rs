@@ -85,14 +85,14 @@ impl World {
     /// Whether the coordinator chooses the leader of a group.
     #[must_use]
     pub fn is_appointed(&self, group: GroupId) -> bool {
-        self.description(group).roles().is_some_and(|roles| roles.is_appointed)
+        self.description(group).has_appointed_leader()
     }
 
     /// Whether a group has files whose operations wait for quorums. Such files are always on the ring.
     pub(super) fn has_quorums(&self, group: GroupId) -> bool {
         let is_on_ring =
             self.catalogue.spec(group).is_some_and(|spec| matches!(spec.placement, GroupPlacement::Ring { .. }));
-        is_on_ring && self.description(group).quorums().is_some()
+        is_on_ring && self.description(group).waits_for_quorums()
     }
 
     /// Describes a file; none if there is no such file.
@@ -101,7 +101,7 @@ impl World {
         let group = self.catalogue.group(file)?;
         let (protocol, members) = (self.description(group), self.catalogue.members(group));
         let status = self.group_status(group);
-        let has_shards = protocol.shards_needed().is_some();
+        let has_shards = protocol.splits_files();
         let held = |server: ServerId| self.held_on_disk(server, group, file).all();
         let holder = |Holding { server, health, .. }: Holding| {
             let place = members.iter().position(|member| *member == server);
@@ -127,7 +127,7 @@ impl World {
             leader: self.current_primary(group).map(|(leader, _)| leader),
             last_write: write,
             last_read: read,
-            size_bytes: if protocol.quorums().is_some() { size_bytes } else { size_of_copy },
+            size_bytes: if protocol.waits_for_quorums() { size_bytes } else { size_of_copy },
             stored_bytes: holders.iter().flat_map(|holder| held(holder.server)).map(Copy::size_bytes).sum(),
             holders,
             lost: self.lost_write(file),

@@ -182,7 +182,7 @@ impl World {
     /// The sentence of an event, where the usual one would speak of copies, replicas or an in-sync set that the file lacks.
     fn own_sentence(&self, kind: &EventKind) -> Option<String> {
         let description = |file: &FileId| Some(self.description(self.catalogue.group(*file)?));
-        let name = |file: &FileId| description(file)?.shards_needed().map(|_| self.file_name(*file));
+        let name = |file: &FileId| description(file)?.splits_files().then(|| self.file_name(*file));
         let is_chain = |group: &GroupId| self.description(*group).layout() == Layout::Line;
         Some(match kind {
             // A primary that resumes after a restart gets a new epoch too, but is not promoted.
@@ -199,7 +199,7 @@ impl World {
                 format!("{name} {version} has reached the end of the chain, so {server} acknowledges it to the client.")
             }
             EventKind::OperationRefused { client, file, refusal: Refusal::TooFewInSync, .. } => {
-                let name = description(file)?.quorums().map(|_| self.file_name(*file))?;
+                let name = description(file)?.waits_for_quorums().then(|| self.file_name(*file))?;
                 format!("The request from {client} for {name} failed: it did not get a quorum, so it had no effect.")
             }
             EventKind::UpdateOnDisk { server, file, version, .. } if self.settings.policy.control.defers_syncs() => {
@@ -217,11 +217,11 @@ impl World {
             EventKind::RotFound { server, file } => {
                 format!("{server} found that its shard of {} fails its checksum.", name(file)?)
             }
-            EventKind::PromotionAsked { server } if self.description(MAIN_GROUP).quorums().is_some() => {
+            EventKind::PromotionAsked { server } if self.description(MAIN_GROUP).waits_for_quorums() => {
                 format!("An operator asked {server} to take over. That has no effect, because no server leads.")
             }
             EventKind::RotRepaired { server, file, .. } if name(file).is_none() => {
-                let name = description(file)?.quorums().map(|_| self.file_name(*file))?;
+                let name = description(file)?.waits_for_quorums().then(|| self.file_name(*file))?;
                 format!("{server} replaced its corrupt copy of {name} with a good one.")
             }
             EventKind::RotRepaired { server, file, .. } => {

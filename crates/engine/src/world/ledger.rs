@@ -263,7 +263,7 @@ impl World {
             paused,
             served_by: match (placement, self.catalogue.protocol(group)) {
                 (Some(Placement::OneServer(_)), _) => ServedBy::OnlyServer,
-                (_, Some(kind)) if self.description(group).roles().is_none() => {
+                (_, Some(kind)) if !self.description(group).has_leader() => {
                     ServedBy::Members { needed: kind.members_needed(&self.settings.policy) }
                 }
                 _ => ServedBy::Primary(held.map(|(id, copy)| (id, health(copy)))),

@@ -52,7 +52,7 @@ impl World {
     /// Whether the disks have a write or a later one, even without the disk of one server.
     fn is_stored(&self, file: FileId, group: GroupId, write: Revision, without: Option<ServerId>) -> bool {
         let servers = || self.servers.instances_of(group).filter(|(server, _)| Some(*server) != without);
-        if self.description(group).shards_needed().is_some() {
+        if self.description(group).splits_files() {
             return self.have_together(servers().map(|(server, _)| server), group, file, write);
         }
         let has_it = |copy: &Copy| !copy.is_corrupt() && self.history.descends_from(file, copy.revision(), write);

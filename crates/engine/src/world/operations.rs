@@ -177,9 +177,7 @@ impl World {
         let description = protocol.description(&self.settings.policy);
         let read_target = match read_target {
             // Coordinating a split file takes work, which clients spread over all members.
-            ReadTarget::Primary if description.quorums().is_some() && description.shards_needed().is_none() => {
-                ReadTarget::Nearest
-            }
+            ReadTarget::Primary if description.compares_copies() => ReadTarget::Nearest,
             ReadTarget::Primary if protocol.all_answer() => ReadTarget::Any,
             _ => read_target,
         };

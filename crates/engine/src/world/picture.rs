@@ -61,7 +61,7 @@ impl World {
         let role = match main_role {
             _ if !server.receives() => Role::Down,
             Some(main) => main.role,
-            None if self.description(MAIN_GROUP).quorums().is_some() => Role::Replica,
+            None if self.description(MAIN_GROUP).waits_for_quorums() => Role::Replica,
             None => Role::Joining,
         };
         let epoch_on_disk = main.map_or(Epoch(0), Instance::epoch_on_disk);

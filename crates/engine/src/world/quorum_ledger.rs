@@ -30,7 +30,7 @@ impl World {
         let description = self.description_for_reads(file, group);
         let acknowledged = self.history.last_acknowledged(file).map(|last| last.revision.version);
         let is_later = |copy: &Copy| Some(copy.version) > acknowledged;
-        let has_unfinished_write = description.shards_needed().is_some()
+        let has_unfinished_write = description.splits_files()
             && self
                 .servers
                 .instances_of(group)
@@ -123,7 +123,7 @@ impl World {
         };
         let is_current =
             |value: &(ServerId, &Copy)| !self.history.is_superseded(file, value.1.revision()) && !is_deleted(value);
-        let has_shards = self.description(group).shards_needed().is_some();
+        let has_shards = self.description(group).splits_files();
         let has_value =
             values.iter().any(|value| is_current(value) && (!has_shards || self.has_acknowledged(file, Some(value.1))));
         let has_tombstone =

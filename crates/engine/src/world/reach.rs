@@ -33,7 +33,7 @@ impl World {
     pub(super) fn read_paths(&self, group: GroupId, instances: &[ServerId], primary: Option<ServerId>) -> ReadPaths {
         let running = || instances.iter().copied().filter(|server| self.servers.is_up(*server));
         let in_reach = running().filter(|server| self.has_client(*server)).collect();
-        if self.description(group).roles().is_none() {
+        if !self.description(group).has_leader() {
             let obstacle = if running().next().is_some() { Obstacle::MembersCut } else { Obstacle::NoServer };
             let regular = running().find(|server| self.has_client(*server)).ok_or(obstacle);
             return ReadPaths { regular, former: Vec::new(), any_member: Vec::new(), votes: None, in_reach };

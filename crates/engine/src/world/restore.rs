@@ -128,7 +128,7 @@ impl World {
             && let Some(group) = self.catalogue.group(file)
         {
             self.log.set_cause(Some(restore.event));
-            if self.description(group).roles().is_some() && self.current_primary(group).is_none() {
+            if self.description(group).has_leader() && self.current_primary(group).is_none() {
                 return self.appoint_leader(group, attempt);
             }
             let content =

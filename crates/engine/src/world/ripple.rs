@@ -62,7 +62,7 @@ impl View {
         let of = changes().find(pending).or_else(|| changes().next_back());
         let step = of.map(|of| self.step_of(of, primary));
         let acked = of.zip(step).map(|(of, step)| self.acked(of, step, primary, &follows)).unwrap_or_default();
-        let is_elected = self.policy.description().roles().is_some_and(|roles| !roles.is_appointed);
+        let is_elected = self.policy.description().has_elections();
         let ends = |server: &&ServerView| server.station.is_some_and(|station| station.next.is_none());
         Some(Ripple {
             primary,
@@ -127,7 +127,7 @@ impl View {
             return false;
         }
         let was_needed = self.policy.promises().acks.by == Acks::All
-            && self.policy.description().roles().is_some_and(|roles| roles.is_appointed)
+            && self.policy.description().has_appointed_leader()
             && matches!(of.outcome, OutcomeView::Ok { .. });
         let link = self.links.iter().find(|link| ends.contains(&link.first) && ends.contains(&link.second));
         link.is_some_and(|link| match link.cut_since {

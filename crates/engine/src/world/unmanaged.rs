@@ -18,7 +18,7 @@ impl World {
                 let staying = self.servers.iter().filter(|(id, _)| !self.leaving.contains(id));
                 let servers = staying.map(|(id, server)| (id, server.zone()));
                 let (ring, factor) = (Ring::new(self.settings.ring, servers), *factor);
-                if self.description(group).shards_needed().is_some() {
+                if self.description(group).splits_files() {
                     self.shard_holders(group, &ring.members(*shard, usize::MAX), factor)
                 } else if spec.protocol.uses_fallbacks(&self.settings.policy) {
                     let mut members = ring.members(*shard, 2 * factor);
@@ -66,7 +66,7 @@ impl World {
         let policy = &self.settings.policy;
         let mut protocols = self.settings.protocols.values().chain([&policy.files]);
         if let Some(server) = self.servers.get(id)
-            && protocols.any(|protocol| protocol.description(policy).shards_needed().is_some())
+            && protocols.any(|protocol| protocol.description(policy).splits_files())
         {
             self.queue.push(
                 self.now + policy.control.repair_after,

@@ -64,7 +64,7 @@ fn difference(world: &impl Oracle, group: GroupId) -> Option<String> {
     if let Some(down) = members.iter().find(|server| !world.is_up(**server)) {
         return Some(format!("{down} is a member of {group} but is not running"));
     }
-    if world.description(group).quorums().is_some() {
+    if world.description(group).waits_for_quorums() {
         let files = members.iter().flat_map(|server| world.copies_in_memory(*server, group)).map(|(file, _)| file);
         let differs = |file| difference_on_disks(world, &members, group, file, is_repaired);
         return files.collect::<BTreeSet<FileId>>().into_iter().find_map(differs);
