@@ -1,15 +1,13 @@
 //! Saves a failing run as a scenario file, which `replicarium run` replays with the same events.
 
-mod settings;
-mod value;
-
 use std::path::{Path, PathBuf};
 
+use replicarium::client::ClientSettings;
 use replicarium::session::{RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Scenario, Session, TimedCommand, command_text};
 use replicarium::sim::{Span, Time};
-use replicarium::world::Placement;
+use replicarium::world::WorldSettings;
+use replicarium_scenario::{exact_span, toml_string, values};
 
-use self::value::{Fields, copies, quoted, span};
 use super::model::Failure;
 use super::run::story;
 use super::trial::Trial;
@@ -58,36 +56,44 @@ fn text(trial: &impl Trial, session: &Session, failure: &Failure) -> String {
 fn scenario(trial: &impl Trial, session: &Session, failure: &Failure) -> String {
     let (family, seed) = (trial.name(), trial.seed());
     let count = session.commands().len();
-    let mut top = Fields::default();
-    top.add("version", 2);
-    top.add("title", quoted(&format!("Random run {seed} of {family}")));
-    top.add("teaches", quoted(&format!("A check of the random tests fails: {}.", failure.invariant)));
-    top.add("story", quoted(&format!("What is left of a random run: {count} commands, the last ones to heal it.")));
-    top.add("invitation", quoted("Take another command away: is it needed?"));
-    top.add("seed", seed);
-    top.add("until", span(end(session).since(session.start())));
-    let mut text = top.lines() + &trial.sections();
+    let title = toml_string(&format!("Random run {seed} of {family}"));
+    let teaches = toml_string(&format!("A check of the random tests fails: {}.", failure.invariant));
+    let until = exact_span(end(session).since(session.start()));
+    let mut text = format!(
+        "version = 2\ntitle = {title}\nteaches = {teaches}\n\
+         story = \"What is left of a random run: {count} commands, the last ones to heal it.\"\n\
+         invitation = \"Take another command away: is it needed?\"\nseed = {seed}\nuntil = \"{until}\"\n"
+    ) + &trial.sections();
     text.extend(planned(session).map(|timed| entry(timed, session.start())));
     text
 }
 
 /// The settings and initial files of a run that was not generated as text.
 pub fn sections(scenario: &Scenario) -> String {
-    let mut text = settings::sections(&scenario.settings);
-    for (name, content, placement) in &scenario.files {
-        let mut file = Fields::default();
-        file.add("name", quoted(name));
-        file.add("text", quoted(std::str::from_utf8(content.bytes()).expect("what is written is a text")));
-        file.add_unless_default("copies", *placement, Placement::EveryServer, copies);
-        text += &file.section("[[files]]");
+    let usual = values::of_cluster(&WorldSettings::default());
+    let mut cluster = values::of_cluster(&scenario.settings);
+    // These defaults depend on other settings.
+    let is_derived = |key: &str| ["cluster.zones", "cluster.coordinators", "policy.detector"].contains(&key);
+    cluster.retain(|setting| is_derived(&setting.0) || !usual.contains(setting));
+    let mut lines: Vec<String> = cluster.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+    let usual = values::of_client(&ClientSettings::default());
+    for client in &scenario.settings.clients {
+        lines.push("\n[[clients]]".to_owned());
+        let changed = values::of_client(client).into_iter().filter(|setting| !usual.contains(setting));
+        lines.extend(changed.map(|(key, value)| format!("{key} = {value}")));
     }
-    text
+    for (name, content, placement) in &scenario.files {
+        let text = toml_string(std::str::from_utf8(content.bytes()).expect("what is written is a text"));
+        let (name, copies) = (toml_string(name), values::of_placement(*placement));
+        lines.push(format!("\n[[files]]\nname = {name}\ntext = {text}\ncopies = {copies}"));
+    }
+    lines.join("\n") + "\n"
 }
 
 /// The `[[at]]` entry for a command of a session that began at `start`.
 fn entry(timed: &TimedCommand, start: Time) -> String {
     let command = command_text(&timed.command).expect("random runs give only what a scenario can say");
-    format!("\n[[at]]\ntime = {}\n{command}\n", span(timed.at.since(start)))
+    format!("\n[[at]]\ntime = {}\n{command}\n", toml_string(&exact_span(timed.at.since(start))))
 }
 
 fn planned(session: &Session) -> impl Iterator<Item = &TimedCommand> {

@@ -44,6 +44,8 @@ mod timed_command;
 mod times;
 mod tries;
 mod typed_names;
+#[doc(hidden)]
+pub mod values;
 mod word;
 mod written;
 
@@ -88,7 +90,6 @@ pub mod embedding {
     pub use crate::error::Problem;
     pub use crate::expect::ExpectForm;
     pub use crate::fields::without_entry;
-    pub use crate::latency::latency_text;
     pub use crate::line_ends::with_lf;
     pub use crate::plan::AtForm;
 }

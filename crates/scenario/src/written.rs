@@ -152,7 +152,7 @@ pub fn toml_string(text: &str) -> String {
     quoted
 }
 
-fn zone_text(zone: ZoneId) -> String {
+pub(super) fn zone_text(zone: ZoneId) -> String {
     format!("\"{}\"", char::from(b'A' + zone.0 % 26))
 }
 
