@@ -10,6 +10,7 @@ mod cluster;
 #[path = "../support/depth.rs"]
 mod depth;
 mod durability;
+mod experiment;
 mod layers;
 mod leaderless;
 mod ledger;

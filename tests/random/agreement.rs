@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use replicarium::session::{
-    Audit, AuditFindings, AuditSettings, DatabaseFailure, DatabaseSearch, Fault, Harm, Scenario, SearchFault,
-    SearchGoal, SearchSettings, Session,
+    Audit, AuditFindings, AuditSettings, DatabaseFailure, DatabaseRow, DatabaseSearch, Fault, Harm, Scenario,
+    SearchFault, SearchGoal, SearchSettings, Session,
 };
 use replicarium::sim::{Purpose, Stream, Streams};
 use replicarium::systems::{Configuration, System};
@@ -46,17 +46,38 @@ fn configuration(seed: u64) -> Configuration {
     }
 }
 
+fn row(configuration: &Configuration, failure: DatabaseFailure) -> Option<DatabaseRow> {
+    let mut search = DatabaseSearch::new(configuration).expect("it was checked").with_remedies(false);
+    let row = |search: &DatabaseSearch| search.answer().rows.iter().find(|row| row.failure == failure).cloned();
+    while row(&search).is_none() && !search.go_on(|| false).expect("it runs") {}
+    row(&search)
+}
+
+/// Whether a search loses a write to such a fault and some lag, even if it has no schedule of its own with a fault.
+/// None if it loses one without any fault, as under last writer wins.
+fn searched(session: &Session, kind: SearchFault) -> Option<bool> {
+    let mut settings = SearchSettings::default();
+    (settings.goals, settings.kinds) = (vec![SearchGoal::LostWrite], Some(vec![kind, SearchFault::Delay]));
+    (settings.faults, settings.schedules) = (SearchSettings::FAULTS_LIMIT, 1);
+    let found = session.search(settings).expect("the settings fit").counterexample;
+    found.map_or(Some(false), |found| (found.faults > 0).then_some(true))
+}
+
 #[test]
-fn the_audit_and_the_database_answer_agree_on_a_destroyed_machine() {
+fn the_search_and_the_database_answer_agree_on_a_power_cut() {
+    for configuration in (0..depth::count(12, 120)).map(configuration) {
+        let Some(row) = row(&configuration, DatabaseFailure::PowerCut) else { continue };
+        let is_lost = searched(&opened(&configuration.to_toml()), SearchFault::PowerCut);
+        assert_ne!(is_lost, Some(!row.has_loss()), "{}", configuration.to_toml());
+    }
+}
+
+#[test]
+fn the_audit_the_search_and_the_database_answer_agree_on_a_destroyed_machine() {
     let mut losses = 0;
     let seeds = depth::count(12, 120);
     for configuration in (0..seeds).map(configuration) {
-        let mut search = DatabaseSearch::new(&configuration).expect("it was checked").with_remedies(false);
-        let row = |search: &DatabaseSearch| {
-            search.answer().rows.iter().find(|row| row.failure == DatabaseFailure::PrimaryDestroyed).cloned()
-        };
-        while row(&search).is_none() && !search.go_on(|| false).expect("it runs") {}
-        let Some(row) = row(&search) else { continue };
+        let Some(row) = row(&configuration, DatabaseFailure::PrimaryDestroyed) else { continue };
         let session = opened(&configuration.to_toml());
         let servers = session.view().servers;
         let server = servers.iter().find(|server| server.role == Role::Primary).unwrap_or(&servers[0]).id;
@@ -67,6 +88,7 @@ fn the_audit_and_the_database_answer_agree_on_a_destroyed_machine() {
         assert!(!is_lost || !report.survived.contains(&faults[0]));
         assert_eq!(is_lost, row.has_loss(), "{}\n{report:#?}", configuration.to_toml());
         losses += u64::from(is_lost);
+        assert_ne!(Some(!is_lost), searched(&session, SearchFault::DiskLoss), "{}", configuration.to_toml());
     }
     assert!((1..seeds).contains(&losses), "{losses}");
 }

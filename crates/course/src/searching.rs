@@ -27,6 +27,7 @@ impl SearchForm {
         settings.lost_disks = self.lost_disks.map_or(settings.lost_disks, |disks| disks.0.into());
         settings.schedules = self.schedules.map_or(SCHEDULES, |schedules| schedules.0).into();
         settings.file.clone_from(&self.file);
+        settings.runs_experiments = false;
         Ok(settings)
     }
 }

@@ -43,8 +43,14 @@ fn replayed(session: &Session, settings: AuditSettings) -> Vec<Vec<Fault>> {
         for command in finding.faults.iter().flat_map(|fault| fault.commands_in(session)) {
             copy.apply(command).expect("the audit has applied it");
         }
+        let struck = copy.now();
+        for (after, repair) in replay.repairs() {
+            copy.advance(struck + *after);
+            copy.apply(repair.clone()).expect("the audit has applied it");
+        }
+        let length = copy.now().since(session.now()).as_micros() / 1_000;
         copy.seek(session.now());
-        run(&mut copy, 3_000);
+        run(&mut copy, length + 3_000);
         let rows = copy.ledger().rows;
         let done = &finding.harms[0];
         let verdict = if done.harm == Harm::LosesData { Verdict::LostAcknowledged } else { Verdict::Unavailable };
@@ -61,8 +67,8 @@ fn asynchronous_replication_does_not_survive_the_death_of_its_primary() {
     let found: Vec<&str> = in_flight(&report).iter().map(|finding| finding.sentence.as_str()).collect();
     let reason =
         "an acknowledged write to notes.txt because the ack was sent before enough servers had the write on disk";
-    let expected = ["killing S1 loses", "crashing S1 blocks reads of"];
-    assert_eq!(found, expected.map(|harm| format!("With writes in flight, {harm} {reason}.")));
+    let expected = [("killing", ""), ("crashing", " (once the fault has ended)")];
+    assert_eq!(found, expected.map(|(fault, when)| format!("With writes in flight, {fault} S1 loses {reason}{when}.")));
     for fault in [kill(S1), crash(S1), Fault::Wipe { server: S1 }, Fault::Pause { server: S1 }] {
         assert!(!report.survived.contains(&fault), "{fault:?}");
     }

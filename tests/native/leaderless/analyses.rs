@@ -23,7 +23,7 @@ fn why_counts_the_shards_and_proposes_more_parity() {
     let (summary, causes, settings) = explained(&session);
     assert!(summary.ends_with("were lost, which leaves 3 of its 6 shards. Rebuilding it takes 4 shards."), "{summary}");
     assert_eq!(causes, Some(3));
-    assert_eq!(settings, ["protocol.parity_shards = 3", "protocol.data_shards = 3"]);
+    assert_eq!(settings, ["protocol.data_shards = 3", "protocol.parity_shards = 3"]);
     assert_eq!(session.losses().len(), 1);
 }
 

@@ -12,7 +12,7 @@ fn the_search_of_a_criterion_is_frozen() {
         let scenario = Arc::new(Scenario::parse("frozen.toml", &text).expect("it is valid"));
         let mut settings = SearchSettings::default();
         (settings.goals, settings.kinds) = (vec![SearchGoal::Outage], Some(SearchFault::ALL[..10].to_vec()));
-        (settings.faults, settings.schedules) = (6, 3_000);
+        (settings.faults, settings.schedules, settings.runs_experiments) = (6, 3_000, false);
         let search = Search::new(&Session::new(&scenario, scenario.seed), settings).expect("the settings fit");
         let mut search = search.with_shard(0, 47);
         let coverage = search.finish().expect("it runs").coverage;

@@ -108,7 +108,7 @@ fn kafka_needs_two_in_sync_replicas_and_relies_on_the_page_cache() {
     assert_loses(System::Kafka, "", &[PrimaryDestroyed, PowerCut]);
     assert_loses(System::Kafka, "replication.factor=3", &[LastCopyDestroyed, PowerCut]);
     assert_loses(System::Kafka, "replication.factor=3; min.insync.replicas=2", &[PowerCut]);
-    let all = [ProcessCrash, PrimaryDestroyed, Partition, LastCopyDestroyed, PowerCut];
+    let all = [ProcessCrash, PrimaryDestroyed, Partition, LastCopyDestroyed, StaleReplica, PowerCut];
     assert_loses(System::Kafka, "replication.factor=3; min.insync.replicas=2; acks=1", &all);
 }
 

@@ -1,14 +1,15 @@
 //! Independent checks of the audit's findings and of compare's figures.
 
-use replicarium::check::{Oracle as _, Verdict};
+use replicarium::check::{Claim, Oracle as _, Verdict};
 use replicarium::session::{
-    Audit, AuditFindings, AuditSettings, Comparison, Contender, Fault, Finding, Harm, Measure, Session, WritesInFlight,
+    Audit, AuditFindings, AuditSettings, Comparison, Contender, Fault, Finding, Harm, HarmDone, Measure, Mood,
+    OutcomeRow, Session, Side, WritesInFlight,
 };
 use replicarium::sim::Span;
-use replicarium::world::{Command, EventKind, Role, ServerStatus};
+use replicarium::world::{Command, Event, EventKind, Role, ServerStatus};
 
-use super::CHECK;
 use super::truth::Moment;
+use super::{CHECK, experiments, verify};
 use crate::model::{Failure, failure};
 
 pub fn audit(session: &Session) -> Audit {
@@ -21,6 +22,7 @@ pub fn check_audit(session: &Session) -> Result<(), Failure> {
     let audit = audit(session);
     let report = audit.finish();
     check_findings(session, &report)?;
+    check_conclusions(session, &report)?;
     let mut in_flight = report.findings.iter().filter(|finding| finding.needs_writes_in_flight());
     in_flight.try_for_each(|finding| check_in_flight(session, finding, audit.writes_in_flight(finding)))
 }
@@ -39,6 +41,10 @@ pub fn check_in_flight(session: &Session, finding: &Finding, replay: Option<Writ
         world.advance(replay.audited_fault_time());
         for command in faults.iter().flat_map(|fault| fault.commands_in(session)) {
             world.apply(command).ok();
+        }
+        for (after, repair) in replay.repairs() {
+            world.advance(replay.audited_fault_time() + *after);
+            world.apply(repair.clone()).ok();
         }
         world.advance(world.now() + Span::from_millis(10_000));
         let acknowledged = world.take_events().into_iter().filter_map(|event| match event.kind {
@@ -103,7 +109,62 @@ pub fn check_findings(session: &Session, report: &AuditFindings) -> Result<(), F
     Ok(())
 }
 
-pub fn time_without_leader(session: &Session) -> Option<Span> {
+/// What the audit concludes about each server's crash or death, as claims about the cluster a while later.
+pub fn check_conclusions(session: &Session, report: &AuditFindings) -> Result<(), Failure> {
+    let before = session.copy_of_world();
+    let faults =
+        before.servers().flat_map(|server| [(server, Fault::Crash { server }), (server, Fault::Kill { server })]);
+    for (server, fault) in faults {
+        let mut after = before.clone();
+        after.silence_clients();
+        if after.apply(fault.commands_in(session).remove(0)).is_err() {
+            continue;
+        }
+        after.advance(after.now() + Span::from_millis(3_000));
+        let finding =
+            report.findings.iter().find(|finding| finding.faults == [fault] && !finding.needs_writes_in_flight());
+        for row in session.ledger().rows.into_iter().filter(|row| row.acknowledged.is_some() && !row.is_deletion) {
+            let is_about_it = |done: &&HarmDone| done.client.is_none() && done.files.contains(&row.name);
+            let mut claims = Vec::new();
+            for done in finding.iter().flat_map(|finding| &finding.harms).filter(is_about_it) {
+                claims.extend((done.harm == Harm::LosesData).then_some((&after, Claim::Lost)));
+                claims.extend((done.harm == Harm::StopsReads).then_some((&after, Claim::Unreadable)));
+                claims.extend(
+                    done.reason
+                        .starts_with("that was its only copy")
+                        .then(|| (&before, Claim::OnlyHolders(vec![server]))),
+                );
+            }
+            let is_harmed_anyway = report.already.iter().any(|done| done.files.contains(&row.name));
+            if report.survived.contains(&fault)
+                && !is_harmed_anyway
+                && after.ledger_row(row.file).verdict != Verdict::Deleted
+            {
+                claims.push((&after, Claim::NotLost));
+                if !experiments::can_read(&Moment::new(session, after.clone(), row.file)) {
+                    return failure(
+                        CHECK,
+                        format!(
+                            "at {} the audit calls {fault:?} survived, but {} is unreadable",
+                            session.now(),
+                            row.name
+                        ),
+                    );
+                }
+            }
+            for (world, claim) in claims {
+                verify(
+                    &Moment::new(session, world.clone(), row.file),
+                    [&claim].into_iter(),
+                    &format!("the audit of {}", fault.describe()),
+                )?;
+            }
+        }
+    }
+    Ok(())
+}
+
+pub fn compared_with_itself(session: &Session) -> Comparison {
     let at_start = || {
         let mut run = session.clone();
         run.seek(run.start());
@@ -111,14 +172,45 @@ pub fn time_without_leader(session: &Session) -> Option<Span> {
     };
     let mut comparison = Comparison::new(at_start(), at_start(), session.now().since(session.start()));
     while comparison.step().is_some() {}
-    comparison.outcome_at_end().iter().find_map(|row| match row.a {
-        Measure::Span(span) if row.key == "withoutPrimary" => Some(span),
-        _ => None,
-    })
+    comparison
 }
 
 pub fn check_compare(session: &Session) -> Result<(), Failure> {
-    time_without_leader(session).map_or(Ok(()), |reported| check_vacancy(session, reported))
+    let comparison = compared_with_itself(session);
+    check_summary(session, &comparison)?;
+    match comparison.outcome_at_end().iter().find(|row| row.key == "withoutPrimary").map(|row| row.a) {
+        Some(Measure::Span(reported)) => check_vacancy(session, reported),
+        _ => Ok(()),
+    }
+}
+
+/// The figures from which compare's summary is made, counted again from the disks and the events.
+pub fn check_summary(session: &Session, comparison: &Comparison) -> Result<(), Failure> {
+    let world = session.copy_of_world();
+    let lost =
+        world.files().filter(|file| Moment::new(session, world.clone(), *file).confirms(&Claim::Lost)).count() as u64;
+    let is_read = |event: &Event| matches!(event.kind, EventKind::OperationFound { .. });
+    let answered = session.events().iter().filter(is_read).count() as u64;
+    let is_right = |row: &OutcomeRow| match (row.key, row.a) {
+        ("lost", Measure::Count(count)) => count == lost,
+        ("readsOk", Measure::Of(count, _)) => count == answered,
+        _ => row.a == row.b,
+    };
+    let says_loss = comparison.situation_at_end(Side::A).is_some_and(|situation| situation.mood == Mood::Bad);
+    let summary = comparison.summary();
+    if comparison.outcome_at_end().iter().all(is_right)
+        && says_loss == (lost > 0)
+        && summary.starts_with("Both runs lose") == (lost > 0)
+    {
+        return Ok(());
+    }
+    failure(
+        CHECK,
+        format!(
+            "{lost} files are lost and {answered} reads answered, but compare says: {summary} {:?}",
+            comparison.outcome_at_end()
+        ),
+    )
 }
 
 /// Samples the time during which the most recently elected leader is not running as leader, and compares it with

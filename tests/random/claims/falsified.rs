@@ -90,12 +90,16 @@ fn a_missing_audit_finding_and_a_wrong_leaderless_time_are_rejected() {
     let session = killed("three-copies", &[]);
     let mut report = analyses::audit(&session).finish();
     assert_eq!(analyses::check_findings(&session, &report), Ok(()));
+    assert_eq!(analyses::check_conclusions(&session, &report), Ok(()));
+    report.survived.push(Fault::Kill { server: ServerId(1) });
+    assert!(analyses::check_conclusions(&session, &report).is_err());
     report.findings.clear();
     assert!(analyses::check_findings(&session, &report).is_err());
 
     let session = killed("three-copies", &[1]);
     assert_eq!(analyses::check_compare(&session), Ok(()));
     assert!(analyses::check_vacancy(&session, Span::ZERO).is_err());
+    assert!(analyses::check_summary(&session, &analyses::compared_with_itself(&killed("three-copies", &[]))).is_err());
 }
 
 #[test]

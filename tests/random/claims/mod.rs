@@ -5,6 +5,7 @@
 //! experiment on a copy of the world ([`experiments`]).
 
 mod analyses;
+mod evidence;
 mod experiments;
 mod falsified;
 mod systems;
@@ -15,6 +16,7 @@ use replicarium::check::{Claim, Statement};
 use replicarium::session::{Session, Subject};
 use replicarium::sim::{ClientId, Content, FileId, OperationId, ServerId, Span, Stream, Time};
 use replicarium::world::{Command, EventKind, FileRequest, Placement, ReadFrom, World};
+use replicarium_engine::say;
 
 use self::truth::Moment;
 use crate::leaderless::{FILES, OTHER_FAULTS, TRANSIENT_FAULTS};
@@ -190,11 +192,15 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
     analyses::check_compare(&session)
 }
 
-/// The ledger's reason, the risk and the outage of each file.
+/// The ledger's reason, the risk and the outage of each file, and what the headline says of it.
 fn ledger_statements(session: &Session) -> Vec<(Moment<'_>, Statement)> {
+    let (_, headline, detail) = session.ledger().headline_statements();
     let of_file = |file: FileId| {
         let world = session.copy_of_world();
-        let all = [Some(session.ledger_reason(file).1), session.risk(file), world.outage(file)];
+        let said = headline.claims_by_file().chain(detail.claims_by_file()).filter(|(of, _)| *of == file);
+        let said = said
+            .fold(say![Statement::quote(format!("{headline} {detail}"))], |all, (_, claim)| all.then(claim.clone()));
+        let all = [Some(session.ledger_reason(file).1), session.risk(file), world.outage(file), Some(said)];
         all.into_iter().flatten().map(move |statement| (Moment::new(session, world.clone(), file), statement))
     };
     session.ledger().rows.into_iter().flat_map(|row| of_file(row.file)).collect()

@@ -5,7 +5,9 @@ mod audit;
 mod causality;
 mod compare;
 mod experiment;
+mod remedy;
 mod search;
+mod trouble;
 mod why;
 
 pub use audit::{Audit, AuditFindings, AuditSettings, Fault, Finding, Harm, HarmDone, Progress, WritesInFlight};
@@ -17,12 +19,13 @@ pub use compare::{
     Comparison, Contender, Contrast, Favours, FirstDifference, Happening, Judgement, Landmark, Measure, Mood,
     OutcomeRow, Parting, Setup, Shared, Side, Situation, TOLD_LIMIT,
 };
+pub use remedy::{RemedyChange, SettingValue};
 pub use search::{
     Counterexample, CounterexampleStep, Coverage, DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure,
     DatabaseRemedy, DatabaseRow, DatabaseSearch, RemedySearch, Search, SearchError, SearchFault, SearchGoal,
     SearchRemedy, SearchResult, SearchSettings, WriteOutage,
 };
+pub use trouble::Trouble;
 pub use why::{
-    CauseSearch, Causes, Evidence, Explanation, Loss, Remedies, RemediesFound, Remedy, RemedyChange, SettingValue,
-    Step, Told, Trouble, WhyError,
+    CauseSearch, Causes, Evidence, Explanation, Loss, Remedies, RemediesFound, Remedy, Step, Told, WhyError,
 };

@@ -70,6 +70,12 @@ impl Session {
         self.world.ledger_reason(file)
     }
 
+    /// Why the leader of a file can't serve it now, or why there is none, as a clause.
+    #[must_use]
+    pub fn outage(&self, file: FileId) -> Option<Statement> {
+        self.world.outage(file)
+    }
+
     /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.
     #[must_use]
     pub fn risk(&self, file: FileId) -> Option<Statement> {

@@ -61,7 +61,7 @@ impl Session {
             return Some("once an operator gives it up by forcing a new configuration");
         }
         // Without a leader, every server that is asked consults the others.
-        let has_quorums = self.world.description(group).quorums().is_some();
+        let has_quorums = self.world.description(group).waits_for_quorums();
         let reads_replicas = !has_quorums && self.reads_from_replicas(file);
         if reads_replicas && promises.reads_anywhere == ReadsAnywhere::Unpromised {
             return Some("for reads from replicas");
@@ -70,7 +70,7 @@ impl Session {
             return Some("for operations with a weaker ack level");
         }
         let survives_failover = consistency == Consistency::Linearizable;
-        let has_no_election = self.world.description(group).roles().is_none_or(|roles| roles.is_appointed);
+        let has_no_election = !self.world.description(group).has_elections();
         let mut incidents = self.events().incidents().iter().filter(|event| event.at >= self.start());
         let is_election = |event: &Event| matches!(event.kind, EventKind::ElectionStarted { group: of, .. } | EventKind::BecameCandidate { group: of, .. } if of == group);
         if !survives_failover && incidents.clone().any(is_election) {

@@ -6,21 +6,21 @@
 //! and call the services on behalf of all clients. Each client with a cut link tries separately. The faults of a pair
 //! happen at the same time unless [`AuditSettings::second_after`] says otherwise.
 //!
-//! Further trials of each case inject the faults just as a write is acknowledged, and look only at that write's fate.
+//! Then the faults of each case go through the `experiment` with writes in flight.
 
 pub(super) mod asker;
 pub(super) mod examination;
 mod fault;
 mod harmed;
+mod idle;
 mod in_flight;
 mod list;
 pub(super) mod probe;
 mod reason;
 pub(super) mod report;
-mod strikes;
-mod trial;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use replicarium_engine::notation::Names;
@@ -32,13 +32,13 @@ use self::asker::CUT_OFF_LIMIT;
 pub use self::fault::Fault;
 use self::fault::Topology;
 use self::harmed::{Harmed, Harms, by_reason};
+use self::idle::{IdleCase, InitialState};
+use self::in_flight::InFlightCase;
 pub use self::in_flight::WritesInFlight;
-use self::in_flight::{Rehearsal, Schedule};
 use self::probe::Subjects;
 use self::report::sentence;
 pub use self::report::{AuditFindings, Finding, Harm, HarmDone};
-use self::strikes::Strikes;
-use self::trial::{InitialState, Trial, TrialStatus};
+use super::experiment::Rehearsal;
 use super::experiment::settling::{settling_limit, settling_time};
 use crate::session::Session;
 use crate::session::patience::{client_timeout, client_timeout_limit};
@@ -81,10 +81,10 @@ type Case = (usize, Option<usize>);
 /// The part of a case that is in progress. The later parts carry the harms of the first.
 #[derive(Clone, Debug)]
 enum Work {
-    Idle(Trial),
+    Idle(Box<IdleCase>),
     /// The second part of the baseline.
-    Rehearsal(Harms, Rehearsal),
-    InFlight(Strikes),
+    Rehearsal(Harms),
+    InFlight(Box<InFlightCase>),
 }
 
 /// An audit in progress. Each [`Audit::step`] tries one case, and [`Audit::go_on`] part of one. It can be dropped or
@@ -98,14 +98,14 @@ pub struct Audit {
     /// The remaining cases. The next one is last.
     waiting: Vec<Case>,
     /// The case in progress: the last of `waiting`, or the baseline without any fault.
-    work: Option<Box<Work>>,
+    work: Option<Work>,
     total: usize,
     /// The harms of the baseline; known after the first step.
     already: Option<Harms>,
     /// The additional harms of each case that could be tried.
     tried: BTreeMap<Case, Harms>,
-    is_idle_only: bool,
-    schedule: Schedule,
+    /// The writes in flight; none if only the idle cluster is audited.
+    rehearsal: Option<Rehearsal>,
     /// The cases that harm a write in flight.
     in_flight: Vec<(Case, WritesInFlight, Harms)>,
     notes: Vec<String>,
@@ -147,6 +147,7 @@ impl Audit {
         }
         let rows = world.ledger().rows;
         let total = waiting.len() + 1;
+        let rehearsal = (!is_idle_only).then(|| Rehearsal::new(&world, in_flight::load(&world, &subjects)));
         let initial = InitialState { topology, subjects: Arc::new(subjects), rows };
         Self {
             settings,
@@ -158,8 +159,7 @@ impl Audit {
             total,
             already: None,
             tried: BTreeMap::new(),
-            is_idle_only,
-            schedule: Schedule::default(),
+            rehearsal,
             in_flight: Vec::new(),
             notes,
             names: session.names(),
@@ -182,7 +182,12 @@ impl Audit {
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
         if self.work.is_none() {
             let faults = if self.already.is_none() { Vec::new() } else { self.faults_of(*self.waiting.last()?) };
-            self.work = Some(Box::new(Work::Idle(Trial::new(&self.world, faults))));
+            self.work = Some(Work::Idle(Box::new(IdleCase::new(
+                &self.world,
+                &self.initial,
+                faults,
+                self.settings.second_after,
+            ))));
         }
         while let Some(work) = self.work.take() {
             self.work = self.continued(work);
@@ -194,30 +199,30 @@ impl Audit {
     }
 
     /// Does one small unit of work. Returns what is left of the case.
-    fn continued(&mut self, mut work: Box<Work>) -> Option<Box<Work>> {
-        let second_after = self.settings.second_after;
-        let harms = match &mut *work {
-            Work::Idle(trial) => match trial.step(&self.initial, second_after) {
-                TrialStatus::Open => return Some(work),
-                TrialStatus::Inapplicable => None,
-                TrialStatus::Harmed(harms) => match self.second_part(&harms) {
-                    Some(next) => return Some(Box::new(next)),
-                    None => Some(harms),
-                },
-            },
-            Work::Rehearsal(harms, rehearsal) => {
-                let Some(schedule) = rehearsal.step() else { return Some(work) };
-                self.schedule = schedule;
-                Some(std::mem::take(harms))
+    fn continued(&mut self, mut work: Work) -> Option<Work> {
+        let harms = match &mut work {
+            Work::Idle(case) => {
+                let ControlFlow::Break(harms) = case.step(&self.initial) else { return Some(work) };
+                if let Some(next) = harms.as_ref().and_then(|harms| self.second_part(harms)) {
+                    return Some(next);
+                }
+                harms
             }
-            Work::InFlight(strikes) => {
-                if !strikes.step(&self.world, &self.initial, second_after) {
+            Work::Rehearsal(harms) => {
+                if !self.rehearsal.as_mut()?.step() {
                     return Some(work);
                 }
-                if let Some((case, (writes, harms))) = self.waiting.last().zip(strikes.found.take()) {
+                Some(std::mem::take(harms))
+            }
+            Work::InFlight(in_flight) => {
+                let rehearsal = self.rehearsal.as_ref()?;
+                if !in_flight.step(rehearsal) {
+                    return Some(work);
+                }
+                if let Some((case, (writes, harms))) = self.waiting.last().zip(in_flight.found(rehearsal)) {
                     self.in_flight.push((*case, writes, harms));
                 }
-                Some(std::mem::take(&mut strikes.idle))
+                Some(std::mem::take(&mut in_flight.idle))
             }
         };
         self.take(harms);
@@ -226,19 +231,18 @@ impl Audit {
 
     /// The part of the current case with writes in flight, unless it can't find anything new.
     fn second_part(&self, idle: &Harms) -> Option<Work> {
-        if self.is_idle_only {
-            return None;
-        }
+        let rehearsal = self.rehearsal.as_ref()?;
         if self.already.is_none() {
-            return Some(Work::Rehearsal(idle.clone(), Rehearsal::new(&self.world, &self.initial.subjects)));
+            return Some(Work::Rehearsal(idle.clone()));
         }
         let case = *self.waiting.last()?;
         let faults = self.faults_of(case);
         // A single fault is tried even then, to learn whether it is survived.
-        if faults.len() > 1 && self.is_covered_in_flight(case, Harm::LosesData) {
+        if faults.len() > 1 && self.is_covered_in_flight(case, (Harm::LosesData, false)) {
             return None;
         }
-        Some(Work::InFlight(Strikes::new(&self.world, &self.initial, &self.schedule, faults, idle.clone())))
+        InFlightCase::new(rehearsal, &self.initial.topology, &faults, self.settings.second_after, idle)
+            .map(|case| Work::InFlight(Box::new(case)))
     }
 
     /// Records the harms of the current case, which are none if it could not be tried.
@@ -324,7 +328,7 @@ impl Audit {
     /// The harm that a case does to writes in flight, unless a smaller or weaker case does as much.
     fn finding_in_flight(&self, case: Case) -> Option<Finding> {
         let harms = self.harms_in_flight(case)?;
-        (!self.is_covered_in_flight(case, harms.keys().next()?.harm)).then(|| self.described(case, harms))
+        (!self.is_covered_in_flight(case, self.rank_in_flight(case)?)).then(|| self.described(case, harms))
     }
 
     fn described(&self, case: Case, harms: &Harms) -> Finding {
@@ -337,10 +341,15 @@ impl Audit {
         self.in_flight.iter().find(|(other, ..)| *other == case).map(|(.., harms)| harms)
     }
 
+    /// A case's harm to writes in flight, and whether it shows only in the recovery. Less is worse.
+    fn rank_in_flight(&self, case: Case) -> Option<(Harm, bool)> {
+        let (_, writes, harms) = self.in_flight.iter().find(|(other, ..)| *other == case)?;
+        Some((harms.keys().next()?.harm, !writes.repairs().is_empty()))
+    }
+
     /// Whether a weaker case does this harm or a worse one. The file doesn't matter, since it depends on the moment.
-    fn is_covered_in_flight(&self, case: Case, harm: Harm) -> bool {
-        let weaker = self.weaker_cases(case).into_iter().filter_map(|weaker| self.harms_in_flight(weaker));
-        weaker.flat_map(BTreeMap::keys).any(|harmed| harmed.harm <= harm)
+    fn is_covered_in_flight(&self, case: Case, rank: (Harm, bool)) -> bool {
+        self.weaker_cases(case).into_iter().filter_map(|weaker| self.rank_in_flight(weaker)).any(|other| other <= rank)
     }
 
     /// The harms that smaller or weaker cases cause.

@@ -49,7 +49,7 @@ pub struct HarmDone {
 
 /// The only reason for which a harmed read still gets an answer.
 pub(super) const CORRUPT: &str = "a server returns a corrupt copy without noticing";
-/// The reason for a harm that needs writes in flight.
+/// How the reason begins for a harm that needs writes in flight.
 pub(super) const IN_FLIGHT: &str = "the ack was sent before enough servers had the write on disk";
 
 impl HarmDone {
@@ -63,10 +63,11 @@ impl HarmDone {
         let Self { files, client, reason, .. } = self;
         let plural = if self.harm == Harm::StopsService && files.len() > 1 { "s" } else { "" };
         let whom = client.map_or_else(String::new, |client| format!(" for {client}"));
+        let is_in_flight = reason.starts_with(IN_FLIGHT);
         let what = match reason.as_str() {
             CORRUPT => "corrupts reads of".to_owned(),
-            IN_FLIGHT if files.len() > 1 => format!("{what} acknowledged writes to"),
-            IN_FLIGHT => format!("{what} an acknowledged write to"),
+            _ if is_in_flight && files.len() > 1 => format!("{what} acknowledged writes to"),
+            _ if is_in_flight => format!("{what} an acknowledged write to"),
             _ => what.to_owned(),
         };
         format!("{what}{plural} {}{whom} because {reason}", list(files))
@@ -95,7 +96,7 @@ impl Finding {
 }
 
 fn is_in_flight(harms: &[HarmDone]) -> bool {
-    harms.iter().any(|done| done.reason == IN_FLIGHT)
+    harms.iter().any(|done| done.reason.starts_with(IN_FLIGHT))
 }
 
 /// The result of an audit.
@@ -170,7 +171,7 @@ fn clauses(harms: &[HarmDone]) -> Vec<String> {
     clauses
 }
 
-pub(super) fn list<T: ToString>(items: &[T]) -> String {
+fn list<T: ToString>(items: &[T]) -> String {
     let names: Vec<String> = items.iter().map(ToString::to_string).collect();
     match names.as_slice() {
         [] => "nothing".to_owned(),
@@ -181,7 +182,7 @@ pub(super) fn list<T: ToString>(items: &[T]) -> String {
 }
 
 /// Turns a sentence into a clause. It drops the full stop, and lowercases the first letter unless it starts a name.
-pub(crate) fn as_clause(sentence: &str) -> String {
+pub(super) fn as_clause(sentence: &str) -> String {
     let clause = sentence.trim_end_matches('.');
     let mut characters = clause.chars();
     match (characters.next(), characters.clone().next()) {

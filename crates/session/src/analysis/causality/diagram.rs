@@ -314,7 +314,7 @@ impl Builder<'_> {
         let place = place(self.known, &self.causality.landmarks.leaders, event);
         let names = |file| self.causality.file_name(self.session, file);
         let is_idle =
-            matches!(event.kind, EventKind::PromotionAsked { .. }) && self.session.description().roles().is_none();
+            matches!(event.kind, EventKind::PromotionAsked { .. }) && !self.session.description().has_leader();
         self.points.push(Point {
             event: event.id,
             at: event.at,

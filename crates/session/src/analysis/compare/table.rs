@@ -71,8 +71,8 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     }
     if has_files {
         let label = match (a.files.as_slice(), b.files.as_slice()) {
-            _ if rows.any_protocol(|protocol| protocol.shards_needed().is_some()) => {
-                let has_copies = rows.any_protocol(|protocol| protocol.shards_needed().is_none());
+            _ if rows.any_protocol(Description::splits_files) => {
+                let has_copies = rows.any_protocol(|protocol| !protocol.splits_files());
                 if has_copies { "Fresh copies or shards" } else { "Fresh shards" }.to_owned()
             }
             ([one], [two]) if one == two => format!("Fresh copies of {one}"),
@@ -106,7 +106,7 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
     rows.add("writtenBytes", "Written to disk", Favours::Less, |world| Measure::Bytes(world.metrics.written_bytes));
     rows.add("storedBytes", "Stored on disk", Favours::Less, |world| Measure::Bytes(world.metrics.stored_bytes));
     // These measurements are the reason to choose quorums or shards, so show them if either run uses those.
-    if rows.any_protocol(|protocol| protocol.quorums().is_some()) {
+    if rows.any_protocol(Description::waits_for_quorums) {
         if rows.any(|world| world.metrics.reads.started > 0) {
             rows.add("readP50", "Read latency, p50", Favours::Less, |world| {
                 percentile(&world.metrics.reads.latency, |times| times.median)
@@ -249,7 +249,7 @@ fn sooner(row: &OutcomeRow, what: &str) -> Option<String> {
     Some(format!("{what} {} {than}.", shown_span(Span::from_micros(delta.unsigned_abs()))))
 }
 
-pub(super) fn plural(count: u64, noun: &str) -> String {
+fn plural(count: u64, noun: &str) -> String {
     if count == 1 { format!("1 {noun}") } else { format!("{count} {noun}s") }
 }
 

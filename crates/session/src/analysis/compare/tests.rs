@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::sim::{ServerId, Time};
+use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::Command;
 use replicarium_scenario::Scenario;
 
@@ -88,33 +88,16 @@ fn asynchronous_replication_loses_a_write_and_synchronous_does_not() {
 }
 
 #[test]
-fn situations_use_the_times_of_the_visible_clock() {
+fn a_situation_names_the_worst_problem_at_its_time() {
     let mut comparison = none_and_all();
     let Situation { mood, verdict, sentence, detail } = comparison.situation_at_end(Side::A).unwrap().clone();
     assert_eq!((mood, verdict.as_str()), (Mood::Bad, "notes.txt lost"));
-    let acknowledged_at = comparison
-        .told(Side::A)
-        .iter()
-        .filter(|happening| happening.landmark == Some(Landmark::ToldOk))
-        .map(|happening| happening.at)
-        .max()
-        .unwrap();
-    let killed = Span::from_millis(130);
-    assert!(acknowledged_at < killed, "{acknowledged_at:?}");
-    assert!(
-        sentence.starts_with(&format!("C1 received the ack for v3 at {}. ", Time::ZERO + acknowledged_at)),
-        "{sentence}"
-    );
-    let later = table::shown_span(Span::from_micros(killed.as_micros() - acknowledged_at.as_micros()));
-    assert!(sentence.ends_with(&format!("{later} later, S1 was killed.")), "{sentence}");
-    assert!(detail.starts_with("The write was acknowledged without waiting for a replica."), "{detail}");
+    assert!(sentence.contains("v3") && sentence.contains("S1 was killed"), "{sentence}");
+    assert!(detail.contains("v3"), "{detail}");
     comparison.seek(Span::from_millis(135));
     let Situation { mood, sentence, detail, .. } = comparison.situation(Side::B);
     assert_eq!(mood, Mood::Waiting);
-    assert!(
-        sentence.starts_with("C1 has been waiting ") && sentence.ends_with(" to 2 writes to notes.txt."),
-        "{sentence}"
-    );
+    assert!(sentence.starts_with("2 writes are still waiting for an ack: S1 is down"), "{sentence}");
     assert!(detail.ends_with("A pending write is not acknowledged, so it does not count as lost."), "{detail}");
     comparison.seek(Span::from_millis(50));
     for side in Side::BOTH {

@@ -1,70 +1,75 @@
-//! What an operator does after a failure: repair the cluster, and restore a backup.
+//! What an operator does after a failure: end its faults, bring the servers back, and restore a backup.
 
 use replicarium_engine::check::Verdict;
-use replicarium_engine::sim::{CoordinatorId, DiskCondition, Time};
+use replicarium_engine::sim::{CoordinatorId, DiskCondition, ServerId, Span};
 use replicarium_engine::world::{Command, World};
 
-use super::settling::{STEPS_PER_SLICE, settling_limit};
+use super::settling::settling_limit;
+use super::trial::{Action, Awaited, Trial};
+
+/// With more stopped servers than this, only each single one comes back first, and each last.
+const EVERY_ORDER_LIMIT: usize = 5;
+
+/// The ways for stopped servers to come back: all at once, and then some of them a pause before the others. That is
+/// every order that matters, since only the servers that take part in the first election decide what is kept.
+pub(super) fn orders(world: &World, stopped: &[ServerId], pause: Option<Span>) -> Vec<Vec<Action>> {
+    let mut orders = vec![vec![Action::Restart(stopped.to_vec())]];
+    let mut groups = world.files().filter_map(|file| world.group_of(file));
+    let Some(pause) = pause.filter(|_| groups.any(|group| world.description(group).has_leader())) else {
+        return orders;
+    };
+    let mut add = |is_first: &dyn Fn(usize) -> bool| {
+        let part = |wanted| {
+            (0..stopped.len()).filter(|index| is_first(*index) == wanted).map(|index| stopped[index]).collect()
+        };
+        orders.push(vec![Action::Restart(part(true)), Action::Wait(pause), Action::Restart(part(false))]);
+    };
+    if stopped.len() <= EVERY_ORDER_LIMIT {
+        // The sets without the first server come first. It is usually the leader, and its replicas may lack writes.
+        let all = (1_u32 << stopped.len()) - 1;
+        for set in (1..all).rev().filter(|set| set & 1 == 0).chain((1..all).step_by(2)) {
+            add(&|index| set >> index & 1 == 1);
+        }
+    } else {
+        for one in 0..stopped.len() {
+            add(&|index| index != one);
+            add(&|index| index == one);
+        }
+    }
+    orders
+}
 
 /// Restores every link, and starts every server and coordinator. A lost disk comes back empty.
-pub(crate) fn heal(world: &mut World) {
+pub(crate) fn repair_all(world: &World) -> Action {
     let of_server = |server| {
         let condition = DiskCondition::default();
         [Command::Resume { server }, Command::Restart { server }, Command::SetDisk { server, condition }]
     };
     let nodes =
         (1..=world.settings().coordinators).map(|number| Command::RestartCoordinator { node: CoordinatorId(number) });
-    let commands: Vec<Command> = world.servers().flat_map(of_server).chain(nodes).chain([Command::HealAll]).collect();
-    for command in commands {
-        // The world refuses to repair what is not broken.
-        let _ = world.apply(command);
-    }
+    // The world refuses to repair what is not broken.
+    Action::Apply(world.servers().flat_map(of_server).chain(nodes).chain([Command::HealAll]).collect(), String::new())
 }
 
-/// A restore of the newest backup, in a repaired copy of a world.
-#[derive(Clone, Debug)]
-pub(crate) struct Restoration {
-    world: World,
-    has_started: bool,
-    until: Time,
+/// A restore of the newest backup, in a repaired copy of a world. None if it has no backups, or is being restored.
+pub(crate) fn restoration(world: &World) -> Option<Trial> {
+    let restore = Action::Apply(vec![Command::Restore { backup: None, to: None }], String::new());
+    let wait = Action::Await(Awaited::Restore, settling_limit(world) + settling_limit(world));
+    (!world.backups().is_empty() && !world.is_restoring())
+        .then(|| Trial::new(world, vec![repair_all(world), restore, wait]))
 }
 
-impl Restoration {
-    /// None if the world has no backups, or is being restored already.
-    pub(crate) fn new(world: &World) -> Option<Self> {
-        if world.backups().is_empty() || world.is_restoring() {
-            return None;
-        }
-        let mut world = world.clone();
-        heal(&mut world);
-        let has_started = world.apply(Command::Restore { backup: None, to: None }).is_ok();
-        Some(Self { until: world.now() + settling_limit(&world) + settling_limit(&world), world, has_started })
-    }
-
-    /// Does one small unit of work, and returns whether the restore is over or has taken too long.
-    pub(crate) fn step(&mut self) -> bool {
-        for _ in 0..STEPS_PER_SLICE {
-            if !self.world.is_restoring() || self.world.next_at().is_none_or(|at| at > self.until) {
-                return true;
-            }
-            self.world.step();
-        }
-        self.world.drop_events();
-        false
-    }
-
-    /// What became of a lost file, as a clause; none if the restore took too long.
-    pub(crate) fn outcome(&self, name: &str) -> Option<String> {
-        let world = &self.world;
-        let Some(recovery) = world.recoveries().last().filter(|_| self.has_started) else {
-            return Some("no backup can be restored".to_owned());
-        };
-        let file = world.files().find(|file| world.file_name(*file) == name).filter(|_| !world.is_restoring())?;
-        let result = match world.ledger_reason(file).0 {
-            _ if recovery.failure.is_some() => "fails",
-            Verdict::LostAcknowledged => "does not bring back the last write",
-            _ => "brings it back",
-        };
-        Some(format!("a restore from {} {result}", recovery.backup))
-    }
+/// What a finished [`restoration`] did for a lost file, as a clause; none if it took too long.
+pub(crate) fn restored(trial: &Trial, name: &str) -> Option<String> {
+    let (world, started) = (&trial.world, trial.time_of(|command| matches!(command, Command::Restore { .. })));
+    let Some(recovery) = started.and(world.recoveries().last()) else {
+        return Some("no backup can be restored".to_owned());
+    };
+    let file = world.files().find(|file| world.file_name(*file) == name).filter(|_| !world.is_restoring())?;
+    let result = match world.ledger_reason(file).0 {
+        _ if recovery.failure.is_some() => "fails",
+        Verdict::LostAcknowledged => "does not bring back the last write",
+        _ => "brings it back",
+    };
+    Some(format!("a restore from {} {result}", recovery.backup))
 }

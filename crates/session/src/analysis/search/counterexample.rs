@@ -16,7 +16,7 @@ use super::shrink::Shrinker;
 use super::story::{self, CounterexampleStep};
 use super::trial::Failure;
 use crate::analysis::Step;
-use crate::analysis::experiment::recovery::Restoration;
+use crate::analysis::experiment::recovery::{restoration, restored};
 use crate::session::Session;
 
 /// A schedule that breaks the design.
@@ -29,7 +29,7 @@ pub struct Counterexample {
     pub invariant: Option<Invariant>,
     /// The file or service that the clients use.
     pub file: String,
-    /// The number of the schedule that it was shrunk from, counted from 0.
+    /// The number of the schedule that it was shrunk from, counted from 0. The closing experiments follow the last.
     pub schedule: u64,
     /// The number of faults that the search added to the run.
     pub faults: usize,
@@ -119,9 +119,9 @@ fn explain(session: &Session, target: &Target, failure: Failure) -> (String, Vec
 }
 
 fn restore(session: &Session, file: &str) -> Option<String> {
-    let mut restoration = Restoration::new(&session.world)?;
-    while !restoration.step() {}
-    restoration.outcome(file)
+    let mut trial = restoration(&session.world)?;
+    while !trial.step() {}
+    restored(&trial, file)
 }
 
 fn headline(origin: &Origin, target: &Target, goal: SearchGoal, invariant: Option<Invariant>, faults: usize) -> String {

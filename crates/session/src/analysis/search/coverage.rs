@@ -43,6 +43,8 @@ impl Coverage {
     pub(super) fn of(explorer: &Explorer, schedules: u64) -> Self {
         let Explorer { origin, space, .. } = explorer;
         let tried = space.before(schedules);
+        let experiments = "Within these limits, it also tried single faults as the audit does: at an ack, with lag, and in every order of recovery.";
+        let has_experimented = explorer.experiments.are_due && explorer.number == explorer.schedules;
         Self {
             goals: origin.goals.clone(),
             kinds: origin.kinds.clone(),
@@ -56,7 +58,7 @@ impl Coverage {
             pairs: tried.pairs,
             pairs_total: space.pairs,
             walks: tried.walks,
-            notes: origin.notes.clone(),
+            notes: has_experimented.then(|| experiments.to_owned()).into_iter().chain(origin.notes.clone()).collect(),
         }
     }
 

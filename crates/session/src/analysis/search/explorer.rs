@@ -1,7 +1,7 @@
 //! Tries the schedules of a search in order, until one fails.
 
+use super::experiments::Experiments;
 use super::origin::Origin;
-use super::schedule::Schedule;
 use super::space::Space;
 use super::trial::Trial;
 
@@ -16,6 +16,8 @@ pub(super) struct Explorer {
     /// The distance between the numbers that it tries.
     stride: u64,
     trial: Option<Box<Trial>>,
+    /// They follow the last schedule.
+    pub experiments: Experiments,
     /// The first anomaly that the policy allows, and its number. It would hide worse failures, so the search goes on.
     pub fallback: Option<(u64, Box<Trial>)>,
 }
@@ -30,20 +32,25 @@ impl Explorer {
     /// Tries every `stride`-th schedule from the number `first` on.
     pub(super) fn new(origin: Origin, schedules: u64, seed: u64, (first, stride): (u64, u64)) -> Self {
         let space = Space::new(&origin, schedules, seed);
-        Self { origin, space, number: first.min(schedules), schedules, events: 0, stride, trial: None, fallback: None }
+        let (number, experiments) = (first.min(schedules), Experiments::new(&origin));
+        Self { origin, space, number, schedules, events: 0, stride, trial: None, experiments, fallback: None }
     }
 
-    pub(super) fn schedule(&self, number: u64) -> Schedule {
-        self.space.schedule(&self.origin, number)
+    pub(super) fn is_exhausted(&self) -> bool {
+        self.number >= self.schedules && self.trial.is_none() && self.experiments.have_ended()
     }
 
     /// Does one small unit of work.
     pub(super) fn step(&mut self) -> Explored {
-        if self.number >= self.schedules {
+        if self.is_exhausted() {
             return Explored::Exhausted;
         }
-        let begin = |explorer: &Self| Box::new(Trial::new(&explorer.origin, explorer.schedule(explorer.number), None));
-        let mut trial = self.trial.take().unwrap_or_else(|| begin(self));
+        let Some(mut trial) = self.trial.take() else {
+            let numbered = (self.number < self.schedules).then(|| self.space.schedule(&self.origin, self.number));
+            let schedule = numbered.or_else(|| self.experiments.step(&self.origin));
+            self.trial = schedule.map(|schedule| Box::new(Trial::new(&self.origin, schedule, None)));
+            return Explored::Open;
+        };
         if !trial.step(&self.origin) {
             self.trial = Some(trial);
             return Explored::Open;

@@ -212,24 +212,3 @@ pub(super) fn is_counted(command: &Command) -> bool {
 pub(super) fn destroys_data(command: &Command) -> bool {
     matches!(command, Command::Kill { .. } | Command::Wipe { .. } | Command::Rot { .. })
 }
-
-/// The command that ends a fault. A lost disk comes back empty.
-pub(super) fn repair_of(command: &Command) -> Option<Command> {
-    if !is_counted(command) {
-        return None;
-    }
-    Some(match *command {
-        Command::Crash { server } | Command::CrashProcess { server } | Command::Kill { server } => {
-            Command::Restart { server }
-        }
-        Command::Pause { server } => Command::Resume { server },
-        Command::SetDisk { server, .. } => Command::SetDisk { server, condition: DiskCondition::default() },
-        Command::SkewClock { server, .. } => Command::SkewClock { server, offset_us: 0, drift_ppm: 0 },
-        Command::ZoneOutage { zone } => Command::ZoneReturn { zone },
-        Command::CrashCoordinator { node } => Command::RestartCoordinator { node },
-        Command::CutLink { .. } | Command::CutOneWay { .. } | Command::Partition { .. } | Command::SetLink { .. } => {
-            Command::HealAll
-        }
-        _ => return None,
-    })
-}

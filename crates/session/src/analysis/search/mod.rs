@@ -7,6 +7,7 @@
 mod counterexample;
 mod coverage;
 mod database;
+mod experiments;
 mod explorer;
 mod fault;
 mod origin;
@@ -145,8 +146,8 @@ impl Search {
         let Some((explorer, shrinker)) = self.parts() else { return Ok(None) };
         let has_ended = matches!(self.stage, Stage::Ended(..));
         let is_early = shrinker.is_some_and(|shrinker| !shrinker.is_fallback);
-        let coverage = Coverage::of(explorer, explorer.number + u64::from(is_early));
-        let is_complete = is_early || explorer.number == explorer.schedules;
+        let coverage = Coverage::of(explorer, explorer.schedules.min(explorer.number + u64::from(is_early)));
+        let is_complete = is_early || explorer.is_exhausted();
         let found = shrinker.map(|shrinker| Counterexample::new(&explorer.origin, shrinker, has_ended));
         let counterexample = found.transpose()?.flatten();
         let mut sentences = Vec::new();

@@ -8,9 +8,9 @@ use replicarium_engine::sort;
 use replicarium_engine::world::{Command, EventKind, MAIN_GROUP, Placement, World};
 use replicarium_scenario::Scenario;
 
-use super::fault::repair_of;
 use super::role::Roles;
 use super::settings::{SearchError, SearchFault, SearchGoal, SearchSettings};
+use crate::analysis::experiment::repair::repair_of;
 use crate::analysis::experiment::settling::{failover_time, settling_limit, settling_time};
 use crate::session::patience::client_timeout;
 use crate::session::{HistoryRecorder, Session};
@@ -40,6 +40,7 @@ pub(super) struct Origin {
     pub kinds: Vec<SearchFault>,
     pub faults: usize,
     pub lost_disks: usize,
+    pub runs_experiments: bool,
     pub zones: Vec<(ServerId, ZoneId)>,
     /// The commands that end the faults of the run so far.
     pub repairs: Vec<Command>,
@@ -98,7 +99,7 @@ impl Origin {
         let kinds = settings.kinds.clone().unwrap_or_else(|| usual_faults(world, group));
         let is_possible = |kind: &SearchFault| match kind {
             SearchFault::DiskLoss | SearchFault::Rot => settings.lost_disks > 0,
-            SearchFault::Timeout => targets.iter().any(|target| has_elections(world, target.group)),
+            SearchFault::Timeout => targets.iter().any(|target| world.description(target.group).has_elections()),
             _ => true,
         };
         let chosen = SearchFault::ALL.iter().copied().filter(|kind| kinds.contains(kind));
@@ -111,6 +112,7 @@ impl Origin {
             faults: if kinds.is_empty() { 0 } else { settings.faults },
             kinds,
             lost_disks: settings.lost_disks,
+            runs_experiments: settings.runs_experiments,
             zones: world.view().servers.iter().map(|server| (server.id, server.zone)).collect(),
             unit: world.settings().timing().units(1),
             failover: failover_time(world).min(settling_limit(world)),
@@ -137,7 +139,7 @@ impl Target {
             members = world.fixed_servers(group).map_or_else(|| world.servers().collect(), <[ServerId]>::to_vec);
         }
         let roles = Roles::new(members, status.and_then(|status| status.leader));
-        Some(Self { name, file, group, roles, has_leader: world.description(group).roles().is_some() })
+        Some(Self { name, file, group, roles, has_leader: world.description(group).has_leader() })
     }
 }
 
@@ -151,15 +153,12 @@ impl Session {
     }
 }
 
-fn has_elections(world: &World, group: GroupId) -> bool {
-    world.description(group).roles().is_some_and(|roles| !roles.is_appointed)
-}
-
 fn usual_faults(world: &World, group: GroupId) -> Vec<SearchFault> {
+    let has_elections = world.description(group).has_elections();
     let is_usual = |kind: &SearchFault| match kind {
         SearchFault::Clock | SearchFault::Rot => false,
-        SearchFault::Membership => has_elections(world, group),
-        SearchFault::Timeout => has_elections(world, group) && world.promises(group).reads != ReadsForward::UnderLease,
+        SearchFault::Membership => has_elections,
+        SearchFault::Timeout => has_elections && world.promises(group).reads != ReadsForward::UnderLease,
         _ => true,
     };
     SearchFault::ALL.iter().copied().filter(is_usual).collect()

@@ -1,12 +1,14 @@
-//! The cheapest change of the design after which the search no longer finds its failure.
+//! Tests the remedies for a failure by searching again.
 //!
 //! Repeating the failing run with a change proves nothing: its faults are timed to the microsecond, so any change of the
 //! timing would seem to help.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use replicarium_engine::replication::counted;
-use replicarium_engine::sim::Span;
+use replicarium_engine::sim::{EventId, Span};
+use replicarium_engine::sort;
 use replicarium_scenario::{Override, Scenario};
 
 use super::coverage::{Coverage, with_faults};
@@ -17,8 +19,8 @@ use super::settings::{SearchGoal, SearchSettings};
 use super::shrink::Shrinker;
 use super::space::Counts;
 use super::trial::Trial;
-use crate::analysis::why::Candidates;
-use crate::analysis::{Progress, RemedyChange, Trouble};
+use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful};
+use crate::analysis::{Progress, Trouble};
 use crate::session::{Opening, Session};
 
 /// The fewest and the most schedules that confirm a change, unless the search itself had fewer.
@@ -47,24 +49,23 @@ enum Stage {
     /// Checks that the design still serves, and then tries the schedule that failed without the change.
     Repeating(Box<Explorer>, Box<Trial>, bool),
     Exploring(Box<Explorer>),
-    Ended,
 }
 
 /// A search for a remedy for a [`Counterexample`](super::Counterexample). It can be dropped at any time.
 pub struct RemedySearch {
     /// The run up to the origin.
-    scenario: Arc<Scenario>,
+    design: Design,
     until: Span,
     settings: SearchSettings,
     /// The failing schedule before it was shrunk.
     failed: Schedule,
     /// The number of faults after it was shrunk.
     needed_faults: usize,
-    candidates: Candidates,
-    /// The index of the candidate in progress.
-    next: usize,
+    /// A change that withstands only that many faults only helps.
+    selection: Selection<SearchRemedy>,
+    /// Whether the current candidate has failed with more faults.
+    has_fewer_faults: bool,
     stage: Stage,
-    remedy: Option<SearchRemedy>,
 }
 
 impl RemedySearch {
@@ -86,32 +87,42 @@ impl RemedySearch {
         (settings.goals, settings.kinds, settings.file) = (vec![goal], Some(origin.kinds.clone()), Some(file.clone()));
         settings.schedules =
             settings.schedules.min(shrinker.number.saturating_mul(MARGIN).clamp(FEWEST_SCHEDULES, MOST_SCHEDULES));
+        let copies = FileCopies::of(&past, past.plan.iter().map(|timed| &timed.command), file);
+        let since = found.session.events().last_id().unwrap_or(EventId(0));
+        let mut sets = helpful(&found.session, file, trouble, copies, since);
+        sort::by_key(&mut sets, |changes| changes.iter().any(|change| change.is_speculative()));
+        let mut selection = Selection::new(sets);
+        // All single faults are tried again. A rarer failure may stay hidden just because the timing has shifted.
+        let Counts { faultless, singles, .. } = explorer.space.before(u64::MAX);
+        if shrinker.number >= faultless + singles || settings.schedules < faultless + singles {
+            selection.drop_speculative();
+        }
         Some(Self {
-            candidates: Candidates::recommended(&found.session, &past, file, trouble),
-            scenario: past,
+            design: Design { scenario: past, file: file.clone() },
             until: origin.session.now().since(origin.session.start()),
-            failed: Schedule { target: 0, ..explorer.schedule(shrinker.number) },
+            failed: Schedule { target: 0, ..shrinker.original.clone() },
             needed_faults: found.faults,
             settings,
-            next: 0,
+            selection,
+            has_fewer_faults: false,
             stage: Stage::Next,
-            remedy: None,
         })
     }
 
     /// Works while `has_time` returns true, and always makes some progress. Returns none once the search has ended.
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
         loop {
-            let stage = core::mem::replace(&mut self.stage, Stage::Ended);
-            self.stage = self.step(stage).unwrap_or_else(|| {
-                self.next += 1;
-                Stage::Next
-            });
-            if matches!(self.stage, Stage::Ended) {
-                return None;
+            let changes = self.selection.current()?.to_vec();
+            let stage = core::mem::replace(&mut self.stage, Stage::Next);
+            match self.step(&changes, stage).unwrap_or(ControlFlow::Break(Verdict::Fails)) {
+                ControlFlow::Continue(stage) => self.stage = stage,
+                ControlFlow::Break(verdict) => {
+                    self.selection.conclude(verdict);
+                    self.has_fewer_faults = false;
+                }
             }
             if !has_time() {
-                return Some(Progress { done: self.next, total: self.candidates.sets.len() });
+                return self.selection.current().map(|_| self.selection.progress());
             }
         }
     }
@@ -119,22 +130,22 @@ impl RemedySearch {
     /// The remedy, once one is confirmed.
     #[must_use]
     pub fn remedy(&self) -> Option<&SearchRemedy> {
-        self.remedy.as_ref()
+        self.selection.best.as_ref().or(self.selection.fallback.as_ref())
     }
 
     /// The result so far, in a few sentences.
     #[must_use]
     pub fn sentence(&self) -> String {
         let noun = self.settings.goals.first().map_or("failure", |goal| goal.noun());
-        match (&self.remedy, &self.stage, self.next) {
+        match (self.remedy(), self.selection.current(), self.selection.tested) {
             (Some(remedy), ..) => format!(
                 "{} With this change, the search found no {noun} in {} {}. It looked for no other failure.",
                 remedy.advice,
                 counted(remedy.coverage.schedules, "schedule"),
                 with_faults(remedy.coverage.most_faults())
             ),
-            (None, Stage::Ended, 0) => "There is no change of the settings to try.".to_owned(),
-            (None, Stage::Ended, tested) => {
+            (None, None, 0) => "There is no change of the settings to try.".to_owned(),
+            (None, None, tested) => {
                 format!(
                     "No remedy was found in {}. With each, the search still found some {noun}, perhaps with another cause, or no write succeeded.",
                     counted(tested as u64, "tested change")
@@ -144,16 +155,11 @@ impl RemedySearch {
         }
     }
 
-    /// The next stage; none if the candidate has failed.
-    fn step(&mut self, stage: Stage) -> Option<Stage> {
-        // If no change withstands all the faults, one may still withstand as many as the failure took.
-        if self.next == self.candidates.sets.len() && self.settings.faults > self.needed_faults {
-            (self.next, self.settings.faults) = (0, self.needed_faults);
-        }
-        let Some(changes) = self.candidates.sets.get(self.next) else { return Some(Stage::Ended) };
-        Some(match stage {
+    /// The next stage, or the verdict. None if the changed design can't be searched.
+    fn step(&mut self, changes: &[RemedyChange], stage: Stage) -> Option<ControlFlow<Verdict<SearchRemedy>, Stage>> {
+        Some(ControlFlow::Continue(match stage {
             Stage::Next => {
-                let changed = Arc::new(self.candidates.changed(&self.scenario, changes));
+                let changed = Arc::new(self.design.changed(changes));
                 Stage::Opening(Box::new(Opening::like_until(&changed, changed.seed, Vec::new(), self.until)))
             }
             Stage::Opening(mut opening) => match opening.go_on(|| false).ok()? {
@@ -164,7 +170,7 @@ impl RemedySearch {
                 if !trial.step(&explorer.origin) {
                     Stage::Repeating(explorer, trial, has_served)
                 } else if trial.failure.is_some() || !has_served && !trial.has_served(&explorer.origin) {
-                    return None;
+                    self.after_failure(&trial)?
                 } else if has_served {
                     Stage::Exploring(explorer)
                 } else {
@@ -174,24 +180,37 @@ impl RemedySearch {
             }
             Stage::Exploring(mut explorer) => match explorer.step() {
                 Explored::Open => Stage::Exploring(explorer),
-                Explored::Failed(_) => return None,
+                Explored::Failed(trial) => self.after_failure(&trial)?,
                 Explored::Exhausted => {
                     let session = &explorer.origin.session;
-                    self.remedy = Some(SearchRemedy {
-                        changes: changes.clone(),
-                        settings: self.candidates.overrides(&self.scenario, changes),
-                        advice: session.named(self.candidates.advice(&self.scenario, changes, session)),
+                    let is_planned = self.design.changed(changes).plan == self.design.scenario.plan;
+                    let remedy = SearchRemedy {
+                        changes: changes.to_vec(),
+                        settings: if is_planned { self.design.overrides(changes) } else { Vec::new() },
+                        advice: session.named(self.design.advice(changes, session)),
                         coverage: Coverage::of(&explorer, explorer.schedules),
-                    });
-                    Stage::Ended
+                    };
+                    return Some(ControlFlow::Break(if self.has_fewer_faults {
+                        Verdict::Helps(remedy)
+                    } else {
+                        Verdict::Works(remedy)
+                    }));
                 }
             },
-            Stage::Ended => Stage::Ended,
-        })
+        }))
+    }
+
+    /// A change that doesn't withstand all the faults may still withstand as many as the failure took.
+    fn after_failure(&mut self, trial: &Trial) -> Option<Stage> {
+        let is_open = !self.has_fewer_faults && self.selection.fallback.is_none() && trial.faults > self.needed_faults;
+        self.has_fewer_faults = true;
+        is_open.then_some(Stage::Next)
     }
 
     fn begin(&self, session: Session) -> Option<Stage> {
-        let origin = Origin::new(session, &self.settings, &[]).ok().filter(|origin| !origin.goals.is_empty())?;
+        let faults = if self.has_fewer_faults { self.needed_faults } else { self.settings.faults };
+        let settings = SearchSettings { faults, ..self.settings.clone() };
+        let origin = Origin::new(session, &settings, &[]).ok().filter(|origin| !origin.goals.is_empty())?;
         let healthy = Schedule { target: 0, decisions: vec![Decision::RepairAll], ending: Ending::Probe };
         let trial = Box::new(Trial::new(&origin, healthy, None));
         let mut explorer = Explorer::new(origin, self.settings.schedules, self.settings.seed, (0, 1));

@@ -160,6 +160,9 @@ pub struct SearchSettings {
     pub seed: u64,
     /// The file or service that clients use. By default, one of each group, up to three.
     pub file: Option<String>,
+    /// Whether a search that finds no lost write ends with the audit's experiments. By default it does. The criteria of
+    /// exercises leave it off, so that earlier submissions keep their grades.
+    pub runs_experiments: bool,
 }
 
 impl SearchSettings {
@@ -184,7 +187,16 @@ impl SearchSettings {
 impl Default for SearchSettings {
     fn default() -> Self {
         let goals = SearchGoal::ALL.to_vec();
-        Self { goals, kinds: None, faults: 10, lost_disks: 1, schedules: 5_000, seed: 1, file: None }
+        Self {
+            goals,
+            kinds: None,
+            faults: 10,
+            lost_disks: 1,
+            schedules: 5_000,
+            seed: 1,
+            file: None,
+            runs_experiments: true,
+        }
     }
 }
 

@@ -11,7 +11,8 @@ const CHUNKS: [usize; 7] = [32, 16, 8, 4, 3, 2, 1];
 pub(super) struct Shrinker {
     /// The smallest failing trial so far.
     pub best: Box<Trial>,
-    /// The number of the schedule that it began with.
+    /// The schedule that it began with, and its number.
+    pub original: Schedule,
     pub number: u64,
     /// Whether the search went on after that schedule, and found nothing worse.
     pub is_fallback: bool,
@@ -29,6 +30,7 @@ impl Shrinker {
     pub(super) fn new(failed: Box<Trial>, number: u64, is_fallback: bool) -> Self {
         let goal = failed.failure.map(|failure| failure.goal);
         Self {
+            original: failed.schedule.clone(),
             best: failed,
             number,
             is_fallback,

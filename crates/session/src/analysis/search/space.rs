@@ -170,7 +170,7 @@ fn count_moments(origin: &Origin, target: usize) -> u64 {
 }
 
 /// Every single fault of the chosen kinds, the most destructive first.
-fn single_faults(origin: &Origin, target: &Target) -> Vec<Fault> {
+pub(super) fn single_faults(origin: &Origin, target: &Target) -> Vec<Fault> {
     let followers = 0..target.roles.members.len().saturating_sub(1);
     let roles: Vec<Role> = core::iter::once(Role::Leader).chain(followers.clone().map(Role::Follower)).collect();
     let alone = |server, client| Fault::Partition { server, peers: 0, client };

@@ -7,12 +7,13 @@ use replicarium_engine::sim::{Content, OperationId, Span, Time};
 use replicarium_engine::world::{Command, EventKind, FileRequest, Placement, ReadFrom};
 use replicarium_scenario::TimedCommand;
 
-use super::fault::{Cluster, Fault, destroys_data, is_counted, repair_of};
+use super::fault::{Cluster, Fault, destroys_data, is_counted};
 use super::origin::{Origin, Target};
 use super::role::{Role, Roles};
 use super::schedule::{Decision, Ending, Schedule, Wait};
 use super::settings::SearchGoal;
 use crate::analysis::experiment::moment::Moment;
+use crate::analysis::experiment::repair::repair_of;
 use crate::session::{JudgedHistory, Session};
 
 /// The number of world steps between chances to yield.

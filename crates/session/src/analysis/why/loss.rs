@@ -11,8 +11,8 @@ use replicarium_engine::world::{Event, EventKind};
 
 use super::attribution::Attribution;
 use super::builder::Steps;
-use super::policy::policy_at;
 use super::trace::{Medium, Trace, quorum_of};
+use crate::analysis::remedy::policy::policy_at;
 use crate::session::{Session, Subject};
 
 /// The maximum number of events of one kind that are listed.

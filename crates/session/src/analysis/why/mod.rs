@@ -4,31 +4,24 @@
 //! events and the servers' own accounts show. The `causes` are a minimal set of faults that produces the symptom in a
 //! rerun, and the `remedies` are changes of settings that prevent it, also when the failure is varied.
 
-mod ack_level;
 mod anomaly;
 mod attribution;
 mod builder;
-mod candidates;
 mod causes;
-mod change;
+mod changed_run;
 mod copies;
 mod evidence;
 mod loss;
 mod marks;
 mod mechanism;
 mod minimal;
-mod offers;
-mod policy;
 mod remedies;
 mod rerun;
-mod setting;
 mod symptom;
-mod system;
 mod targets;
 #[cfg(test)]
 mod tests;
 mod trace;
-mod trial;
 mod variation;
 
 use replicarium_engine::sim::{EventId, OperationId, Time};
@@ -38,48 +31,16 @@ use thiserror::Error;
 
 use self::attribution::Attribution;
 pub use self::attribution::Causes;
-pub(super) use self::candidates::Candidates;
 pub use self::causes::CauseSearch;
-pub use self::change::RemedyChange;
 pub use self::evidence::{Evidence, Told};
 pub use self::marks::Loss;
-pub use self::offers::SettingValue;
 pub use self::remedies::{Remedies, RemediesFound, Remedy};
 use self::symptom::Symptom;
+use super::trouble::Trouble;
 use crate::session::{EVENTS_LIMIT, Session};
 
 /// The number of events that the reruns of one search may simulate: three times the longest run.
 const EVENTS_BUDGET: u64 = 3 * EVENTS_LIMIT as u64;
-
-/// What is wrong with a file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Trouble {
-    /// An acknowledged write is lost.
-    Lost,
-    /// It is lost, but was never acknowledged.
-    LostUnacknowledged,
-    /// It exists, but no client can read it, or no leader accepts its writes.
-    Unavailable,
-    /// A read, or a copy, is older than what was acknowledged.
-    Stale,
-    /// A read returned corrupt bytes, or a copy is corrupt.
-    Corrupt,
-    /// A client was refused, or got no answer.
-    Failed,
-    /// The file is healthy now, but its history is not linearizable.
-    Inconsistent,
-}
-
-#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
-impl Trouble {
-    /// The earlier name of [`Self::Corrupt`].
-    pub const Damaged: Self = Self::Corrupt;
-
-    fn is_loss(self) -> bool {
-        matches!(self, Self::Lost | Self::LostUnacknowledged)
-    }
-}
 
 /// One relevant event of the run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

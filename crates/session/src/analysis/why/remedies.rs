@@ -1,6 +1,6 @@
-//! The cheapest change of settings that would have saved a file. It is found by repeating the run with each change, and
-//! confirmed in variations of the run's failure.
+//! Tests the remedies for what *why* explains: in the same run, in variations of its failure, and in the experiment.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use replicarium_engine::notation::Names;
@@ -8,15 +8,14 @@ use replicarium_engine::sim::{EventId, Span};
 use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
-use super::candidates;
-use super::change::{FileCopies, RemedyChange};
+use super::changed_run::{ChangedRun, Outcome};
 use super::evidence::{Evidence, Goal, Told};
-use super::setting::settings_for;
 use super::symptom::Symptom;
-use super::trial::{Outcome, Trial};
 use super::variation::{Failure, Layout, Variation};
 use super::{EVENTS_BUDGET, Trouble, WhyError};
 use crate::analysis::Progress;
+use crate::analysis::experiment::{self, LossSearch, Onsets};
+use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful};
 use crate::session::{Opening, Session};
 
 /// A change that would have saved the file.
@@ -71,11 +70,20 @@ struct Confirming {
     variations: Vec<Variation>,
 }
 
+/// What is being run for a candidate.
+#[derive(Clone, Debug)]
+enum Work {
+    Run(ChangedRun),
+    /// The changed run up to the failure, which has these commands.
+    Opening(Box<Opening>, Vec<(Span, Command)>),
+    Experiment(Box<LossSearch>),
+}
+
 /// A search for a remedy. Each [`Remedies::step`] makes one run, and [`Remedies::go_on`] part of one. It can be dropped
 /// or finished early at any time.
 #[derive(Clone, Debug)]
 pub struct Remedies {
-    scenario: Arc<Scenario>,
+    design: Design,
     names: Names,
     seed: u64,
     /// The user's commands so far. Times count from the start, since a changed run may need longer for its opening.
@@ -85,20 +93,16 @@ pub struct Remedies {
     failure: Failure,
     /// The responses that clients received for the file in the original run.
     responses: Told,
-    /// The sets of changes still to be tried, the next one last.
-    waiting: Vec<Vec<RemedyChange>>,
-    current: Option<(Box<Candidate>, Trial)>,
-    total: usize,
+    /// A remedy that withholds acks or answers only helps.
+    selection: Selection<Remedy>,
+    current: Option<(Box<Candidate>, Work)>,
     runs: usize,
     events_left: u64,
-    /// Whether the trouble is known to come back under another seed. Only then can other seeds confirm a speculative
+    /// Whether the trouble comes back under another seed, once that is known. Only then can other seeds confirm a speculative
     /// change.
-    is_reproducible: bool,
+    is_reproducible: Option<bool>,
     /// How many sets of changes saved the file in the original run, but not in a variation of it.
     lucky: usize,
-    remedy: Option<Remedy>,
-    /// The cheapest remedy that withholds acks or answers. It is used if there is no other.
-    withholding: Option<Remedy>,
 }
 
 impl Remedies {
@@ -114,8 +118,6 @@ impl Remedies {
         let planned = scenario.plan.iter().map(|timed| &timed.command);
         let copies = FileCopies::of(&scenario, commands.iter().map(|timed| &timed.command).chain(planned), file);
         let since = explanation.steps.first().map_or(EventId(0), |step| step.event);
-        let mut waiting = candidates::helpful(session, file, trouble, copies, since);
-        waiting.reverse();
         Ok(Self {
             names: session.names(),
             seed: session.seed(),
@@ -123,17 +125,14 @@ impl Remedies {
             goal: Goal { file: file.to_owned(), symptom: Symptom::of_file(session, file)? },
             failure: Failure::of(session, &explanation, copies.now),
             responses: Told::of(session, file),
-            scenario,
+            design: Design { scenario, file: file.to_owned() },
             commands,
-            total: waiting.len(),
-            waiting,
+            selection: Selection::new(helpful(session, file, trouble, copies, since)),
             current: None,
             runs: 0,
             events_left: EVENTS_BUDGET,
-            is_reproducible: false,
+            is_reproducible: None,
             lucky: 0,
-            remedy: None,
-            withholding: None,
         })
     }
 
@@ -150,29 +149,45 @@ impl Remedies {
 
     /// Works on the next run while `has_time` returns true, and stops at its end. Returns none once the search has
     /// ended.
-    pub fn go_on(&mut self, has_time: impl FnMut() -> bool) -> Option<Progress> {
-        if self.remedy.is_some() || self.events_left == 0 {
-            return None;
-        }
-        let (mut candidate, trial) = match self.current.take() {
-            Some(current) => current,
-            None => self.begin(self.waiting.last()?.clone()),
-        };
-        match trial.go_on(&self.goal, has_time) {
-            Trial::Ended(outcome) => {
-                self.runs += 1;
-                let events = outcome.as_ref().map_or(0, |outcome| outcome.session.world.event_count());
-                self.events_left = self.events_left.saturating_sub(events);
-                if outcome.is_some_and(|outcome| self.judge(&mut candidate, &outcome)) {
-                    self.continue_with(candidate);
-                } else {
-                    self.waiting.pop();
+    pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
+        let changes = self.selection.current().filter(|_| self.events_left > 0)?.to_vec();
+        let (mut candidate, mut work) = self.current.take().unwrap_or_else(|| self.begin(changes));
+        loop {
+            work = match work {
+                Work::Run(ChangedRun::Ended(outcome)) => {
+                    self.runs += 1;
+                    let events = outcome.as_ref().map_or(0, |outcome| outcome.session.world.event_count());
+                    self.events_left = self.events_left.saturating_sub(events);
+                    if outcome.is_some_and(|outcome| self.judge(&mut candidate, &outcome)) {
+                        self.continue_with(candidate);
+                    } else {
+                        self.selection.conclude(Verdict::Fails);
+                    }
+                    if self.is_reproducible == Some(false) {
+                        self.selection.drop_speculative();
+                    }
+                    break;
                 }
+                Work::Run(run) => Work::Run(run.step(&self.goal)),
+                Work::Opening(mut opening, faults) => match opening.go_on(|| false) {
+                    Ok(None) => Work::Opening(opening, faults),
+                    Ok(Some(opened)) => {
+                        let mut world = opened.session.world;
+                        world.silence_clients();
+                        let failure = experiment::Failure::of_commands(&world, faults, Onsets::Lagging);
+                        Work::Experiment(Box::new(LossSearch::new(&world, &self.goal.file, vec![failure])))
+                    }
+                    Err(_) => break self.accept(*candidate, false),
+                },
+                Work::Experiment(mut search) => match search.step(|_| true) {
+                    ControlFlow::Break(loss) => break self.accept(*candidate, loss.is_some()),
+                    ControlFlow::Continue(()) => Work::Experiment(search),
+                },
+            };
+            if !has_time() {
+                self.current = Some((candidate, work));
+                break;
             }
-            trial => self.current = Some((candidate, trial)),
-        }
-        if (self.waiting.is_empty() || self.events_left == 0) && self.remedy.is_none() {
-            self.remedy = self.withholding.take();
         }
         Some(self.progress())
     }
@@ -190,7 +205,7 @@ impl Remedies {
         // to block a write keeps every copy up to date.
         let is_accident = matches!(self.goal.symptom, Symptom::Copy(..))
             && candidate.changes.iter().any(|change| change.is_speculative());
-        let may_withhold = self.withholding.is_none()
+        let may_withhold = self.selection.fallback.is_none()
             && !matches!(self.goal.trouble(), Trouble::Unavailable | Trouble::Failed)
             && !is_accident;
         candidate.confirming.as_ref().is_some_and(|confirming| may_withhold || !confirming.remedy.withholds)
@@ -198,19 +213,19 @@ impl Remedies {
 
     /// The remedy and the variations to test it in, if the changes saved the file in the original run.
     fn propose(&self, candidate: &Candidate, outcome: &Outcome) -> Option<Confirming> {
-        let Candidate { changes, tried, .. } = candidate;
+        let changes = &candidate.changes;
         // Only the changed run has names for the servers that it adds.
         let sentence = outcome.session.named(self.goal.saved(&outcome.session, outcome.is_lasting, self.responses)?);
         let with = Told::of(&outcome.session, &self.goal.file);
-        let dropped = self.commands.iter().filter(|timed| self.translate(changes, timed.command.clone()).is_none());
-        let commands_skipped = outcome.skipped + dropped.count();
+        let commands_skipped =
+            outcome.skipped + self.commands.len() - self.design.translate(changes, &self.commands).len();
         let price = Told::price(self.responses, with);
         let layout = self.failure.layout(changes, &outcome.session, &self.goal.file);
         let remedy = Remedy {
             changes: changes.clone(),
-            settings: self.settings(changes, tried),
+            settings: self.settings(changes),
             withholds: price.is_some(),
-            sentence: [candidates::advice(&self.scenario, changes, &outcome.session, &self.goal.file)]
+            sentence: [self.design.advice(changes, &outcome.session)]
                 .into_iter()
                 .chain(price)
                 .collect::<Vec<_>>()
@@ -219,7 +234,7 @@ impl Remedies {
             confirmation: outcome.session.named(self.failure.confirmation(&layout)),
         };
         let mut variations = self.failure.variations(&layout);
-        if !self.is_reproducible && changes.iter().any(|change| change.is_speculative()) {
+        if self.is_reproducible.is_none() && changes.iter().any(|change| change.is_speculative()) {
             variations.splice(0..0, self.failure.controls(&layout));
         }
         variations.reverse();
@@ -232,17 +247,12 @@ impl Remedies {
         let Some(variation) = confirming.variations.pop() else { return true };
         let responses = || Told::of(&outcome.session, &self.goal.file);
         if !variation.has_change {
-            self.is_reproducible = self.goal.recurs(&outcome.session, outcome.is_lasting);
-            confirming.variations.retain(|other| other.has_change || !self.is_reproducible);
-            let is_viable = self.is_reproducible || confirming.variations.iter().any(|other| !other.has_change);
-            if !is_viable {
-                // The candidate itself is the last entry in `waiting`.
-                let current = self.waiting.pop();
-                self.waiting.retain(|changes| !changes.iter().any(|change| change.is_speculative()));
-                self.waiting.extend(current);
-                self.lucky += 1;
-            }
-            return is_viable;
+            let recurs = self.goal.recurs(&outcome.session, outcome.is_lasting);
+            confirming.variations.retain(|other| other.has_change || !recurs);
+            let is_last = confirming.variations.iter().all(|other| other.has_change);
+            self.is_reproducible = is_last.then_some(recurs);
+            self.lucky += usize::from(is_last && !recurs);
+            return recurs || !is_last;
         }
         if !variation.has_faults {
             return responses().acknowledged > 0;
@@ -260,40 +270,53 @@ impl Remedies {
         true
     }
 
-    /// Begins the candidate's next variation, or accepts it if none is left.
+    /// Begins the candidate's next variation, or else its experiment.
     fn continue_with(&mut self, candidate: Box<Candidate>) {
-        let Some(Confirming { remedy, layout, variations }) = &candidate.confirming else { return };
-        let Some(variation) = variations.last() else {
-            self.waiting.pop();
-            // A change that the protocol recommends removes the cause, while any other may only narrow the window for
-            // it.
-            if !candidate.changes.iter().any(|change| change.is_speculative()) {
-                self.waiting.retain(|changes| !changes.iter().any(|change| change.is_speculative()));
-            }
-            *(if remedy.withholds { &mut self.withholding } else { &mut self.remedy }) = Some(remedy.clone());
-            return;
+        let Some(Confirming { layout, variations, .. }) = &candidate.confirming else { return };
+        let variation = variations.last().copied().unwrap_or(self.failure.original());
+        let (changes, scenario) = if variation.has_change {
+            (&candidate.changes[..], &candidate.tried)
+        } else {
+            (&[][..], &self.design.scenario)
         };
-        let (changes, scenario) =
-            if variation.has_change { (&candidate.changes[..], &candidate.tried) } else { (&[][..], &self.scenario) };
-        let plan = self.translate_all(changes, &self.failure.commands(layout, *variation));
-        let scenario = Arc::new(Scenario { plan, chaos: None, ..Scenario::clone(scenario) });
-        let opening =
-            Opening::like_until(&scenario, variation.seed, Vec::new(), self.until + variation.delay).for_experiment();
-        self.current = Some((candidate, Trial::Running(Box::new(opening))));
+        let plan = self.design.translate(changes, &self.failure.commands(layout, variation));
+        let opening = |plan, until| {
+            let scenario = Arc::new(Scenario { plan, chaos: None, ..Scenario::clone(scenario) });
+            Box::new(Opening::like_until(&scenario, variation.seed, Vec::new(), until).for_experiment())
+        };
+        let work = if variations.is_empty() {
+            let Some((before, until, faults)) = self.failure.split(plan) else { return self.accept(*candidate, false) };
+            Work::Opening(opening(before, until), faults)
+        } else {
+            Work::Run(ChangedRun::Running(opening(plan, self.until + variation.delay)))
+        };
+        self.current = Some((candidate, work));
+    }
+
+    /// `loses_in_flight` is whether the experiment has lost another write to the same faults.
+    fn accept(&mut self, candidate: Candidate, loses_in_flight: bool) {
+        let Some(Confirming { mut remedy, .. }) = candidate.confirming else { return };
+        if loses_in_flight {
+            remedy.sentence.push_str(" The same faults can still lose a write that is acknowledged just before them.");
+        }
+        self.selection.conclude(if remedy.withholds { Verdict::Helps(remedy) } else { Verdict::Works(remedy) });
     }
 
     /// The progress, in sets of changes. The search ends early if it finds a remedy.
     #[must_use]
     pub fn progress(&self) -> Progress {
-        Progress { done: self.total - self.waiting.len(), total: self.total }
+        self.selection.progress()
     }
 
     /// The result so far.
     #[must_use]
     pub fn finish(&self) -> RemediesFound {
-        let is_complete = self.remedy.is_some() || self.waiting.is_empty();
+        let Selection { best, fallback, .. } = &self.selection;
+        let has_ended = self.selection.current().is_none();
+        let remedy = best.as_ref().or(fallback.as_ref().filter(|_| has_ended || self.events_left == 0));
+        let is_complete = remedy.is_some() || has_ended;
         let prevents = format!("prevents the {}", self.goal.symptom.noun());
-        let sentence = match (&self.remedy, is_complete, self.lucky) {
+        let sentence = match (remedy, is_complete, self.lucky) {
             (Some(remedy), ..) => remedy.sentence.clone(),
             (None, true, 0) => format!("None of the tested changes {prevents}."),
             (None, true, lucky) => format!(
@@ -307,45 +330,30 @@ impl Remedies {
             }
             (None, false, _) => format!("None of the {} changes tested so far {prevents}.", self.progress().done),
         };
-        let alternative = self.withholding.clone().filter(|_| self.remedy.is_some());
+        let alternative = fallback.clone().filter(|_| best.is_some());
         let named = |mut remedy: Remedy| {
             for text in [&mut remedy.sentence, &mut remedy.evidence.sentence, &mut remedy.confirmation] {
                 self.names.apply_to(text);
             }
             remedy
         };
-        let (remedy, alternative) = (self.remedy.clone().map(named), alternative.map(named));
+        let (remedy, alternative) = (remedy.cloned().map(named), alternative.map(named));
         RemediesFound { remedy, alternative, runs: self.runs, is_complete, sentence: self.names.apply(sentence) }
     }
 
-    /// The equivalent command in the changed run; none if it should be dropped.
-    fn translate(&self, changes: &[RemedyChange], command: Command) -> Option<Command> {
-        candidates::translate(&self.scenario, changes, &self.goal.file, command)
-    }
-
-    fn translate_all(&self, changes: &[RemedyChange], commands: &[TimedCommand]) -> Vec<TimedCommand> {
-        candidates::translate_all(&self.scenario, changes, &self.goal.file, commands)
-    }
-
     /// Restarts the original run with some changes.
-    fn begin(&self, changes: Vec<RemedyChange>) -> (Box<Candidate>, Trial) {
-        let tried = Arc::new(candidates::changed(&self.scenario, &changes, &self.goal.file));
-        let opening = Opening::like_until(&tried, self.seed, self.translate_all(&changes, &self.commands), self.until)
-            .for_experiment();
-        (Box::new(Candidate { changes, tried, confirming: None }), Trial::Running(Box::new(opening)))
+    fn begin(&self, changes: Vec<RemedyChange>) -> (Box<Candidate>, Work) {
+        let (tried, commands) =
+            (Arc::new(self.design.changed(&changes)), self.design.translate(&changes, &self.commands));
+        let opening = Opening::like_until(&tried, self.seed, commands, self.until).for_experiment();
+        (Box::new(Candidate { changes, tried, confirming: None }), Work::Run(ChangedRun::Running(Box::new(opening))))
     }
 
     /// The overrides that make the changes; empty if one of the user's commands would have to change too. An override
     /// takes precedence over a `SetPolicy` command for the same rule.
-    fn settings(&self, changes: &[RemedyChange], tried: &Scenario) -> Vec<Override> {
-        let is_kept = |timed: &TimedCommand| {
-            matches!(timed.command, Command::SetPolicy { .. })
-                || self.translate(changes, timed.command.clone()).as_ref() == Some(&timed.command)
-        };
-        if self.commands.iter().all(is_kept) {
-            settings_for(changes, &self.scenario, tried, &self.goal.file)
-        } else {
-            Vec::new()
-        }
+    fn settings(&self, changes: &[RemedyChange]) -> Vec<Override> {
+        let mut commands = self.commands.clone();
+        commands.retain(|timed| !matches!(timed.command, Command::SetPolicy { .. }));
+        if self.design.translate(changes, &commands) == commands { self.design.overrides(changes) } else { Vec::new() }
     }
 }

@@ -128,8 +128,7 @@ impl Trace {
             }
             // Shards of another attempt are of no use to this one.
             EventKind::UpdateOnDisk { server, operation, epoch, .. }
-                if *operation == self.operation
-                    && (self.protocol.shards_needed().is_none() || *epoch == self.epoch) =>
+                if *operation == self.operation && (!self.protocol.splits_files() || *epoch == self.epoch) =>
             {
                 self.gain(*server, Medium::Disk);
             }
@@ -218,7 +217,7 @@ impl Trace {
 
     /// A member of a quorum has a write only once it is on disk, and its coordinator need not have it at all.
     fn counts_memory(&self) -> bool {
-        self.protocol.quorums().is_none()
+        !self.protocol.waits_for_quorums()
     }
 
     /// Whether a configuration was forced. Servers then ignore the other cluster in silence, so only disks count.

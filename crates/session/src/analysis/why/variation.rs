@@ -9,9 +9,9 @@ use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
 
-use super::change::RemedyChange;
 use super::targets::{is_about_links, is_fault, mirror, retarget, servers_hit};
 use super::{Explanation, Trouble};
+use crate::analysis::remedy::RemedyChange;
 use crate::session::{Session, Subject};
 
 /// One entry for each further seed: how much later the commands come that followed the lost acknowledgement. A change
@@ -25,6 +25,12 @@ const LONG_RUN_SEEDS: usize = 2;
 const ROTATIONS: usize = 3;
 /// How many of a file's first events are read to find the servers that hold it.
 const PLACEMENT_EVENTS: usize = 500;
+/// A failure with more commands than this, or a longer one, is not tried at other moments.
+const EXPERIMENT_COMMANDS: usize = 12;
+const EXPERIMENT_LENGTH: Span = Span::from_millis(60_000);
+
+/// The commands before a failure, its time, and its own commands, each after its wait.
+type Split = (Vec<TimedCommand>, Span, Vec<(Span, Command)>);
 
 /// One more run with a change.
 #[derive(Clone, Copy, Debug)]
@@ -134,8 +140,7 @@ impl Failure {
     pub(super) fn variations(&self, layout: &Layout) -> Vec<Variation> {
         let rotations = if layout.holders.len() > self.holders.len() { layout.holders.len().min(ROTATIONS) } else { 1 };
         let is_altered = layout.adds_server || layout.adds_coordinators || !layout.holders.is_empty();
-        let original =
-            Variation { seed: self.seed, delay: Span::ZERO, has_faults: true, has_change: true, rotation: 0 };
+        let original = self.original();
         let retargeted = (0..rotations).filter(|_| is_altered).map(|rotation| Variation { rotation, ..original });
         let reseeded = (1..).zip(DELAYS_MS).zip((0..rotations).cycle()).map(|((offset, delay), rotation)| Variation {
             seed: self.seed.wrapping_add(offset),
@@ -154,7 +159,7 @@ impl Failure {
 
     /// The original run without its faults.
     pub(super) fn healthy(&self) -> Variation {
-        Variation { seed: self.seed, delay: Span::ZERO, has_faults: false, has_change: true, rotation: 0 }
+        Variation { has_faults: false, ..self.original() }
     }
 
     /// The commands of a variation, with times that count from the start.
@@ -175,6 +180,31 @@ impl Failure {
             }
         }
         self.aim_at_holders(commands, layout, variation.rotation)
+    }
+
+    /// Separates the failure from a variation's commands. None unless a write was lost to a few faults.
+    pub(super) fn split(&self, commands: Vec<TimedCommand>) -> Option<Split> {
+        let mut before = commands;
+        let mut faults = before.split_off(before.iter().position(|timed| is_fault(&timed.command))?);
+        let is_request = |command: &Command| {
+            matches!(command, Command::Write { .. } | Command::Read { .. } | Command::Delete { .. })
+        };
+        faults.retain(|timed| !is_request(&timed.command.plain()));
+        // A restore undoes later writes by design.
+        let has_restore = faults.iter().any(|timed| matches!(timed.command, Command::Restore { .. }));
+        let (first, last) = (faults.first()?.at, faults.last()?.at);
+        let is_short =
+            faults.len() <= EXPERIMENT_COMMANDS && last.since(first) <= self.timing.stretch(EXPERIMENT_LENGTH);
+        let mut at = first;
+        let waits =
+            faults.into_iter().map(|timed| (timed.at.since(std::mem::replace(&mut at, timed.at)), timed.command));
+        (self.trouble == Trouble::Lost && is_short && !has_restore)
+            .then(|| (before, first.since(Time::ZERO), waits.collect()))
+    }
+
+    /// The original run, with the faults aimed at what a change adds.
+    pub(super) fn original(&self) -> Variation {
+        Variation { seed: self.seed, delay: Span::ZERO, has_faults: true, has_change: true, rotation: 0 }
     }
 
     /// How a change with this layout was tested, as a sentence.

@@ -12,7 +12,8 @@ use super::impact::{DataLoss, WriteOutage, duration};
 use super::remedy::DatabaseRemedy;
 use super::row::RowSearch;
 use super::story;
-use super::trial::Trial;
+use crate::analysis::experiment::Trial;
+use crate::session::Session;
 
 /// What a configuration loses in each kind of failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,8 +70,9 @@ pub(super) fn title(failure: DatabaseFailure, preset: &Preset) -> String {
 }
 
 impl DatabaseRow {
-    pub(super) fn new(search: &RowSearch, shown: &Trial) -> Result<Self, DatabaseError> {
-        let RowSearch { failure, loss, outage, runs, .. } = *search;
+    pub(super) fn new(search: &RowSearch, shown: &Trial, replay: &Session) -> Result<Self, DatabaseError> {
+        let RowSearch { failure, loss, outage, .. } = *search;
+        let runs = search.experiment.as_ref().map_or(0, |experiment| experiment.runs);
         let preset = &search.deployment.preset;
         let title = title(failure, preset);
         let backups = &search.deployment.backups;
@@ -82,7 +84,7 @@ impl DatabaseRow {
             _ => loss.text(preset.words.write),
         };
         Ok(Self {
-            scenario: story::scenario(&search.deployment, shown, &title)?,
+            scenario: story::scenario(&search.deployment, shown, replay, &title)?,
             loss_text,
             outage_text: outage.text(preset.words.follower),
             remedy: None,
@@ -118,7 +120,7 @@ impl DatabaseAnswer {
             warnings.push(format!("Faults last {hold}, which is less than your timeouts. A longer one may lose more."));
         }
         let mut limits = vec![format!(
-            "A fault lasts about {hold}, and a destroyed machine is then replaced by an empty one. Other failures, and combinations of these, may lose more."
+            "A fault lasts about {hold}, and a destroyed machine is then replaced by an empty one. Stopped machines come back in every order. Other failures, and combinations of these, may lose more."
         )];
         if preset.is_failover_manual && !deployment.replicas.is_empty() {
             let follower = preset.words.follower;

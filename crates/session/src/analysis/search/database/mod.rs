@@ -1,15 +1,15 @@
-//! The search for what a real database would lose. Unlike the general search, it keeps a load running, has an operator,
-//! and finds the worst result for each kind of failure instead of the first.
+//! The search for what a real database would lose. It runs the experiment of each kind of failure, with a steady load
+//! and an operator.
 
 mod answer;
+mod courses;
 mod deployment;
 mod failure;
 mod impact;
+mod outcome;
 mod remedy;
 mod row;
-mod schedules;
 mod story;
-mod trial;
 
 use std::mem::discriminant;
 use std::rc::Rc;
@@ -24,11 +24,13 @@ pub use self::impact::{DataLoss, WriteOutage};
 pub use self::remedy::DatabaseRemedy;
 use self::remedy::RemedyTrials;
 use self::row::RowSearch;
-use self::trial::Trial;
+use crate::analysis::experiment::Trial;
+use crate::session::Opening;
 
 enum Stage {
     Searching(Box<RowSearch>),
     Shrinking(Box<RowSearch>, Box<Trial>),
+    Replaying(Box<RowSearch>, Box<Trial>, Box<Opening>),
     /// For the row with this index.
     Remedying(usize, Box<RemedyTrials>),
     Ended,
@@ -105,7 +107,7 @@ impl DatabaseSearch {
     #[must_use]
     pub fn finished_rows(&self) -> usize {
         match self.stage {
-            Stage::Searching(_) | Stage::Shrinking(..) => 0,
+            Stage::Searching(_) | Stage::Shrinking(..) | Stage::Replaying(..) => 0,
             Stage::Remedying(index, _) => index,
             Stage::Ended => self.answer.rows.len(),
         }
@@ -115,28 +117,34 @@ impl DatabaseSearch {
         let deployment = &self.deployment;
         let has_ended = match &mut stage {
             Stage::Searching(search) => search.step(),
-            Stage::Shrinking(_, trial) => trial.step(deployment),
+            Stage::Shrinking(_, trial) => trial.step(),
+            Stage::Replaying(search, shown, opening) => {
+                let opened = opening.go_on(|| false).map_err(|error| DatabaseError(error.to_string()))?;
+                let Some(opened) = opened else { return Ok(stage) };
+                self.answer.rows.push(DatabaseRow::new(search, shown, &opened.session)?);
+                return Ok(self.next_row());
+            }
             Stage::Remedying(_, trials) => trials.step(),
             Stage::Ended => false,
         };
         Ok(match stage {
             Stage::Searching(search) if has_ended => {
-                let Some((_, worst)) = &search.worst else {
-                    self.answer.conclude_unwritable(search.trial.last_failure());
+                let Some(worst) = search.worst() else {
+                    self.answer.conclude_unwritable(outcome::last_failure(deployment, search.rehearsal.run()));
                     self.failures.clear();
                     return Ok(Stage::Ended);
                 };
-                let trial = Trial::new(deployment, story::shrunk(deployment, worst));
+                let trial = story::shrunk(deployment, search.failure, worst);
                 Stage::Shrinking(search, Box::new(trial))
             }
             Stage::Shrinking(search, shrunk) if has_ended => {
-                let is_alike = discriminant(&shrunk.loss(deployment).0) == discriminant(&search.loss);
-                let shown = search.worst.as_ref().filter(|_| !is_alike).map_or(&*shrunk, |(_, worst)| worst);
-                self.answer.rows.push(DatabaseRow::new(&search, shown)?);
-                self.next_row()
+                let is_alike = discriminant(&outcome::loss(deployment, &shrunk).0) == discriminant(&search.loss);
+                let shown = search.worst().filter(|_| !is_alike).cloned().map_or(shrunk, Box::new);
+                let replay = Box::new(story::replay(deployment, &shown));
+                Stage::Replaying(search, shown, replay)
             }
             Stage::Remedying(index, trials) if has_ended => {
-                self.answer.rows[index].remedy = trials.best;
+                self.answer.rows[index].remedy = trials.selection.best;
                 self.next_remedy(index + 1)
             }
             stage => stage,

@@ -1,16 +1,14 @@
-//! The search for the fewest changes that prevent a row's loss, or else reduce it.
-//!
-//! It first makes all changes that the system offers. Then it leaves out one after the other, the most costly first,
-//! and searches the row again each time.
+//! Tests the remedies for a row by running its experiment again. One that only reduces the loss counts too.
 
 use std::rc::Rc;
 
 use replicarium_systems::{Configuration, Safeguard};
 
-use super::deployment::Deployment;
+use super::deployment::{Deployment, HOLD_LIMIT};
 use super::failure::DatabaseFailure;
 use super::impact::{DataLoss, WriteOutage};
 use super::row::RowSearch;
+use crate::analysis::remedy::{RemedyChange, Selection, Verdict};
 
 /// Changes with which a kind of failure was searched again, and lost less.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,11 +30,8 @@ pub(super) struct RemedyTrials {
     original: Configuration,
     failure: DatabaseFailure,
     loss: DataLoss,
-    changes: Vec<Safeguard>,
-    /// The index of the change that is left out. At first it is past the end.
-    omitted: usize,
     search: Option<RowSearch>,
-    pub best: Option<DatabaseRemedy>,
+    pub selection: Selection<DatabaseRemedy>,
 }
 
 /// The length of a series of lost writes depends on the schedule, so a shorter one is no improvement.
@@ -46,53 +41,37 @@ fn severity(loss: DataLoss) -> DataLoss {
 
 impl RemedyTrials {
     pub(super) fn new(original: &Configuration, failure: DatabaseFailure, loss: DataLoss) -> Self {
-        let changes = original.safeguards();
-        let mut trials = Self {
-            original: original.clone(),
-            failure,
-            loss,
-            omitted: changes.len(),
-            changes,
-            search: None,
-            best: None,
-        };
-        trials.search = trials.begin();
-        trials
+        Self { original: original.clone(), failure, loss, search: None, selection: Selection::for_database(original) }
     }
 
-    /// None if the changes don't fit together.
-    fn begin(&self) -> Option<RowSearch> {
+    /// None if the changes don't fit together, or would only keep the experiment from showing the failure.
+    fn begin(&self, changes: &[RemedyChange]) -> Option<RowSearch> {
         let mut configuration = self.original.clone();
-        let kept = self.changes.iter().enumerate().filter(|(index, _)| *index != self.omitted);
-        for (name, value) in kept.flat_map(|(_, change)| change.settings()) {
+        for (name, value) in changes.iter().filter_map(|change| change.safeguard()).flat_map(Safeguard::settings) {
             configuration.set(name, &value).ok()?;
         }
         let deployment = Deployment::new(&configuration).ok().filter(|_| configuration != self.original)?;
-        Some(RowSearch::new(&Rc::new(deployment), self.failure))
+        let is_speculative = changes.iter().any(|change| change.is_speculative());
+        let is_tested = self.failure.applies_to(&deployment.preset) && deployment.reaction_time() <= HOLD_LIMIT;
+        (is_tested || !is_speculative).then(|| RowSearch::new(&Rc::new(deployment), self.failure))
     }
 
     /// Does one small unit of work, and returns whether the search has ended.
     pub(super) fn step(&mut self) -> bool {
-        if let Some(search) = &mut self.search {
-            let has_ended = search.step();
-            let loss = severity(search.loss);
-            let helps = !search.is_unwritable
-                && self.best.as_ref().map_or(loss < severity(self.loss), |best| loss <= severity(best.loss));
-            if helps && !has_ended {
-                return false;
-            }
-            if helps {
-                self.best = Some(DatabaseRemedy::new(&self.original, search));
-                if self.omitted < self.changes.len() {
-                    self.changes.remove(self.omitted);
-                }
-            }
+        let Some(changes) = self.selection.current() else { return true };
+        let Some(mut search) = self.search.take().or_else(|| self.begin(changes)) else {
+            self.selection.conclude(Verdict::Fails);
+            return false;
+        };
+        let (has_ended, loss) = (search.step(), severity(search.loss));
+        let helps = self.selection.best.as_ref().map_or(loss < severity(self.loss), |best| loss <= severity(best.loss));
+        if helps && !has_ended {
+            self.search = Some(search);
+        } else if helps && search.worst().is_some() {
+            self.selection.conclude(Verdict::Works(DatabaseRemedy::new(&self.original, &search)));
+        } else {
+            self.selection.conclude(Verdict::Fails);
         }
-        if self.best.is_none() || self.omitted == 0 {
-            return true;
-        }
-        self.omitted -= 1;
-        self.search = self.begin();
         false
     }
 }

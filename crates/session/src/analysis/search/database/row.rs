@@ -1,15 +1,13 @@
-//! The search through the schedules of one kind of failure.
+//! The experiment of one kind of failure, judged by its loss and its outage.
 
 use std::rc::Rc;
 
+use super::courses::measures_outage;
 use super::deployment::Deployment;
 use super::failure::DatabaseFailure;
 use super::impact::{DataLoss, WriteOutage};
-use super::schedules::{Action, Schedule, schedules};
-use super::trial::Trial;
-
-/// The most moments of a write at which a fault is placed.
-const MOMENTS_LIMIT: usize = 12;
+use super::outcome;
+use crate::analysis::experiment::{Experiment, Rehearsal, Trial};
 
 pub(super) struct RowSearch {
     pub deployment: Rc<Deployment>,
@@ -17,54 +15,39 @@ pub(super) struct RowSearch {
     /// The worst so far, which may come from different runs.
     pub loss: DataLoss,
     pub outage: WriteOutage,
-    pub runs: usize,
-    /// The run with the worst loss, and among those with the worst outage.
-    pub worst: Option<((DataLoss, WriteOutage), Trial)>,
-    /// The first trial has no fault. It counts the moments, and shows whether writes work at all.
-    pub trial: Trial,
-    pub is_unwritable: bool,
-    pending: Option<std::vec::IntoIter<Schedule>>,
+    pub rehearsal: Rehearsal,
+    /// None if no write succeeds even without a fault, and until that is known.
+    pub experiment: Option<Experiment<(DataLoss, WriteOutage)>>,
 }
 
 impl RowSearch {
     pub(super) fn new(deployment: &Rc<Deployment>, failure: DatabaseFailure) -> Self {
-        let actions =
-            [&[Action::WriteUnderTest][..], &[Action::AwaitMoment; MOMENTS_LIMIT], &[Action::Wait(deployment.hold())]];
-        Self {
-            trial: Trial::new(deployment, Schedule { actions: actions.concat(), measures_outage: true }),
-            deployment: Rc::clone(deployment),
-            failure,
-            loss: DataLoss::NotFound,
-            outage: WriteOutage::NotFound,
-            runs: 0,
-            worst: None,
-            is_unwritable: false,
-            pending: None,
-        }
+        let rehearsal = Rehearsal::new(&deployment.session.world, deployment.load());
+        let (loss, outage) = (DataLoss::NotFound, WriteOutage::NotFound);
+        Self { deployment: Rc::clone(deployment), failure, loss, outage, rehearsal, experiment: None }
+    }
+
+    /// The run with the worst loss, and among those with the worst outage.
+    pub(super) fn worst(&self) -> Option<&Trial> {
+        Some(&self.experiment.as_ref()?.worst.as_ref()?.1)
     }
 
     /// Does one small unit of work, and returns whether the search has ended.
     pub(super) fn step(&mut self) -> bool {
-        let deployment = &self.deployment;
-        if !self.trial.step(deployment) {
-            return false;
-        }
-        let (is_first, outage) = (self.pending.is_none(), self.trial.outage().0);
-        if is_first && outage == WriteOutage::Indefinite {
-            self.is_unwritable = true;
-            return true;
-        }
-        let all = || schedules(deployment, self.failure, self.trial.moments).into_iter();
-        let next = self.pending.get_or_insert_with(all).next();
-        let has_ended = next.is_none();
-        let ended = core::mem::replace(&mut self.trial, Trial::new(deployment, next.unwrap_or_default()));
-        if !is_first {
-            let loss = ended.loss(deployment).0;
-            (self.loss, self.outage, self.runs) = (self.loss.max(loss), self.outage.max(outage), self.runs + 1);
-            if self.worst.as_ref().is_none_or(|(worst, _)| (loss, outage) > *worst) {
-                self.worst = Some(((loss, outage), ended));
+        let Some(experiment) = &mut self.experiment else {
+            if !self.rehearsal.step() {
+                return false;
             }
-        }
-        has_ended
+            let is_writable = self.rehearsal.writes().any(|(_, write, _)| write.acknowledged.is_some());
+            let begin = || Experiment::new(&self.rehearsal, self.deployment.failure(self.failure), |_| true);
+            self.experiment = is_writable.then(begin);
+            return !is_writable;
+        };
+        experiment.step(|trial| {
+            let loss = outcome::loss(&self.deployment, trial).0;
+            let outage = outcome::outage(trial, measures_outage(self.failure, &trial.variant)).0;
+            (self.loss, self.outage) = (self.loss.max(loss), self.outage.max(outage));
+            Some((loss, outage))
+        })
     }
 }

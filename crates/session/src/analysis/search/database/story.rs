@@ -6,46 +6,59 @@ use replicarium_engine::sim::{NodeId, ServerId, Span, Time};
 use replicarium_engine::sort;
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, EventKind};
-use replicarium_scenario::{STEPS_LIMIT, Scenario, toml_string};
+use replicarium_scenario::{STEPS_LIMIT, Scenario, TimedCommand, toml_string};
 
-use super::super::fault::ClientSide;
 use super::super::{script, story};
+use super::courses::measures_outage;
 use super::deployment::{DatabaseError, Deployment};
+use super::failure::DatabaseFailure;
 use super::impact::{DataLoss, WriteOutage, duration};
-use super::schedules::{Action, Schedule};
-use super::trial::Trial;
+use super::outcome;
+use crate::analysis::experiment::{Action, Trial};
+use crate::session::{Opening, Session};
 
 /// The most writes that a story follows, or names as lost.
 const NAMED_WRITES: usize = 5;
 
-/// The same schedule with only the writes that show its result.
-pub(super) fn shrunk(deployment: &Deployment, trial: &Trial) -> Schedule {
-    let (loss, mut kept) = trial.loss(deployment);
-    let mut schedule = trial.schedule.clone();
+/// The same trial with only the writes that show its result.
+pub(super) fn shrunk(deployment: &Deployment, failure: DatabaseFailure, trial: &Trial) -> Trial {
+    let (loss, mut kept) = outcome::loss(deployment, trial);
     if loss == DataLoss::NotFound {
-        kept = trial.outage().1;
-        let during_fault =
-            trial.writes.iter().rfind(|write| trial.applied.last().is_some_and(|(at, ..)| write.started < *at));
+        kept = outcome::outage(trial, measures_outage(failure, &trial.variant)).1;
+        let repair = trial.applied.iter().rfind(|applied| !matches!(trial.actions[applied.action], Action::Write(_)));
+        let during_fault = trial.writes.iter().rfind(|write| repair.is_some_and(|repair| write.started < repair.at));
         kept.extend(during_fault.filter(|_| kept.is_empty()).map(|write| write.action));
     }
-    let mut indexes = 0..;
-    schedule
-        .actions
-        .retain(|action| indexes.next().is_some_and(|index| *action != Action::Write || kept.contains(&index)));
-    schedule
+    let is_kept = |(index, action): &(usize, &Action)| {
+        !matches!(action, Action::Write(_)) || kept.contains(index) || trial.variant.onset.contains(index)
+    };
+    let actions = trial.actions.iter().enumerate().filter(is_kept).map(|(_, action)| action.clone());
+    Trial::new(&deployment.session.world, actions.collect())
 }
 
-pub(super) fn scenario(deployment: &Deployment, trial: &Trial, title: &str) -> Result<Arc<Scenario>, DatabaseError> {
-    let session = &trial.session;
+/// The same run as a session, which keeps its events.
+pub(super) fn replay(deployment: &Deployment, trial: &Trial) -> Opening {
+    let since_start = |timed: TimedCommand| TimedCommand { at: Time::ZERO + timed.at.since(trial.start), ..timed };
+    let (session, commands) = (&deployment.session, trial.commands(0..usize::MAX).map(since_start).collect());
+    Opening::like_until(session.scenario(), session.seed(), commands, trial.world.now().since(trial.start))
+        .for_experiment()
+}
+
+/// `session` is the trial's [`replay`].
+pub(super) fn scenario(
+    deployment: &Deployment,
+    trial: &Trial,
+    session: &Session,
+    title: &str,
+) -> Result<Arc<Scenario>, DatabaseError> {
     let mut told: Vec<(Time, String, Option<ServerId>)> = Vec::new();
-    let is_replaced =
-        trial.applied.iter().any(|(_, action, _)| matches!(action, Action::Destroy(_) | Action::DestroyAll));
-    let actions = trial.applied.iter().filter_map(|(at, action, commands)| {
-        let commands = session.commands()[commands.clone()].iter().map(|timed| &timed.command);
-        Some((*at, session.named(sentence(deployment, *action, commands, is_replaced)?), None))
-    });
-    told.extend(actions);
-    let lost = trial.lost_files(deployment);
+    let is_replaced = trial.time_of(|command| matches!(command, Command::Kill { .. })).is_some();
+    let is_power_cut = trial.time_of(|command| matches!(command, Command::Crash { .. })).is_some();
+    for applied in &trial.applied {
+        let text = sentence(&trial.actions[applied.action], &applied.commands, is_replaced);
+        told.extend(text.map(|text| (applied.at, session.named(text), None)));
+    }
+    let lost = outcome::lost_files(deployment, trial);
     // A restore writes too.
     let is_followed = |operation, file| {
         trial.writes.iter().any(|write| write.sent == Some((operation, file)))
@@ -92,7 +105,7 @@ pub(super) fn scenario(deployment: &Deployment, trial: &Trial, title: &str) -> R
                 let leader = deployment.preset.words.leader;
                 (session.named(format!("{server} discards the writes that the {leader} lacks.")), Some(server))
             }
-            EventKind::UnsyncedLost { server } if !lost.is_empty() && trial.time_of(Action::CutPower).is_none() => {
+            EventKind::UnsyncedLost { server } if !lost.is_empty() && !is_power_cut => {
                 (session.named(format!("{server} loses its unsynced writes.")), Some(server))
             }
             EventKind::RestoreFinished { .. } => ("The restore is complete.".to_owned(), None),
@@ -109,16 +122,17 @@ pub(super) fn scenario(deployment: &Deployment, trial: &Trial, title: &str) -> R
         story::add(&mut steps, at.since(session.start()), &text, server.map(NodeId::Server));
     }
     let names: Vec<&str> = lost.iter().map(|file| session.file_name(*file)).collect();
-    let tables = story::tables(session, &steps, session.now(), &conclusion(trial, &names));
+    let tables = story::tables(session, &steps, session.now(), &conclusion(deployment, trial, &names));
     let head = format!("title = {}\n", toml_string(title));
     script::of_run(session, session.now().since(session.start()), &head, &tables)
         .map_err(|error| DatabaseError(error.to_string()))
 }
 
-fn conclusion(trial: &Trial, lost: &[&str]) -> String {
+fn conclusion(deployment: &Deployment, trial: &Trial, lost: &[&str]) -> String {
     match lost.len() {
-        0 if trial.outage().0 == WriteOutage::Indefinite => {
-            let reason = trial.last_failure().map(|reason| format!(": {reason}")).unwrap_or_default();
+        0 if outcome::outage(trial, false).0 == WriteOutage::Indefinite => {
+            let reason =
+                outcome::last_failure(deployment, trial).map(|reason| format!(": {reason}")).unwrap_or_default();
             format!("**No acknowledged write is lost in this run,** but the last write did not succeed{reason}.")
         }
         0 => "**No acknowledged write is lost in this run.**".to_owned(),
@@ -127,41 +141,21 @@ fn conclusion(trial: &Trial, lost: &[&str]) -> String {
     }
 }
 
-fn sentence<'a>(
-    deployment: &Deployment,
-    action: Action,
-    commands: impl Iterator<Item = &'a Command>,
-    is_replaced: bool,
-) -> Option<String> {
-    let subject = |command: &Command| match *command {
-        Command::CutOneWay { to: NodeId::Server(server), .. }
-        | Command::CrashProcess { server }
-        | Command::Promote { server }
-        | Command::Restart { server } => Some(server),
-        _ => None,
-    };
-    let subjects: Vec<ServerId> = commands.filter_map(subject).collect();
-    let (primary, servers) = (deployment.primary, listed(&subjects));
-    Some(match action {
-        Action::Lag(_) => format!("Replication lags: for a moment, nothing from {primary} reaches {servers}."),
-        Action::CrashProcess => format!("**The process on {primary} crashes.** Its machine keeps running."),
-        Action::Destroy(server) => format!("**{server} is destroyed,** with its disk."),
-        Action::DestroyAll => "**All machines are destroyed,** with their disks.".to_owned(),
-        Action::CutPower => "**The power fails.** Only what was synced to disk remains.".to_owned(),
-        Action::IsolatePrimary(ClientSide::Outside) => format!("**The network cuts {primary} off.**"),
-        Action::IsolatePrimary(_) => {
-            format!("**The network cuts {primary} off,** together with the client. Updates in flight don't arrive.")
+fn sentence(action: &Action, commands: &[Command], is_replaced: bool) -> Option<String> {
+    Some(match (action, commands) {
+        (Action::Apply(_, text), _) => text.clone(),
+        (Action::Lag(server, others), _) => {
+            format!("Replication lags: for a moment, nothing from {server} reaches {}.", listed(others))
         }
-        Action::IsolateReplicas => format!("**The network cuts off {}.**", listed(&deployment.replicas)),
-        Action::IsolateLastReplica => format!("**The network cuts off {}.**", deployment.replicas.last()?),
-        Action::CrashOthers => format!("**The process crashes on {servers}.**"),
-        Action::DeleteAll => "**Someone deletes the data** by mistake.".to_owned(),
-        Action::Promote => format!("An operator promotes {servers}."),
-        Action::Rebuild => format!("The operator erases {primary}, so that it can rejoin."),
-        Action::Heal => "The network heals.".to_owned(),
-        Action::Restart if is_replaced => format!("An operator replaces {servers} with new, empty hardware."),
-        Action::Restart => format!("{servers} {} back.", if subjects.len() == 1 { "comes" } else { "come" }),
-        Action::Restore => "An operator starts to restore the backup.".to_owned(),
+        (Action::DeleteAll, _) => "**Someone deletes the data** by mistake.".to_owned(),
+        (_, [Command::Promote { server }]) => format!("An operator promotes {server}."),
+        (Action::Restart(servers), _) if is_replaced => {
+            format!("An operator replaces {} with new, empty hardware.", listed(servers))
+        }
+        (Action::Restart(servers), _) => {
+            format!("{} {} back.", listed(servers), if servers.len() == 1 { "comes" } else { "come" })
+        }
+        (Action::Restore, _) => "An operator starts to restore the backup.".to_owned(),
         _ => return None,
     })
 }

@@ -4,8 +4,8 @@ use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::{Override, Scenario};
 use replicarium_systems::{Configuration, Safeguard};
 
-use super::Trouble;
 use super::change::{RemedyChange, by_cost};
+use crate::analysis::trouble::Trouble;
 
 /// The most safeguards in one remedy.
 const SAFEGUARDS_LIMIT: usize = 4;
@@ -80,20 +80,13 @@ fn safeguards(scenario: &Scenario, configuration: &Configuration, incidents: &[E
 /// The scenario with the safeguards among the changes; none if there are none, or they conflict.
 pub(super) fn changed(scenario: &Scenario, changes: &[RemedyChange]) -> Option<Scenario> {
     let mut all = scenario.overrides.clone();
-    for change in changes {
-        if let RemedyChange::System(safeguard) = change {
-            all.extend(overrides(*safeguard));
-        }
-    }
+    let settings = changes.iter().filter_map(|change| change.safeguard()).flat_map(Safeguard::settings);
+    all.extend(settings.map(|(name, value)| Override { key: format!("system.{name}"), value }));
     if all.len() == scenario.overrides.len() {
         return None;
     }
     let settings = Scenario::parse_with(&scenario.file_name(), &scenario.source, &all).ok()?.settings;
     Some(Scenario { settings, overrides: all, ..scenario.clone() })
-}
-
-pub(super) fn overrides(safeguard: Safeguard) -> impl Iterator<Item = Override> {
-    safeguard.settings().map(|(name, value)| Override { key: format!("system.{name}"), value })
 }
 
 /// A warning if the changes include a rule that the scenario's system may not have.

@@ -65,10 +65,6 @@ impl SettingValue {
         self.is_default
     }
 
-    pub(super) const fn protocol(self) -> ProtocolKind {
-        self.protocol
-    }
-
     /// The setting's trade-off, in a sentence or two.
     pub(super) const fn trade_off(self) -> &'static str {
         self.setting.says

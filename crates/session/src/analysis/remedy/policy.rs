@@ -7,7 +7,7 @@ use replicarium_engine::world::EventKind;
 use crate::session::Session;
 
 /// The policy in force for a file just after an event.
-pub(super) fn policy_at(session: &Session, file: FileId, at: EventId) -> Policy {
+pub(crate) fn policy_at(session: &Session, file: FileId, at: EventId) -> Policy {
     policy_of(session, session.world.file_name(file), at)
 }
 

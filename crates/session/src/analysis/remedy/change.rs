@@ -6,20 +6,18 @@ use replicarium_engine::notation::exact;
 use replicarium_engine::replication::{
     Acks, ControlRemedy, OperationOptions, Policy, PolicyChange, PolicyRemedy, Price, Standbys,
 };
-use replicarium_engine::sim::{ServerId, Span, ZoneId};
-use replicarium_engine::world::{
-    BackupSettings, Command, Event, EventKind, FileRequest, Placement, ReadFrom, WorldSettings,
-};
-use replicarium_scenario::{Override, Scenario, TimedCommand};
+use replicarium_engine::sim::{ServerId, ZoneId};
+use replicarium_engine::world::{Command, Event, EventKind, FileRequest, Placement, ReadFrom, WorldSettings};
+use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_systems::Safeguard;
 
-use super::Trouble;
 use super::ack_level;
+use super::backups::{LOG_ARCHIVE, log_archives, off_site};
 use super::offers::SettingValue;
+use crate::analysis::trouble::Trouble;
 
 /// The maximum number of pairs of changes to try.
 const PAIRS_LIMIT: usize = 150;
-const LOG_ARCHIVE: Span = Span::from_millis(100);
 
 /// One change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +47,8 @@ pub enum RemedyChange {
     AnyStandby,
     /// Ship the log to every backup, so that a restore loses less.
     ArchiveLog,
+    /// Keep every backup outside the zones of the servers.
+    OffSiteBackups,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -73,8 +73,9 @@ impl RemedyChange {
         };
         let rules = policy.remedies(servers, copies.promoted_by_hand).into_iter().filter(fits).map(Self::Rule);
         let protocol = policy.description();
-        let mut found: Vec<Self> = rules.chain(protocol.quorums().is_none().then_some(Self::ReadFromPrimary)).collect();
-        if let Some(now) = copies.now.filter(|now| *now == 1 || protocol.shards_needed().is_none()) {
+        let mut found: Vec<Self> =
+            rules.chain((!protocol.waits_for_quorums()).then_some(Self::ReadFromPrimary)).collect();
+        if let Some(now) = copies.now.filter(|now| *now == 1 || !protocol.splits_files()) {
             // With one server a second copy takes a second server too, which is tried as a pair.
             let most = u8::try_from(servers.max(2)).unwrap_or(u8::MAX).min(now.saturating_add(3));
             found.extend(((now + 1)..=most).map(|copies| Self::Copies { copies }));
@@ -82,7 +83,12 @@ impl RemedyChange {
         if settings.coordinators < 3 && settings.needs_coordinator() {
             found.push(Self::ThreeCoordinators);
         }
-        found.extend([Self::OneMoreServer, Self::AckLevel(ack_level::of_protocol(policy)), Self::ArchiveLog]);
+        found.extend([
+            Self::OneMoreServer,
+            Self::AckLevel(ack_level::of_protocol(policy)),
+            Self::ArchiveLog,
+            Self::OffSiteBackups,
+        ]);
         found.extend(has_standbys.then_some(Self::AnyStandby));
         found.extend(
             settings
@@ -107,7 +113,7 @@ impl RemedyChange {
             Self::ReadFromPrimary => (Price::Load, 0),
             Self::AnyStandby => (Price::Trust, 0),
             Self::AckLevel(_) => (Price::Waiting, 0),
-            Self::ArchiveLog => (Price::Disks, 0),
+            Self::ArchiveLog | Self::OffSiteBackups => (Price::Disks, 0),
             Self::DefaultTimeouts | Self::System(_) => (Price::Waiting, 1),
             Self::Copies { copies } => (Price::Disks, copies),
             Self::OneMoreServer => (Price::Machines, 1),
@@ -126,6 +132,7 @@ impl RemedyChange {
             Self::ThreeCoordinators => happened(|kind| matches!(kind, EventKind::CoordinatorCrashed { .. })),
             Self::DefaultTimeouts | Self::AnyStandby => trouble == Trouble::Failed,
             Self::ArchiveLog => trouble.is_loss() && happened(|kind| matches!(kind, EventKind::RestoreStarted { .. })),
+            Self::OffSiteBackups => trouble.is_loss(),
             Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums | ControlRemedy::Scrub)) => {
                 happened(|kind| matches!(kind, EventKind::CopyRotted { .. }))
             }
@@ -136,8 +143,12 @@ impl RemedyChange {
     }
 
     /// Whether the protocol doesn't recommend it, so that it may help only by shifting the timing of one run.
-    pub(super) fn is_speculative(self) -> bool {
+    pub(crate) fn is_speculative(self) -> bool {
         matches!(self, Self::Setting(_)) || matches!(self, Self::System(safeguard) if safeguard.is_alternative())
+    }
+
+    pub(crate) fn safeguard(self) -> Option<Safeguard> {
+        if let Self::System(safeguard) = self { Some(safeguard) } else { None }
     }
 
     /// Whether the design then promises less.
@@ -191,9 +202,8 @@ impl RemedyChange {
             Self::System(_) => {}
             Self::AckLevel(least) => ack_level::raise_clients(&mut settings.policy, least),
             Self::AnyStandby => settings.policy.control.standbys = Standbys::default(),
-            // A scenario reads its backups from its text.
-            Self::ArchiveLog => {
-                let overrides = log_archives(scenario);
+            Self::ArchiveLog | Self::OffSiteBackups => {
+                let overrides = if self == Self::ArchiveLog { log_archives(scenario) } else { off_site(scenario) };
                 scenario.overrides.extend(overrides);
             }
             Self::DefaultTimeouts => settings.clients = settings.clients.iter().map(with_default_timeouts).collect(),
@@ -218,6 +228,10 @@ impl RemedyChange {
                 scenario.settings.policy.clients.iter().any(|(_, own)| ack_level::raised(own, least) != own)
             }
             Self::ArchiveLog => !log_archives(scenario).is_empty(),
+            Self::OffSiteBackups => {
+                scenario.plan.iter().chain(commands).any(|timed| matches!(timed.command, Command::Restore { .. }))
+                    && !off_site(scenario).is_empty()
+            }
             _ => true,
         };
         changes_settings || scenario.plan.iter().chain(commands).any(is_changed)
@@ -280,6 +294,7 @@ impl RemedyChange {
             Self::AckLevel(_) => "slower operations, which fail while too few servers answer",
             Self::AnyStandby => "no control over which replicas have a write",
             Self::ArchiveLog => "storage for the log, and a slower restore",
+            Self::OffSiteBackups => "storage in another place",
             Self::ReadFromPrimary => "more load on the primary and higher latency for distant clients",
             Self::Copies { .. } => "more disk space and more acks for each write",
             Self::ThreeCoordinators => "two more machines for the coordinator",
@@ -305,21 +320,9 @@ impl RemedyChange {
             Self::AckLevel(_) => "let no client or operation ask for a lower ack level than the protocol's".to_owned(),
             Self::AnyStandby => "remove the list of standbys, so that the ack of any replica counts".to_owned(),
             Self::ArchiveLog => format!("ship the log to the backups every {}", exact(LOG_ARCHIVE)),
+            Self::OffSiteBackups => "keep the backups off-site".to_owned(),
         }
     }
-}
-
-/// The overrides for the backups that get the log rarely or never.
-pub(super) fn log_archives(scenario: &Scenario) -> Vec<Override> {
-    let is_behind =
-        |backup: &BackupSettings| backup.delay.is_none() && backup.log_archive.is_none_or(|every| every > LOG_ARCHIVE);
-    // The backups of a real database follow those in the text, and have settings of their own.
-    let named = scenario.named_settings();
-    let is_written = |number: usize| named.iter().any(|(key, _)| *key == format!("backups[{number}].name"));
-    let behind = (1..).zip(scenario.backups()).filter(|(number, backup)| is_written(*number) && is_behind(backup));
-    behind
-        .map(|(number, _)| Override { key: format!("backups[{number}].log_archive"), value: exact(LOG_ARCHIVE) })
-        .collect()
 }
 
 /// A comment in a configuration line becomes a parenthesis.
@@ -329,7 +332,7 @@ fn describe_safeguard(safeguard: Safeguard) -> String {
 }
 
 /// The same client with timeouts no shorter than the defaults.
-pub(super) fn with_default_timeouts(client: &ClientSettings) -> ClientSettings {
+fn with_default_timeouts(client: &ClientSettings) -> ClientSettings {
     let default = ClientSettings::default();
     ClientSettings {
         time_out: client.time_out.max(default.time_out),
@@ -356,15 +359,15 @@ pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
 
 /// What a search for a remedy needs to know about the file and the run.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct FileCopies {
+pub(crate) struct FileCopies {
     /// How many copies the file has by its placement, unless it is on every server.
-    pub(super) now: Option<u8>,
+    pub(crate) now: Option<u8>,
     /// Whether an operator promoted a server manually.
     pub(super) promoted_by_hand: bool,
 }
 
 impl FileCopies {
-    pub(super) fn of<'a>(scenario: &Scenario, commands: impl Iterator<Item = &'a Command> + Clone, file: &str) -> Self {
+    pub(crate) fn of<'a>(scenario: &Scenario, commands: impl Iterator<Item = &'a Command> + Clone, file: &str) -> Self {
         let opening = scenario.files.iter().find(|(name, _, _)| name == file).map(|(_, _, placement)| *placement);
         let written = |command: &Command| match &*command.plain() {
             Command::Write { file: name, placement, .. } if name == file => Some(*placement),
@@ -381,11 +384,11 @@ impl FileCopies {
     }
 }
 
-pub(super) fn placement_of(copies: u8, settings: &WorldSettings) -> Placement {
+fn placement_of(copies: u8, settings: &WorldSettings) -> Placement {
     match copies {
         0 | 1 => Placement::OneServer(ServerId(1)),
         // "Every server" would mean the protocol's own number of copies.
-        factor if settings.policy.description().servers().is_some() => Placement::Ring { factor },
+        factor if settings.policy.description().places_files() => Placement::Ring { factor },
         copies if usize::from(copies) >= settings.servers.len() => Placement::EveryServer,
         factor => Placement::Ring { factor },
     }

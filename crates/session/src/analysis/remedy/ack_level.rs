@@ -1,8 +1,6 @@
 //! Raises the ack levels that clients and single operations ask for.
 
 use replicarium_engine::replication::{Acks, OperationOptions, Policy, QuorumSize};
-use replicarium_engine::world::{Command, FileRequest};
-use replicarium_scenario::{Override, Scenario};
 
 /// The level of an operation that asks for none. Where that is no acks, it is one, which helps together with a rule.
 pub(super) fn of_protocol(policy: &Policy) -> OperationOptions {
@@ -40,27 +38,4 @@ pub(super) fn raise_clients(policy: &mut Policy, least: OperationOptions) {
         // The client has its entry already, so there is room.
         let _ = policy.clients.set(client, raised(own, least));
     }
-}
-
-/// The overrides that raise the levels in a scenario's text.
-pub(super) fn overrides(scenario: &Scenario, least: OperationOptions) -> Vec<Override> {
-    let clients = scenario.settings.policy.clients.iter().map(|(client, own)| (format!("clients[{}]", client.0), own));
-    let planned = scenario.plan.iter().enumerate().filter_map(|(index, timed)| {
-        let Command::WithOptions { request, options, .. } = &timed.command else { return None };
-        let command = match request {
-            FileRequest::Write { .. } => "write",
-            FileRequest::Read { .. } => "read",
-            FileRequest::Delete { .. } => "delete",
-            FileRequest::Merge { .. } => "merge",
-        };
-        Some((format!("at[{}].{command}", index + 1), *options))
-    });
-    let mut overrides = Vec::new();
-    for (table, own) in clients.chain(planned) {
-        for ((name, new), (_, old)) in raised(own, least).values().into_iter().zip(own.values()) {
-            let value = new.setting();
-            overrides.extend((value != old.setting()).then(|| Override { key: format!("{table}.{name}"), value }));
-        }
-    }
-    overrides
 }

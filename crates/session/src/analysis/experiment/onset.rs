@@ -1,0 +1,93 @@
+//! The moments at which a failure strikes: at the ack of a write, at that ack while replicas lag, and before it.
+
+use replicarium_engine::sim::{ServerId, Span};
+
+use super::failure::{Failure, Onsets};
+use super::rehearsal::Rehearsal;
+use super::trial::{Action, Awaited, Request, Write};
+
+/// The time limit of a wait for an event of a write under a steady load.
+const EVENT_WAIT: Span = Span::from_millis(50);
+/// Separates a response from the fault, so that a story can show one after the other.
+const INSTANT: Span = Span::from_micros(1);
+/// The most moments of a write at which a fault is placed.
+const MOMENTS_LIMIT: usize = 12;
+/// Without a steady load, the most ways to lag for one client.
+const LAGS_LIMIT: usize = 4;
+
+/// The actions from the writes under test up to the fault.
+#[derive(Clone, Debug)]
+pub(super) struct Onset {
+    pub actions: Vec<Action>,
+    pub is_lagging: bool,
+    pub is_at_ack: bool,
+}
+
+pub(super) fn all(rehearsal: &Rehearsal, failure: &Failure, is_at_stake: impl Fn(&str) -> bool) -> Vec<Onset> {
+    let (load, first) = (&rehearsal.load, rehearsal.start.writes.len());
+    let is_at_stake =
+        |request: &Request| request.file.as_deref().is_none_or(|file| is_at_stake(file) && !rehearsal.loses(file));
+    let at_stake: Vec<_> = rehearsal.writes().enumerate().filter(|(_, (request, ..))| is_at_stake(request)).collect();
+    let after_writes = |waits: Vec<Action>| load.writes.iter().cloned().map(Action::Write).chain(waits).collect();
+    // The last ack by a server that the faults hit, or else the last of all.
+    let acks =
+        at_stake.iter().filter(|(_, (_, write, holders))| load.is_steady || rehearsal.is_exposed(write, holders));
+    let rank = |write: &Write| write.answered.map(|(at, server)| (failure.hit.contains(&server), at));
+    let last = acks.max_by_key(|(_, (_, write, _))| rank(write));
+    let at_ack = last.map(|(index, _)| after_writes(ack(rehearsal, first + index, load.patience)));
+    let mut onsets = Vec::from_iter(at_ack.map(|actions| Onset { actions, is_lagging: false, is_at_ack: true }));
+    if failure.onsets >= Onsets::Lagging {
+        let of_write = |(_, (request, write, holders)): &(_, (&Request, &Write, &[ServerId]))| {
+            lagging(rehearsal, &failure.hit, request, write, holders)
+        };
+        onsets.extend(at_stake.iter().find_map(of_write).unwrap_or_default());
+    }
+    if failure.onsets == Onsets::EveryMoment {
+        let actions = |count| after_writes(vec![Action::Await(Awaited::Moment, EVENT_WAIT); count]);
+        let counts = 1..=rehearsal.run().moments.len().min(MOMENTS_LIMIT);
+        onsets.extend(counts.map(|count| Onset { actions: actions(count), is_lagging: false, is_at_ack: false }));
+    }
+    onsets
+}
+
+/// The wait for the ack of a write. Under a steady load, the fault strikes even if none comes.
+fn ack(rehearsal: &Rehearsal, index: usize, limit: Span) -> Vec<Action> {
+    if rehearsal.load.is_steady {
+        vec![Action::Await(Awaited::Responses(1), EVENT_WAIT), Action::Wait(INSTANT)]
+    } else {
+        vec![Action::Await(Awaited::Ack(index), limit)]
+    }
+}
+
+/// The write while all replicas lag, and then while each in turn keeps up, for each ack level that a client has. None
+/// if no server that the faults hit can acknowledge it.
+fn lagging(
+    rehearsal: &Rehearsal,
+    hit: &[ServerId],
+    request: &Request,
+    write: &Write,
+    holders: &[ServerId],
+) -> Option<Vec<Onset>> {
+    let (world, is_steady) = (&rehearsal.run().world, rehearsal.load.is_steady);
+    let (at, acknowledger) = write.answered?;
+    let has_leader = world.description(world.group_of(write.sent?.1)?).has_leader();
+    let is_sender = |server: &ServerId| if has_leader { *server == acknowledger } else { holders.contains(server) };
+    let sender = hit.iter().copied().find(is_sender)?;
+    let is_replica = |holder: &ServerId| *holder != sender && !world.is_cut(sender.into(), (*holder).into());
+    let (mut replicas, others): (Vec<ServerId>, Vec<ServerId>) =
+        holders.iter().copied().filter(is_replica).partition(|replica| hit.contains(replica));
+    replicas.extend(others);
+    let spared = replicas.iter().copied().filter(|_| replicas.len() > 1).map(Some);
+    let spared =
+        replicas.first().map(|_| None).into_iter().chain(spared).take(if is_steady { usize::MAX } else { LAGS_LIMIT });
+    let own_levels = world.settings().policy.clients.iter().map(|(client, _)| client);
+    let clients = [request.client].into_iter().chain(own_levels.filter(|client| *client != request.client));
+    // A lag for much longer than a write takes would be a fault of its own.
+    let wait = ack(rehearsal, rehearsal.start.writes.len(), at.since(write.started) + at.since(write.started));
+    let onset = |(client, spared): (_, Option<ServerId>)| {
+        let lag = Action::Lag(sender, replicas.iter().copied().filter(|replica| Some(*replica) != spared).collect());
+        let write = Action::Write(Request { client, via: (!has_leader).then_some(sender), ..request.clone() });
+        Onset { actions: [lag, write].into_iter().chain(wait.clone()).collect(), is_lagging: true, is_at_ack: true }
+    };
+    Some(clients.flat_map(|client| spared.clone().map(move |spared| (client, spared))).map(onset).collect())
+}

@@ -1,0 +1,101 @@
+//! The changes of a design that are worth trying against one trouble, and the design with some of them.
+
+use std::sync::Arc;
+
+use replicarium_engine::replication::{Description, Failover, Roles};
+use replicarium_engine::sim::EventId;
+use replicarium_scenario::{Override, Scenario, TimedCommand};
+
+use super::change::{FileCopies, RemedyChange, by_cost};
+use super::policy::weakest_since;
+use super::setting::settings_for;
+use super::system;
+use crate::analysis::trouble::Trouble;
+use crate::session::Session;
+
+/// The sets of changes that could help, given the policy since an event. The cheapest is first.
+pub(crate) fn helpful(
+    session: &Session,
+    file: &str,
+    trouble: Trouble,
+    copies: FileCopies,
+    since: EventId,
+) -> Vec<Vec<RemedyChange>> {
+    let (scenario, commands) = (session.scenario(), session.commands_since_entry());
+    let mut singles = RemedyChange::candidates(scenario, &weakest_since(session, file, since), copies);
+    singles.retain(|change| change.can_help(trouble, session.events().incidents()));
+    singles.retain(|change| change.has_effect(scenario, &commands, file));
+    match scenario.system() {
+        Some(configuration) => system::sets(scenario, &configuration, singles, trouble, session.events().incidents()),
+        None => by_cost(&singles),
+    }
+}
+
+/// A scenario, and the file that changes of it are to save.
+#[derive(Clone, Debug)]
+pub(crate) struct Design {
+    pub scenario: Arc<Scenario>,
+    pub file: String,
+}
+
+impl Design {
+    pub(crate) fn changed(&self, changes: &[RemedyChange]) -> Scenario {
+        let mut changed = system::changed(&self.scenario, changes).unwrap_or_else(|| Scenario::clone(&self.scenario));
+        changed.plan = self.translate(changes, &self.scenario.plan);
+        for change in changes {
+            change.apply(&mut changed, &self.file);
+        }
+        changed
+    }
+
+    /// The equivalent commands in the changed run. Some may be dropped.
+    pub(crate) fn translate(&self, changes: &[RemedyChange], commands: &[TimedCommand]) -> Vec<TimedCommand> {
+        let translate = |TimedCommand { at, command }: TimedCommand| {
+            let command = changes
+                .iter()
+                .try_fold(command, |command, change| change.translate(command, &self.file, &self.scenario))?;
+            Some(TimedCommand { at, command })
+        };
+        commands.iter().cloned().filter_map(translate).collect()
+    }
+
+    /// The overrides that make the changes; empty if overrides alone can't.
+    pub(crate) fn overrides(&self, changes: &[RemedyChange]) -> Vec<Override> {
+        settings_for(changes, &self.scenario, &self.changed(changes))
+    }
+
+    /// What to change and what it costs, in the words of the protocol that the file has in the `changed` run.
+    pub(crate) fn advice(&self, changes: &[RemedyChange], changed: &Session) -> String {
+        let protocol = changed.world.group_named(&self.file).map(|group| changed.world.description(group));
+        let leader = protocol.and_then(Description::roles).unwrap_or(Roles::PRIMARY).leader;
+        order_and_cost(changes, &self.scenario).replace(Roles::PRIMARY.leader, leader)
+            + &system::caveat(&self.scenario, changes).unwrap_or_default()
+    }
+}
+
+fn order_and_cost(changes: &[RemedyChange], scenario: &Scenario) -> String {
+    let is_automatic = scenario.settings.policy.control.failover == Failover::Automatic;
+    let order = |change: &RemedyChange| match *change {
+        RemedyChange::AutomaticFailover if is_automatic => {
+            "promote no server by hand, and rely on automatic failover".to_owned()
+        }
+        change => change.describe(),
+    };
+    let orders: Vec<String> = changes.iter().map(order).collect();
+    let mut costs: Vec<&str> = Vec::new();
+    for cost in changes.iter().map(|change| change.cost()) {
+        costs.retain(|known| !cost.starts_with(known));
+        costs.extend((!costs.iter().any(|known| known.starts_with(cost))).then_some(cost));
+    }
+    let orders = orders.join(", and ");
+    let mut characters = orders.chars();
+    let first = characters.next().map_or_else(String::new, |first| first.to_uppercase().collect());
+    let order = format!("{first}{}.", characters.as_str());
+    let about = match changes {
+        [RemedyChange::Setting(setting)] => setting.trade_off(),
+        [RemedyChange::System(safeguard)] if safeguard.is_alternative() => safeguard.about(),
+        _ => return format!("{order} The cost is {}.", costs.join(", plus ")),
+    };
+    let warning = if changes.iter().any(|change| change.weakens()) { " This weakens a guarantee." } else { "" };
+    format!("{order}{warning} About this setting: {about}")
+}

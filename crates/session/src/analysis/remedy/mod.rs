@@ -1,0 +1,99 @@
+//! The one search for a remedy: which changes are candidates, in which order they are tested, and which one is chosen.
+//!
+//! *Why*, the search and the database answer differ only in how they test a candidate. Each repeats what showed the
+//! trouble, and reports a [`Verdict`].
+
+mod ack_level;
+mod backups;
+mod candidates;
+mod change;
+mod offers;
+pub(super) mod policy;
+mod setting;
+mod system;
+
+use replicarium_systems::Configuration;
+
+pub(super) use self::candidates::{Design, helpful};
+pub(super) use self::change::FileCopies;
+pub use self::change::RemedyChange;
+pub use self::offers::SettingValue;
+use super::Progress;
+
+/// How a candidate did in its test.
+pub(super) enum Verdict<R> {
+    Fails,
+    /// It helps, but is chosen only if nothing works.
+    Helps(R),
+    Works(R),
+}
+
+/// The candidates that are left, and the best so far.
+#[derive(Clone, Debug)]
+pub(super) struct Selection<R> {
+    /// The next one is last.
+    waiting: Vec<Vec<RemedyChange>>,
+    total: usize,
+    pub tested: usize,
+    /// Whether a candidate that works is tested again without each of its changes, the most costly first.
+    minimizes: bool,
+    pub best: Option<R>,
+    /// The first candidate that only helps.
+    pub fallback: Option<R>,
+}
+
+fn is_speculative(changes: &[RemedyChange]) -> bool {
+    changes.iter().any(|change| change.is_speculative())
+}
+
+impl<R> Selection<R> {
+    /// Chooses the first of these sets of changes that works.
+    pub(super) fn new(mut sets: Vec<Vec<RemedyChange>>) -> Self {
+        sets.reverse();
+        Self { total: sets.len(), tested: 0, waiting: sets, minimizes: false, best: None, fallback: None }
+    }
+
+    /// A test of a database takes long, so it begins with all safeguards at once. Its other settings follow.
+    pub(super) fn for_database(configuration: &Configuration) -> Self {
+        let safeguards = configuration.safeguards().into_iter().map(RemedyChange::System).collect();
+        let others = configuration.alternatives().into_iter().filter(|one| !one.weakens() && !one.adds_copies());
+        let sets = [safeguards].into_iter().chain(others.map(|one| vec![RemedyChange::System(one)]));
+        Self { minimizes: true, ..Self::new(sets.collect()) }
+    }
+
+    /// The candidate to test; none once the search has ended.
+    pub(super) fn current(&self) -> Option<&[RemedyChange]> {
+        self.waiting.last().filter(|_| self.minimizes || self.best.is_none()).map(Vec::as_slice)
+    }
+
+    /// Ends the test of the current candidate.
+    pub(super) fn conclude(&mut self, verdict: Verdict<R>) {
+        let Some(changes) = self.waiting.pop() else { return };
+        self.tested += 1;
+        match verdict {
+            Verdict::Fails => {}
+            Verdict::Helps(remedy) => {
+                self.fallback.get_or_insert(remedy);
+                // A recommended change removes the cause, while any other may only narrow the window for it.
+                self.waiting.retain(|other| is_speculative(&changes) || !is_speculative(other));
+            }
+            Verdict::Works(remedy) => {
+                if self.minimizes {
+                    let untested = if self.best.is_some() { self.waiting.len() } else { changes.len() };
+                    self.waiting =
+                        (0..untested).map(|index| [&changes[..index], &changes[index + 1..]].concat()).collect();
+                }
+                self.best = Some(remedy);
+            }
+        }
+    }
+
+    /// Leaves out the changes that nothing recommends, because luck could not be told from a cure.
+    pub(super) fn drop_speculative(&mut self) {
+        self.waiting.retain(|changes| !is_speculative(changes));
+    }
+
+    pub(super) fn progress(&self) -> Progress {
+        Progress { done: self.total.saturating_sub(self.waiting.len()), total: self.total }
+    }
+}

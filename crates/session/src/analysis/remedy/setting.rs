@@ -1,0 +1,175 @@
+//! Expresses a change as overrides that anyone can apply to the scenario's text.
+
+use replicarium_engine::notation::Value;
+use replicarium_engine::sim::ClientId;
+use replicarium_engine::world::{Command, FileRequest, ReadFrom};
+use replicarium_scenario::values;
+use replicarium_scenario::{Override, Scenario};
+
+use super::change::RemedyChange;
+use super::system;
+
+/// The overrides that turn a scenario's text into exactly the scenario that was tried. Empty if there are none, for
+/// example because a planned command was dropped.
+pub(super) fn settings_for(changes: &[RemedyChange], before: &Scenario, tried: &Scenario) -> Vec<Override> {
+    let known = all_values(system::changed(before, changes).as_ref().unwrap_or(before));
+    // The scenario may have the value already, if an operator changed the rule during the run.
+    let is_rule = |key: &str| {
+        let name = key.strip_prefix("policy.").or_else(|| key.strip_prefix("protocol."));
+        name.is_some() && changes.iter().any(|change| change.rule() == name)
+    };
+    let changed = all_values(tried).into_iter().filter(|setting| is_rule(&setting.0) || !known.contains(setting));
+    let added = tried.overrides.iter().skip(before.overrides.len()).cloned();
+    let settings: Vec<Override> =
+        added.chain(changed.map(|(key, value)| Override { key, value: value.setting() })).collect();
+    // If the text specifies the number of servers, that number has to grow too.
+    let servers = Override { key: "cluster.servers".to_owned(), value: tried.settings.servers.len().to_string() };
+    let with_servers = changes.contains(&RemedyChange::OneMoreServer).then(|| [&settings[..], &[servers]].concat());
+    [settings].into_iter().chain(with_servers).find(|settings| is_tried(before, settings, tried)).unwrap_or_default()
+}
+
+/// Whether the scenario's text with these additional overrides parses to the scenario that was tried.
+fn is_tried(before: &Scenario, settings: &[Override], tried: &Scenario) -> bool {
+    let all: Vec<Override> = before.overrides.iter().chain(settings).cloned().collect();
+    Scenario::parse_with(&before.file_name(), &before.source, &all).is_ok_and(|read| {
+        (&read.settings, &read.files, &read.plan, &read.chaos)
+            == (&tried.settings, &tried.files, &tried.plan, &tried.chaos)
+    })
+}
+
+/// Everything that a remedy can change, apart from the backups and the settings of a real database.
+fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
+    let mut all = values::of_cluster(&scenario.settings);
+    let mut add = |table: String, fields: Vec<(&str, Value)>| {
+        all.extend(fields.into_iter().map(|(name, value)| (format!("{table}.{name}"), value)));
+    };
+    for (number, client) in (1..).zip(&scenario.settings.clients) {
+        let levels = scenario.settings.policy.clients.of(ClientId(number)).values();
+        add(format!("clients[{number}]"), [values::of_client(client), levels].concat());
+    }
+    for (number, (.., placement)) in (1_usize..).zip(&scenario.files) {
+        add(format!("files[{number}]"), vec![("copies", values::of_placement(*placement))]);
+    }
+    for (number, timed) in (1_usize..).zip(&scenario.plan) {
+        let (name, mut fields) = match *timed.command.plain() {
+            _ if matches!(timed.command, Command::WithOptions { request: FileRequest::Merge { .. }, .. }) => {
+                ("merge", vec![])
+            }
+            Command::Write { placement, .. } => ("write", vec![("copies", values::of_placement(placement))]),
+            Command::Read { from: ReadFrom::Primary, .. } => ("read", vec![("from", Value::Word("primary"))]),
+            Command::Read { .. } => ("read", vec![]),
+            _ => ("delete", vec![]),
+        };
+        if let Command::WithOptions { options, .. } = timed.command {
+            fields.extend(options.values());
+        }
+        add(format!("at[{number}].{name}"), fields);
+    }
+    all
+}
+
+#[cfg(test)]
+mod tests {
+    use replicarium_engine::replication::primary_replica::Remedy;
+    use replicarium_engine::replication::{ControlRemedy, PolicyRemedy};
+
+    use replicarium_scenario::TimedCommand;
+
+    use super::*;
+
+    const TEXT: &str = r#"
+version = 1
+title = "t"
+teaches = "t"
+story = "s"
+invitation = "i"
+[policy]
+acks = "none"
+ack_when = "received"
+when_short = { go_async = "200 ms" }
+failover = "manual"
+fencing = false
+checksums = false
+[[clients]]
+time_out = "20 ms"
+[[clients]]
+read_from = "any"
+[[files]]
+name = "a"
+text = "x"
+copies = "one server S1"
+[[at]]
+time = "1 s"
+read = { file = "a", from = "S1" }
+[[at]]
+time = "2 s"
+write = { file = "b", text = "x", copies = 1 }
+"#;
+
+    /// One change of each kind.
+    fn every_kind() -> Vec<RemedyChange> {
+        let own = |remedy| RemedyChange::Rule(PolicyRemedy::PrimaryReplica(remedy));
+        let control = |remedy| RemedyChange::Rule(PolicyRemedy::Control(remedy));
+        vec![
+            control(ControlRemedy::Checksums),
+            control(ControlRemedy::AutomaticFailover),
+            control(ControlRemedy::Scrub),
+            control(ControlRemedy::ReadLease),
+            own(Remedy::Fencing),
+            own(Remedy::WaitForAcks),
+            own(Remedy::AcksOf { replicas: 2 }),
+            own(Remedy::AcksOfAll),
+            own(Remedy::AckOnDisk),
+            own(Remedy::AckApplied),
+            own(Remedy::MinInSync { servers: 2 }),
+            RemedyChange::ReadFromPrimary,
+            RemedyChange::Copies { copies: 2 },
+            RemedyChange::Copies { copies: 3 },
+            RemedyChange::ThreeCoordinators,
+            RemedyChange::OneMoreServer,
+            RemedyChange::DefaultTimeouts,
+        ]
+    }
+
+    fn scenario(text: &str) -> Scenario {
+        Scenario::parse("t.toml", text).expect("the scenario is valid")
+    }
+
+    /// The scenario as a search for a remedy changes it.
+    fn tried(before: &Scenario, change: RemedyChange, file: &str) -> Scenario {
+        let mut tried = before.clone();
+        let planned = before.plan.iter().filter_map(|timed| {
+            let command = change.translate(timed.command.clone(), file, before)?;
+            Some(TimedCommand { at: timed.at, command })
+        });
+        tried.plan = planned.collect();
+        change.apply(&mut tried, file);
+        tried
+    }
+
+    #[test]
+    fn every_kind_of_change_can_be_expressed_as_overrides() {
+        for text in [TEXT.to_owned(), TEXT.replace("[policy]", "[cluster]\nservers = 4\n[policy]")] {
+            let before = scenario(&text);
+            for (change, file) in every_kind().into_iter().flat_map(|change| [(change, "a"), (change, "b")]) {
+                let tried = tried(&before, change, file);
+                assert_ne!(
+                    (&tried.settings, &tried.files, &tried.plan),
+                    (&before.settings, &before.files, &before.plan)
+                );
+                let settings = settings_for(&[change], &before, &tried);
+                assert!(!settings.is_empty(), "{change:?} of {file}");
+                assert!(is_tried(&before, &settings, &tried), "{change:?} of {file}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_scenario_that_differs_from_its_text_gets_no_overrides() {
+        let mut before = scenario(TEXT);
+        before.settings.policy.primary_replica.window = 7;
+        let fencing = RemedyChange::Rule(PolicyRemedy::PrimaryReplica(Remedy::Fencing));
+        let tried = tried(&before, fencing, "a");
+        assert_eq!(settings_for(&[fencing], &before, &tried), []);
+    }
+}

@@ -1,0 +1,146 @@
+//! The load of a database, and the courses of each kind of failure: the fault, and what an operator does about it.
+
+use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span};
+use replicarium_engine::text::listed;
+use replicarium_engine::world::{Command, Direction, Placement};
+
+use super::super::fault::{ClientSide, partition};
+use super::deployment::{Deployment, HOLD_LIMIT};
+use super::failure::DatabaseFailure;
+use crate::analysis::experiment::{Action, Awaited, Failure, Load, Onsets, Request, Variant};
+
+/// How soon a supervisor restarts a process, and how soon an operator acts.
+const QUICK_RESTART: Span = Span::from_millis(200);
+const OPERATOR_DELAY: Span = Span::from_millis(5_000);
+const WARM_UP_WRITES: u64 = 6;
+const SHORTEST_WARM_UP: Span = Span::from_millis(120);
+pub(super) const LONGEST_WARM_UP: Span = Span::from_millis(60_000);
+/// After each event the gaps between writes grow from this, and stay below a tenth of the time since the event.
+const SHORTEST_GAP_MICROS: u64 = 100_000;
+
+/// Whether a trial shows how long clients wait. In the others the trial itself decides that: by a lag, a quick restart,
+/// or a partition that has the client on its wrong side.
+pub(super) fn measures_outage(failure: DatabaseFailure, variant: &Variant) -> bool {
+    !variant.is_lagging && (variant.course == 0 || failure == DatabaseFailure::ReplicaDestroyed)
+}
+
+impl Deployment {
+    fn request(&self) -> Request {
+        let placement =
+            self.session.scenario().files.first().map_or(Placement::EveryServer, |(.., placement)| *placement);
+        Request { file: None, placement, content: b"Paid.", client: ClientId(1), via: None }
+    }
+
+    /// The writes before the fault fill most of the interval between two syncs.
+    pub(super) fn load(&self) -> Load {
+        let length =
+            (self.preset.unsynced_micros / 20 * 19).clamp(SHORTEST_WARM_UP.as_micros(), LONGEST_WARM_UP.as_micros());
+        let round = [Action::Write(self.request()), Action::Wait(Span::from_micros(length / WARM_UP_WRITES))];
+        let warm_up = (0..WARM_UP_WRITES).flat_map(|_| round.clone()).collect();
+        let write = Request { via: self.preset.words.leader.is_empty().then_some(self.primary), ..self.request() };
+        Load { warm_up, writes: vec![write], patience: self.hold(), is_steady: true }
+    }
+
+    fn writes_for(&self, length: Span) -> Vec<Action> {
+        let (mut actions, mut elapsed) = (Vec::new(), 0);
+        while elapsed < length.as_micros() {
+            let gap = SHORTEST_GAP_MICROS.max(elapsed / 10);
+            actions.extend([Action::Write(self.request()), Action::Wait(Span::from_micros(gap))]);
+            elapsed += gap;
+        }
+        actions
+    }
+
+    pub(super) fn failure(&self, kind: DatabaseFailure) -> Failure {
+        let isolated = match kind {
+            DatabaseFailure::LastCopyDestroyed => &self.replicas[..],
+            DatabaseFailure::StaleReplica => &self.replicas[self.replicas.len().saturating_sub(1)..],
+            _ => &[],
+        };
+        let mut before = Vec::new();
+        if !isolated.is_empty() {
+            let side = isolated.iter().copied().map(NodeId::Server).collect();
+            let text = format!("**The network cuts off {}.**", listed(isolated));
+            before.push(Action::Apply(vec![Command::Partition { side, direction: Direction::Both }], text));
+            before.extend(self.writes_for(self.hold()));
+        }
+        // A server that returns empty takes a moment to erase the other copies.
+        let restore = [Action::Restore, Action::Await(Awaited::Restore, HOLD_LIMIT)];
+        let after = [&restore[..], &self.writes_for(self.hold()), &restore].concat();
+        let courses = self.courses(kind).into_iter().map(|course| [&[Action::EndLag][..], &course, &after].concat());
+        let onsets = if before.is_empty() && !kind.needs_backup() { Onsets::EveryMoment } else { Onsets::Ack };
+        let hit = Vec::from_iter((kind != DatabaseFailure::ReplicaDestroyed).then_some(self.primary));
+        Failure { before, courses: courses.collect(), hit, onsets }
+    }
+
+    /// The ways in which a failure can go, from the fault to its repair.
+    fn courses(&self, kind: DatabaseFailure) -> Vec<Vec<Action>> {
+        let (primary, servers) = (self.primary, self.session.world.servers().collect::<Vec<_>>());
+        let apply = |commands, text: &str| vec![Action::Apply(commands, text.to_owned())];
+        let on =
+            |servers: &[ServerId], command: fn(ServerId) -> Command| servers.iter().copied().map(command).collect();
+        let destroy =
+            |server| apply(vec![Command::Kill { server }], &format!("**{server} is destroyed,** with its disk."));
+        let heal = apply(vec![Command::HealAll], "The network heals.");
+        let (hold, delay) = (self.writes_for(self.hold()), self.writes_for(OPERATOR_DELAY));
+        let is_manual = self.preset.is_failover_manual && !self.replicas.is_empty();
+        let promotion = [delay.clone(), vec![Action::Promote(self.replicas.clone())]].concat();
+        let failover = [if is_manual { promotion } else { Vec::new() }, hold.clone()].concat();
+        let recover = vec![Action::Recover(Some(Span::from_micros(self.hold().as_micros() / 4 * 3)))];
+        let long_and_brief = |fault: Vec<Action>| {
+            let brief = vec![Action::Wait(QUICK_RESTART), Action::Recover(None)];
+            vec![[fault.clone(), hold.clone(), recover.clone()].concat(), [fault, brief].concat()]
+        };
+        match kind {
+            DatabaseFailure::ProcessCrash => {
+                let text = format!("**The process on {primary} crashes.** Its machine keeps running.");
+                long_and_brief(apply(vec![Command::CrashProcess { server: primary }], &text))
+            }
+            DatabaseFailure::PrimaryDestroyed => vec![[destroy(primary), failover, recover].concat()],
+            DatabaseFailure::ReplicaDestroyed => self
+                .replicas
+                .iter()
+                .map(|replica| [destroy(*replica), hold.clone(), recover.clone()].concat())
+                .collect(),
+            DatabaseFailure::Partition => {
+                let text = format!("The operator erases {primary}, so that it can rejoin.");
+                let rebuild =
+                    if is_manual { apply(vec![Command::Wipe { server: primary }], &text) } else { Vec::new() };
+                let with = |client, ending| {
+                    let commands = partition(vec![primary.into()], client, self.session.world.client());
+                    let cut = apply(commands, &format!("**The network cuts {primary} off{ending}"));
+                    [cut, failover.clone(), rebuild.clone(), heal.clone()].concat()
+                };
+                let inside = ",** together with the client. Updates in flight don't arrive.";
+                vec![with(ClientSide::Outside, ".**"), with(ClientSide::Inside, inside)]
+            }
+            DatabaseFailure::LastCopyDestroyed => vec![[destroy(primary), heal, failover, recover].concat()],
+            DatabaseFailure::StaleReplica => {
+                let others: Vec<ServerId> =
+                    servers.into_iter().filter(|server| Some(server) != self.replicas.last()).collect();
+                let text = format!("**The process crashes on {}.**", listed(&others));
+                vec![
+                    [apply(on(&others, |server| Command::CrashProcess { server }), &text), heal, hold, recover]
+                        .concat(),
+                ]
+            }
+            DatabaseFailure::PowerCut => {
+                let text = "**The power fails.** Only what was synced to disk remains.";
+                long_and_brief(apply(on(&servers, |server| Command::Crash { server }), text))
+            }
+            DatabaseFailure::AllDestroyed => {
+                let text = "**All machines are destroyed,** with their disks.";
+                vec![
+                    [apply(on(&servers, |server| Command::Kill { server }), text), delay, vec![Action::Recover(None)]]
+                        .concat(),
+                ]
+            }
+            DatabaseFailure::Deletion => {
+                // The operator lets the log archive catch up.
+                let archiving = self.backup_interval().filter(|interval| *interval <= HOLD_LIMIT);
+                let until_restore = OPERATOR_DELAY + archiving.unwrap_or(Span::ZERO);
+                vec![vec![Action::Wait(OPERATOR_DELAY), Action::DeleteAll, Action::Wait(until_restore)]]
+            }
+        }
+    }
+}

@@ -1,0 +1,33 @@
+//! What can be wrong with a file.
+
+use serde::Serialize;
+
+/// What is wrong with a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Trouble {
+    /// An acknowledged write is lost.
+    Lost,
+    /// It is lost, but was never acknowledged.
+    LostUnacknowledged,
+    /// It exists, but no client can read it, or no leader accepts its writes.
+    Unavailable,
+    /// A read, or a copy, is older than what was acknowledged.
+    Stale,
+    /// A read returned corrupt bytes, or a copy is corrupt.
+    Corrupt,
+    /// A client was refused, or got no answer.
+    Failed,
+    /// The file is healthy now, but its history is not linearizable.
+    Inconsistent,
+}
+
+#[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
+impl Trouble {
+    /// The earlier name of [`Self::Corrupt`].
+    pub const Damaged: Self = Self::Corrupt;
+
+    pub(super) fn is_loss(self) -> bool {
+        matches!(self, Self::Lost | Self::LostUnacknowledged)
+    }
+}

@@ -1,0 +1,84 @@
+//! One incremental run with changed settings, and what happens to the file afterwards.
+
+use replicarium_engine::check::Verdict;
+
+use super::Trouble;
+use super::evidence::Goal;
+use super::symptom::row_of;
+use crate::analysis::experiment::recovery::repair_all;
+use crate::analysis::experiment::{Action, Trial};
+use crate::session::{Opening, Session};
+
+/// A run that has reached the moment of the search.
+#[derive(Clone, Debug)]
+pub(super) struct Outcome {
+    pub(super) session: Session,
+    /// The number of the user's commands that could not be applied.
+    pub(super) skipped: usize,
+    /// False if the file is lost or unreadable after all, once the cluster has settled.
+    pub(super) is_lasting: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum ChangedRun {
+    Running(Box<Opening>),
+    Settling(Box<Outcome>, Box<Trial>),
+    /// None if the run could not be opened.
+    Ended(Option<Box<Outcome>>),
+}
+
+impl ChangedRun {
+    /// Does one small unit of work.
+    pub(super) fn step(self, goal: &Goal) -> Self {
+        match self {
+            Self::Running(mut opening) => match opening.go_on(|| false) {
+                Ok(None) => Self::Running(opening),
+                Ok(Some(opened)) => {
+                    let skipped = opened.needless + opened.refused;
+                    let outcome = Box::new(Outcome { session: opened.session, skipped, is_lasting: true });
+                    match prospect(&outcome.session, goal) {
+                        Some(prospect) => Self::Settling(outcome, Box::new(prospect)),
+                        None => Self::Ended(Some(outcome)),
+                    }
+                }
+                Err(_) => Self::Ended(None),
+            },
+            Self::Settling(mut outcome, mut prospect) => {
+                let Some(is_lasting) = is_lasting(&mut prospect, goal) else {
+                    return Self::Settling(outcome, prospect);
+                };
+                outcome.is_lasting = is_lasting;
+                Self::Ended(Some(outcome))
+            }
+            Self::Ended(_) => self,
+        }
+    }
+}
+
+/// A trial of whether a file that a change has saved so far stays saved once the cluster settles.
+fn prospect(session: &Session, goal: &Goal) -> Option<Trial> {
+    let is_about_state = goal.trouble().is_loss() || goal.trouble() == Trouble::Unavailable;
+    row_of(&session.world, &goal.file).filter(|row| is_about_state && goal.is_met(session, row))?;
+    let mut trial = Trial::new(&session.world, vec![Action::Settle]);
+    trial.world.silence_clients();
+    Some(trial)
+}
+
+/// Does one small unit of work. Returns whether the file stays saved, once that is known.
+fn is_lasting(prospect: &mut Trial, goal: &Goal) -> Option<bool> {
+    if !prospect.step() {
+        return None;
+    }
+    let world = &prospect.world;
+    let Some(row) = row_of(world, &goal.file) else { return Some(false) };
+    if row.verdict != Verdict::Unavailable || !goal.trouble().is_loss() {
+        return Some(row.verdict.is_intact() && row.verdict != Verdict::Unavailable);
+    }
+    // Surviving data may be unavailable while the faults last, but not permanently.
+    if prospect.actions.len() > 1 {
+        return Some(world.group_of(row.file).is_some_and(|group| world.waits_for_operator(group)));
+    }
+    let repair = repair_all(world);
+    prospect.then([repair, Action::Settle]);
+    None
+}
