@@ -221,7 +221,7 @@ fn nothing_overlaps_in_the_course_at_any_size() {
         page.find("grade").await;
         found.extend(problems(&page, "a grade").await);
         page.script("location.hash = '#/course/which-event-doomed-it/lab'", Vec::new()).await;
-        page.find_css("[data-testid=exercise] form.ask").await;
+        page.find("to-challenge").await;
         found.extend(problems(&page, "a question").await);
         assert!(found.is_empty(), "{}", found.join("\n"));
     });

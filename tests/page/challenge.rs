@@ -109,7 +109,7 @@ fn a_failed_design_is_shown_its_run_in_steps_and_is_mended() {
 }
 
 #[test]
-fn an_attempt_moves_to_the_lab_and_back_and_both_show_the_loss() {
+fn an_attempt_moves_to_the_lab_and_comes_back_with_its_result() {
     with_page(DESKTOP, "#/course/two-disks-too-many", async |page| {
         press_on_stage(&page, "button-S6").await;
         page.click("move-write").await;
@@ -119,8 +119,6 @@ fn an_attempt_moves_to_the_lab_and_back_and_both_show_the_loss() {
         page.expect("server-S6", "data-status", "crashed").await;
         page.click("hand-in").await;
         page.expect("grade", "data-passed", "true").await;
-        page.expect("ledger-row-photo.png", "data-verdict", "lost-acknowledged").await;
-        page.click("close-lab").await;
         page.expect("review", "data-met", "true").await;
         page.expect_text("conclusion", "lost").await;
         assert_eq!(page.console_errors().await, Vec::<String>::new());

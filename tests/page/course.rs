@@ -57,6 +57,7 @@ fn a_challenge_is_solved_and_a_reload_loses_nothing() {
         page.client.refresh().await.expect("the page loads again");
         page.expect("grade", "data-passed", "false").await;
         page.click("hint-more").await;
+        page.click("open-lab").await;
         page.speed("1/50×").await;
         page.click("write-open").await;
         page.find("write-name").await.send_keys("a.txt").await.expect("a name can be typed");
@@ -69,8 +70,12 @@ fn a_challenge_is_solved_and_a_reload_loses_nothing() {
         page.client.refresh().await.expect("the page loads again");
         page.expect("exercise", "data-step", "work").await;
         page.expect_text("log", "a.txt").await;
+        page.click("close-lab").await;
+        page.find("caption").await;
         let is_graded = "return document.querySelector('[data-testid=grade]') !== null;";
         assert_eq!(page.script(is_graded, vec![]).await, false, "this was not handed in");
+        page.click("open-lab").await;
+        page.find("tab-client").await;
         page.check_accessibility().await;
         page.click("course-leave").await;
         page.find("ledger-row-draft.txt").await;
@@ -95,19 +100,15 @@ fn an_answered_challenge_survives_a_reload() {
 }
 
 #[test]
-fn a_run_in_which_an_attempt_fails_is_one_click_away() {
+fn an_attempt_that_is_submitted_in_the_lab_is_shown_the_run_that_fails_it() {
     with_page(DESKTOP, "#/course/survive-any-server/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.click("hand-in").await;
         page.expect("grade", "data-passed", "false").await;
         page.click("show-data").await;
         page.find("aside").await;
-        // The grader kills S1, and the page explains why the file is lost.
-        page.click("why-draft.txt").await;
-        page.keys("\u{e00c}").await;
-        page.click("write-open").await;
-        assert!(page.text("toast").await.contains("This run is read-only"), "{}", page.text("toast").await);
-        page.click("aside-end").await;
+        page.expect("server-S1", "data-status", "killed").await;
+        page.click("open-lab").await;
         // The student's own run is unchanged: no server was killed in it.
         assert!(!page.text("ledger-row-draft.txt").await.contains("lost"));
         assert_eq!(page.console_errors().await, Vec::<String>::new());
@@ -149,11 +150,13 @@ fn flags_are_hidden_until_the_questions_are_answered() {
         page.expect("exercise", "data-step", "work").await;
         let flags = "return document.querySelectorAll('.flag').length;";
         assert_eq!(page.script(flags, vec![]).await, json!(0));
+        page.click("to-challenge").await;
         for question in ["certain", "carried-out"] {
             page.click(&format!("moment-{question}")).await;
             page.click(&format!("lock-{question}")).await;
         }
         page.expect("grade", "data-passed", "false").await;
-        assert_ne!(page.script(flags, vec![]).await, json!(0));
+        page.click("open-lab").await;
+        page.until("document.querySelector('.flag') !== null", "the flags stay hidden").await;
     });
 }

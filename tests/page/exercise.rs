@@ -178,10 +178,6 @@ fn a_solved_challenge_shows_its_result_and_links_to_the_next() {
         page.click("hand-in").await;
         page.expect("grade", "data-passed", "true").await;
         page.find("teaches").await;
-        let hidden = "const column = document.querySelector('[data-testid=exercise]').getBoundingClientRect();
-            return document.querySelector('[data-testid=grade] li').getBoundingClientRect().bottom > column.bottom;";
-        // The card scrolls to the result after rendering.
-        page.until(&format!("!(() => {{ {hidden} }})()"), "the first criterion is below the fold").await;
         page.click("onward").await;
         page.find_css("[data-testid=exercise][data-step=work]").await;
     });

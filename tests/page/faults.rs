@@ -46,7 +46,7 @@ fn a_client_that_is_cut_off_says_so_and_can_be_healed() {
         page.click("action-cut-client").await;
         page.find_css(".link.cut[data-ends=S1-C1]").await;
         assert!(page.text("client-C1").await.contains("cut off"));
-        assert!(page.text("hint").await.starts_with("C1 is cut off from"), "{}", page.text("hint").await);
+        page.expect_text("hint", "Restore the links").await;
         page.click("heal-all").await;
         page.find_css("body:not(:has(.link.cut))").await;
         assert!(!page.text("client-C1").await.contains("cut"));

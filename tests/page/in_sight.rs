@@ -1,36 +1,11 @@
 //! Important content is visible without scrolling, and outdated messages disappear.
 
-use replicarium::exercise::Kind;
 use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Screen, with_page};
-use crate::course::course;
 
 /// A small laptop.
 const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
-
-/// In the lab, a challenge starts with its task. After scrolling past it, each question must fit below the stage.
-#[test]
-fn each_question_of_a_challenge_fits_a_phone_beside_the_stage() {
-    with_page(PHONE, "#/course", async |page| {
-        let challenges =
-            course().entries.into_iter().filter(|entry| matches!(entry.kind, Kind::Diagnose | Kind::Order));
-        for challenge in challenges {
-            page.script("location.hash = '#/course';", Vec::new()).await;
-            page.find("course").await;
-            page.script("location.hash = '#/course/' + arguments[0] + '/lab';", vec![json!(challenge.id)]).await;
-            page.find_css("[data-testid=exercise][data-step=work] form.ask").await;
-            let too_high = "const footer = document.querySelector('footer');
-                const bottom = footer.checkVisibility() ? footer.getBoundingClientRect().top : innerHeight;
-                return [...document.querySelectorAll('form.ask')].filter(form => {
-                    form.scrollIntoView({ block: 'end' });
-                    const stage = document.querySelector('.stage-room').getBoundingClientRect();
-                    return stage.top < -1 || form.getBoundingClientRect().height > bottom - stage.bottom;
-                }).map(form => form.textContent);";
-            assert_eq!(page.measure(too_high, Vec::new()).await, json!([]), "{}", challenge.id);
-        }
-    });
-}
 
 #[test]
 fn a_phone_shows_the_primary_and_its_copies_at_once() {

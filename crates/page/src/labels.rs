@@ -89,7 +89,7 @@ pub(crate) fn role_name(server: &ServerView, shown: Role, protocol: Description)
     match (server.station, protocol.roles(), shown) {
         (None, Some(roles), Role::Primary) => roles.leader,
         (None, Some(roles), Role::Replica) => roles.follower,
-        (None, None, Role::Replica) if protocol.shards_needed().is_some() => status(server.status),
+        (None, None, Role::Replica) if protocol.splits_files() => status(server.status),
         _ => title(server, shown),
     }
 }
@@ -98,7 +98,7 @@ pub(crate) fn role_name(server: &ServerView, shown: Role, protocol: Description)
 pub(crate) fn reword(text: &str, protocol: Description) -> String {
     match protocol.roles() {
         Some(roles) => roles.reword(text),
-        None if protocol.shards_needed().is_some() => {
+        None if protocol.splits_files() => {
             text.replace("copies", "shards").replace("Copies", "Shards").replace("copy", "shard")
         }
         None => text.to_owned(),

@@ -4,27 +4,23 @@ use replicarium_course::Kind;
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::{Command, Direction, Placement};
 
-use crate::act::{Act, BranchAct, Dialog, PolicyAct, Tab};
+use crate::act::{Act, Dialog, PolicyAct, Tab};
 use crate::course::state::Opened;
 
 /// The current locks. Nothing is locked unless an exercise is open.
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct Locks {
     opened: Option<Opened>,
-    /// Whether the run on display is read-only.
-    is_read_only: bool,
 }
 
 impl Locks {
-    pub(crate) fn new(opened: Option<&Opened>, is_read_only: bool) -> Self {
-        Self { opened: opened.cloned(), is_read_only }
+    pub(crate) fn new(opened: Option<&Opened>) -> Self {
+        Self { opened: opened.cloned() }
     }
 
     /// The reason why an action is locked, or `None` if it is allowed.
     pub(crate) fn on(&self, act: &Act) -> Option<String> {
-        let opened = self.opened.as_ref()?;
-        let read_only = if self.is_read_only { read_only_lock(act) } else { None };
-        read_only.or_else(|| exercise_lock(opened, act))
+        exercise_lock(self.opened.as_ref()?, act)
     }
 
     /// The `aria-disabled` value for a command's control, which screen readers and the style sheet use.
@@ -107,16 +103,4 @@ fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
         }
         _ => None,
     }
-}
-
-/// The reason why an action is locked while a counterexample is shown, or `None` if it doesn't change the run.
-fn read_only_lock(act: &Act) -> Option<String> {
-    let changes = matches!(
-        act,
-        Act::Policy(PolicyAct::Open | PolicyAct::Show(_) | PolicyAct::ToggleChaos | PolicyAct::Again(_))
-            | Act::RestartWith(..)
-            | Act::RunRemedy(_)
-            | Act::Branch(BranchAct::Undo | BranchAct::Redo)
-    );
-    (changes || is_command(act)).then(|| "This run is read-only. Go back to your own run to make changes.".to_owned())
 }

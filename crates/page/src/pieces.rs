@@ -7,7 +7,7 @@ use replicarium_stage::shard::shard_name;
 
 /// Whether the bytes of a copy are a shard, and not the file. A file on one server is never split.
 pub(crate) fn is_shard(copy: &CopyView, view: &View) -> bool {
-    view.policy.description().shards_needed().is_some()
+    view.policy.description().splits_files()
         && view.ledger.rows.iter().any(|row| row.file == copy.file && row.copies.len() > 1)
 }
 
@@ -20,7 +20,7 @@ pub(crate) fn version(copy: &CopyView, view: &View) -> String {
 pub(crate) fn lines(session: &Session, view: &View, server: ServerId) -> Vec<(&'static str, String)> {
     let [mut shards, mut siblings, mut tombstones, mut hints] = [const { Vec::<String>::new() }; 4];
     for row in &view.ledger.rows {
-        let Some(file) = session.describe(row.file).filter(|file| file.protocol.quorums().is_some()) else { continue };
+        let Some(file) = session.describe(row.file).filter(|file| file.protocol.waits_for_quorums()) else { continue };
         let Some(holder) = file.holders.iter().find(|one| one.server == server && !one.copies.is_empty()) else {
             continue;
         };

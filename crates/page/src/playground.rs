@@ -360,13 +360,13 @@ impl Component for Playground {
                     if let Some(exercise) = self.view_exercise() {
                         { exercise }
                     } else {
-                    <Story key="story" scenario={scenario.clone()} view={calm.clone()} lines={self.timeline.failure_lines.clone()}
-                        start={self.session().start()} choices={choices.clone()} answered={self.attempts.answered()} act={act.clone()} />
+                    <Story key="story" scenario={scenario.clone()} view={calm.clone()} hint={self.scene.hint.clone()}
+                        choices={choices.clone()} answered={self.attempts.answered()} act={act.clone()} />
                     }
                     <section key="center" class={classes!("center", self.dragging.then_some("dragging"))} aria-label="Stage">
                         if self.course.is_none() {
-                        <CompactStory key="nudge" scenario={scenario.clone()} view={calm.clone()} lines={self.timeline.failure_lines.clone()}
-                            start={self.session().start()} {choices} answered={self.attempts.answered()} act={act.clone()} />
+                        <CompactStory key="nudge" scenario={scenario.clone()} view={calm.clone()} hint={self.scene.hint.clone()}
+                            {choices} answered={self.attempts.answered()} act={act.clone()} />
                         }
                         if self.view_asked_history().is_none() { { self.view_bar() } }
                         <div key="room" class="stage-room" ref={self.room.clone()}>

@@ -45,16 +45,16 @@ const SWITCHED: [&str; 3] = ["rot-caught", "stale-reads", "gitlab-2017"];
 /// The words that the lab must not use for a protocol.
 fn foreign_words(protocol: Description) -> Vec<&'static str> {
     let mut words = vec!["primary", "primaries"];
-    if protocol.roles().is_none_or(|roles| !roles.is_appointed) {
+    if !protocol.has_appointed_leader() {
         words.extend(["epoch", "coordinator", "promote", "promoted", "promotion", "in-sync"]);
     }
-    if protocol.roles().is_none() {
+    if !protocol.has_leader() {
         words.extend(["failover", "leader", "election", "lease"]);
     }
     if protocol.roles() != Some(Roles::ELECTED) {
         words.extend(["follower", "term"]);
     }
-    if protocol.roles() == Some(Roles::ELECTED) || protocol.shards_needed().is_some() {
+    if protocol.roles() == Some(Roles::ELECTED) || protocol.splits_files() {
         words.push("replica");
     }
     if protocol.layout() != Layout::Line {
@@ -117,7 +117,7 @@ fn moment(session: &Session) -> Vec<String> {
     texts(html! {
         <>
             <>{ for panes }</>
-            <CompactStory {scenario} view={view.clone()} lines={timeline.failure_lines.clone()} {start} choices={Vec::new()} answered=false act={act.clone()} />
+            <CompactStory {scenario} view={view.clone()} hint={Shared::new(replicarium_simple::hint::hint(session, &view))} choices={Vec::new()} answered=false act={act.clone()} />
             <PartitionDialog view={view.clone()} act={act.clone()} />
             { track::draw(&timeline.track, Scale::of(start, session.now()), start, session.now()) }
             if let Some((ripple, roles)) = view.ripple().zip(session.description().roles()) {

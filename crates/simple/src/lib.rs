@@ -6,6 +6,7 @@
 
 pub mod action;
 mod gallery;
+pub mod hint;
 mod history;
 pub mod moments;
 mod options;
@@ -21,4 +22,4 @@ mod tally;
 #[cfg(test)]
 mod tests;
 pub mod view;
-mod walkthrough;
+pub mod walkthrough;

@@ -70,6 +70,8 @@ pub struct Run {
     detail: Detail,
     /// What the step highlights, while a story is told.
     highlight: Option<Vec<Highlight>>,
+    /// Where it is going and, if it hurries, for how many milliseconds it has been moving.
+    target: Option<(Time, Option<f64>)>,
 }
 
 impl Run {
@@ -98,6 +100,7 @@ impl Run {
             hidden,
             detail: Detail::default(),
             highlight: None,
+            target: None,
             session,
             narrator,
             view,
@@ -122,7 +125,7 @@ impl Run {
     }
 
     /// Shows a time of a story, with the step's highlights. The narrator's captions no longer hold the run up.
-    pub fn show_step(&mut self, at: Time, highlight: &[Highlight]) {
+    pub(crate) fn show_step(&mut self, at: Time, highlight: &[Highlight]) {
         (self.hidden.captions, self.highlight) = (true, Some(highlight.to_vec()));
         // A run at its horizon is over, and draws no messages.
         self.horizon = self.horizon.max(at + Span::from_micros(1));
@@ -131,7 +134,7 @@ impl Run {
 
     /// Hands the run back to the narrator.
     pub(crate) fn leave_story(&mut self) {
-        (self.hidden.captions, self.highlight) = (false, None);
+        (self.hidden.captions, self.highlight, self.target) = (false, None, None);
         self.show_now();
     }
 
@@ -206,7 +209,7 @@ impl Run {
     }
 
     /// The same, but virtual time stops at `limit`.
-    pub fn tick_until(&mut self, frame_ms: f64, limit: Time) {
+    fn tick_until(&mut self, frame_ms: f64, limit: Time) {
         self.unread_ms -= frame_ms;
         self.written_ms += frame_ms;
         if self.is_caption_current() {
@@ -227,20 +230,63 @@ impl Run {
         !self.scene().coordinators.is_empty() && self.unread_ms > 0.0
     }
 
-    /// Plays towards a time, which may be past the scenario's end; returns whether the run is there.
-    pub fn play_to(&mut self, frame_ms: f64, target: Time) -> bool {
+    /// Starts to play to a time, which may be past the scenario's end. [`Self::approach`] moves it.
+    pub fn play_to(&mut self, target: Time) {
+        self.target = Some((target, None));
+    }
+
+    /// The same, ever faster. It jumps to a time that has passed.
+    pub fn hurry_to(&mut self, target: Time) {
+        if target > self.session.now() {
+            self.target = Some((target, Some(0.0)));
+        } else {
+            self.seek(target);
+        }
+    }
+
+    /// Whether it is on its way to a time.
+    #[must_use]
+    pub fn is_moving(&self) -> bool {
+        self.target.is_some()
+    }
+
+    /// Moves towards that time for one frame.
+    pub fn approach(&mut self, frame_ms: f64) {
+        let target = self.target;
+        match target {
+            Some((target, None)) if self.tick_towards(frame_ms, target) => self.target = None,
+            Some((target, Some(moved_ms))) => {
+                self.target = Some((target, Some(moved_ms + frame_ms)));
+                let speed = HURRIED_SPEED * (moved_ms / HURRY_DOUBLING_MS).exp2();
+                // The run stops at each beat, so a fast one needs several ticks for a frame.
+                let ticks = speed.ceil();
+                let mut parts = (0_u8..).take_while(|part| f64::from(*part) < ticks);
+                if moved_ms >= LONGEST_HURRY_MS || parts.any(|_| self.tick_towards(frame_ms * speed / ticks, target)) {
+                    self.arrive();
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Jumps to that time.
+    pub fn arrive(&mut self) {
+        if let Some((target, _)) = self.target {
+            self.seek(target);
+        }
+    }
+
+    /// Returns whether the run is there.
+    fn tick_towards(&mut self, frame_ms: f64, target: Time) -> bool {
         self.horizon = self.horizon.max(target + Span::from_micros(1));
         self.tick_until(frame_ms, target);
         self.is_caption_current() && (self.session.now() >= target || self.session.check_room().is_err())
     }
 
-    /// The same, ever faster, for a run that has been on its way for `moved_ms`. Returns whether to show the target.
-    pub fn hurry_to(&mut self, frame_ms: f64, moved_ms: f64, target: Time) -> bool {
-        let speed = HURRIED_SPEED * (moved_ms / HURRY_DOUBLING_MS).exp2();
-        // The run stops at each beat, so a fast one needs several ticks for a frame.
-        let ticks = speed.ceil();
-        let mut parts = (0_u8..).take_while(|part| f64::from(*part) < ticks);
-        moved_ms >= LONGEST_HURRY_MS || parts.any(|_| self.play_to(frame_ms * speed / ticks, target))
+    /// The time since the start.
+    #[must_use]
+    pub fn clock(&self) -> Span {
+        self.session.now().since(self.session.start())
     }
 
     /// Advances in small steps, and stops early at a new beat or at the first message after a wait.
@@ -443,6 +489,7 @@ impl Run {
 
     /// Goes to a time, which may be beyond what was run so far.
     pub fn seek(&mut self, to: Time) {
+        self.target = None;
         self.session.seek(to);
         self.session.advance(to);
         self.horizon = self.horizon.max(self.session.now());

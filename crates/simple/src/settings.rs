@@ -17,7 +17,7 @@ pub(crate) struct Selector {
 pub(crate) fn selectors(scenario: &Scenario) -> Vec<Selector> {
     let policy = &scenario.settings.policy;
     let protocol = policy.description();
-    if protocol.quorums().is_none() {
+    if !protocol.waits_for_quorums() {
         return Vec::new();
     }
     let keys = policy.files.key_settings();
@@ -35,7 +35,7 @@ pub(crate) fn selectors(scenario: &Scenario) -> Vec<Selector> {
         Selector { id, label, chosen: options.iter().position(|(text, _)| *text == chosen).unwrap_or(0), options }
     };
     match keys.as_slice() {
-        [data, parity] if protocol.shards_needed().is_some() => {
+        [data, parity] if protocol.splits_files() => {
             let mut codes = Vec::new();
             for k in values(data) {
                 let code = |m: &String| (format!("{k} + {m}"), vec![set(data, &k), set(parity, m)]);

@@ -45,7 +45,7 @@ pub(crate) fn suggest(run: &Run, buttons: &[Button]) -> Option<Suggestion> {
     if let Some(restore) = guide.restore() {
         return Some(restore);
     }
-    if run.scene().protocol.quorums().is_some() && !is_service(run.view()) {
+    if run.scene().protocol.waits_for_quorums() && !is_service(run.view()) {
         return guide.for_featured_file();
     }
     if is_untouched && (has_script || scenario.variation.is_some()) {

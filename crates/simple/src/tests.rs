@@ -3,6 +3,7 @@
 mod captions;
 mod claims;
 mod guide;
+mod hints;
 mod names;
 mod quorums;
 mod steps;

@@ -1,52 +1,90 @@
-//! A reader's way through the steps of a scenario's story.
+//! A reader's way through the steps of a story: a scenario's own, or those that lead up to a grade.
 
 use replicarium_engine::sim::Span;
-use replicarium_scenario::StoryStep;
+use replicarium_scenario::Highlight;
 use replicarium_session::{Fulfilment, Session};
 
 use crate::run::Run;
-use crate::story::Caption;
+use crate::story::{Caption, Topic};
 
 /// The time to look at the picture, beyond that to read the caption.
 const LOOKING_MS: f64 = 1_500.0;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Phase {
-    /// The run has moved towards the step for so many milliseconds.
-    Moving(f64),
+    /// The run is on its way to the step.
+    Moving,
     /// The step has been shown for so many milliseconds.
     Shown(f64),
     /// The narrator has the run.
     Left,
 }
 
+/// One moment of a story.
+pub struct Step {
+    at: Span,
+    /// The narrator has the word if there is none.
+    pub(crate) caption: Option<Caption>,
+    highlight: Vec<Highlight>,
+    variation: Option<usize>,
+}
+
+impl Step {
+    /// A step at a time since the start, with its own text or else the narrator's.
+    #[must_use]
+    pub fn new(at: Span, text: Option<&str>) -> Self {
+        Self { at, caption: text.map(|text| Caption::plain(Topic::Step, text)), highlight: Vec::new(), variation: None }
+    }
+}
+
 /// The story of a run, and the reader's place in it.
-pub(crate) struct Walkthrough {
+pub struct Walkthrough {
     /// The session whose story it is, without the reader's actions.
     untouched: Session,
-    moments: Vec<Span>,
+    steps: Vec<Step>,
     index: usize,
     phase: Phase,
 }
 
+/// The steps in a session's scenario.
+///
+/// # Errors
+/// A sentence for the author, if a step does not hold.
+pub fn steps_of(session: &Session) -> Result<Vec<Step>, String> {
+    let mut steps = Vec::new();
+    for (number, (step, result)) in (1..).zip(session.steps().iter().zip(session.check_steps())) {
+        let Some(at) = result.at.filter(|_| result.fulfilment == Fulfilment::Met) else {
+            return Err(format!("Step {number} of the story does not hold. {}", result.problems.join(" ")));
+        };
+        steps.push(Step {
+            at,
+            caption: Some(Caption::of_step(step)),
+            highlight: step.highlight.clone(),
+            variation: step.variation,
+        });
+    }
+    Ok(steps)
+}
+
 impl Walkthrough {
     /// The story of a session, if it has steps. The narrator has the run until a step is shown.
-    ///
-    /// # Errors
-    /// A sentence for the author, if a step does not hold.
     pub(crate) fn of(session: &Session) -> Result<Option<Self>, String> {
-        let mut moments = Vec::new();
-        for (number, result) in (1..).zip(session.check_steps()) {
-            match result.at.filter(|_| result.fulfilment == Fulfilment::Met) {
-                Some(at) => moments.push(at),
-                None => return Err(format!("Step {number} of the story does not hold. {}", result.problems.join(" "))),
-            }
-        }
-        Ok((!moments.is_empty()).then(|| Self { untouched: session.clone(), moments, index: 0, phase: Phase::Left }))
+        let steps = steps_of(session)?;
+        Ok((!steps.is_empty()).then(|| Self { untouched: session.clone(), steps, index: 0, phase: Phase::Left }))
     }
 
-    pub(crate) fn steps(&self) -> &[StoryStep] {
-        self.untouched.steps()
+    /// Shows the last of these steps of a run; none if there are no steps.
+    pub fn at_end(run: &mut Run, steps: Vec<Step>) -> Option<Self> {
+        let index = steps.len().checked_sub(1)?;
+        let mut story = Self { untouched: run.session().clone(), steps, index, phase: Phase::Moving };
+        story.arrive(run);
+        Some(story)
+    }
+
+    /// All steps.
+    #[must_use]
+    pub fn steps(&self) -> &[Step] {
+        &self.steps
     }
 
     /// A variation to offer at the end, preferably a new one: its number, its title, and whether a step has shown it.
@@ -58,7 +96,8 @@ impl Walkthrough {
     }
 
     /// The index of the step that is shown, that the run moves to, or that the reader left.
-    pub(crate) fn index(&self) -> usize {
+    #[must_use]
+    pub fn index(&self) -> usize {
         self.index
     }
 
@@ -67,22 +106,24 @@ impl Walkthrough {
     }
 
     pub(crate) fn is_moving(&self) -> bool {
-        matches!(self.phase, Phase::Moving(_))
+        self.phase == Phase::Moving
     }
 
     /// Whether the last step is shown.
-    pub(crate) fn is_over(&self) -> bool {
-        matches!(self.phase, Phase::Shown(_)) && self.index + 1 == self.moments.len()
+    #[must_use]
+    pub fn is_over(&self) -> bool {
+        matches!(self.phase, Phase::Shown(_)) && self.index + 1 == self.steps.len()
     }
 
     /// The step's text. It is true only of the step's moment, so there is none on the way there.
-    pub(crate) fn caption(&self) -> Option<Caption> {
-        matches!(self.phase, Phase::Shown(_)).then(|| Caption::of_step(&self.steps()[self.index]))
+    #[must_use]
+    pub fn caption(&self) -> Option<Caption> {
+        self.steps[self.index].caption.clone().filter(|_| matches!(self.phase, Phase::Shown(_)))
     }
 
     /// Goes to a step, or to the last one if there are fewer. If `is_animated`, the run plays to the following step.
-    pub(crate) fn go_to(&mut self, run: &mut Run, index: usize, is_animated: bool) {
-        let index = index.min(self.moments.len() - 1);
+    pub fn go_to(&mut self, run: &mut Run, index: usize, is_animated: bool) {
+        let index = index.min(self.steps.len() - 1);
         let (from, step) = (self.index, &self.steps()[index]);
         let is_same_run = self.is_active() && self.steps()[from].variation == step.variation;
         if is_same_run && index == from {
@@ -90,15 +131,16 @@ impl Walkthrough {
         }
         if !is_same_run {
             // It was opened once already, to check the step.
-            let Ok(session) = self.untouched.run_of_step(step) else { return };
+            let Ok(session) = self.untouched.run_of_step(&self.untouched.steps()[index]) else { return };
             *run = Run::new(session).with_history(run.shown().history.is_some());
         }
-        let start = if is_same_run { self.moments[from] } else { Span::ZERO };
-        let plays = is_animated && self.is_active() && index == from + 1 && start < self.moments[index];
+        let start = if is_same_run { self.steps[from].at } else { Span::ZERO };
+        let plays = is_animated && self.is_active() && index == from + 1 && start < step.at;
         self.index = index;
         if plays {
             run.show_step(run.session().start() + start, &[]);
-            self.phase = Phase::Moving(0.0);
+            run.hurry_to(run.session().start() + self.steps[index].at);
+            self.phase = Phase::Moving;
         } else {
             self.arrive(run);
         }
@@ -113,11 +155,11 @@ impl Walkthrough {
     }
 
     /// Lets so many milliseconds of the wall clock pass. Returns whether the step has been shown long enough to go on.
-    pub(crate) fn tick(&mut self, run: &mut Run, frame_ms: f64) -> bool {
+    pub fn tick(&mut self, run: &mut Run, frame_ms: f64) -> bool {
         match self.phase {
-            Phase::Moving(moved_ms) => {
-                self.phase = Phase::Moving(moved_ms + frame_ms);
-                if run.hurry_to(frame_ms, moved_ms, run.session().start() + self.moments[self.index]) {
+            Phase::Moving => {
+                run.approach(frame_ms);
+                if !run.is_moving() {
                     self.arrive(run);
                 }
                 false
@@ -130,8 +172,9 @@ impl Walkthrough {
         }
     }
 
-    fn arrive(&mut self, run: &mut Run) {
-        run.show_step(run.session().start() + self.moments[self.index], &self.steps()[self.index].highlight);
+    /// Shows the step at once.
+    pub fn arrive(&mut self, run: &mut Run) {
+        run.show_step(run.session().start() + self.steps[self.index].at, &self.steps[self.index].highlight);
         self.phase = Phase::Shown(0.0);
     }
 }

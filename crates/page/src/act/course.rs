@@ -1,7 +1,6 @@
 //! The user's actions in the course.
 
 use replicarium_course::Course;
-use replicarium_engine::sim::Span;
 use replicarium_session::Session;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -82,14 +81,11 @@ pub(crate) enum CourseAct {
     Leave,
     /// Selects an answer to a question.
     Pick(String, String),
-    PickNow(String),
     /// Locks the answer in.
     Lock(String),
     /// Advances to the next step.
     NextStep,
     Back(Step),
-    /// Seeks to a time in the run.
-    See(Span),
     /// The student's run, after a change in the simple view.
     Attempt(Box<Session>),
     /// Moves a challenge into the lab (`true`), or back into the simple view.
@@ -101,9 +97,6 @@ pub(crate) enum CourseAct {
     GradeSlice,
     /// Continues checking the locked-in answers.
     DecideSlice,
-    /// Shows a run that fails the criterion with this ID.
-    ShowCounterexample(String),
-    EndCounterexample,
     StopGrading,
     /// Restarts the exercise with the same seed.
     Again,

@@ -1,16 +1,14 @@
 //! The story beside the stage: the scenario's description, its question, its variations and a hint.
 
 pub(crate) mod attempts;
-mod hint;
 mod invitation;
 pub(crate) mod question;
 
-use std::rc::Rc;
 use std::sync::Arc;
 
-use replicarium_engine::sim::Time;
 use replicarium_engine::world::View;
 use replicarium_scenario::Scenario;
+use replicarium_simple::hint::Hint;
 use yew::prelude::*;
 
 use self::question::{Choice, Question};
@@ -19,14 +17,12 @@ use crate::glossary::explained;
 use crate::labels::Shared;
 use crate::names;
 use crate::time::speed::REAL_TIME;
-use crate::time::timeline::Line;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) scenario: Arc<Scenario>,
     pub(crate) view: Shared<View>,
-    pub(crate) lines: Shared<Vec<Rc<Line>>>,
-    pub(crate) start: Time,
+    pub(crate) hint: Shared<Hint>,
     pub(crate) choices: Vec<Choice>,
     pub(crate) answered: bool,
     pub(crate) act: Callback<Act>,
@@ -92,12 +88,12 @@ fn question_card(props: &Props) -> Html {
 
 /// The current hint. It appears below the question and never replaces it.
 fn hint_card(props: &Props) -> Html {
-    let next = hint::hint(&props.scenario, &props.view, &props.lines, props.start);
+    let Hint { text, button } = &*props.hint;
     html! {
         <>
-            <p key="sentence" class={next.button.is_none().then_some("watch")} data-testid="hint">{ &next.sentence }</p>
-            if let Some((label, step)) = next.button.clone() {
-                <button key="next" data-testid="next" onclick={hint::take(step, &props.act)}>{ label }</button>
+            <p key="sentence" class={button.is_none().then_some("watch")} data-testid="hint">{ text }</p>
+            if let Some((label, command)) = button.clone() {
+                <button key="next" data-testid="next" onclick={props.act.reform(move |_| Act::Apply(command.clone()))}>{ label }</button>
             }
         </>
     }

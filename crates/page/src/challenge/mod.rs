@@ -20,8 +20,7 @@ use yew::prelude::*;
 use self::design::Design;
 use self::moves::{Choice, Moves, Verb};
 use self::playback::{Playback, Stride};
-use self::review::Review;
-pub(crate) use self::review::decisive;
+use self::review::{Review, decisive};
 use crate::act::Act;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
@@ -114,11 +113,11 @@ impl Component for Challenge {
         if crash::stopped() {
             return false;
         }
-        let (is_frame, was_moving) = (matches!(message, Message::Frame(_)), self.shown().is_moving());
+        let (is_frame, was_moving) = (matches!(message, Message::Frame(_)), self.shown().run.is_moving());
         let is_handed_over = !matches!(message, Message::Frame(_) | Message::Resized);
         self.handle(ctx.props(), message);
         let has_changed = self.refresh(ctx);
-        let has_arrived = was_moving && !self.shown().is_moving();
+        let has_arrived = was_moving && !self.shown().run.is_moving();
         if (is_handed_over || has_arrived) && self.review.is_none() {
             ctx.props().act.emit(Act::Course(CourseAct::Attempt(Box::new(self.own.session().clone()))));
         }
@@ -191,8 +190,8 @@ impl Challenge {
             Message::Frame(at_ms) => {
                 let frame_ms = self.ticker.frame(at_ms);
                 match &mut self.review {
-                    Some(review) => review.tick(frame_ms),
-                    None => self.supposed.as_mut().unwrap_or(&mut self.own).tick(frame_ms),
+                    Some(review) => drop(review.story.tick(&mut review.playback.run, frame_ms)),
+                    None => self.supposed.as_mut().unwrap_or(&mut self.own).run.approach(frame_ms),
                 }
             }
             Message::Resized => self.stage.measure(),
@@ -202,7 +201,7 @@ impl Challenge {
                 self.supposed.as_mut().unwrap_or(&mut self.own).seek(to);
             }
             Message::Verb(verb) => {
-                self.own.arrive();
+                self.own.run.arrive();
                 match self.moves(opened).and_then(|moves| moves.only_command(verb)) {
                     Some(command) => self.give(opened, command),
                     None if self.menu.as_ref().is_some_and(|(open, _)| *open == verb) => self.menu = None,
@@ -247,8 +246,8 @@ impl Challenge {
                 dom::focus_later("[data-testid='step-body']".to_owned());
             }
             Message::PickNow(question) => {
-                self.own.arrive();
-                act.emit(Act::Course(CourseAct::Pick(question, exact_span(self.own.now()))));
+                self.own.run.arrive();
+                act.emit(Act::Course(CourseAct::Pick(question, exact_span(self.own.run.clock()))));
             }
             Message::See(question, at) => {
                 let asked = exercise.questions.iter().find(|one| one.id == question);
@@ -261,15 +260,15 @@ impl Challenge {
         if let Some(review) = &mut self.review {
             return review.turn(stride != Stride::Back);
         }
-        self.own.arrive();
+        self.own.run.arrive();
         let can_act = self.moves(opened).is_some_and(|moves| !moves.verbs().is_empty());
-        let deadline = opened.last_command_at().filter(|last| can_act && self.own.now() < *last);
+        let deadline = opened.last_command_at().filter(|last| can_act && self.own.run.clock() < *last);
         let limit = deadline.unwrap_or(self.end(opened));
         self.supposed.as_mut().unwrap_or(&mut self.own).stride(stride, limit, can_act);
     }
 
     fn give(&mut self, opened: &Opened, command: Command) {
-        self.own.arrive();
+        self.own.run.arrive();
         self.menu = None;
         let allowed = self.moves(opened).map_or(Ok(()), |moves| moves.check(&command).map_err(|refusal| refusal.0));
         let given = allowed.and_then(|()| self.own.apply(command).map_err(|error| error.to_string()));
@@ -312,7 +311,7 @@ impl Challenge {
         let graded = opened.grade.iter().flat_map(|grade| &grade.criteria).find(|graded| graded.id == id);
         self.menu = None;
         self.review = match opened.counterexamples.get(id).zip(graded) {
-            Some((run, graded)) => Some(Review::of_missed(exercise, criterion, run, &graded.found)),
+            Some((run, graded)) => Review::of_missed(exercise, criterion, run, &graded.found),
             None => {
                 opened.last_submission.as_ref().and_then(|submitted| Review::of_met(exercise, criterion, submitted))
             }
@@ -335,14 +334,14 @@ impl Challenge {
 
     /// Asks for the next frame while the run moves; returns whether more than the messages changed.
     fn refresh(&mut self, ctx: &Context<Self>) -> bool {
-        if self.shown().is_moving() && Ticker::is_motion_reduced() {
+        if self.shown().run.is_moving() && Ticker::is_motion_reduced() {
             match &mut self.review {
-                Some(review) => review.show(),
-                None => self.supposed.as_mut().unwrap_or(&mut self.own).arrive(),
+                Some(review) => review.story.arrive(&mut review.playback.run),
+                None => self.supposed.as_mut().unwrap_or(&mut self.own).run.arrive(),
             }
         }
         let shown = self.review.as_ref().map(|review| &review.playback).or(self.supposed.as_ref()).unwrap_or(&self.own);
-        self.ticker.keep_going(shown.is_moving(), ctx.link().callback(Message::Frame));
+        self.ticker.keep_going(shown.run.is_moving(), ctx.link().callback(Message::Frame));
         let narration = shown.run.caption().text();
         let is_new = std::mem::replace(&mut self.narration, narration) != self.narration;
         self.stage.update(&shown.run) || is_new

@@ -136,12 +136,12 @@ impl Moves<'_> {
         if !is_counted(command) {
             return Ok(());
         }
-        if self.playback.now() >= scenario.until {
+        if self.playback.run.clock() >= scenario.until {
             return Err(NotAllowed("the run ends here".to_owned()));
         }
         let mut commands = self.playback.given();
         commands.retain(|timed| is_counted(&timed.command));
-        commands.push(TimedCommand { at: Time::ZERO + self.playback.now(), command: command.clone() });
+        commands.push(TimedCommand { at: Time::ZERO + self.playback.run.clock(), command: command.clone() });
         exercise.allowed.check(Limits { settings: None, ..exercise.limits }, scenario, &[], &commands)
     }
 
@@ -210,7 +210,7 @@ impl Moves<'_> {
         match name {
             "write" => self.writes(),
             "read" => {
-                let usual = self.playback.session().description().roles().map(|_| ReadFrom::Primary);
+                let usual = self.playback.session().description().has_leader().then_some(ReadFrom::Primary);
                 let sources = usual.into_iter().chain(servers().map(|server| ReadFrom::Server(server.id)));
                 let sources: Vec<_> = sources.collect();
                 files()

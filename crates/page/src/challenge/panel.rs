@@ -9,7 +9,6 @@ use yew::prelude::*;
 
 use super::moves::{Choice, Moves, Verb};
 use super::{Challenge, Message, Props};
-use crate::act::Act;
 use crate::course::card::{self, button};
 use crate::course::{CourseAct, ask, graded};
 use crate::markdown::markdown;
@@ -179,18 +178,13 @@ impl Panel<'_> {
 
     fn grade(&self) -> Html {
         let Props { opened, name, onward, act, .. } = self.props;
-        let (send, act) = (self.send.clone(), act.clone());
-        let act = Callback::from(move |what| match what {
-            Act::Course(CourseAct::ShowCounterexample(criterion)) => send.emit(Message::Review(criterion)),
-            what => act.emit(what),
-        });
         let is_outdated = opened.grade.is_some() && !opened.is_unchanged_since_submission(self.challenge.own.session());
         html! {
             <div class={is_outdated.then_some("outdated")}>
                 if is_outdated {
                     <p key="outdated" class="quiet-note" data-testid="outdated">{ "You have changed your attempt since this result." }</p>
                 }
-                <div key="grade">{ graded::draw(opened, name.as_deref(), onward.as_ref(), &act) }</div>
+                <div key="grade">{ graded::draw(opened, name.as_deref(), onward.as_ref(), &self.send.reform(Message::Review), act) }</div>
             </div>
         }
     }

@@ -27,11 +27,9 @@ pub(crate) enum Stride {
     Settle,
 }
 
-/// A run, which may be on its way to a time.
+/// A run, and the moment at which it stops.
 pub(super) struct Playback {
     pub(super) run: Run,
-    /// Where the run is going, and for how many milliseconds it has been moving.
-    target: Option<(Time, f64)>,
     /// The moment that the last stride led to.
     moment: Option<Moment>,
 }
@@ -42,20 +40,11 @@ impl Playback {
         let run = Run::without(session, Hidden { captions: true, ..Hidden::default() })
             .with_history(shows_history)
             .with_detail(detail(exercise));
-        Self { run, target: None, moment: None }
+        Self { run, moment: None }
     }
 
     pub(super) fn session(&self) -> &Session {
         self.run.session()
-    }
-
-    /// The time on the challenge's clock.
-    pub(super) fn now(&self) -> Span {
-        self.session().now().since(self.session().start())
-    }
-
-    pub(super) fn is_moving(&self) -> bool {
-        self.target.is_some()
     }
 
     /// What has just happened, unless the narrator's caption says it.
@@ -63,39 +52,13 @@ impl Playback {
         self.moment.as_ref().filter(|moment| moment.at == self.session().now())?.sentence.as_deref()
     }
 
-    /// Advances by one frame.
-    pub(super) fn tick(&mut self, frame_ms: f64) {
-        let Some((target, moved_ms)) = self.target else { return };
-        self.target = Some((target, moved_ms + frame_ms));
-        if self.run.hurry_to(frame_ms, moved_ms, target) {
-            self.arrive();
-        }
-    }
-
-    /// Jumps to where the run is going.
-    pub(super) fn arrive(&mut self) {
-        if let Some((target, _)) = self.target.take() {
-            self.run.seek(target);
-        }
-    }
-
     pub(super) fn seek(&mut self, to: Span) {
-        self.target = None;
         self.run.seek(self.session().start() + to);
-    }
-
-    /// Plays forwards to a time, or jumps back to it.
-    pub(super) fn move_to(&mut self, to: Span) {
-        if to > self.now() {
-            self.target = Some((self.session().start() + to, 0.0));
-        } else {
-            self.seek(to);
-        }
     }
 
     /// Takes a stride, but not past `limit`. If the student `can_act`, quiet times pass in parts.
     pub(super) fn stride(&mut self, stride: Stride, limit: Span, can_act: bool) {
-        self.arrive();
+        self.run.arrive();
         let (start, now) = (self.session().start(), self.session().now());
         let until = match stride {
             Stride::Back => now,
@@ -112,13 +75,13 @@ impl Playback {
             Stride::Settle => all.find(|moment| moment.at > later && moment.is_quiet),
         };
         let otherwise = if stride == Stride::Back { start } else { until.max(now) };
-        self.move_to(self.moment.as_ref().map_or(otherwise, |moment| moment.at).since(start));
+        self.run.hurry_to(self.moment.as_ref().map_or(otherwise, |moment| moment.at));
     }
 
     /// Gives a command. In the past, it replaces the later ones.
     pub(super) fn apply(&mut self, command: Command) -> Result<(), CommandError> {
-        self.arrive();
-        if self.now() < FIRST_COMMAND_AT {
+        self.run.arrive();
+        if self.run.clock() < FIRST_COMMAND_AT {
             self.seek(FIRST_COMMAND_AT);
         }
         self.moment = None;

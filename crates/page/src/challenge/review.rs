@@ -3,9 +3,9 @@
 use replicarium_course::{Counterexample, Criterion, Exercise, Grade, Kind, Submission};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Event, EventKind};
-use replicarium_scenario::Highlight;
 use replicarium_session::Session;
 use replicarium_simple::moments::moments;
+use replicarium_simple::walkthrough::{Step, Walkthrough, steps_of};
 
 use super::playback::Playback;
 
@@ -14,13 +14,6 @@ const MOST_STEPS: usize = 11;
 /// The time in which the harm of an audit's fault shows.
 const AFTER_AUDIT: Span = Span::from_millis(1_000);
 
-struct Step {
-    at: Span,
-    /// The narrator has the word if there is none.
-    text: Option<String>,
-    highlight: Vec<Highlight>,
-}
-
 pub(super) struct Review {
     pub(super) playback: Playback,
     /// The title of the criterion.
@@ -28,13 +21,12 @@ pub(super) struct Review {
     pub(super) is_met: bool,
     /// What is true at the deciding moment.
     conclusion: String,
-    steps: Vec<Step>,
-    index: usize,
+    pub(super) story: Walkthrough,
 }
 
 /// The criterion whose run says most about a grade: the first that is missed in a run, or else the main goal of a break
 /// challenge. A design that passes has no single run that proves it.
-pub(crate) fn decisive<'a>(
+pub(super) fn decisive<'a>(
     exercise: &'a Exercise,
     grade: &Grade,
     has_counterexample: impl Fn(&str) -> bool,
@@ -50,15 +42,20 @@ impl Review {
         let session = exercise.graded_run(submission, criterion).ok()?;
         let (at, conclusion) = criterion.deciding_moment(&session)?;
         let steps = narrated(&session, Span::ZERO, at);
-        Some(Self::new(exercise, session, criterion, true, conclusion, steps))
+        Self::new(exercise, session, criterion, true, conclusion, steps)
     }
 
     /// The run that misses a criterion. `found` is what the grade says about it.
-    pub(super) fn of_missed(exercise: &Exercise, criterion: &Criterion, run: &Counterexample, found: &str) -> Self {
+    pub(super) fn of_missed(
+        exercise: &Exercise,
+        criterion: &Criterion,
+        run: &Counterexample,
+        found: &str,
+    ) -> Option<Self> {
         let session = run.session.clone();
         // The search writes its run as a scenario of its own, with steps.
         let is_found = session.scenario().source != exercise.scenario.source;
-        let told = if is_found { story(&session) } else { Vec::new() };
+        let told = if is_found { steps_of(&session).unwrap_or_default() } else { Vec::new() };
         let is_audited = criterion.audit.is_some() && session.now() < session.start() + session.scenario().until;
         let (conclusion, steps) = if !told.is_empty() {
             (session.scenario().teaches.clone(), told)
@@ -79,60 +76,22 @@ impl Review {
         is_met: bool,
         conclusion: String,
         steps: Vec<Step>,
-    ) -> Self {
-        let (playback, index) = (Playback::new(exercise, session), steps.len().saturating_sub(1));
-        let mut review = Self { playback, title: of.title.clone(), is_met, conclusion, steps, index };
-        review.show();
-        review
-    }
-
-    /// The number of the step that is shown, and the number of steps.
-    pub(super) fn place(&self) -> (usize, usize) {
-        (self.index + 1, self.steps.len())
+    ) -> Option<Self> {
+        let mut playback = Playback::new(exercise, session);
+        let story = Walkthrough::at_end(&mut playback.run, steps)?;
+        Some(Self { playback, title: of.title.clone(), is_met, conclusion, story })
     }
 
     /// Goes to the next step or to the previous one.
     pub(super) fn turn(&mut self, is_forward: bool) {
-        self.playback.arrive();
-        self.index = if is_forward { (self.index + 1).min(self.steps.len() - 1) } else { self.index.saturating_sub(1) };
-        self.playback.run.show_step(self.playback.session().now(), &[]);
-        self.playback.move_to(self.steps[self.index].at);
-        if !self.playback.is_moving() {
-            self.show();
-        }
-    }
-
-    pub(super) fn tick(&mut self, frame_ms: f64) {
-        self.playback.tick(frame_ms);
-        if !self.playback.is_moving() {
-            self.show();
-        }
-    }
-
-    /// Shows the step at once.
-    pub(super) fn show(&mut self) {
-        let Some(step) = self.steps.get(self.index) else { return };
-        self.playback.arrive();
-        self.playback.run.show_step(self.playback.session().start() + step.at, &step.highlight);
-    }
-
-    /// The step's own text. It is true only of its moment, so there is none on the way there.
-    pub(super) fn text(&self) -> Option<&str> {
-        self.steps.get(self.index)?.text.as_deref().filter(|_| !self.playback.is_moving())
+        let index = if is_forward { self.story.index() + 1 } else { self.story.index().saturating_sub(1) };
+        self.story.go_to(&mut self.playback.run, index, true);
     }
 
     /// The conclusion, while the deciding moment is shown.
     pub(super) fn conclusion(&self) -> Option<&str> {
-        (self.index + 1 == self.steps.len() && !self.playback.is_moving()).then_some(&self.conclusion)
+        self.story.is_over().then_some(&self.conclusion)
     }
-}
-
-fn story(session: &Session) -> Vec<Step> {
-    let steps = session.steps().iter().zip(session.check_steps());
-    let step = |(step, result): (&replicarium_scenario::StoryStep, replicarium_session::StepResult)| {
-        Some(Step { at: result.at?, text: Some(result.text), highlight: step.highlight.clone() })
-    };
-    steps.filter_map(step).collect()
 }
 
 /// The moments between two times, and then the later time itself.
@@ -141,8 +100,7 @@ fn narrated(session: &Session, from: Span, to: Span) -> Vec<Step> {
     let mut all = moments(session, session.start() + to);
     all.retain(|moment| !moment.is_quiet && (from..to).contains(&on_clock(moment.at)));
     all.drain(..all.len().saturating_sub(MOST_STEPS));
-    let steps =
-        all.into_iter().map(|moment| Step { at: on_clock(moment.at), text: moment.sentence, highlight: Vec::new() });
+    let steps = all.into_iter().map(|moment| Step::new(on_clock(moment.at), moment.sentence.as_deref()));
     steps.chain([last_step(session, to)]).collect()
 }
 
@@ -156,5 +114,5 @@ fn last_step(session: &Session, at: Span) -> Step {
     let has_command = session.commands().iter().any(|timed| timed.at == time);
     let failure = session.events().iter().find(is_failure).filter(|_| has_command);
     let at = Span::from_micros(at.as_micros().saturating_sub(u64::from(failure.is_some())));
-    Step { at, text: failure.map(|event| session.sentence(&event)), highlight: Vec::new() }
+    Step::new(at, failure.map(|event| session.sentence(&event)).as_deref())
 }

@@ -33,13 +33,13 @@ fn play(exercise: &Exercise, script: &[&str]) -> Submission {
     for line in script {
         if *line == "settle" {
             playback.stride(Stride::Settle, limit, true);
-            playback.arrive();
+            playback.run.arrive();
         } else if let Some(words) = line.strip_prefix("next: ") {
             let mut seen = Vec::new();
             while !seen.last().is_some_and(|last: &String| last.contains(words)) {
                 assert!(seen.len() < 12, "{}: {line}: {seen:#?}", exercise.id);
                 playback.stride(Stride::Next, limit, true);
-                playback.arrive();
+                playback.run.arrive();
                 seen.push(caption(&playback));
             }
         } else {
@@ -47,7 +47,7 @@ fn play(exercise: &Exercise, script: &[&str]) -> Submission {
             let mut presses = line.split(" > ");
             let label = presses.next().unwrap();
             let verb = moves.verbs().into_iter().find(|verb| verb.label == label);
-            let verb = verb.unwrap_or_else(|| panic!("{}: no {label} at {:?}", exercise.id, playback.now()));
+            let verb = verb.unwrap_or_else(|| panic!("{}: no {label} at {:?}", exercise.id, playback.run.clock()));
             let (mut command, mut picked) = (moves.only_command(verb), Vec::<NodeId>::new());
             for press in presses {
                 let choices = moves.targets(verb, &picked).choices;
@@ -73,7 +73,7 @@ fn submit(exercise: &Exercise, submission: &Submission) -> (Grade, Option<Review
     let review = decisive(exercise, &grade, |id| run_of(id).is_some()).and_then(|criterion| {
         let found = &grade.criteria.iter().find(|one| one.id == criterion.id).unwrap().found;
         match run_of(&criterion.id) {
-            Some(run) => Some(Review::of_missed(exercise, criterion, run, found)),
+            Some(run) => Review::of_missed(exercise, criterion, run, found),
             None => Review::of_met(exercise, criterion, submission),
         }
     });
@@ -137,7 +137,7 @@ fn a_solved_challenge_shows_the_loss_that_came_after_the_last_command() {
     let (_, review) = submit(&exercise, &play(&exercise, solution(&exercise.id)));
     let mut review = review.unwrap();
     let is_lost = |review: &Review| !review.playback.run.view().ledger.rows[0].verdict.is_intact();
-    assert_eq!((review.playback.now().as_micros(), is_lost(&review)), (10_000_000, true));
+    assert_eq!((review.playback.run.clock().as_micros(), is_lost(&review)), (10_000_000, true));
     review.turn(false);
     assert_eq!((review.conclusion(), is_lost(&review)), (None, false));
 }
@@ -150,7 +150,7 @@ fn the_stage_agrees_with_a_lost_write_and_with_a_stale_read() {
     };
     let split = solved("two-primaries-one-cut");
     let primaries = split.playback.run.view().servers.iter().filter(|server| server.role == Role::Primary);
-    assert!(split.playback.now().as_micros() > 2_500_000 && primaries.count() == 1);
+    assert!(split.playback.run.clock().as_micros() > 2_500_000 && primaries.count() == 1);
     let stale = solved("get-a-stale-read");
     let session = stale.playback.session();
     assert!(format!("{:?}", Scene::of(session, &session.view(), Detail::default(), None)).contains("not applied"));
@@ -169,7 +169,7 @@ fn an_untouched_design_is_shown_the_run_that_fails_it() {
 fn a_request_that_should_have_succeeded_is_shown_failing() {
     let exercise = challenge("archive-on-a-budget");
     let review = submit(&exercise, &Submission::new(&exercise)).1.unwrap();
-    let said = review.text().map_or_else(|| caption(&review.playback), str::to_owned);
+    let said = review.story.caption().map_or_else(|| caption(&review.playback), |own| own.text());
     assert!(said.contains("photo.png") && !said.contains("is intact"), "{said}");
     let zone_a = review.playback.run.view().servers[0].status;
     assert_eq!(zone_a, ServerStatus::Crashed, "the outage that made it fail is still shown");

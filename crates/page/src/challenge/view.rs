@@ -24,7 +24,7 @@ impl Challenge {
         };
         let shown = self.shown();
         html! {
-            <section key="stage" class="lesson-view" aria-label="Stage" data-moving={shown.is_moving().to_string()}>
+            <section key="stage" class="lesson-view" aria-label="Stage" data-moving={shown.run.is_moving().to_string()}>
                 <div class="lesson-caption" aria-live="polite" aria-atomic="true" data-testid="caption">{ self.caption(opened) }</div>
                 { self.stage.draw(&shown.run, &button, None, None) }
                 <div class="challenge-time">
@@ -43,11 +43,12 @@ impl Challenge {
         let narration = |own: Option<&str>| own.map_or_else(|| caption::parts(shown.run.caption()), text);
         if let Some(review) = &self.review {
             let class = if review.is_met { "good" } else { "bad" };
+            let own = review.story.caption().map(|caption| caption.text());
             return match review.conclusion() {
                 Some(conclusion) => {
-                    html! { <>{ narration(review.text()) }{ " " }<b {class} data-testid="conclusion">{ text(conclusion) }</b></> }
+                    html! { <>{ narration(own.as_deref()) }{ " " }<b {class} data-testid="conclusion">{ text(conclusion) }</b></> }
                 }
-                None => narration(review.text()),
+                None => narration(own.as_deref()),
             };
         }
         if let Some(notice) = &self.notice {
@@ -56,7 +57,7 @@ impl Challenge {
         if self.supposed.is_some() {
             return html! { <><b>{ "This is the run that your answer supposes. " }</b>{ narration(shown.sentence()) }</> };
         }
-        if shown.now() == Span::ZERO {
+        if shown.run.clock() == Span::ZERO {
             return text(&opened.exercise.goal);
         }
         narration(shown.sentence())
@@ -67,7 +68,7 @@ impl Challenge {
         if !can_act && !opened.exercise.kind.is_of_questions() && self.own.session().commands().is_empty() {
             return Html::default();
         }
-        let (now, end) = (self.shown().now(), self.end(opened));
+        let (now, end) = (self.shown().run.clock(), self.end(opened));
         let is_held = now >= end && end < opened.exercise.scenario.until;
         html! {
             <>
@@ -87,7 +88,7 @@ impl Challenge {
 }
 
 fn steps(review: &Review, send: &Callback<Message>) -> Html {
-    let (number, count) = review.place();
+    let (number, count) = (review.story.index() + 1, review.story.steps().len());
     html! {
         <>
             <div class="stepper" data-testid="review" data-step={number.to_string()} data-met={review.is_met.to_string()}>

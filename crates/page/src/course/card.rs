@@ -1,58 +1,49 @@
-//! The challenge card in the lab: its text, its questions or criteria, and the result.
+//! A challenge's task beside the lab's stage, and the parts of a task that the challenge's own view shows too.
+//!
+//! The lab only changes the attempt. Questions are answered and results shown in that view.
 
-use replicarium_course::{Entry, Submission};
+use replicarium_course::Submission;
 use yew::prelude::*;
 
 use crate::act::Act;
-use crate::course::CourseAct;
 use crate::course::state::Opened;
-use crate::course::{allowance, ask, assignment, graded};
+use crate::course::{CourseAct, allowance, assignment};
 use crate::markdown::markdown;
 use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) opened: Opened,
-    /// Whether a counterexample is shown instead of the learner's run.
-    pub(crate) is_aside: bool,
-    /// The name to put in submissions.
-    pub(crate) name: Option<String>,
-    /// The exercise that comes next.
-    pub(crate) onward: Option<Entry>,
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) struct Card;
-
-impl Component for Card {
-    type Message = ();
-    type Properties = Props;
-
-    fn create(_: &Context<Self>) -> Self {
-        Self
-    }
-
-    fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { opened, is_aside, name, onward, act } = ctx.props();
-        let exercise = &opened.exercise;
-        names::shown(html! {
-            <section class="story exercise" aria-label="Exercise" data-testid="exercise" data-step={opened.step.word()}>
-                <h1 key="title" tabindex="-1">{ &exercise.title }</h1>
-                <p key="goal" class="goal">{ &exercise.goal }</p>
-                if *is_aside {
-                    <div key="aside" class="card aside" role="note" data-testid="aside">
-                        <p key="what">{ "The stage shows a run in which your attempt fails. Replay it to find out why." }</p>
-                        { button("Back to your run", "aside-end", "primary", || CourseAct::EndCounterexample, act) }
+#[component]
+pub(crate) fn Card(Props { opened, act }: &Props) -> Html {
+    let exercise = &opened.exercise;
+    let back = |label| button(label, "to-challenge", "primary", || CourseAct::InLab(false), act);
+    names::shown(html! {
+        <section class="story exercise" aria-label="Exercise" data-testid="exercise" data-step={opened.step.word()}>
+            <h1 key="title" tabindex="-1">{ &exercise.title }</h1>
+            <p key="goal" class="goal">{ &exercise.goal }</p>
+            <div key="text">{ markdown(&exercise.text) }</div>
+            <div key="step" class="step-body" role="group" tabindex="-1" aria-label={opened.step.title()} data-testid="step-body">
+                if opened.submitted.is_some() || opened.is_answered() && !exercise.questions.is_empty() {
+                    { back("See the result") }
+                } else if exercise.questions.is_empty() {
+                    <div key="criteria" class="card">
+                        <h2 key="head">{ "Grading criteria" }</h2>
+                        { criteria(opened) }
+                        { allowance::draw(opened, act) }
+                        { button("Submit", "hand-in", "primary", || CourseAct::Submit, act) }
+                        { button("Start over", "again", "", || CourseAct::Again, act) }
                     </div>
+                } else {
+                    <ul key="questions" class="criteria">{ for exercise.questions.iter().map(|question| html! { <li>{ &question.ask }</li> }) }</ul>
+                    { back("Answer") }
                 }
-                if let Some(submission) = &opened.submitted {
-                    { submitted(submission, act) }
-                }
-                <div key="text">{ markdown(&exercise.text) }</div>
-                <div key="step" class="step-body" role="group" tabindex="-1" aria-label={opened.step.title()} data-testid="step-body">{ work(opened, name.as_deref(), onward.as_ref(), act) }</div>
-            </section>
-        })
-    }
+            </div>
+        </section>
+    })
 }
 
 /// The note shown while someone else's submission is open.
@@ -76,39 +67,6 @@ pub(crate) fn button(
     let act = act.clone();
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Course(make())));
     html! { <button key={test} {class} data-testid={test} {onclick}>{ label }</button> }
-}
-
-fn work(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callback<Act>) -> Html {
-    let exercise = &opened.exercise;
-    let has_questions = !exercise.questions.is_empty();
-    html! {
-        <>
-            if has_questions {
-                <div key="questions" class="card">
-                    { for exercise.questions.iter().map(|question| {
-                        let id = question.id.clone();
-                        if opened.is_answered() {
-                            ask::verdict(question, opened, &act.reform(|at| Act::Course(CourseAct::See(at))))
-                        } else {
-                            ask::form(question, opened, "Lock in", act.reform(move |_| Act::Course(CourseAct::PickNow(id.clone()))), act)
-                        }
-                    }) }
-                </div>
-            } else {
-                <div key="criteria" class="card">
-                    <h2 key="head">{ "Grading criteria" }</h2>
-                    { criteria(opened) }
-                    { allowance::draw(opened, act) }
-                    if opened.graded.is_none() {
-                        { button("Submit", "hand-in", "primary", || CourseAct::Submit, act) }
-                    }
-                    { button("Start over", "again", "", || CourseAct::Again, act) }
-                </div>
-            }
-            <div key="grade">{ graded::draw(opened, name, onward, act) }</div>
-            { hints(opened, act) }
-        </>
-    }
 }
 
 /// The criteria, with their points.

@@ -10,8 +10,14 @@ use crate::course::state::Opened;
 use crate::course::{address, assignment};
 use crate::markdown::{markdown, with_non_breaking_units};
 
-/// The grade, or the grading progress.
-pub(crate) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, act: &Callback<Act>) -> Html {
+/// The grade, or the grading progress. `review` shows the run that misses a criterion.
+pub(crate) fn draw(
+    opened: &Opened,
+    name: Option<&str>,
+    onward: Option<&Entry>,
+    review: &Callback<String>,
+    act: &Callback<Act>,
+) -> Html {
     let emit = |make: fn() -> CourseAct| {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::Course(make())))
@@ -54,7 +60,7 @@ pub(crate) fn draw(opened: &Opened, name: Option<&str>, onward: Option<&Entry>, 
                         }
                         if !one.found.is_empty() { <p key="found"><small>{ with_non_breaking_units(&one.found) }</small></p> }
                         if opened.counterexamples.contains_key(&one.id) {
-                            { counterexample(&one.id, act) }
+                            { counterexample(&one.id, review) }
                         }
                     </li>
                 }) }
@@ -92,10 +98,9 @@ fn named(act: &Callback<Act>) -> Callback<Event> {
 }
 
 /// The button that shows a criterion's counterexample.
-fn counterexample(id: &str, act: &Callback<Act>) -> Html {
-    let (act, shown) = (act.clone(), id.to_owned());
-    let onclick =
-        Callback::from(move |_: MouseEvent| act.emit(Act::Course(CourseAct::ShowCounterexample(shown.clone()))));
+fn counterexample(id: &str, review: &Callback<String>) -> Html {
+    let shown = id.to_owned();
+    let onclick = review.reform(move |_: MouseEvent| shown.clone());
     html! { <button key="show" data-testid={format!("show-{id}")} {onclick}>{ "Show me the run" }</button> }
 }
 

@@ -10,7 +10,7 @@ use replicarium_course::{
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_scenario::{TimedCommand, shown_span};
-use replicarium_session::{Branches, Session};
+use replicarium_session::Session;
 
 pub(crate) use crate::act::course::Step;
 use crate::course::counting::Counting;
@@ -402,8 +402,6 @@ pub(crate) struct CourseState {
     pub(crate) grading: Option<Grading>,
     /// The state of checking the open exercise's answers.
     pub(crate) deciding: Deciding,
-    /// The learner's own runs, while a counterexample is shown in their place.
-    pub(crate) aside: Option<Branches>,
     /// Whether challenges open in the lab.
     pub(crate) is_in_lab: bool,
     /// The run that the simple view was given, while it shows the exercise.
@@ -442,7 +440,6 @@ impl CourseState {
             opened: None,
             grading: None,
             deciding: Deciding::default(),
-            aside: None,
             is_in_lab: false,
             simple: None,
             lesson: None,

@@ -110,8 +110,8 @@ fn own_settings(scenario: &Scenario) -> Vec<OwnExample> {
 fn applies(line: &str, settings: &WorldSettings) -> bool {
     match line.split(' ').next().unwrap_or_default() {
         "crash_coordinator" | "restart_coordinator" => settings.coordinators > 0,
-        "write" if line.contains("copies") => settings.policy.description().shards_needed().is_none(),
-        "promote" => settings.policy.description().roles().is_some(),
+        "write" if line.contains("copies") => !settings.policy.description().splits_files(),
+        "promote" => settings.policy.description().has_leader(),
         key => relevance::applies(key, settings),
     }
 }

@@ -9,7 +9,7 @@ use crate::act::Act;
 pub(crate) fn draw(searched: &Searched, act: &Callback<Act>) -> Html {
     html! {
         <Modal key="search" title={TITLE} act={act.clone()} wide=true>
-            <SearchPanel searched={searched.clone()} watch={act.reform(Act::WatchFailure)} />
+            <SearchPanel searched={searched.clone()} watch={act.reform(Act::WatchFailure)} fix={act.reform(Act::RunRemedy)} />
         </Modal>
     }
 }

@@ -130,8 +130,8 @@ impl Component for WriteDialog {
                     </label>
                     <label key="copies">{ "Copies" }
                         <select data-testid="write-copies" disabled={known} ref={self.copies_field.clone()}>
-                            <option key="every" value="every" selected=true>{ if view.policy.description().servers().is_some() { "As the protocol places them" } else { "On every server" } }</option>
-                            { for [2_usize, 3].into_iter().filter(|factor| *factor < view.servers.len() && view.policy.description().servers().is_none()).map(|factor| html! {
+                            <option key="every" value="every" selected=true>{ if view.policy.description().places_files() { "As the protocol places them" } else { "On every server" } }</option>
+                            { for [2_usize, 3].into_iter().filter(|factor| *factor < view.servers.len() && !view.policy.description().places_files()).map(|factor| html! {
                                 <option key={format!("ring-{factor}")} value={format!("ring-{factor}")}>{ format!("{factor} copies, placed by the hash ring") }</option>
                             }) }
                             { for servers.map(|server| html! {

@@ -92,9 +92,9 @@ impl Component for Lesson {
         if crash::stopped() {
             return false;
         }
-        let (is_frame, was_moving) = (matches!(message, Message::Frame(_)), self.playback.is_moving());
+        let (is_frame, was_moving) = (matches!(message, Message::Frame(_)), self.playback.run.is_moving());
         self.handle(ctx.props(), message);
-        self.refresh(ctx) || !is_frame || was_moving != self.playback.is_moving()
+        self.refresh(ctx) || !is_frame || was_moving != self.playback.run.is_moving()
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
@@ -115,7 +115,7 @@ impl Component for Lesson {
                 <section class="lesson-view" aria-label="Stage">
                     <div class="lesson-caption" aria-live="polite" aria-atomic="true" data-testid="caption">{ self.caption(&props.opened) }</div>
                     { self.stage.draw(&self.playback.run, &button, highlighted, seek.as_ref()) }
-                    if is_review { { slider::draw("Replay", self.playback.now(), self.playback.end(), &send.reform(Message::Seek)) } }
+                    if is_review { { slider::draw("Replay", self.playback.run.clock(), self.playback.end(), &send.reform(Message::Seek)) } }
                 </section>
             </main>
         }
@@ -163,7 +163,7 @@ impl Lesson {
     fn handle(&mut self, Props { opened, act, .. }: &Props, message: Message) {
         let (playback, exercise) = (&mut self.playback, &*opened.exercise);
         match message {
-            Message::Frame(at_ms) => playback.tick(self.ticker.frame(at_ms)),
+            Message::Frame(at_ms) => playback.run.approach(self.ticker.frame(at_ms)),
             Message::Resized => self.stage.measure(),
             Message::Proceed if opened.step == Step::Predict => {
                 exercise
@@ -173,9 +173,11 @@ impl Lesson {
             }
             Message::Proceed if playback.is_at_last_pause() => act.emit(Act::Course(CourseAct::NextStep)),
             Message::Proceed => playback.proceed(),
-            Message::Skip => playback.skip(),
+            Message::Skip => playback.run.arrive(),
             Message::Seek(at) => playback.review(exercise, at),
-            Message::PickNow(question) => act.emit(Act::Course(CourseAct::Pick(question, exact_span(playback.now())))),
+            Message::PickNow(question) => {
+                act.emit(Act::Course(CourseAct::Pick(question, exact_span(playback.run.clock()))));
+            }
             Message::See(question, at) => {
                 let asked = exercise.predict.iter().chain(exercise.asked()).find(|one| one.id == question);
                 let given = asked.and_then(|one| {
@@ -197,10 +199,10 @@ impl Lesson {
 
     /// Asks for the next frame while the run moves; returns whether more than the messages changed.
     fn refresh(&mut self, ctx: &Context<Self>) -> bool {
-        if self.playback.is_moving() && Ticker::is_motion_reduced() {
-            self.playback.skip();
+        if self.playback.run.is_moving() && Ticker::is_motion_reduced() {
+            self.playback.run.arrive();
         }
-        self.ticker.keep_going(self.playback.is_moving(), ctx.link().callback(Message::Frame));
+        self.ticker.keep_going(self.playback.run.is_moving(), ctx.link().callback(Message::Frame));
         let narration = self.playback.run.caption().text();
         let is_new = std::mem::replace(&mut self.narration, narration) != self.narration;
         self.stage.update(&self.playback.run) || is_new

@@ -139,7 +139,7 @@ impl Panel<'_> {
                 { markdown(&task.text) }
                 <div class="lesson-moves" data-testid="moves" data-solved={is_solved.to_string()}>{ for moves }</div>
                 <div class="lesson-extras">
-                    if playback.is_moving() { { self.button("Skip ahead", "to-bound", "quiet", Message::Skip) } }
+                    if playback.run.is_moving() { { self.button("Skip ahead", "to-bound", "quiet", Message::Skip) } }
                     if playback.has_moves() { { self.button("Start over", "task-reset", "quiet", Message::RestartTask) } }
                     if task.hint.is_some() && !self.shows_hint && !is_solved { { self.button("Show a hint", "hint-more", "quiet", Message::Hint) } }
                     { self.course_button("Back to the explanation", "step-why", "quiet", || CourseAct::Back(Step::Why)) }

@@ -2,7 +2,7 @@
 //! browser.
 
 use replicarium_course::{Attempt, Exercise, LessonPlan, Pause, Played, PossibleAnswer};
-use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::sim::Span;
 use replicarium_session::Session;
 use replicarium_simple::run::{Hidden, Run};
 
@@ -11,8 +11,6 @@ pub(super) struct Playback {
     pub(super) run: Run,
     /// The pause at which the run waits, or which it approaches.
     pause: usize,
-    /// Where the run is going, while it moves.
-    target: Option<Time>,
     /// Whether the run is an answer's hypothetical one instead of the lesson's.
     pub(super) is_supposed: bool,
     /// The task so far, and the action that was chosen last.
@@ -42,12 +40,7 @@ impl Playback {
         let mut session = Session::new(&exercise.scenario, exercise.seed);
         session.advance(session.start() + plan.starts_at);
         let run = run_of(&plan, session);
-        Self { plan, run, pause: 0, target: None, is_supposed: false, played: None, refusal: None }
-    }
-
-    /// The time on the lesson's clock.
-    pub(super) fn now(&self) -> Span {
-        self.run.session().now().since(self.run.session().start())
+        Self { plan, run, pause: 0, is_supposed: false, played: None, refusal: None }
     }
 
     /// The time of the last pause.
@@ -55,22 +48,20 @@ impl Playback {
         self.plan.pauses.last().map(|pause| pause.at).unwrap_or_default()
     }
 
-    pub(super) fn is_moving(&self) -> bool {
-        self.target.is_some()
-    }
-
     /// The pause at which the run waits.
     pub(super) fn pause(&self) -> Option<&Pause> {
-        self.plan.pauses.get(self.pause).filter(|_| !self.is_moving())
+        self.plan.pauses.get(self.pause).filter(|_| !self.run.is_moving())
     }
 
     pub(super) fn is_at_last_pause(&self) -> bool {
-        !self.is_moving() && self.pause + 1 >= self.plan.pauses.len()
+        !self.run.is_moving() && self.pause + 1 >= self.plan.pauses.len()
     }
 
     /// Starts to move to the pause that is due.
     pub(super) fn approach(&mut self) {
-        self.target = self.plan.pauses.get(self.pause).map(|pause| self.run.session().start() + pause.stops_at());
+        if let Some(pause) = self.plan.pauses.get(self.pause) {
+            self.run.play_to(self.run.session().start() + pause.stops_at());
+        }
     }
 
     /// Leaves the pause at which the run waits.
@@ -83,26 +74,11 @@ impl Playback {
         self.approach();
     }
 
-    /// Advances by one frame.
-    pub(super) fn tick(&mut self, frame_ms: f64) {
-        if self.target.is_some_and(|target| self.run.play_to(frame_ms, target)) {
-            self.target = None;
-        }
-    }
-
-    /// Jumps to where the run is going.
-    pub(super) fn skip(&mut self) {
-        if let Some(target) = self.target.take() {
-            self.run.seek(target);
-        }
-    }
-
     /// Shows a moment of the lesson's own run.
     pub(super) fn review(&mut self, exercise: &Exercise, at: Span) {
         if self.is_supposed || self.played.is_some() {
             *self = Self::new(exercise);
         }
-        self.target = None;
         self.run.seek(self.run.session().start() + at);
     }
 
@@ -113,12 +89,12 @@ impl Playback {
             return self.review(exercise, at);
         };
         self.run = run_of(&self.plan, Attempt::run(&scenario, exercise.seed, &answer.commands).at(at));
-        (self.is_supposed, self.target) = (true, None);
+        self.is_supposed = true;
     }
 
     /// The author's caption for the present moment of the lesson's run.
     pub(super) fn reviewed_caption(&self) -> &str {
-        let passed = self.plan.pauses.iter().rfind(|pause| pause.stops_at() <= self.now());
+        let passed = self.plan.pauses.iter().rfind(|pause| pause.stops_at() <= self.run.clock());
         // A pause's text no longer holds after its action.
         passed.filter(|pause| pause.action.is_none()).map_or("", |pause| &pause.text)
     }
@@ -128,7 +104,7 @@ impl Playback {
         let Some(practice) = &self.plan.practice else { return };
         let played = practice.start();
         self.run = run_of(&self.plan, played.session.clone());
-        (self.played, self.target, self.refusal) = (Some((played, None)), None, None);
+        (self.played, self.refusal) = (Some((played, None)), None);
     }
 
     /// Makes a move of the task. A move that is still being shown counts as complete.
@@ -140,12 +116,12 @@ impl Playback {
                 let mut session = played.session.clone();
                 session.seek(played.began);
                 self.run = run_of(&self.plan, session);
-                (self.target, self.refusal) = (Some(played.session.now()), None);
-                self.played = Some((played, Some(index)));
+                self.run.play_to(played.session.now());
+                (self.played, self.refusal) = (Some((played, Some(index))), None);
             }
             Err(error) => {
                 self.refusal = Some(format!("That isn't possible now: {error}."));
-                self.skip();
+                self.run.arrive();
             }
         }
     }
@@ -160,7 +136,7 @@ impl Playback {
             return Some(Outcome::NotYet(refusal.clone()));
         }
         let (practice, (played, last)) =
-            self.plan.practice.as_ref().zip(self.played.as_ref()).filter(|_| !self.is_moving())?;
+            self.plan.practice.as_ref().zip(self.played.as_ref()).filter(|_| !self.run.is_moving())?;
         if played.is_solved {
             return Some(Outcome::Solved(practice.success.clone()));
         }
@@ -174,6 +150,8 @@ impl Playback {
 mod tests {
     use replicarium_course::{BUILT_IN, Kind};
 
+    use replicarium_engine::sim::Time;
+
     use super::*;
 
     const FRAME_MS: f64 = 20.0;
@@ -186,8 +164,8 @@ mod tests {
     /// Plays until the run waits; returns how long that takes, in seconds.
     fn watch(playback: &mut Playback) -> f64 {
         let mut seconds = 0.0;
-        while playback.is_moving() {
-            playback.tick(FRAME_MS);
+        while playback.run.is_moving() {
+            playback.run.approach(FRAME_MS);
             seconds += FRAME_MS / 1_000.0;
             assert!(seconds < 300.0, "it never pauses");
         }
@@ -203,7 +181,7 @@ mod tests {
             loop {
                 seconds += watch(&mut playback);
                 let pause = playback.pause().unwrap().clone();
-                assert_eq!(playback.now(), pause.stops_at(), "{}", lesson.id);
+                assert_eq!(playback.run.clock(), pause.stops_at(), "{}", lesson.id);
                 caused.extend(pause.commands);
                 if playback.is_at_last_pause() {
                     break;

@@ -79,12 +79,11 @@ fn details(
     let roles = protocol.roles();
     let latest_epoch = roles.map(|roles| format!("Latest {} seen", roles.epoch)).unwrap_or_default();
     // The protocol's own lines tell a candidate from a follower, which the view does not.
-    let has_own_role =
-        server.status == ServerStatus::Up && !lines.is_empty() && roles.is_some_and(|roles| !roles.is_appointed);
+    let has_own_role = server.status == ServerStatus::Up && !lines.is_empty() && protocol.has_elections();
     let state = if has_own_role { labels::status(server.status) } else { labels::state(server, view) };
     let mut facts = vec![("State", state.to_owned()), ("Zone", server.zone.to_string())];
     facts.extend(roles.map(|_| (latest_epoch.as_str(), server.epoch.to_string())));
-    if roles.is_some_and(|roles| roles.is_appointed) {
+    if protocol.has_appointed_leader() {
         facts.extend([
             (
                 "Can be promoted",

@@ -14,14 +14,12 @@ fn checked(contracts: &[Contract], protocol: Description) -> impl Iterator<Item 
     let applies = move |invariant: &Invariant| {
         let is_promised = contracts.iter().any(|contract| invariant.is_promised(contract));
         match invariant {
-            Invariant::OnePrimaryPerEpoch => is_promised || protocol.roles().is_some(),
+            Invariant::OnePrimaryPerEpoch => is_promised || protocol.has_leader(),
             Invariant::NoUpdateWithoutPredecessor => {
-                protocol.roles().is_some()
+                protocol.has_leader()
                     || contracts.iter().any(|contract| Invariant::OnePrimaryPerEpoch.is_promised(contract))
             }
-            Invariant::LeasesHold | Invariant::PromotedForACause => {
-                is_promised || protocol.roles().is_some_and(|roles| roles.is_appointed)
-            }
+            Invariant::LeasesHold | Invariant::PromotedForACause => is_promised || protocol.has_appointed_leader(),
             _ => is_promised || !Invariant::OF_CONSENSUS.contains(invariant),
         }
     };
@@ -37,7 +35,7 @@ fn name(invariant: Invariant, protocol: Description) -> String {
 /// What an invariant says, in the protocol's words.
 fn meaning(invariant: Invariant, protocol: Description) -> String {
     match invariant {
-        Invariant::AcknowledgedIsKept if protocol.roles().is_none() => {
+        Invariant::AcknowledgedIsKept if !protocol.has_leader() => {
             "Within the policy's guarantee, an acknowledged write can always be recovered from the disks.".to_owned()
         }
         _ => labels::reword(invariant.sentence(), protocol),

@@ -30,7 +30,7 @@ fn leadership_note(view: &View) -> Option<Html> {
     let protocol = view.policy.description();
     let Some(Roles { leader, epoch, is_appointed, .. }) = protocol.roles() else {
         let note = "No server leads. A client asks one of a file's servers, which talks to the others.";
-        return protocol.quorums().map(|_| Html::from(note));
+        return protocol.waits_for_quorums().then(|| Html::from(note));
     };
     let note = if is_appointed {
         format!("In each {epoch}, the coordinator picks one of the in-sync servers as the {leader}.")

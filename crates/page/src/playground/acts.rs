@@ -73,7 +73,7 @@ impl Playground {
             Act::Arrange(step) => self.arrange(step),
             Act::Inspect(server) => self.inspected = Some(server),
             // Without a leader, P partitions the network even while a server has the focus.
-            Act::OnServer(_, ServerAct::Promote) if self.session().description().roles().is_none() => {
+            Act::OnServer(_, ServerAct::Promote) if !self.session().description().has_leader() => {
                 self.act.emit(Act::Open(Dialog::Partition));
             }
             Act::OnServer(server, act) => {

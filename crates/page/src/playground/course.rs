@@ -1,10 +1,9 @@
 //! Opens and closes exercises, and saves their progress.
 //!
-//! While an exercise is open, the playground's runs are set aside. A counterexample from grading sets the learner's run
-//! aside in turn, so nothing done in it can be submitted. Progress is stored under the name of the course's source.
+//! While an exercise is open, the playground's runs are set aside. Progress is stored under the name of the course's
+//! source.
 
 mod begin;
-mod counterexample;
 mod grading;
 mod lesson;
 mod locks;
@@ -15,7 +14,7 @@ mod variant;
 mod view;
 
 use replicarium_engine::sim::Content;
-use replicarium_scenario::{Decoded, exact_span};
+use replicarium_scenario::Decoded;
 use replicarium_session::BranchId;
 
 use self::begin::InitialState;
@@ -25,7 +24,7 @@ use crate::act::{Act, BranchAct, Dialog, SavedRunsAct};
 use crate::browser::{dom, files, history};
 use crate::course::progress::{Kept, Progress};
 use crate::course::source::Source;
-use crate::course::state::{CourseState, JUST_AFTER, Opened};
+use crate::course::state::{CourseState, Opened};
 use crate::course::{CourseAct, Place, addressed, is_lab_address};
 use crate::locks::is_command;
 
@@ -144,15 +143,10 @@ impl Playground {
             CourseAct::OpenBuiltIn => self.change_course(Source::BuiltIn),
             CourseAct::AskStudent => self.ask_student(),
             CourseAct::Student(typed) => self.take_student(&typed),
-            CourseAct::GradeSlice => {
-                self.grade_further();
-                self.show_deciding_moment();
-            }
+            CourseAct::GradeSlice => self.grade_further(),
             CourseAct::Attempt(session) => self.take_attempt(*session),
             CourseAct::InLab(is_in_lab) => self.switch_view(is_in_lab),
             CourseAct::DecideSlice => self.decide_further(),
-            CourseAct::ShowCounterexample(criterion) => self.show_counterexample(&criterion),
-            CourseAct::EndCounterexample => self.end_counterexample(),
             CourseAct::StopGrading => {
                 self.with_course(|course| course.grading = None);
                 self.with_opened(|opened| opened.graded = None);
@@ -168,12 +162,6 @@ impl Playground {
             CourseAct::Pick(question, answer) => self.with_opened(|opened| {
                 opened.picked.insert(question, answer);
             }),
-            CourseAct::PickNow(question) => {
-                let now = self.session().now().since(self.session().start());
-                self.with_opened(|opened| {
-                    opened.picked.insert(question, exact_span(now));
-                });
-            }
             CourseAct::Lock(question) => self.lock_in(&question),
             CourseAct::NextStep => self.next_step(),
             CourseAct::Back(step) => {
@@ -183,18 +171,6 @@ impl Playground {
                     }
                 });
                 dom::focus_later("[data-testid='step-body']".to_owned());
-            }
-            CourseAct::See(at) => {
-                self.end_counterexample();
-                let to = self.session().start() + at + JUST_AFTER;
-                if to > self.session().end() {
-                    let session = self.runs.session_mut();
-                    session.seek(session.end());
-                    session.advance(to);
-                }
-                self.seek(to);
-                self.announce_text("The stage now shows that moment.");
-                show_stage();
             }
             CourseAct::Hint => self.with_opened(|opened| opened.hints += 1),
             CourseAct::Submit => self.submit(),
@@ -220,8 +196,6 @@ impl Playground {
             | CourseAct::InLab(_)
             | CourseAct::DecideSlice
             | CourseAct::StopGrading
-            | CourseAct::ShowCounterexample(_)
-            | CourseAct::EndCounterexample
             | CourseAct::Variant
             | CourseAct::AskStudent
             | CourseAct::Student(_)
@@ -359,7 +333,7 @@ impl Playground {
     fn unsaved_attempt(&self) -> Option<(String, Kept)> {
         // Someone else's submission is not the learner's own progress.
         let opened = self.opened().filter(|opened| opened.submitted.is_none())?;
-        let (id, kept) = (opened.exercise.id.clone(), opened.kept(self.attempt()));
+        let (id, kept) = (opened.exercise.id.clone(), opened.kept(self.session()));
         (self.course.as_ref()?.progress.kept.get(&id) != Some(&kept)).then_some((id, kept))
     }
 
@@ -369,7 +343,6 @@ impl Playground {
         self.with_course(|course| {
             course.opened = None;
             course.grading = None;
-            course.aside = None;
             course.simple = None;
         });
         if let Some(runs) = self.parked.take() {
@@ -432,16 +405,10 @@ fn is_one_text(list: &[web_sys::File]) -> bool {
     matches!(list, [file] if file.name().to_ascii_lowercase().ends_with(".toml"))
 }
 
-/// Scrolls to the top of the exercise, once it is drawn.
+/// Scrolls to the top of the exercise, once it is drawn. On a phone the page itself scrolls.
 fn show_from_the_top() {
-    show_stage();
-    gloo::timers::callback::Timeout::new(0, || dom::scroll_to_top(".exercise, .lesson-panel")).forget();
-}
-
-/// Brings the stage into view: on a phone it is above the exercise, and the page itself scrolls.
-fn show_stage() {
     gloo::timers::callback::Timeout::new(0, || {
-        for scroller in ["main.exercising", "html"] {
+        for scroller in ["main.exercising", "html", ".exercise, .lesson-panel"] {
             dom::scroll_to_top(scroller);
         }
     })

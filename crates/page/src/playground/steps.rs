@@ -28,7 +28,7 @@ impl Playground {
     /// Without a leader or a service, there is no failover to step to.
     pub(super) fn hidden_stop(&self) -> Option<Stop> {
         let session = self.session();
-        (session.description().roles().is_none() && !session.settings().needs_coordinator()).then_some(Stop::Failover)
+        (!session.description().has_leader() && !session.settings().needs_coordinator()).then_some(Stop::Failover)
     }
 
     pub(super) fn on_step(&mut self, act: &Act) {

@@ -88,6 +88,10 @@ impl Playground {
             for command in commands {
                 self.apply(command);
             }
+            for (after, repair) in in_flight.repairs() {
+                self.runs.session_mut().advance(fault_time + *after);
+                self.apply(repair.clone());
+            }
             self.seek(at);
         } else {
             self.branch_off(commands);

@@ -164,14 +164,14 @@ fn without_effect(old: &Scenario, new: &Scenario) -> Option<String> {
     let mut idle: Vec<String> =
         named.filter_map(|key| Some(format!("the setting “{}”", rows::label(old, &key)?))).collect();
     idle.dedup();
-    let roles = new.settings.policy.description().roles();
+    let protocol = new.settings.policy.description();
     let mut count = |noun: &str, is_idle: &dyn Fn(&Command) -> bool| {
         let count = new.plan.iter().filter(|timed| is_idle(&timed.command)).count();
         idle.extend((count > 0).then(|| counted(count as u64, noun)));
     };
-    count("planned promotion", &|command| matches!(command, Command::Promote { .. }) && roles.is_none());
+    count("planned promotion", &|command| matches!(command, Command::Promote { .. }) && !protocol.has_leader());
     count("planned election timeout", &|command| {
-        matches!(command, Command::ForceTimeout { .. }) && roles.is_none_or(|roles| roles.is_appointed)
+        matches!(command, Command::ForceTimeout { .. }) && !protocol.has_elections()
     });
     if new.settings.coordinators > 0 && !new.settings.needs_coordinator() {
         idle.push("the coordinator and its faults".to_owned());

@@ -1,5 +1,6 @@
 //! Which of the general settings matter to a cluster's protocols.
 
+use replicarium_engine::replication::Description;
 use replicarium_engine::world::WorldSettings;
 
 /// Whether a setting has any effect with the protocols in use.
@@ -13,18 +14,14 @@ pub(crate) fn applies(key: &str, settings: &WorldSettings) -> bool {
         | "policy.read_lease"
         | "cluster.coordinators"
         | "chaos.coordinator_crash" => settings.needs_coordinator(),
-        "policy.commit_before_change" | "policy.disk_timeout" => {
-            protocols.any(|one| one.roles().is_some_and(|roles| !roles.is_appointed))
-        }
-        "policy.blocking_read_repair" | "policy.hint_lifetime" => {
-            protocols.any(|one| one.quorums().is_some() && one.shards_needed().is_none())
-        }
-        "policy.heartbeat_every" => settings.needs_coordinator() || protocols.any(|one| one.roles().is_some()),
+        "policy.commit_before_change" | "policy.disk_timeout" => protocols.any(Description::has_elections),
+        "policy.blocking_read_repair" | "policy.hint_lifetime" => protocols.any(Description::compares_copies),
+        "policy.heartbeat_every" => settings.needs_coordinator() || protocols.any(Description::has_leader),
         "policy.repair_after" | "policy.repairs_at_once" => {
-            settings.needs_coordinator() || protocols.any(|one| one.shards_needed().is_some())
+            settings.needs_coordinator() || protocols.any(Description::splits_files)
         }
         // With erasure coding, the shard counts determine how many servers store a file.
-        _ if key.ends_with("].copies") => protocols.any(|one| one.shards_needed().is_none()),
+        _ if key.ends_with("].copies") => protocols.any(|one| !one.splits_files()),
         _ => true,
     }
 }

@@ -6,7 +6,7 @@ mod wording;
 use replicarium_engine::client::ClientSettings;
 use replicarium_engine::replication::{ProtocolKind, offered};
 use replicarium_engine::world::WorldSettings;
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Scenario, values};
 
 use super::protocol;
 use super::reading::{self, Value};
@@ -71,7 +71,7 @@ pub(crate) fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Sec
     if !scenario.files.is_empty() {
         let files = (1..).zip(&scenario.files).map(|(number, (name, _, placement))| {
             let key = FILE.key.replace('#', &usize::to_string(&number));
-            Setting { label: name.clone(), ..setting(&FILE, &key, reading::placement(*placement)) }
+            Setting { label: name.clone(), ..setting(&FILE, &key, values::of_placement(*placement).into()) }
         });
         sections.push(Section { title: "Initial files".to_owned(), is_open: false, settings: files.collect() });
     }

@@ -11,7 +11,7 @@ const SHAPES: [MessageKind; 5] =
 
 /// The legend under the diagram. `left_out` is a note about anything that is not drawn.
 pub(crate) fn draw(left_out: Option<&String>, protocol: Description) -> Html {
-    let occurs = |kind: &MessageKind| *kind != MessageKind::Election || protocol.roles().is_some();
+    let occurs = |kind: &MessageKind| *kind != MessageKind::Election || protocol.has_leader();
     let kinds = SHAPES.into_iter().filter(occurs).map(|kind| {
         html! {
             <li key={shapes::name(kind)}>

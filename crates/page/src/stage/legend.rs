@@ -88,13 +88,13 @@ const CELLS: [Entry; 5] = [
 
 /// Whether the stage can draw an entry under this protocol and topology.
 fn applies(entry: &Entry, protocol: Description, topology: Topology) -> bool {
-    let (roles, has_shards) = (protocol.roles(), protocol.shards_needed().is_some());
+    let has_shards = protocol.splits_files();
     match entry.class {
-        "l-vote" | "l-beat" | "l-copy" | "l-leader" | "l-track-failover" | "l-arriving" => roles.is_some(),
-        "l-refused" => roles.is_some_and(|roles| !roles.is_appointed),
+        "l-vote" | "l-beat" | "l-copy" | "l-leader" | "l-track-failover" | "l-arriving" => protocol.has_leader(),
+        "l-refused" => protocol.has_elections(),
         "l-timer" => topology == Topology::Ring,
         "l-leading" => topology == Topology::Mesh,
-        "l-bar" => topology == Topology::Crowd && roles.is_some(),
+        "l-bar" => topology == Topology::Crowd && protocol.has_leader(),
         "l-written" | "l-read" => topology == Topology::Column,
         "l-data" | "l-parity" => has_shards,
         "l-fresh" => !has_shards,

@@ -137,12 +137,12 @@ impl MenuContext<'_> {
 
     fn server(&self, server: &ServerView) -> Menu {
         let id = server.id;
-        let roles = self.view.policy.description().roles();
+        let protocol = self.view.policy.description();
         // Promoting and wiping affect only files.
         let has_files = !service::serves_only(self.view);
-        let can_promote = server.role != Role::Primary && roles.is_some() && has_files;
-        let promotion = roles.map(|roles| format!("make it the {}", roles.leader)).unwrap_or_default();
-        let promote = if roles.is_some_and(|roles| roles.is_appointed) { "Promote" } else { "Transfer leadership" };
+        let can_promote = server.role != Role::Primary && protocol.has_leader() && has_files;
+        let promotion = protocol.roles().map(|roles| format!("make it the {}", roles.leader)).unwrap_or_default();
+        let promote = if protocol.has_appointed_leader() { "Promote" } else { "Transfer leadership" };
         let reword = |text: &str| labels::reword(text, self.view.policy.description());
         let wipe = reword("erase all its copies");
         let offered: &[(ServerAct, &str, &str, &str, &'static str)] = match server.status {

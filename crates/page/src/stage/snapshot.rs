@@ -4,6 +4,7 @@ use replicarium_engine::check::Operations;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageView, Traffic, View};
 use replicarium_session::Session;
+use replicarium_simple::hint::{Hint, hint};
 use replicarium_stage::scene::{Detail, Scene};
 
 use super::handle::Frame;
@@ -27,6 +28,8 @@ pub(crate) struct Snapshot {
     pub(crate) still: Shared<View>,
     /// The same for the panes, which follow only a few times a second.
     pub(crate) calm: Shared<View>,
+    /// The hint for the view of the panes.
+    pub(crate) hint: Shared<Hint>,
     /// What the stage shows of the newest view.
     pub(crate) scene: Shared<Scene>,
     /// The outcomes of the calls, if there are services.
@@ -47,6 +50,7 @@ impl Snapshot {
         Self {
             scene: Shared::new(Scene::of(session, &live, detail, None)),
             calls: calls(session, &live),
+            hint: Shared::new(hint(session, &live)),
             still: live.clone(),
             calm: live.clone(),
             live,
@@ -71,8 +75,8 @@ impl Snapshot {
         } else {
             self.follow_messages(session);
         }
-        if due.has(Topic::Panes) {
-            self.calm = self.still.clone();
+        if due.has(Topic::Panes) && self.calm != self.still {
+            self.update_panes(session);
         }
         is_due || !due.is_none()
     }
@@ -108,7 +112,12 @@ impl Snapshot {
     /// Refreshes everything.
     pub(crate) fn refresh(&mut self, session: &Session) {
         self.take(session);
+        self.update_panes(session);
+    }
+
+    fn update_panes(&mut self, session: &Session) {
         self.calm = self.still.clone();
+        self.hint = Shared::new(hint(session, &self.calm));
     }
 
     /// The messages in flight.

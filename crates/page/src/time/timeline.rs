@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use replicarium_engine::replication::{Describe as _, Topic as FactTopic};
-use replicarium_engine::sim::{EventId, ServerId, Span, Time};
+use replicarium_engine::sim::{EventId, Span, Time};
 use replicarium_engine::world::{Event, EventKind, Importance};
 use replicarium_session::{EventList, Session};
 
@@ -18,8 +18,6 @@ pub(crate) struct Line {
     pub(crate) at: Time,
     pub(crate) importance: Importance,
     pub(crate) sentence: String,
-    /// The server that went down with this event.
-    pub(crate) failed_server: Option<ServerId>,
     /// The epoch that began with this event.
     pub(crate) epoch: Option<u64>,
 }
@@ -40,28 +38,16 @@ fn is_recovery(event: &Event) -> bool {
 
 impl Line {
     fn of(session: &Session, event: &Event) -> Self {
-        let (mut failed_server, mut epoch) = (None, None);
-        match &event.kind {
-            EventKind::ServerCrashed { server, .. } | EventKind::ServerKilled { server } => {
-                failed_server = Some(*server);
-            }
-            EventKind::Promoted { epoch: begun, .. } => epoch = Some(begun.0),
-            EventKind::BecamePrimary { epoch: begun, .. }
-                if session.description().roles().is_some_and(|roles| !roles.is_appointed)
-                    && event.at >= session.start() =>
+        let epoch = match event.kind {
+            EventKind::Promoted { epoch, .. } => Some(epoch.0),
+            EventKind::BecamePrimary { epoch, .. }
+                if session.description().has_elections() && event.at >= session.start() =>
             {
-                epoch = Some(begun.0);
+                Some(epoch.0)
             }
-            _ => {}
-        }
-        Self {
-            id: event.id,
-            at: event.at,
-            importance: event.importance(),
-            sentence: session.sentence(event),
-            failed_server,
-            epoch,
-        }
+            _ => None,
+        };
+        Self { id: event.id, at: event.at, importance: event.importance(), sentence: session.sentence(event), epoch }
     }
 }
 
@@ -97,8 +83,6 @@ pub(crate) struct Track {
 pub(crate) struct Timeline {
     /// The last lines of the log, oldest first.
     pub(crate) lines: Shared<Vec<Rc<Line>>>,
-    /// The lines at which a server went down or an epoch began, up to the current time.
-    pub(crate) failure_lines: Shared<Vec<Rc<Line>>>,
     pub(crate) track: Shared<Track>,
     /// The position of the seek slider.
     pub(crate) at: Time,
@@ -118,8 +102,6 @@ pub(crate) struct Timeline {
     /// The number of events scanned, followed by the time of the last. After seeking back, this includes future events.
     read: usize,
     read_to: Time,
-    /// All scanned lines at which a server went down or an epoch began.
-    known_falls: Vec<Rc<Line>>,
     /// The number of events that existed when the timeline was created. These are not announced.
     old: usize,
 }
@@ -142,7 +124,6 @@ impl Timeline {
     pub(crate) fn new(session: &Session) -> Self {
         let mut timeline = Self {
             lines: Shared::new(Vec::new()),
-            failure_lines: Shared::new(Vec::new()),
             track: Shared::new(Track::default()),
             at: session.now(),
             all: false,
@@ -155,7 +136,6 @@ impl Timeline {
             count: 0,
             read: 0,
             read_to: Time::ZERO,
-            known_falls: Vec::new(),
             old: session.events().len(),
         };
         timeline.refresh(session, Due::ALL);
@@ -184,11 +164,6 @@ impl Timeline {
             self.mark(session, new, &mut announcements);
             self.read += new.len();
             self.read_to = last.at;
-        }
-        let last = events.last_id();
-        let failure_lines = self.known_falls.partition_point(|line| Some(line.id) <= last);
-        if failure_lines != self.failure_lines.len() {
-            self.failure_lines = Shared::new(self.known_falls[..failure_lines].to_vec());
         }
         self.publish(session, due);
         announcements
@@ -255,9 +230,6 @@ impl Timeline {
                 self.next_track.bands.push(Band { from: line.at, epoch, word });
                 self.has_new_marks = true;
             }
-            if line.failed_server.is_some() || line.epoch.is_some() {
-                self.known_falls.push(Rc::clone(&line));
-            }
             if place >= self.old && matches!(importance, Importance::Fault | Importance::Failover | Importance::Loss) {
                 announcements.push(line);
             }
@@ -288,8 +260,6 @@ impl Timeline {
     fn forget_after(&mut self, session: &Session) {
         let end = session.end();
         if end < self.read_to {
-            let last = session.events().last_id();
-            self.known_falls.retain(|line| Some(line.id) <= last);
             (self.read, self.read_to) = (self.read.min(self.count), end);
         }
         let Track { marks, bands } = &mut self.next_track;
@@ -387,19 +357,14 @@ mod tests {
             assert!(timeline.refresh(&session, Due::ALL).is_empty(), "what is old is no news");
             assert!((1..=READ_AT_ONCE).contains(&(timeline.read - before)));
         }
-        assert_eq!(
-            (&*timeline.failure_lines, &timeline.track.bands),
-            (&*follower.failure_lines, &follower.track.bands)
-        );
+        assert_eq!(timeline.track.bands, follower.track.bands);
         let marks = timeline.track.clone();
         for to in [start, end, start + Span::from_millis(70), end] {
             session.seek(to);
             assert!(!timeline.is_behind(&session), "{to}");
             timeline.refresh(&session, Due::ALL);
             assert_eq!((timeline.read, &*timeline.track), (all, &*marks));
-            assert!(timeline.failure_lines.iter().all(|line| line.at <= to));
         }
-        assert_eq!(*timeline.failure_lines, *follower.failure_lines);
     }
 
     #[test]

@@ -13,7 +13,7 @@ use super::{Caption, Claim, Tone};
 pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, group: &ConsensusView) -> bool {
     let name = |file| short_name(session.file_name(file));
     // A file on one server is in no log.
-    let is_logged = |update: Update| session.describe(update.file).is_some_and(|file| file.protocol.roles().is_some());
+    let is_logged = |update: Update| session.describe(update.file).is_some_and(|file| file.protocol.has_leader());
     match *beat {
         Beat::Campaign(ref campaign) => asks(caption, campaign, session, group),
         Beat::Takeover(server, id, term) => wins(caption, (server, id, term), group),

@@ -65,7 +65,7 @@ pub(crate) struct Narrator {
     /// Only if the servers elect their own leader.
     elections: Option<Elections>,
     /// Only if operations wait for quorums.
-    quorums: Option<QuorumTracker>,
+    tracker: Option<QuorumTracker>,
 }
 
 impl Narrator {
@@ -90,7 +90,7 @@ impl Narrator {
             primaries: Vec::new(),
             catching_up: Vec::new(),
             elections: session.consensus_view().map(|_| Elections::default()),
-            quorums: session.description().quorums().map(|_| QuorumTracker::default()),
+            tracker: session.description().waits_for_quorums().then(QuorumTracker::default),
         };
         narrator.read(session);
         narrator
@@ -129,7 +129,7 @@ impl Narrator {
     }
 
     fn conclusion(&self) -> Option<&Beat> {
-        self.quorums.as_ref()?.conclusion.as_ref()
+        self.tracker.as_ref()?.conclusion.as_ref()
     }
 
     pub(crate) fn is_catching_up(&self) -> bool {
@@ -146,8 +146,12 @@ impl Narrator {
             let elections = self.elections.as_mut().filter(|_| event.at >= session.start());
             let beat = elections.and_then(|elections| elections.read(&event));
             let follows = |id| self.operations.iter().any(|one| one.id == id && one.is_followed);
-            let beat = beat
-                .or_else(|| session.description().quorums().and(self.quorums.as_mut())?.read(&event, session, follows));
+            let beat = beat.or_else(|| {
+                self.tracker
+                    .as_mut()
+                    .filter(|_| session.description().waits_for_quorums())?
+                    .read(&event, session, follows)
+            });
             let beat = beat.or_else(|| self.operation(&event, session)).or_else(|| self.message(&event));
             let beat = beat.or_else(|| self.fault(&event)).or_else(|| self.reaction(&event, session));
             // What a scenario sets up at its very start is part of its opening.
@@ -213,7 +217,7 @@ impl Narrator {
                     is_followed && (kind != OperationKind::Call || self.is_first(event) || is_given(session, event.at));
                 (is_news && !is_early).then_some(Beat::Request(Request { operation, client, kind, file }))
             }
-            EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. } if self.quorums.is_some() => None,
+            EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. } if self.tracker.is_some() => None,
             EventKind::UpdateLogged { server, file, version, operation, .. } if self.follows(operation) => {
                 let update = Update { server, file, version };
                 let is_known = self.followed.as_ref().is_some_and(|followed| followed.operation == operation);
@@ -247,10 +251,10 @@ impl Narrator {
                 let newest = *self.acknowledged.get(file.0 as usize)?;
                 let acknowledged = acknowledged_before.filter(|_| newest >= acknowledged_before);
                 let request = Request { operation, client, kind: OperationKind::Read, file };
-                let gathered = self.quorums.as_mut().and_then(|tracker| tracker.end(operation));
+                let gathered = self.tracker.as_mut().and_then(|tracker| tracker.end(operation));
                 let beat = Beat::Read { request, found: version, acknowledged, is_corrupt: corrupt, gathered };
-                let concludes = is_followed && session.description().shards_needed().is_none();
-                if let Some(tracker) = self.quorums.as_mut().filter(|_| concludes) {
+                let concludes = is_followed && !session.description().splits_files();
+                if let Some(tracker) = self.tracker.as_mut().filter(|_| concludes) {
                     tracker.conclusion = Some(beat.clone());
                 }
                 (is_followed || (beat.is_lasting() && self.is_first(event))).then_some(beat)
@@ -361,7 +365,7 @@ impl Narrator {
         }
         self.reported.clear();
         self.elections = self.elections.take().map(|_| Elections::default());
-        self.quorums.iter_mut().for_each(QuorumTracker::on_fault);
+        self.tracker.iter_mut().for_each(QuorumTracker::on_fault);
         self.faults += 1;
         self.follows_background |= self.faults <= 3;
         Some(beat)
@@ -369,7 +373,7 @@ impl Narrator {
 
     fn begin_catch_up(&mut self, server: ServerId, at: Time) {
         if !self.has_elections()
-            && self.quorums.is_none()
+            && self.tracker.is_none()
             && self.catching_up.iter().all(|(other, ..)| *other != server)
         {
             self.catching_up.push((server, at, false));
@@ -403,7 +407,7 @@ impl Narrator {
             }
             EventKind::RestoreStarted { .. } | EventKind::RestoreFinished { .. } | EventKind::RestoreFailed { .. } => {
                 self.is_restoring = matches!(event.kind, EventKind::RestoreStarted { .. });
-                self.quorums.iter_mut().for_each(QuorumTracker::on_fault);
+                self.tracker.iter_mut().for_each(QuorumTracker::on_fault);
                 return Some(Beat::Other(event.clone()));
             }
             EventKind::Suspected { server } => Beat::Suspected(server),

@@ -16,9 +16,9 @@ use crate::action::is_service;
 pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
     let (group, protocol) = (session.consensus_view(), session.description());
     let mut caption = Caption { topic: beat.topic(), parts: Vec::new(), claims: Vec::new() };
-    let is_written = if protocol.shards_needed().is_some() {
+    let is_written = if protocol.splits_files() {
         shards::write(&mut caption, beat, session, view)
-    } else if protocol.quorums().is_some() {
+    } else if protocol.waits_for_quorums() {
         quorums::write(&mut caption, beat, session, view)
     } else {
         group.as_ref().is_some_and(|group| consensus::write(&mut caption, beat, session, group))
@@ -76,7 +76,7 @@ impl Writer<'_> {
 
     /// What is left of an erasure-coded file, or else what `of_copies` says.
     fn survival(&mut self, of_copies: fn(&mut Caption, &Session, &View)) {
-        let is_split = self.session.description().shards_needed().is_some();
+        let is_split = self.session.description().splits_files();
         if !(is_split && shards::survival(&mut self.caption, self.session, self.view)) {
             of_copies(&mut self.caption, self.session, self.view);
         }

@@ -100,7 +100,7 @@ pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with
             claim_each(caption, rows, &Claim::NoCopyLeft);
             caption.sentence(Tone::Bad, &format!("{files} {verb} lost{}", if with_reason { ":" } else { "." }));
             // The one member of a larger group may have replaced the servers that had the file.
-            let is_unreplicated = |file| session.describe(file).is_some_and(|file| file.protocol.roles().is_none());
+            let is_unreplicated = |file| session.describe(file).is_some_and(|file| !file.protocol.has_leader());
             let has_backup = !session.backups().is_empty();
             match rows {
                 _ if !with_reason => {}

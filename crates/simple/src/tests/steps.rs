@@ -47,7 +47,11 @@ fn every_example_has_four_to_eight_checked_steps_and_a_variation() {
     for scenario in gallery() {
         let (story, _) = open(scenario).unwrap_or_else(|error| panic!("{}: {error}", scenario.slug));
         assert!((4..=8).contains(&story.steps().len()), "{}", scenario.slug);
-        assert!(story.steps().iter().all(|step| !step.conditions.is_empty()), "{}", scenario.slug);
+        assert!(
+            Session::new(scenario, scenario.seed).steps().iter().all(|step| !step.conditions.is_empty()),
+            "{}",
+            scenario.slug
+        );
         assert!(!scenario.tries.is_empty(), "{}", scenario.slug);
     }
 }

@@ -132,7 +132,7 @@ impl<'a> Cards<'a> {
             notes: self.notes(server, &chips),
             chips,
             more,
-            has_shards: self.view.policy.description().shards_needed().is_some(),
+            has_shards: self.view.policy.description().splits_files(),
             lag: if is_crowd && !role.is_empty() { self.newest_index.saturating_sub(server.last_index) } else { 0 },
         }
     }
@@ -221,12 +221,12 @@ impl<'a> Cards<'a> {
         };
         let is_shard = || {
             let file = (self.view.contracts.len() > 1).then(|| self.session.describe(copy.file)).flatten();
-            file.is_some_and(|file| file.protocol.shards_needed().is_some())
+            file.is_some_and(|file| file.protocol.splits_files())
         };
         let leader = self.view.policy.description().roles().map(|roles| roles.leader);
         // Where the servers elect their leader, their logs show what is applied.
         let is_unapplied = || {
-            let is_appointed = self.view.policy.description().roles().is_some_and(|roles| roles.is_appointed);
+            let is_appointed = self.view.policy.description().has_appointed_leader();
             let is_stored = is_appointed && copy.on_disk && !copy.is_primary && !copy.is_dirty;
             is_stored && self.session.visible_version(server, copy.file).is_some_and(|shown| shown < copy.version)
         };

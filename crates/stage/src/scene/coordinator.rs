@@ -21,7 +21,7 @@ pub struct Coordinator {
 impl Coordinator {
     /// None where nothing needs a coordinator.
     pub(super) fn all(view: &View, detail: Detail) -> Vec<Self> {
-        let is_appointed = view.policy.description().roles().is_some_and(|roles| roles.is_appointed);
+        let is_appointed = view.policy.description().has_appointed_leader();
         let is_needed = is_appointed || view.contracts.len() > 1 || !view.services.is_empty();
         let nodes = &view.coordinator.nodes;
         let node = |node: &CoordinatorNodeView| {

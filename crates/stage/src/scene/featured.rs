@@ -12,15 +12,19 @@ const BUSY_OPERATIONS: usize = 10;
 /// The file with quorums that was used last.
 #[must_use]
 pub fn featured(session: &Session, view: &View) -> Option<FileDescription> {
-    session.description().quorums()?;
+    if !session.description().waits_for_quorums() {
+        return None;
+    }
     let used = view.operations.iter().rev().map(|operation| operation.file);
     let used = used.chain(view.ledger.rows.iter().map(|row| row.file));
-    used.filter_map(|file| session.describe(file)).find(|file| file.protocol.quorums().is_some())
+    used.filter_map(|file| session.describe(file)).find(|file| file.protocol.waits_for_quorums())
 }
 
 /// The featured file; but the one `before` while operations follow each other too quickly to be told apart.
 pub(super) fn followed(session: &Session, view: &View, before: Option<FileId>) -> Option<FileDescription> {
-    session.description().quorums()?;
+    if !session.description().waits_for_quorums() {
+        return None;
+    }
     let recent = view.operations.iter().filter(|one| view.now.since(one.started) < Span::from_millis(1_000));
     let kept = before.filter(|_| recent.count() >= BUSY_OPERATIONS).and_then(|file| session.describe(file));
     kept.or_else(|| featured(session, view))

@@ -56,7 +56,7 @@ impl Surface for Labelled<'_> {
         let is_between_servers = matches!((message.from, message.to), (NodeId::Server(_), NodeId::Server(_)));
         let (topology, has_data) = (self.scene.topology, !version.is_empty());
         match message.kind {
-            MessageKind::Request if is_between_servers && protocol.quorums().is_some() => "read".into(),
+            MessageKind::Request if is_between_servers && protocol.waits_for_quorums() => "read".into(),
             MessageKind::Update | MessageKind::Answer
                 if is_between_servers && has_data && topology == Topology::Row =>
             {

@@ -157,7 +157,7 @@ impl FiguresPane {
 
     fn copies(&self, note: String, figures: &Figures, toggle: &Callback<String>) -> Html {
         let title = labels::reword("Copies over time", figures.protocol);
-        let meaning = if figures.protocol.shards_needed().is_some() { meanings::SHARDS } else { meanings::COPIES };
+        let meaning = if figures.protocol.splits_files() { meanings::SHARDS } else { meanings::COPIES };
         let label = Label { slug: "copies".to_owned(), text: title.clone(), unit: "", meaning: meaning.to_owned() };
         let mut parts = vec![html! { <h2 key="title">{ self.label(&label, toggle) }</h2> }];
         if self.open.as_ref() == Some(&label.slug) {

@@ -66,7 +66,6 @@ impl Playground {
         }
         course.grading = None;
         course.deciding = Deciding::default();
-        course.aside = None;
         course.opened = Some(opened);
         if self.parked.is_none() {
             self.save_now();

@@ -35,7 +35,6 @@ struct StreakResult {
 impl Playground {
     /// Grades what the student sees, including changes that are chosen in the editor and not yet applied.
     pub(super) fn submit(&mut self) {
-        self.end_counterexample();
         let changes = self.panels.unapplied().to_vec();
         if changes.is_empty() {
             self.grade_attempt();
@@ -53,6 +52,9 @@ impl Playground {
     }
 
     fn grade_attempt(&mut self) {
+        if self.course.as_ref().is_some_and(|course| course.simple.is_none()) {
+            self.switch_view(false);
+        }
         if let Some(submission) = self.submission() {
             self.with_opened(|opened| opened.count_answers(&submission));
             self.grade(&submission);
@@ -74,7 +76,7 @@ impl Playground {
     /// The learner's attempt, with the name if one was typed.
     fn submission(&self) -> Option<Submission> {
         let course = self.course.as_ref()?;
-        let mut submission = course.opened.as_ref()?.submission(self.attempt());
+        let mut submission = course.opened.as_ref()?.submission(self.session());
         submission.name.clone_from(&course.progress.name);
         Some(submission)
     }

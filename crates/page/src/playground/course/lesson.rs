@@ -31,10 +31,8 @@ impl Playground {
         self.moment_of(Opened::last_command_at)
     }
 
-    /// A time in the learner's own run; `None` while a counterexample is shown.
     fn moment_of(&self, find: impl Fn(&Opened) -> Option<Span>) -> Option<Time> {
-        let is_aside = self.course.as_ref().is_some_and(|course| course.aside.is_some());
-        self.opened().filter(|_| !is_aside).and_then(find).map(|at| self.session().start() + at)
+        self.opened().and_then(find).map(|at| self.session().start() + at)
     }
 
     /// Pauses at the run's bound and at the deadline for commands.

@@ -17,8 +17,7 @@ impl Playground {
 
     /// The current locks, for the controls that show them.
     pub(in crate::playground) fn locked(&self) -> Locks {
-        let is_aside = self.course.as_ref().is_some_and(|course| course.aside.is_some());
-        Locks::new(self.opened(), is_aside)
+        Locks::new(self.opened())
     }
 
     /// The allowed settings and commands, if an exercise is open.

@@ -4,10 +4,9 @@ use replicarium_session::{Branches, Session};
 
 use crate::act::Act;
 use crate::browser::{dom, history};
-use crate::challenge::decisive;
-use crate::course::{CourseAct, Place, address, addressed, lab_address};
+use crate::course::{Place, address, addressed, lab_address};
 use crate::labels::Shared;
-use crate::playground::Playground;
+use crate::playground::{Playground, Surveys};
 
 impl Playground {
     /// Gives the run to the simple view, unless the student works in the lab.
@@ -21,14 +20,15 @@ impl Playground {
     pub(super) fn take_attempt(&mut self, session: Session) {
         if self.course.as_ref().is_some_and(|course| course.simple.is_some()) {
             self.runs = Branches::new(session, "your attempt");
-            self.show_run();
+            self.surveys = Surveys::default();
+            self.close_overlays();
+            self.reset_views();
             self.unspoken.clear();
             self.save_course();
         }
     }
 
     pub(super) fn switch_view(&mut self, is_in_lab: bool) {
-        self.end_counterexample();
         self.close_overlays();
         self.play(false);
         self.with_course(|course| course.is_in_lab = is_in_lab);
@@ -38,20 +38,5 @@ impl Playground {
         }
         self.later(Act::Measure);
         dom::focus_later("[data-testid='exercise'] h1".to_owned());
-    }
-
-    /// In the lab, moves the run of a solved break challenge to the moment that solved it.
-    pub(super) fn show_deciding_moment(&mut self) {
-        let Some(opened) = self.course.as_ref().filter(|course| course.simple.is_none()).and(self.opened()) else {
-            return;
-        };
-        let solved = opened.grade.as_ref().filter(|grade| grade.passed);
-        let criterion = solved.and_then(|grade| decisive(&opened.exercise, grade, |_| false));
-        let moment = criterion.zip(opened.last_submission.as_ref()).and_then(|(criterion, submission)| {
-            criterion.deciding_moment(&opened.exercise.graded_run(submission, criterion).ok()?)
-        });
-        if let Some((at, _)) = moment {
-            self.in_exercise(CourseAct::See(at));
-        }
     }
 }

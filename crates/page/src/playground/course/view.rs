@@ -118,12 +118,10 @@ impl Playground {
 
     /// The card of the exercise that is open.
     pub(in crate::playground) fn view_exercise(&self) -> Option<Html> {
-        let course = self.course.as_ref()?;
-        let opened = course.opened.as_ref()?;
-        Some(html! {
-            <Card key={format!("exercise-{}", opened.exercise.id)} opened={opened.clone()}
-                is_aside={course.aside.is_some()} name={course.progress.name.clone()} onward={course.onward().cloned()} act={self.act.clone()} />
-        })
+        let opened = self.opened()?;
+        Some(
+            html! { <Card key={format!("exercise-{}", opened.exercise.id)} opened={opened.clone()} act={self.act.clone()} /> },
+        )
     }
 }
 

@@ -6,7 +6,8 @@ use replicarium_engine::replication::ProtocolKind;
 use replicarium_session::Session;
 use serde_json::Value as Json;
 
-use super::super::table::{CAPACITIES, SIZES};
+use super::super::table::CAPACITIES;
+use super::super::table::clients::SIZES;
 use super::*;
 
 /// The settings that have no control, and why.

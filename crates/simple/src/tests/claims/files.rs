@@ -99,7 +99,7 @@ impl Judge<'_> {
     /// Every copy and shard on a disk or in memory, without those of one server. A shard comes with its index.
     fn copies(&self, file: FileId, without: Option<ServerId>) -> Vec<(Option<u8>, &Copy)> {
         let Some(group) = self.world.group_of(file) else { return Vec::new() };
-        let is_split = self.world.description(group).shards_needed().is_some();
+        let is_split = self.world.description(group).splits_files();
         let of_server = |server| {
             let held = self.world.held_on_disk(server, group, file);
             let in_memory =
@@ -136,7 +136,7 @@ impl Judge<'_> {
 
     /// Whether `is_valid` accepts what any client's read returns, given the world after the read.
     fn is_readable(world: &World, file: FileId, limit_ms: u64, is_valid: impl Fn(&World, &[Copy]) -> bool) -> bool {
-        let group = world.group_of(file).filter(|group| world.description(*group).quorums().is_some());
+        let group = world.group_of(file).filter(|group| world.description(*group).waits_for_quorums());
         let members = group.map(|group| world.fixed_members(group)).unwrap_or_default();
         let vias: Vec<Option<ServerId>> = members.into_iter().map(Some).chain([None]).collect();
         world.clients().flat_map(|client| vias.iter().map(move |via| (client, *via))).any(|by| {

@@ -112,7 +112,7 @@ impl Player {
         let lost = run.view().ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged);
         let is_told = props.options.captions == Captions::Narrated
             && run.caption().parts.iter().any(|(tone, _)| *tone == Tone::Bad);
-        let why = lost.filter(|_| is_told && run.scene().protocol.quorums().is_some()).map(|row| {
+        let why = lost.filter(|_| is_told && run.scene().protocol.waits_for_quorums()).map(|row| {
             let file = row.name.clone();
             let onclick = ctx.link().callback(move |_| Message::Why(Some(file.clone())));
             html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }

@@ -74,7 +74,7 @@ impl Controls<'_> {
                     if has(Button::Search) { { self.button("search", "Try to break it", false, || Message::Search(true)) } }
                     if has(Button::Variations) { { self.variations(is_next(Button::Variations)) } }
                 </div>
-                if self.props.is_front && self.run.scene().protocol.quorums().is_none() { { tallies(&self.run.shown().tallies) } }
+                if self.props.is_front && !self.run.scene().protocol.waits_for_quorums() { { tallies(&self.run.shown().tallies) } }
                 <div class="transport">
                     if has(Button::Play) {
                         { self.button("play", if is_playing { "Pause" } else { "Play" }, false, move || Message::Play(!is_playing)) }

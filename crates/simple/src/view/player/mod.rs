@@ -352,6 +352,7 @@ impl Player {
                 }
             }
             Message::Set(values) => {
+                self.searched = None;
                 self.replay_as(ctx, |scenario| settings::with(scenario, &values));
                 ctx.props().notify.emit(Notice::Action("settings", None));
             }
@@ -445,7 +446,11 @@ impl Player {
         let mut notices = Vec::new();
         if let Some(story) = story.filter(|_| !is_same_step) {
             let (index, steps) = (story.index(), story.steps());
-            notices.push(Notice::Step { index, count: steps.len(), text: steps[index].text() });
+            notices.push(Notice::Step {
+                index,
+                count: steps.len(),
+                text: steps[index].caption.as_ref().map(Caption::text).unwrap_or_default(),
+            });
         }
         notices.extend(caption.clone().filter(|_| !is_same_caption).map(Notice::Caption));
         notices.extend((is_over && before.is_some_and(|before| !before.is_over)).then_some(Notice::Ended));

@@ -1,8 +1,6 @@
 //! Opens the search and *why*, and tells the story of what the search finds.
 
-use std::sync::Arc;
-
-use replicarium_scenario::Scenario;
+use yew::html::Scope;
 use yew::prelude::*;
 
 use super::{Message, Notice, Player};
@@ -16,12 +14,12 @@ use crate::view::why::Why;
 
 #[derive(Clone, Copy)]
 struct Analyses {
-    search: fn(Searched, Callback<Arc<Scenario>>) -> Html,
+    search: fn(Searched, &Scope<Player>) -> Html,
     why: fn(SharedRun, String) -> Html,
 }
 
 part!(ANALYSES: Analyses in analyses = Analyses {
-    search: |searched, watch| html! { <SearchPanel {searched} {watch} /> },
+    search: |searched, link| html! { <SearchPanel {searched} watch={link.callback(Message::Watch)} fix={link.callback(Message::Set)} /> },
     why: |run, file| html! { <Why {run} {file} /> },
 });
 
@@ -41,7 +39,7 @@ impl Player {
         let Some(searched) = self.searched.clone() else { return Html::default() };
         html! {
             <Dialog title={TITLE} closed={ctx.link().callback(|()| Message::Search(false))}>
-                { analysis(ctx, |analyses| (analyses.search)(searched, ctx.link().callback(Message::Watch))) }
+                { analysis(ctx, |analyses| (analyses.search)(searched, ctx.link())) }
             </Dialog>
         }
     }

@@ -6,17 +6,16 @@ use yew::prelude::*;
 use super::{Message, Move, Props};
 use crate::action::Button;
 use crate::options::STORIES;
-use crate::story::Caption;
 use crate::view::caption;
 use crate::view::save::Save;
-use crate::walkthrough::Walkthrough;
+use crate::walkthrough::{Step, Walkthrough};
 
 /// With more steps than this, only their count is shown.
 const MOST_DOTS: usize = 8;
 
 /// The step's text, on top of unseen copies of all texts, so that the stage keeps its size from step to step.
 pub(super) fn caption(story: &Walkthrough, is_announced: bool) -> Html {
-    let spacer = |step| html! { <span class="spacer">{ caption::parts(&Caption::of_step(step)) }</span> };
+    let spacer = |step: &Step| html! { <span class="spacer">{ step.caption.as_ref().map(caption::parts) }</span> };
     html! {
         <div class="caption story">
             <p aria-live={if is_announced { "polite" } else { "off" }} aria-atomic="true" data-testid="caption">

@@ -7,7 +7,7 @@ use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Progress, RemedySearch, Search, SearchResult};
 use yew::prelude::*;
@@ -49,6 +49,8 @@ pub struct Props {
     pub searched: Searched,
     /// Gets the scenario of a failure that the user wants to watch.
     pub watch: Callback<Arc<Scenario>>,
+    /// Gets the settings of a remedy that the user wants to apply.
+    pub fix: Callback<Vec<Override>>,
 }
 
 /// What happens in the panel.
@@ -73,8 +75,8 @@ pub struct SearchPanel {
     work: Option<(Work, NextSlice)>,
     progress: Progress,
     result: Option<Result<SearchResult, String>>,
-    /// The result of the search for a remedy, once that has ended.
-    remedy: Option<String>,
+    /// The result of the search for a remedy, once that has ended, and the settings that apply it.
+    remedy: Option<(String, Vec<Override>)>,
 }
 
 impl Component for SearchPanel {
@@ -96,7 +98,7 @@ impl Component for SearchPanel {
                     search.stop();
                     self.resume(ctx, Work::Search(search));
                 }
-                Some((Work::Remedy(remedies), _)) => self.remedy = Some(remedies.sentence()),
+                Some((Work::Remedy(remedies), _)) => self.conclude(&remedies),
                 None => self.start(ctx),
             },
             Input::Slice => self.slice(ctx),
@@ -120,7 +122,9 @@ impl Component for SearchPanel {
             None => ("ended", String::new()),
         };
         let result = match &self.result {
-            Some(Ok(result)) => outcome::draw(result, self.remedy.as_deref(), &send.reform(|()| Input::Watch)),
+            Some(Ok(result)) => {
+                outcome::draw(result, self.remedy.as_ref(), &send.reform(|()| Input::Watch), &ctx.props().fix)
+            }
             Some(Err(_)) => Html::default(),
             None => {
                 html! { <p>{ "The search places crashes, partitions and other faults at the moments that matter, and checks what the clients see." }</p> }
@@ -160,6 +164,11 @@ impl SearchPanel {
         }
     }
 
+    fn conclude(&mut self, remedies: &RemedySearch) {
+        self.remedy =
+            Some((remedies.sentence(), remedies.remedy().map(|remedy| remedy.settings.clone()).unwrap_or_default()));
+    }
+
     fn fail(&mut self, error: &dyn fmt::Display) {
         self.result = Some(Err(format!("That isn't possible: {error}.")));
     }
@@ -190,7 +199,7 @@ impl SearchPanel {
                 }
             }
             (None, Work::Remedy(remedies)) => {
-                self.remedy = Some(remedies.sentence());
+                self.conclude(&remedies);
                 if let Some(Ok(result)) = &mut self.result {
                     result.counterexample = result.counterexample.take().map(|found| found.with_remedy(&remedies));
                 }

@@ -88,7 +88,7 @@ impl Panel {
     pub(super) fn all(session: &Session, view: &View, before: &[Self]) -> Vec<Self> {
         let show = &session.presentation().show;
         let parts = show.iter().enumerate().filter(|(index, part)| !show[..*index].contains(part));
-        let has_roles = session.description().roles().is_some();
+        let has_roles = session.description().has_leader();
         let panel = |(_, part): (usize, &StagePart)| match part {
             StagePart::HashRing => {
                 let before =
@@ -97,7 +97,7 @@ impl Panel {
             }
             StagePart::Latencies => Some(Self::Latencies(latencies(session, view))),
             StagePart::Lease if has_roles => Some(Self::Leases(leases(session, view))),
-            StagePart::Window if session.description().roles().is_some_and(|roles| roles.is_appointed) => {
+            StagePart::Window if session.description().has_appointed_leader() => {
                 Some(Self::Window(window(session, view)))
             }
             StagePart::InSyncSet if has_roles => Some(Self::InSync(in_sync(session, view))),
