@@ -86,6 +86,9 @@ struct ScenarioForm {
     /// The files that exist when the scenario starts.
     #[serde(default)]
     files: Vec<FileForm>,
+    /// The names of the workloads' first files, in the place of w0001.txt, w0002.txt and so on. Each must be in `files`.
+    #[serde(default)]
+    workload_files: Vec<String>,
     /// Backups of all files.
     #[serde(default)]
     backups: Vec<BackupForm>,
@@ -160,18 +163,27 @@ pub(super) fn names(scenario: &Scenario) -> Names {
 
 /// The backups of a scenario. One that was not parsed from its text has none.
 pub(super) fn backups(scenario: &Scenario) -> Vec<BackupSettings> {
+    let form = form_with(scenario, &["backups", "system"]);
+    form.and_then(|form| backup::settings(&form.backups, usize::MAX).ok()).unwrap_or_default()
+}
+
+pub(super) fn workload_files(scenario: &Scenario) -> Vec<String> {
+    form_with(scenario, &["workload_files"]).map(|form| form.workload_files).unwrap_or_default()
+}
+
+/// A scenario's form, read again; none if it has none of these keys.
+fn form_with(scenario: &Scenario, keys: &[&str]) -> Option<ScenarioForm> {
     // Every run asks, and few have any. A key may be spelled with escapes.
-    let may_name = |text: &str| ["backups", "system", "\\u", "\\U", "\\x"].iter().any(|part| text.contains(part));
+    let may_name = |text: &str| keys.iter().chain(&["\\u", "\\U", "\\x"]).any(|part| text.contains(part));
     if !may_name(&scenario.source) && !scenario.overrides.iter().any(|one| may_name(&one.key) || may_name(&one.value)) {
-        return Vec::new();
+        return None;
     }
     let changes = scenario.tried().map(|tried| tried.settings.clone()).unwrap_or_default();
     let overrides = with_variation(&scenario.overrides, changes);
     let placed = super::document::place(&scenario.source, &overrides);
     let document = Document::parse(&scenario.slug, &scenario.source, &overrides, &placed);
     let mut preset = String::new();
-    let form = document.and_then(|document| ScenarioForm::read(&document.with_preset(&mut preset)?)).ok();
-    form.and_then(|form| backup::settings(&form.backups, usize::MAX).ok()).unwrap_or_default()
+    document.and_then(|document| ScenarioForm::read(&document.with_preset(&mut preset)?)).ok()
 }
 
 fn keeping_file_names(mut names: Names, scenario: &Scenario) -> Names {
@@ -299,6 +311,12 @@ impl ScenarioForm {
         let scenario = self.scenario(file, overrides, plan, on)?;
         let backups = backup::settings(&self.backups, scenario.settings.servers.len())?;
         backup::check_plan(&backups, &scenario.plan, &fields)?;
+        for (index, name) in self.workload_files.iter().enumerate() {
+            if self.workload_files[..index].contains(name) || scenario.files.iter().all(|(known, ..)| known != name) {
+                let field = format!("workload_files[{}]", index + 1);
+                return Err(Problem::new(field, "expected the name of one of the [[files]], and each name only once"));
+            }
+        }
         let expect = on.map_or("expect".to_owned(), |number| format!("try[{number}].expect"));
         // The steps describe the scenario and its variations as they are written.
         let is_as_written = overrides.iter().all(|one| one.key == VARIATION);

@@ -205,6 +205,12 @@ impl Scenario {
         file::backups(self)
     }
 
+    /// The names that it gives to the first files of its workloads. If it has any, this parses its text again.
+    #[must_use]
+    pub fn workload_files(&self) -> Vec<String> {
+        file::workload_files(self)
+    }
+
     /// Advice on updating its text, if it uses an older version of the format.
     #[must_use]
     pub fn advice(&self) -> Option<String> {
@@ -329,6 +335,7 @@ impl Scenario {
         });
         let most = self.settings.clients.iter().filter_map(|client| client.workload).map(|workload| workload.files);
         let by_workload = (0..most.max().unwrap_or(0).min(WORKLOAD_FILES_LIMIT)).map(workload_file_name);
+        let by_workload = by_workload.skip(self.workload_files().len());
         let mut names: Vec<String> = at_first.chain(planned).chain(by_workload).collect();
         let mut known = BTreeSet::new();
         names.retain(|name| known.insert(name.clone()));

@@ -21,7 +21,7 @@ pub use invariants::{Checker, Invariant, VIOLATIONS_LIMIT, Violation, check_conv
 pub use ledger::{CopyHealth, Deletion, FileEvidence, Holding, Ledger, LedgerRow, ServedBy, Share, Verdict};
 pub use metrics::{
     COPIES_FILES_LIMIT, COPIES_POINTS_LIMIT, CopiesAt, CopiesOverTime, FAILOVERS_LIMIT, FailoverTimes, Meter, Metrics,
-    Operations, Repairs, ReplicaLag, Row, Times,
+    Operations, Repairs, ReplicaLag, Row, StaleReads, Times,
 };
 pub use oracle::{ByteCounts, Oracle};
 pub use quorums::QuorumEvidence;

@@ -61,6 +61,7 @@ pub struct World {
     pub(super) pending_drops: Vec<(NodeId, NodeId)>,
     pub(super) forcings: Forcings,
     pub(super) backups: Backups,
+    pub(super) workload_files: Arc<[String]>,
 }
 
 impl World {
@@ -90,6 +91,7 @@ impl World {
             pending_drops: Vec::new(),
             forcings: Forcings::default(),
             backups: Backups::default(),
+            workload_files: Arc::default(),
             settings: Arc::new(settings),
         };
         world.place_coordinators();

@@ -27,6 +27,12 @@ impl World {
         self.update_client_neighbours();
     }
 
+    /// The same world, with these names for the first files of the workloads.
+    #[must_use]
+    pub fn with_workload_files(self, names: Vec<String>) -> Self {
+        Self { workload_files: names.into(), ..self }
+    }
+
     /// Starts the background workloads of all clients. Until then, clients act only on commands.
     pub fn begin_workloads(&mut self) {
         for (client, at) in self.clients.begin_workloads(self.streams, self.now) {
@@ -90,6 +96,12 @@ impl World {
         let copies = group.and_then(|group| self.description(group).servers());
         let options = copies.map_or(options, |copies| options.for_copies(copies));
         if kind == OperationKind::Read { options.of_read() } else { options.of_write() }
+    }
+
+    /// What a write stores, if it is pending or among the last 200 operations.
+    #[must_use]
+    pub fn written_by(&self, operation: OperationId) -> Option<&crate::sim::Content> {
+        self.operations.get(operation)?.content.as_ref()
     }
 
     /// All values that a read returned, if there were several.
@@ -289,7 +301,8 @@ impl World {
         }
         let Some(settings) = self.clients.get(id).map(Client::settings) else { return };
         let (read_from, factor) = (settings.read_from, settings.replication_factor);
-        let name = workload_file_name(planned.file_index);
+        let named = self.workload_files.get(planned.file_index as usize).cloned();
+        let name = named.unwrap_or_else(|| workload_file_name(planned.file_index));
         let placement = factor.map_or(Placement::EveryServer, |factor| Placement::Ring { factor });
         let known = self.catalogue.find(&name);
         match planned.kind {

@@ -3,7 +3,7 @@
 use core::ops::Range;
 
 use super::engine::World;
-use crate::replication::{Instance, Version};
+use crate::replication::{Copy, Instance, Version};
 use crate::sim::{FileId, ServerId, Time};
 
 /// The updates that a server has sent and not yet acknowledged, and the writes that wait for room.
@@ -59,6 +59,12 @@ impl World {
     #[must_use]
     pub fn visible_version(&self, server: ServerId, file: FileId) -> Option<Version> {
         Some(self.servers.instance(server, self.catalogue.group(file)?)?.copy_shown(file)?.version)
+    }
+
+    /// The copy of a file that a server would have after a crash.
+    #[must_use]
+    pub fn durable_copy(&self, server: ServerId, file: FileId) -> Option<&Copy> {
+        self.servers.instance(server, self.catalogue.group(file)?)?.copy_on_disk(file)
     }
 
     /// The timestamp of a running server's copy, if timestamps decide between the writes of its file.

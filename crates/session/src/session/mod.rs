@@ -1,6 +1,7 @@
 //! A session: a scenario, a seed and a command log. It is the only entry point to the engine for the page, the tests
 //! and all other programs.
 
+mod anomaly;
 mod branches;
 mod description;
 pub(crate) mod events;
@@ -32,9 +33,10 @@ mod visit;
 
 use std::sync::{Arc, OnceLock};
 
-pub use branches::{
+pub use self::branches::{
     BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, Fork, StoredBranches, Turn, command_label,
 };
+pub use anomaly::Anomaly;
 pub use events::{EventIter, EventList, Subject};
 pub use expectations::{ExpectationResult, Fulfilment};
 pub use history::{HistoryRecorder, JudgedHistory};

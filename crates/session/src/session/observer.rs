@@ -1,6 +1,6 @@
 //! Steps a world, and checks and measures each step.
 
-use replicarium_engine::check::{Checker, Meter, Metrics};
+use replicarium_engine::check::{Checker, Meter, Metrics, StaleReads};
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::World;
 
@@ -12,6 +12,8 @@ pub(super) struct Observer {
     pub checker: Checker,
     pub read_sources: ReadSources,
     pub meter: Option<Meter>,
+    /// Takes the place of the meter's in a build without one.
+    pub stale_reads: StaleReads,
     pub skips_checks: bool,
     /// The number of the world's fresh events that have been observed.
     seen: usize,
@@ -43,6 +45,7 @@ impl Observer {
             if HAS_CHECKS && let Some(meter) = &mut self.meter {
                 meter.observe(world, events);
             }
+            events.iter().filter(|_| !HAS_CHECKS).for_each(|event| self.stale_reads.observe(world, event));
             self.seen = fresh.len();
         }
     }

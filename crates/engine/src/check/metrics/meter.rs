@@ -9,10 +9,11 @@ use super::failover::Failovers;
 use super::lag::GroupLag;
 use super::operations::{Ending, OperationRecorder};
 use super::repair::RepairRecorder;
+use super::stale_reads::StaleReads;
 use crate::check::{ByteCounts, Oracle};
 use crate::event::{Event, EventKind, OperationKind};
 use crate::replication::{Copy, Version};
-use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, SharedMap, Time};
+use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Time};
 
 /// Measures one run. Clones share their state until it changes.
 #[derive(Clone, Debug)]
@@ -22,11 +23,7 @@ pub struct Meter {
     writes: Arc<OperationRecorder>,
     reads: Arc<OperationRecorder>,
     calls: Arc<OperationRecorder>,
-    /// The last version that was acknowledged when a read began, and whether the file was deleted then.
-    floors: Arc<BTreeMap<OperationId, (Version, bool)>>,
-    /// The stale reads, each with the acknowledged version that it missed.
-    stale: SharedMap<OperationId, Version>,
-    stale_reads: u64,
+    stale_reads: StaleReads,
     corrupt_reads: u64,
     messages_sent: u64,
     messages_lost: u64,
@@ -56,9 +53,7 @@ impl Meter {
             writes: Arc::default(),
             reads: Arc::default(),
             calls: Arc::default(),
-            floors: Arc::default(),
-            stale: SharedMap::default(),
-            stale_reads: 0,
+            stale_reads: StaleReads::default(),
             corrupt_reads: 0,
             messages_sent: 0,
             messages_lost: 0,
@@ -82,7 +77,7 @@ impl Meter {
             writes: self.writes.operations(self.from, now),
             reads: self.reads.operations(self.from, now),
             calls: self.calls.operations(self.from, now),
-            stale_reads: self.stale_reads,
+            stale_reads: self.stale_reads.count,
             corrupt_reads: self.corrupt_reads,
             damaged_reads: self.corrupt_reads,
             lags: self.lags.iter().flat_map(|(group, lag)| lag.lags(world, *group)).collect(),
@@ -114,6 +109,7 @@ impl Meter {
     /// Records the events of one step or command. Call it right after that step or command.
     pub fn observe(&mut self, world: &impl Oracle, events: &[Event]) {
         for event in events {
+            self.stale_reads.observe(world, event);
             self.observe_one(world, event);
         }
     }
@@ -132,12 +128,8 @@ impl Meter {
             EventKind::UpdateOnDisk { server, group, epoch, index, .. } => {
                 self.lag(*group).on_disk(at, *server, *epoch, *index);
             }
-            EventKind::OperationStarted { operation, client, kind, file } => {
+            EventKind::OperationStarted { operation, client, kind, .. } => {
                 self.recorder(*kind).on_started(at, *client, *operation);
-                let acknowledged = world.frontier(*file).iter().map(|revision| revision.version);
-                if let Some(floor) = acknowledged.min().filter(|_| *kind == OperationKind::Read) {
-                    Arc::make_mut(&mut self.floors).insert(*operation, (floor, world.may_be_absent(*file)));
-                }
             }
             EventKind::OperationRetried { operation, .. } => Arc::make_mut(&mut self.writes).on_retried(*operation),
             EventKind::OperationDone { operation, client, kind, file, .. } => {
@@ -146,10 +138,9 @@ impl Meter {
                     Arc::make_mut(&mut self.failovers).on_acknowledged(at, group);
                 }
             }
-            EventKind::OperationFound { operation, client, file, version, corrupt } => {
+            EventKind::OperationFound { operation, client, corrupt, .. } => {
                 self.recorder(OperationKind::Read).on_ended(at, *client, *operation, Ending::Ok);
                 self.corrupt_reads += u64::from(*corrupt);
-                self.judge_read(world, *operation, *file, version.is_none());
             }
             EventKind::OperationServed { operation, client, .. } => {
                 self.recorder(OperationKind::Call).on_ended(at, *client, *operation, Ending::Ok);
@@ -207,28 +198,14 @@ impl Meter {
         }
     }
 
-    fn judge_read(&mut self, world: &impl Oracle, operation: OperationId, file: FileId, is_absent: bool) {
-        let Some((floor, was_deleted)) = self.forget_floor(operation) else { return };
-        let is_rightly_absent = is_absent && (was_deleted || world.may_be_absent(file));
-        if !is_rightly_absent && world.version_found(operation).is_some_and(|found| found < floor) {
-            self.stale.insert(operation, floor);
-            self.stale_reads += 1;
-        }
-    }
-
     /// The acknowledged version that a read missed, if it was stale.
     #[must_use]
     pub fn missed_by(&self, read: OperationId) -> Option<Version> {
-        self.stale.get(&read).copied()
+        self.stale_reads.missed_by(read)
     }
 
     fn on_failed(&mut self, at: Time, client: NodeId, operation: OperationId, kind: OperationKind, ending: Ending) {
         self.recorder(kind).on_ended(at, client, operation, ending);
-        self.forget_floor(operation);
-    }
-
-    fn forget_floor(&mut self, operation: OperationId) -> Option<(Version, bool)> {
-        if self.floors.contains_key(&operation) { Arc::make_mut(&mut self.floors).remove(&operation) } else { None }
     }
 
     fn recorder(&mut self, kind: OperationKind) -> &mut OperationRecorder {

@@ -7,6 +7,7 @@ mod meter;
 mod operations;
 mod repair;
 mod rows;
+mod stale_reads;
 mod times;
 
 pub use copies::{COPIES_FILES_LIMIT, COPIES_POINTS_LIMIT, CopiesAt, CopiesOverTime};
@@ -16,6 +17,7 @@ pub use meter::Meter;
 pub use operations::Operations;
 pub use repair::Repairs;
 pub use rows::Row;
+pub use stale_reads::StaleReads;
 pub use times::Times;
 
 use serde::Serialize;

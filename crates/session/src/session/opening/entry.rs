@@ -60,7 +60,9 @@ impl Entry {
         Self {
             scenario: Arc::clone(scenario),
             seed,
-            world: World::new(scenario.settings.clone(), seed).with_backups(scenario.backups()),
+            world: World::new(scenario.settings.clone(), seed)
+                .with_backups(scenario.backups())
+                .with_workload_files(scenario.workload_files()),
             observer: Observer::default(),
             written: 0,
             next: Next::Settle,

@@ -1,0 +1,83 @@
+//! What clients wrote and what disks hold, and which results turned out to be wrong.
+
+use replicarium_engine::check::LostWrite;
+use replicarium_engine::replication::Copy;
+use replicarium_engine::sim::{Content, FileId, OperationId, ServerId};
+use replicarium_engine::world::{EventKind, OperationKind, OperationView, OutcomeView};
+
+use super::Session;
+
+/// What is wrong with a result that a client got as a success.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Anomaly {
+    /// The ledger calls this acknowledged write lost.
+    Lost,
+    /// The read missed a write that was acknowledged before it began.
+    Stale,
+    /// The read returned damaged bytes.
+    Corrupt,
+    /// A retry made the server apply the write again.
+    AppliedTwice,
+}
+
+impl Session {
+    /// What is wrong with an operation's result, as far as is known now.
+    #[must_use]
+    pub fn anomaly(&self, operation: &OperationView) -> Option<Anomaly> {
+        let OutcomeView::Ok { content, .. } = &operation.outcome else { return None };
+        match operation.kind {
+            OperationKind::Call => None,
+            OperationKind::Read if content.as_ref().is_some_and(Content::is_corrupt) => Some(Anomaly::Corrupt),
+            OperationKind::Read => self.missed_by(operation.id).map(|_| Anomaly::Stale),
+            _ if self.lost_writes(operation.file).iter().any(|lost| lost.operation == operation.id) => {
+                Some(Anomaly::Lost)
+            }
+            _ => self.is_applied_twice(operation).then_some(Anomaly::AppliedTwice),
+        }
+    }
+
+    /// Whether the server that answered had logged it under another version too, and discarded nothing in between.
+    fn is_applied_twice(&self, operation: &OperationView) -> bool {
+        let settings = self.settings().clients.get(usize::from(operation.client.0).wrapping_sub(1));
+        if settings.is_none_or(|settings| settings.attempts < 2) {
+            return false;
+        }
+        let mut logged = Vec::new();
+        let events = self.events().within(operation.started, operation.ended.unwrap_or(operation.started));
+        events.iter().any(|event| {
+            match event.kind {
+                EventKind::UpdateOnDisk { server, version, operation: id, .. } if id == operation.id => {
+                    logged.push((server, version));
+                }
+                EventKind::Truncated { server, .. }
+                | EventKind::UnsyncedLost { server, .. }
+                | EventKind::ServerKilled { server }
+                | EventKind::DiskWiped { server } => logged.retain(|(holder, _)| *holder != server),
+                EventKind::UpdateAnswered { server, version, operation: id, .. } if id == operation.id => {
+                    return logged.iter().any(|(holder, earlier)| *holder == server && *earlier < version);
+                }
+                _ => {}
+            }
+            false
+        })
+    }
+
+    /// Every acknowledged write of a file that is lost.
+    #[must_use]
+    pub fn lost_writes(&self, file: FileId) -> Vec<LostWrite> {
+        self.world.lost_writes(file)
+    }
+
+    /// What a write stores, if it is pending or among the last 200 operations.
+    #[must_use]
+    pub fn written_by(&self, operation: OperationId) -> Option<&Content> {
+        self.world.written_by(operation)
+    }
+
+    /// The copy of a file that a server would have after a crash.
+    #[must_use]
+    pub fn durable_copy(&self, server: ServerId, file: FileId) -> Option<&Copy> {
+        self.world.durable_copy(server, file)
+    }
+}
