@@ -102,7 +102,7 @@ fn a_variation_is_selected_by_number_or_by_title_prefix() {
         replicarium(&["run", "split-brain", "--json", "--try", "1", "--set", "policy.detector.time_out=80 ms"]).json();
     assert_ne!(by_title["traceHash"], over["traceHash"], "settings go together with it");
     let other = replicarium(&["run", "stormy-weather", "--try", "another", "--until", "1 s", "--json"]).json();
-    assert_eq!((&other["seed"], &other["variation"]["seed"]), (&62.into(), &62.into()));
+    assert_eq!((&other["seed"], &other["variation"]["seed"]), (&71.into(), &71.into()));
     assert!(replicarium(&["run", "split-brain", "--json"]).json()["variation"].is_null());
     for (wanted, said) in [
         ("3", "matches no variation; choose from 1 (Turn fencing on), 2 (Leave fencing off"),

@@ -83,7 +83,7 @@ fn killing_the_primary_fails_over_and_loses_only_the_single_copy() {
     let OutcomeView::Ok { content: Some(content), .. } = read(&mut session, "notes.txt", ReadFrom::Primary) else {
         panic!("the read is answered")
     };
-    assert!(content.bytes().starts_with(b"Three servers keep this note."));
+    assert!(content.bytes().starts_with(b"Meet at 5"));
 }
 
 #[wasm_bindgen_test(unsupported = test)]
@@ -239,7 +239,7 @@ fn servers_can_be_added_and_removed() {
 
 /// A run with many kinds of events, for the golden hash.
 fn eventful(seed: u64) -> Session {
-    let mut session = opened("three-copies", seed);
+    let mut session = opened("three-copies@1", seed);
     write(&mut session, "notes.txt", "one");
     run(&mut session, 25);
     give(&mut session, Command::Kill { server: S1 });
@@ -276,7 +276,9 @@ fn the_engine_version_changes_with_the_golden_traces() {
     };
     let golden = golden.flat_map(|line| first_revision(line).into_iter().chain([line.to_owned()]));
     let earlier = golden.filter(|line| ADDED_TRACES.lines().all(|added| added != line));
-    let traces: Vec<String> = earlier.chain([GOLDEN_HASH.to_owned()]).collect();
+    let mut traces: Vec<String> = earlier.chain([GOLDEN_HASH.to_owned()]).collect();
+    // Revisions that differ only in their texts can have the same trace.
+    traces.dedup();
     let digest = blake3::hash(traces.join("\n").as_bytes()).to_hex();
     let suffix = format!("+{}", &digest[..8]);
     assert_eq!(

@@ -72,11 +72,27 @@ files![
     "redis-jepsen",
     "kafka-last-replica",
     "first-look",
+    "updates-and-acks",
 ];
 
-/// The earlier texts of the scenarios whose runs have changed, oldest first. Stored runs and exercises still name them.
-const EARLIER: [(&str, &str); 1] =
-    [("gitlab-2017", include_str!(concat!(env!("SCENARIOS"), "/revisions/1/gitlab-2017.toml")))];
+macro_rules! earlier {
+    ($($revision:literal: [$($slug:literal),+ $(,)?])+) => {
+        /// The earlier texts of the scenarios whose runs have changed, oldest first. Stored runs and exercises still name them.
+        const EARLIER: &[(&str, &str)] =
+            &[$($(($slug, include_str!(concat!(env!("SCENARIOS"), "/revisions/", $revision, "/", $slug, ".toml")))),+),+];
+    };
+}
+
+earlier! {
+    1: [
+        "ack-all-window", "ack-in-memory", "ack-none", "ack-one", "by-hand", "chain",
+        "chain-gap", "chain-reads", "chain-tail", "disk-full", "first-look", "gitlab-2017",
+        "lone-coordinator", "lossy-links", "min-in-sync", "paused-primary", "raft-election", "raft-figure-8",
+        "raft-membership", "raft-membership-bug", "raft-minority", "raft-stale-read", "read-spread", "rot-caught",
+        "rot-unseen", "scrub", "semi-sync", "skewed-lease", "slow-disk", "split-brain",
+        "stale-reads", "stormy-weather", "three-coordinators", "three-copies", "twice", "unclean-election",
+    ]
+}
 
 /// Apart from the texts, for the same reason as `has_text`.
 static EARLIER_SLUGS: [&str; EARLIER.len()] = {

@@ -605,7 +605,7 @@ fn too_many_required_acks_remain_the_explanation_after_the_policy_changes() {
 
 #[test]
 fn the_remedy_for_a_stale_copy_keeps_it_fresh() {
-    let scenario = Scenario::by_slug("stale-reads").expect("it is built in");
+    let scenario = Scenario::by_slug("stale-reads@1").expect("it is built in");
     let stale = |session: &Session| {
         let rows = session.view().ledger.rows;
         let row = rows.iter().find(|row| row.name == "w0001.txt").expect("it is written");

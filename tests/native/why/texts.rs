@@ -163,7 +163,7 @@ fn a_healed_link_is_not_a_cause() {
 
 #[test]
 fn the_slow_link_of_the_stale_reads_is_named() {
-    let scenario = Scenario::by_slug("stale-reads").expect("it is built in").set("until", "1300 ms");
+    let scenario = Scenario::by_slug("stale-reads@1").expect("it is built in").set("until", "1300 ms");
     // The plan and the expectations all come before that time.
     let session = run_scenario(scenario.expect("it can end earlier"));
     let found = explained(&session, "w0001.txt");

@@ -61,7 +61,7 @@ fn a_workload_begins_when_the_learner_enters() {
         assert_eq!(before, scenario.files.len(), "{}: only its files are written before", scenario.slug);
         count += 1;
     }
-    assert!(count > 5, "{count} scenarios have a workload");
+    assert_eq!(count, 3, "the scenarios whose point is their workload");
 }
 
 /// The first lines of a scenario. The line numbers in the errors below include them.
@@ -159,7 +159,8 @@ fn an_override_replaces_the_files_setting_and_errors_name_it() {
 }
 
 /// For each scenario, overrides that remove the premise of its lesson, so that an expectation fails.
-const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 59] = [
+const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 60] = [
+    ("updates-and-acks", &[("cluster.servers", "1")]),
     ("first-look", &[("cluster.servers", "1")]),
     ("three-copies", &[("cluster.servers", "1")]),
     ("at-work", &[("cluster.servers", "1")]),
@@ -182,7 +183,7 @@ const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 59] = [
     ("disk-full", &[("at[3].disk.full", "false")]),
     ("twice", &[("clients[1].idempotency_key", "true")]),
     ("lossy-links", &[("protocol.resend_after", "1 min")]),
-    ("stale-reads", &[("clients[2].read_from", "primary")]),
+    ("stale-reads", &[("at[1].link.slow_factor", "1")]),
     ("read-spread", &[("clients[1].read_from", "primary")]),
     ("ring-repair", &[("policy.repair_after", "1 min")]),
     ("add-server", &[("at[1].time", "4 s")]),

@@ -119,7 +119,7 @@ mod tests {
         assert_eq!((attempts.look(&session), attempts.answered()), (None, false));
         session.advance(session.start() + session.scenario().until);
         let message = attempts.look(&session).expect("it has come");
-        assert!(message.starts_with("Turn fencing on: S3 keeps S2's updates"), "{message}");
+        assert!(message.starts_with("Turn fencing on: S3 rejects S1's messages"), "{message}");
         assert_eq!((attempts.look(&session), attempts.answered()), (None, true));
         let scenario = Scenario::by_slug("split-brain").expect("a built-in scenario");
         attempts.begin(&Session::new(scenario, 61));
@@ -159,6 +159,6 @@ mod tests {
         let mut attempts = Attempts::new(&Session::new(scenario, 5));
         let varied = Arc::new(scenario.varied(Some(2)).expect("the variation is good"));
         attempts.begin(&Session::new(&varied, varied.seed));
-        assert_eq!((varied.seed, attempts.seed()), (62, 5));
+        assert_eq!((varied.seed, attempts.seed()), (71, 5));
     }
 }
