@@ -47,7 +47,7 @@ fn a_scenario_is_compared_with_its_variation() {
     assert!(line("Acknowledged files lost").ends_with("better"), "{}", ended.out);
     assert!(line("Writes acknowledged").ends_with("worse"), "{}", ended.out);
     assert!(line("Same in both").contains("seed 61, plan (3 steps"), "{}", ended.out);
-    assert!(line("A: notes.txt v3 was lost.").contains("S1 was killed"), "{}", ended.out);
+    assert!(line("A: notes.txt v3 was lost.").contains("the disk of S1 was lost"), "{}", ended.out);
     let report = replicarium(&["compare", path, "--set-b", "protocol.acks=all", "--json"]).json();
     assert_eq!(report["lengthMs"], 1_000.0);
     assert_eq!(report["different"], serde_json::json!([{ "key": "protocol.acks", "a": "none", "b": "all" }]));

@@ -48,7 +48,9 @@ pub fn database(arguments: &Arguments) -> Result<ExitStatus> {
         let (name, value) = setting.split_once('=').context("--set needs a name and a value, as in backups=nightly")?;
         let value = value.trim();
         let unquoted = value.strip_prefix('\'').and_then(|value| value.strip_suffix('\''));
-        configuration.set(name.trim(), unquoted.unwrap_or(value)).context("--set")?;
+        // The other commands name the same settings with this prefix.
+        let name = name.trim().strip_prefix("system.").unwrap_or(name.trim());
+        configuration.set(name, unquoted.unwrap_or(value)).context("--set")?;
     }
     let answer = DatabaseSearch::new(&configuration)?.with_remedies(!arguments.no_remedy).finish()?;
     let counts = |name: &str| arguments.fail_on.is_empty() || arguments.fail_on.iter().any(|chosen| chosen == name);
@@ -136,7 +138,15 @@ fn lines(configuration: &Configuration, report: &DatabaseReport) -> Lines {
     };
     section("Warnings:", report.warnings.clone());
     let remedies = report.rows.iter().filter_map(|row| Some((row, row.remedy.as_ref()?))).flat_map(|(row, remedy)| {
-        let details = remedy.lines.iter().chain([&remedy.effect]).map(|line| format!("  {line}"));
+        let set = |(name, value): &(String, String)| match format!("system.{name}={value}") {
+            plain if plain.chars().all(|letter| letter.is_alphanumeric() || "._-=".contains(letter)) => {
+                format!("--set {plain}")
+            }
+            other => format!("--set '{other}'"),
+        };
+        let sets = remedy.settings.iter().map(set).collect::<Vec<_>>().join(" ");
+        let details =
+            remedy.lines.iter().chain([&remedy.effect]).cloned().chain([sets]).map(|line| format!("  {line}"));
         [format!("{}:", row.title)].into_iter().chain(details)
     });
     section("What helps:", remedies.collect());

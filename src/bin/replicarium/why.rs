@@ -2,6 +2,7 @@
 
 use anyhow::{Result, bail};
 use clap::Args;
+use replicarium::check::{LedgerRow, Verdict};
 use replicarium::report::{StepReport, TroubleLabel, WhyReport};
 use replicarium::session::{CauseSearch, Remedies, Session, WhyError};
 use replicarium::sim::{Span, Time};
@@ -102,7 +103,13 @@ struct NoExplanation<'a> {
 /// Reports that nothing is wrong with the file. That is a valid answer, not an input error.
 fn report_healthy(arguments: &Arguments, target: Target, session: &Session, well: &WhyError) -> Result<ExitStatus> {
     let row = session.ledger().rows.into_iter().find(|row| row.name == arguments.file);
-    let risk = row.and_then(|row| Some(format!(" {} {}", session.risk(row.file)?, row.reason))).unwrap_or_default();
+    let remark = |row: LedgerRow| match row.verdict {
+        Verdict::Deleted => {
+            Some(" A client deleted it. If that was a mistake, only a backup can bring it back.".to_owned())
+        }
+        _ => Some(format!(" {} {}", session.risk(row.file)?, row.reason)),
+    };
+    let risk = row.and_then(remark).unwrap_or_default();
     report_no_explanation(arguments, target, &session.named(format!("{}.{risk}", capital(&well.to_string()))), false)?;
     Ok(ExitStatus::Success)
 }

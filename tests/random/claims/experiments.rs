@@ -83,25 +83,29 @@ fn answers(
 }
 
 /// Whether a client can read the data. `None` if the ledger's reason changes while the reads are running.
-fn reads_data(moment: &Moment<'_>) -> Option<bool> {
+fn reads_data(moment: &Moment<'_>, may_be_corrupt: bool) -> Option<bool> {
     let reason = moment.world.ledger_reason(moment.file);
     // A server that was removed from the chain may still answer, but guarantees nothing.
     let in_sync = moment.world.group_status(moment.group()).map(|status| status.members).unwrap_or_default();
     let through = if moment.is_on("apportioned_reads") { &in_sync[..] } else { &[] };
     let is_data = |copy: Option<&Copy>| {
-        copy.is_some_and(|copy| {
-            moment.may_have(std::slice::from_ref(copy)) || (copy.is_corrupt() && !moment.world.policy().checksums)
-        })
+        copy.is_some_and(|copy| moment.may_have(std::slice::from_ref(copy)) || (copy.is_corrupt() && may_be_corrupt))
     };
     answers(moment, through, is_data, |world| world.ledger_reason(moment.file) != reason)
 }
 
 pub fn can_read(moment: &Moment<'_>) -> bool {
-    reads_data(moment) != Some(false)
+    reads_data(moment, !moment.world.policy().checksums) != Some(false)
+}
+
+/// Whether no read returns the intact data. Without checksums, a read may still return corrupt bytes.
+pub fn cannot_read_intact(moment: &Moment<'_>) -> bool {
+    reads_data(moment, false) != Some(true) || moment.world.ledger_row(moment.file).is_reachable
 }
 
 pub fn cannot_read(moment: &Moment<'_>) -> bool {
-    reads_data(moment) != Some(true) || moment.world.ledger_row(moment.file).is_reachable
+    reads_data(moment, !moment.world.policy().checksums) != Some(true)
+        || moment.world.ledger_row(moment.file).is_reachable
 }
 
 /// Whether the data still exists, and a read through some member gets an answer.

@@ -117,7 +117,11 @@ impl<'a> Moment<'a> {
                     matches!(claim, Claim::Gone | Claim::Replaced(_) | Claim::Outranked { .. } | Claim::Lacks(_))
                         || matches!(claim, Claim::Has { .. }) && self.world.ledger_row(self.file).is_deletion
                 };
-                reason.claims().filter(is_loss).any(|claim| self.confirms(claim))
+                let is_undoing =
+                    |event: &Event| matches!(event.kind, EventKind::RestoreFinished { lost_writes: 1.., .. });
+                let is_undone = self.world.lost_write(self.file).is_some_and(|lost| lost.by_restore)
+                    && self.session.events().incidents().iter().any(is_undoing);
+                is_undone || reason.claims().filter(is_loss).any(|claim| self.confirms(claim))
             }
             Claim::NotLost => {
                 self.may_be_whole()
@@ -129,6 +133,13 @@ impl<'a> Moment<'a> {
             Claim::CouldLose => self.world.servers().any(|server| !self.after(Command::Kill { server }).is_on_disks()),
             _ => return None,
         })
+    }
+
+    /// A server that is not ready only delays a read.
+    fn is_unreadable(&self) -> bool {
+        let is_delay = |claim: &&Claim| matches!(claim, Claim::Obstacle(Obstacle::NotReady(_)));
+        let (_, reason) = self.world.ledger_reason(self.file);
+        experiments::cannot_read_intact(self) || reason.claims().filter(is_delay).any(|claim| self.confirms(claim))
     }
 
     fn of_cluster(&self, claim: &Claim) -> Option<bool> {
@@ -171,7 +182,8 @@ impl<'a> Moment<'a> {
             Claim::Obstacle(Obstacle::NotReady(server)) => {
                 experiments::cannot_read(self) || experiments::is_not_served_at_once(self, *server)
             }
-            Claim::Obstacle(_) | Claim::Unreadable => experiments::cannot_read(self),
+            Claim::Obstacle(_) => experiments::cannot_read(self),
+            Claim::Unreadable => self.is_unreadable(),
             Claim::SurvivesOneFailure => {
                 world.servers().all(|server| experiments::gets_answer(&self.after(Command::Crash { server })))
             }

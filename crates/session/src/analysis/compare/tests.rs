@@ -92,7 +92,7 @@ fn a_situation_names_the_worst_problem_at_its_time() {
     let mut comparison = none_and_all();
     let Situation { mood, verdict, sentence, detail } = comparison.situation_at_end(Side::A).unwrap().clone();
     assert_eq!((mood, verdict.as_str()), (Mood::Bad, "notes.txt lost"));
-    assert!(sentence.contains("v3") && sentence.contains("S1 was killed"), "{sentence}");
+    assert!(sentence.contains("v3") && sentence.contains("the disk of S1 was lost"), "{sentence}");
     assert!(detail.contains("v3"), "{detail}");
     comparison.seek(Span::from_millis(135));
     let Situation { mood, sentence, detail, .. } = comparison.situation(Side::B);

@@ -43,7 +43,10 @@ impl Coverage {
     pub(super) fn of(explorer: &Explorer, schedules: u64) -> Self {
         let Explorer { origin, space, .. } = explorer;
         let tried = space.before(schedules);
-        let experiments = "Within these limits, it also tried single faults as the audit does: at an ack, with lag, and in every order of recovery.";
+        let lag = if origin.may_lag() { " Each link that lags counts as a fault." } else { " No replica lagged." };
+        let experiments = format!(
+            "Within these limits, it also tried single faults as the audit does: at an ack, and in every order of recovery.{lag}"
+        );
         let has_experimented = explorer.experiments.are_due && explorer.number == explorer.schedules;
         Self {
             goals: origin.goals.clone(),
@@ -58,7 +61,7 @@ impl Coverage {
             pairs: tried.pairs,
             pairs_total: space.pairs,
             walks: tried.walks,
-            notes: has_experimented.then(|| experiments.to_owned()).into_iter().chain(origin.notes.clone()).collect(),
+            notes: has_experimented.then_some(experiments).into_iter().chain(origin.notes.clone()).collect(),
         }
     }
 

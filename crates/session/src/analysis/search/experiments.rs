@@ -57,13 +57,19 @@ impl Experiments {
     }
 }
 
+impl Origin {
+    /// Whether the experiments let replicas lag.
+    pub(super) fn may_lag(&self) -> bool {
+        self.kinds.iter().any(|kind| matches!(kind, SearchFault::Delay | SearchFault::Partition))
+    }
+}
+
 fn begin(origin: &Origin, index: usize) -> LossSearch {
     let (world, target) = (&origin.session.world, &origin.targets[index]);
     let cluster = Cluster { world, roles: &target.roles, zones: &origin.zones, file: &target.name };
-    let may_lag = origin.kinds.iter().any(|kind| matches!(kind, SearchFault::Delay | SearchFault::Partition));
     let failure = |fault: Fault| {
         let commands = fault.commands(&cluster)?.into_iter().map(|command| (Span::ZERO, command)).collect();
-        Some(Failure::of_commands(world, commands, if may_lag { Onsets::Lagging } else { Onsets::Ack }))
+        Some(Failure::of_commands(world, commands, if origin.may_lag() { Onsets::Lagging } else { Onsets::Ack }))
     };
     let faults = single_faults(origin, target).into_iter().chain([Fault::PowerCutEverywhere]);
     let faults = faults.filter(|fault| KINDS.contains(&fault.kind()) && origin.kinds.contains(&fault.kind()));

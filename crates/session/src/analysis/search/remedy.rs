@@ -147,7 +147,7 @@ impl RemedySearch {
             (None, None, 0) => "There is no change of the settings to try.".to_owned(),
             (None, None, tested) => {
                 format!(
-                    "No remedy was found in {}. With each, the search still found some {noun}, perhaps with another cause, or no write succeeded.",
+                    "No remedy was found in {}. The search still found some {noun}, perhaps with another cause, or no write succeeded.",
                     counted(tested as u64, "tested change")
                 )
             }

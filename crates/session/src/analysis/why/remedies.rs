@@ -285,7 +285,14 @@ impl Remedies {
             Box::new(Opening::like_until(&scenario, variation.seed, Vec::new(), until).for_experiment())
         };
         let work = if variations.is_empty() {
-            let Some((before, until, faults)) = self.failure.split(plan) else { return self.accept(*candidate, false) };
+            let is_experiment_due = self.failure.is_loss_to_faults(&plan);
+            let Some((before, until, faults)) = self.failure.split(plan) else {
+                let mut candidate = *candidate;
+                if let Some(Confirming { remedy, .. }) = candidate.confirming.as_mut().filter(|_| is_experiment_due) {
+                    remedy.confirmation.push_str(" Writes at other moments were not tried, and may still be lost.");
+                }
+                return self.accept(candidate, false);
+            };
             Work::Opening(opening(before, until), faults)
         } else {
             Work::Run(ChangedRun::Running(opening(plan, self.until + variation.delay)))

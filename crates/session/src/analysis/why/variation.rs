@@ -182,24 +182,27 @@ impl Failure {
         self.aim_at_holders(commands, layout, variation.rotation)
     }
 
+    /// Whether faults have lost a write. A restore undoes later writes by design.
+    pub(super) fn is_loss_to_faults(&self, commands: &[TimedCommand]) -> bool {
+        let has = |is_it: fn(&Command) -> bool| commands.iter().any(|timed| is_it(&timed.command));
+        self.trouble == Trouble::Lost && has(is_fault) && !has(|command| matches!(command, Command::Restore { .. }))
+    }
+
     /// Separates the failure from a variation's commands. None unless a write was lost to a few faults.
     pub(super) fn split(&self, commands: Vec<TimedCommand>) -> Option<Split> {
-        let mut before = commands;
+        let mut before = Some(commands).filter(|commands| self.is_loss_to_faults(commands))?;
         let mut faults = before.split_off(before.iter().position(|timed| is_fault(&timed.command))?);
         let is_request = |command: &Command| {
             matches!(command, Command::Write { .. } | Command::Read { .. } | Command::Delete { .. })
         };
         faults.retain(|timed| !is_request(&timed.command.plain()));
-        // A restore undoes later writes by design.
-        let has_restore = faults.iter().any(|timed| matches!(timed.command, Command::Restore { .. }));
         let (first, last) = (faults.first()?.at, faults.last()?.at);
         let is_short =
             faults.len() <= EXPERIMENT_COMMANDS && last.since(first) <= self.timing.stretch(EXPERIMENT_LENGTH);
         let mut at = first;
         let waits =
             faults.into_iter().map(|timed| (timed.at.since(std::mem::replace(&mut at, timed.at)), timed.command));
-        (self.trouble == Trouble::Lost && is_short && !has_restore)
-            .then(|| (before, first.since(Time::ZERO), waits.collect()))
+        is_short.then(|| (before, first.since(Time::ZERO), waits.collect()))
     }
 
     /// The original run, with the faults aimed at what a change adds.

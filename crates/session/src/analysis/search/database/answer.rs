@@ -120,7 +120,7 @@ impl DatabaseAnswer {
             warnings.push(format!("Faults last {hold}, which is less than your timeouts. A longer one may lose more."));
         }
         let mut limits = vec![format!(
-            "A fault lasts about {hold}, and a destroyed machine is then replaced by an empty one. Stopped machines come back in every order. Other failures, and combinations of these, may lose more."
+            "A fault lasts about {hold}, and a destroyed machine is then replaced by an empty one. One that returns empty before the failover can lose more; the audit tries that as a wiped disk. Stopped machines come back in every order. Other failures, and combinations of these, may lose more."
         )];
         if preset.is_failover_manual && !deployment.replicas.is_empty() {
             let follower = preset.words.follower;
@@ -130,7 +130,7 @@ impl DatabaseAnswer {
         }
         if !deployment.backups.is_empty() {
             limits.push(
-                "Backups work, and a deletion is noticed at once. A restore also undoes any writes after the deletion, and takes longer the more data you have."
+                "Backups work, and a deletion is noticed within seconds. A restore also undoes any writes after the deletion, and takes longer the more data you have."
                     .to_owned(),
             );
         }
