@@ -29,6 +29,12 @@ pub fn short_name(name: &str) -> String {
     letters[..NAME_LIMIT_CHARACTERS - 8].iter().chain(&['…']).chain(&letters[letters.len() - 7..]).collect()
 }
 
+/// The beginning of a text, in at most so many characters.
+#[must_use]
+pub fn shortened(text: &str, most: usize) -> String {
+    if text.chars().count() <= most { text.to_owned() } else { text.chars().take(most - 1).chain(['…']).collect() }
+}
+
 /// "S1", "S1 and S2", "S1, S2 and S3"; more than `most` are counted as `plural`.
 pub fn list<T: Display>(items: &[T], most: usize, plural: &str) -> String {
     match items {

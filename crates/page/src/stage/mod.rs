@@ -1,7 +1,6 @@
 //! The shared stage with the lab's tools on top: menus, dragging and partitions.
 
 pub(crate) mod arrangement;
-mod boundary;
 mod component;
 mod drag;
 pub(crate) mod handle;

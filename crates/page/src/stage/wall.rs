@@ -1,214 +1,19 @@
-//! Network partitions: which nodes are cut off, and where to draw the wall between the sides.
+//! The commands that make a partition and heal it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use replicarium_engine::sim::{NodeId, Time};
+use replicarium_engine::sim::NodeId;
 use replicarium_engine::world::{Command, LinkView, View};
-use replicarium_stage::layout::{Layout, Style, number};
+use replicarium_stage::layout::Layout;
 use replicarium_stage::scene::Scene;
+use replicarium_stage::scene::partition::{Partition, components, has_coordinator};
 
-use crate::geometry::{Point, Rect};
-use crate::labels;
-use crate::stage::boundary;
+use crate::geometry::Point;
 
-/// A wall between some nodes and all the others.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Wall {
-    /// The nodes behind the wall.
-    pub(crate) side: Vec<NodeId>,
-    /// The links that it cuts, including client links.
-    pub(crate) links: Vec<(NodeId, NodeId)>,
-    pub(crate) since: Option<Time>,
-    /// The effect on the nodes behind it: "cut off", "can't send" or "can't receive".
-    pub(crate) effect: &'static str,
-    /// The polylines to draw. There are several if a side is not contiguous.
-    pub(crate) lines: Vec<Vec<Point>>,
-}
-
-impl Wall {
-    /// A short list of the nodes behind the wall.
-    pub(crate) fn side_label(&self) -> String {
-        let names: Vec<String> = self.side.iter().map(|node| labels::node_slug(*node)).collect();
-        match names.as_slice() {
-            [first, second, third, _, more @ ..] => format!("{first}, {second}, {third} and {} more", more.len() + 1),
-            _ => names.join(", "),
-        }
+pub(crate) fn heal(partition: &Partition, view: &View) -> Vec<Command> {
+    let mut cuts = view.links.iter().chain(&view.client_cuts).filter(|link| link.cut);
+    if cuts.all(|link| partition.links.contains(&(link.first, link.second))) {
+        return vec![Command::HealAll];
     }
-
-    pub(crate) fn heal(&self, view: &View) -> Vec<Command> {
-        let cuts = view.links.iter().chain(&view.client_cuts).filter(|link| link.cut);
-        if cuts.clone().all(|link| self.links.contains(&(link.first, link.second))) {
-            return vec![Command::HealAll];
-        }
-        self.links.iter().map(|(first, second)| Command::HealLink { first: *first, second: *second }).collect()
-    }
-}
-
-/// The walls of a view: one for each connected component except the largest.
-pub(crate) fn walls(view: &View, layout: &Layout) -> Vec<Wall> {
-    if !view.links.iter().any(|link| link.cut) {
-        return Vec::new();
-    }
-    let whole = |link: &&LinkView| !link.cut;
-    let components = components(view, &view.links.iter().filter(whole).map(|link| (link.first, link.second)).collect());
-    let Some(main) = components.iter().max_by_key(|component| (component.len(), has_coordinator(component))) else {
-        return Vec::new();
-    };
-    components
-        .iter()
-        .filter(|component| *component != main)
-        .filter_map(|component| wall(component, view, layout))
-        .collect()
-}
-
-fn has_coordinator(component: &BTreeSet<NodeId>) -> bool {
-    component.iter().any(|node| matches!(node, NodeId::Coordinator(_)))
-}
-
-/// The connected components that these links form among the servers and coordinator nodes.
-fn components(view: &View, links: &BTreeSet<(NodeId, NodeId)>) -> Vec<BTreeSet<NodeId>> {
-    let mut component_of: BTreeMap<NodeId, usize> = BTreeMap::new();
-    let nodes = view.servers.iter().map(|server| NodeId::Server(server.id));
-    let nodes = nodes.chain(view.coordinator.nodes.iter().map(|node| NodeId::Coordinator(node.id)));
-    for (index, node) in nodes.enumerate() {
-        component_of.insert(node, index);
-    }
-    for (first, second) in links {
-        let (Some(one), Some(other)) = (component_of.get(first).copied(), component_of.get(second).copied()) else {
-            continue;
-        };
-        if one != other {
-            for component in component_of.values_mut().filter(|component| **component == other) {
-                *component = one;
-            }
-        }
-    }
-    let mut components: BTreeMap<usize, BTreeSet<NodeId>> = BTreeMap::new();
-    for (node, component) in component_of {
-        components.entry(component).or_default().insert(node);
-    }
-    components.into_values().collect()
-}
-
-fn wall(component: &BTreeSet<NodeId>, view: &View, layout: &Layout) -> Option<Wall> {
-    let is_crossing = |link: &&LinkView| component.contains(&link.first) != component.contains(&link.second);
-    let cut: Vec<&LinkView> = view.links.iter().filter(|link| link.cut).filter(is_crossing).collect();
-    let mut side: Vec<NodeId> = component.iter().copied().collect();
-    let mut links: Vec<(NodeId, NodeId)> = cut.iter().map(|link| (link.first, link.second)).collect();
-    // A client is behind the wall if it is cut off from nodes outside the component, and from none inside it.
-    for client in view.clients.iter().map(|client| NodeId::Client(client.id)) {
-        let own: Vec<&LinkView> =
-            view.client_cuts.iter().filter(|link| link.first == client || link.second == client).collect();
-        let inside = own.iter().any(|link| component.contains(&link.first) || component.contains(&link.second));
-        if !own.is_empty() && !inside {
-            side.push(client);
-        }
-        let behind = side.contains(&client);
-        let other = |link: &LinkView| if link.first == client { link.second } else { link.first };
-        let is_crossing = own.iter().filter(|link| component.contains(&other(link)) != behind);
-        links.extend(is_crossing.map(|link| (link.first, link.second)));
-    }
-    let from_inside = |link: &&LinkView| link.cut_from.map(|from| component.contains(&from));
-    let effect = match cut.first().map(from_inside) {
-        Some(Some(true)) if cut.iter().all(|link| from_inside(link) == Some(true)) => "can't send",
-        Some(Some(false)) if cut.iter().all(|link| from_inside(link) == Some(false)) => "can't receive",
-        _ => "cut off",
-    };
-    let since = cut.iter().filter_map(|link| link.cut_since).min();
-    let lines = lines(&side, view, layout)?;
-    Some(Wall { side, links, since, effect, lines })
-}
-
-/// The wall's shape: a straight line in the widest gap between the two sides, or else a winding one.
-fn lines(side: &[NodeId], view: &View, layout: &Layout) -> Option<Vec<Vec<Point>>> {
-    let rects = |inside: bool| -> Vec<Rect> {
-        let servers = view.servers.iter().map(|server| NodeId::Server(server.id));
-        let nodes = servers.chain(view.coordinator.nodes.iter().map(|node| NodeId::Coordinator(node.id)));
-        // A client without cut links may be on either side.
-        let has_cut =
-            |client: &NodeId| view.client_cuts.iter().any(|link| link.first == *client || link.second == *client);
-        let clients = view.clients.iter().map(|client| NodeId::Client(client.id));
-        let clients = clients.filter(has_cut);
-        nodes
-            .chain(clients)
-            .filter(|node| side.contains(node) == inside)
-            .filter_map(|node| Some(layout.node(node)?.rect))
-            .collect()
-    };
-    let (behind, before) = (rects(true), rects(false));
-    if behind.is_empty() || before.is_empty() {
-        return None;
-    }
-    if matches!(layout.nodes[0].style, Style::Box | Style::Cell) {
-        return Some(Vec::new());
-    }
-    let is_clear =
-        |line: &Vec<Point>| !layout.nodes.iter().any(|node| node.rect.grown(4.0).is_crossed_by(line[0], line[1]));
-    let straight = straight(&behind, &before, layout).filter(is_clear);
-    Some(straight.map_or_else(
-        || boundary::between(&behind, &before, (layout.bounds.width, layout.bounds.height)),
-        |line| vec![line],
-    ))
-}
-
-/// The mean of the rectangles' centres.
-fn centre(rects: &[Rect]) -> Point {
-    let count = number(rects.len());
-    let sum =
-        rects.iter().map(Rect::centre).fold(Point::default(), |sum, at| Point { x: sum.x + at.x, y: sum.y + at.y });
-    Point { x: sum.x / count, y: sum.y / count }
-}
-
-/// A straight line in the widest gap between two sides, if there is one.
-fn straight(behind: &[Rect], before: &[Rect], layout: &Layout) -> Option<Vec<Point>> {
-    if behind.is_empty() || before.is_empty() {
-        return None;
-    }
-    let (from, to) = (centre(behind), centre(before));
-    let length = from.distance(to).max(1e-6);
-    let axes = [
-        Point { x: (to.x - from.x) / length, y: (to.y - from.y) / length },
-        Point { x: if to.x < from.x { -1.0 } else { 1.0 }, y: 0.0 },
-        Point { x: 0.0, y: if to.y < from.y { -1.0 } else { 1.0 } },
-    ];
-    let far = |rect: &Rect, axis: Point, end: f64| {
-        let centre = rect.centre();
-        let reach = (axis.x * rect.width / 2.0).abs() + (axis.y * rect.height / 2.0).abs();
-        centre.x * axis.x + centre.y * axis.y + reach * end
-    };
-    let gap = |axis: Point| {
-        let near = behind.iter().map(|rect| far(rect, axis, 1.0)).fold(f64::MIN, f64::max);
-        let next = before.iter().map(|rect| far(rect, axis, -1.0)).fold(f64::MAX, f64::min);
-        (near, next)
-    };
-    let widest = axes
-        .into_iter()
-        .map(|axis| (axis, gap(axis)))
-        .max_by(|(_, one), (_, other)| (one.1 - one.0).total_cmp(&(other.1 - other.0)));
-    let (axis, (near, next)) = widest.filter(|(_, (near, next))| next - near > 14.0)?;
-    Some(across(axis, f64::midpoint(near, next), (behind, before), layout))
-}
-
-/// A line perpendicular to an axis, slightly longer than the narrower side is wide.
-fn across(axis: Point, offset: f64, (behind, before): (&[Rect], &[Rect]), layout: &Layout) -> Vec<Point> {
-    let along = Point { x: -axis.y, y: axis.x };
-    let extent = |rects: &[Rect]| {
-        let project = |rect: &Rect, end: f64| {
-            let centre = rect.centre();
-            let reach = (along.x * rect.width / 2.0).abs() + (along.y * rect.height / 2.0).abs();
-            centre.x * along.x + centre.y * along.y + reach * end
-        };
-        let start = rects.iter().map(|rect| project(rect, -1.0)).fold(f64::MAX, f64::min);
-        let end = rects.iter().map(|rect| project(rect, 1.0)).fold(f64::MIN, f64::max);
-        (start, end)
-    };
-    let ((a, b), (c, d)) = (extent(behind), extent(before));
-    let (start, end) = if b - a < d - c { (a - 26.0, b + 26.0) } else { (c - 26.0, d + 26.0) };
-    let at = |share: f64| Point {
-        x: (axis.x * offset + along.x * share).clamp(6.0, (layout.bounds.width - 6.0).max(6.0)),
-        y: (axis.y * offset + along.y * share).clamp(6.0, (layout.bounds.height - 6.0).max(6.0)),
-    };
-    vec![at(start), at(end)]
+    partition.links.iter().map(|(first, second)| Command::HealLink { first: *first, second: *second }).collect()
 }
 
 /// The commands for a stroke across the stage: a partition if it splits the cluster, or else cuts of single links.
@@ -221,15 +26,15 @@ pub(crate) fn cut_by(stroke: &[Point], view: &View, scene: &Scene, layout: &Layo
     };
     let (crossed, whole): (Vec<&LinkView>, Vec<&LinkView>) =
         view.links.iter().filter(|link| !link.cut).partition(|link| crosses(link.first, link.second));
-    let components = components(view, &whole.iter().map(|link| (link.first, link.second)).collect());
-    let before = component_count(view);
+    let before = components(view, &mut view.links.iter().filter(|link| !link.cut)).len();
+    let components = components(view, &mut whole.into_iter());
     let smallest = components.iter().filter(|component| {
         crossed.iter().any(|link| component.contains(&link.first) != component.contains(&link.second))
     });
     let smallest = smallest.min_by_key(|component| (has_coordinator(component), component.len()));
     match smallest {
         Some(component) if components.len() > before => {
-            let mut side: Vec<NodeId> = component.iter().copied().collect();
+            let mut side: Vec<NodeId> = component.clone();
             for client in view.clients.iter().map(|client| NodeId::Client(client.id)) {
                 let servers = view.servers.iter().map(|server| NodeId::Server(server.id));
                 let (inside, outside): (Vec<NodeId>, Vec<NodeId>) =
@@ -242,14 +47,10 @@ pub(crate) fn cut_by(stroke: &[Point], view: &View, scene: &Scene, layout: &Layo
             vec![Command::Partition { side, direction: replicarium_engine::world::Direction::Both }]
         }
         _ => {
-            let drawn = scene.links.iter().filter(|link| link.state != "cut" && crosses(link.from, link.to));
+            let drawn = scene.links.iter().filter(|link| !link.is_cut() && crosses(link.from, link.to));
             drawn.map(|link| Command::CutLink { first: link.from, second: link.to }).collect()
         }
     }
-}
-
-fn component_count(view: &View) -> usize {
-    components(view, &view.links.iter().filter(|link| !link.cut).map(|link| (link.first, link.second)).collect()).len()
 }
 
 #[cfg(test)]
@@ -260,6 +61,8 @@ mod tests {
     use replicarium_session::Session;
     use replicarium_stage::layout::{Adjustments, Input};
     use replicarium_stage::scene::Detail;
+
+    use replicarium_stage::scene::partition::partitions;
 
     use super::*;
 
@@ -279,16 +82,16 @@ mod tests {
 
     #[test]
     fn a_partition_is_one_wall() {
-        let (mut session, layout) = stage();
-        assert!(walls(&session.view(), &layout).is_empty());
+        let (mut session, _) = stage();
+        assert!(partitions(&session.view()).is_empty());
         let side = vec![NodeId::Server(ServerId(2))];
         session.apply(Command::Partition { side: side.clone(), direction: Direction::Both }).expect("it is possible");
         let view = session.view();
-        let walls = walls(&view, &layout);
+        let walls = partitions(&view);
         assert_eq!(walls.len(), 1);
         assert_eq!(walls[0].side, side);
         assert_eq!(walls[0].since, Some(view.now));
-        assert_eq!(walls[0].heal(&view), vec![Command::HealAll]);
+        assert_eq!(heal(&walls[0], &view), vec![Command::HealAll]);
     }
 
     #[test]
@@ -304,9 +107,9 @@ mod tests {
                 if session.apply(Command::Partition { side, direction: Direction::Both }).is_err() {
                     continue;
                 }
-                for wall in walls(&session.view(), &layout) {
-                    assert!(!wall.lines.is_empty(), "{:?} have no wall", wall.side);
-                    for piece in wall.lines.iter().flat_map(|line| line.windows(2)) {
+                for wall in partitions(&session.view()) {
+                    assert!(!layout.wall(&wall).is_empty(), "{:?} have no wall", wall.side);
+                    for piece in layout.wall(&wall).iter().flat_map(|line| line.windows(2)) {
                         let over = layout.nodes.iter().find(|node| node.rect.is_crossed_by(piece[0], piece[1]));
                         assert!(over.is_none(), "{over:?} under the wall of {:?}, {width} by {height}", wall.side);
                     }

@@ -1,15 +1,16 @@
-//! Draws each partition as a wall, with a button that heals it.
+//! The label on the wall of each partition, which heals it.
 
 use std::rc::Rc;
 
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::View;
 use replicarium_stage::layout::{Layout, Node, number};
+use replicarium_stage::scene::partition::{Partition, partitions};
 use replicarium_stage::view::placed::data_box;
 use replicarium_stage::view::text_width;
 use yew::prelude::*;
 
-use super::wall::{self, Wall};
+use super::wall;
 use crate::act::Act;
 use crate::geometry::{Point, Rect};
 use crate::labels::{self, Shared};
@@ -37,16 +38,16 @@ impl PartialEq for Props {
 #[component]
 pub(super) fn Walls(Props { view, layout, start, act }: &Props) -> Html {
     let mut labels = Vec::new();
-    let walls = wall::walls(view, layout).into_iter().map(|wall| {
-        let points = |line: &Vec<Point>| line.iter().map(|at| format!("{:.1} {:.1}", at.x, at.y)).collect::<Vec<_>>();
-        let d = wall.lines.iter().map(|line| format!("M{}", points(line).join(" L"))).collect::<Vec<_>>().join(" ");
-        let title = format!("{} {}", wall.side_label(), wall.effect);
+    let is_drawn = |wall: &Partition| wall.side.iter().any(|node| layout.node(*node).is_some());
+    let walls = partitions(view).into_iter().filter(is_drawn).map(|wall| {
+        let lines = layout.wall(&wall);
+        let title = format!("{} {}", side_label(&wall), wall.effect);
         let since = wall.since.map_or_else(String::new, |since| format!("since {} · ", labels::clock(since, *start)));
         let width = (text_width(&title).max(text_width(&since) * 0.8 + 28.0) + 16.0).min(layout.bounds.width / 2.0);
-        let commands = wall.heal(view);
+        let commands = wall::heal(&wall, view);
         let button = act.clone().map(|act| {
             let onclick = Callback::from(move |_| commands.iter().for_each(|one| act.emit(Act::Apply(one.clone()))));
-            let place = label_place(&wall, layout, width, &labels);
+            let place = label_place(&wall, &lines, layout, width, &labels);
             labels.push(place);
             html! {
                 <button class="wall-label" data-testid="heal-wall" data-box={data_box(place)} title={format!("{title}. Heal this partition.")} {onclick}>
@@ -56,15 +57,21 @@ pub(super) fn Walls(Props { view, layout, start, act }: &Props) -> Html {
         });
         html! {
             <>
-                <svg class="overlay" data-testid="wall" aria-hidden="true">
-                    <path class="wall-rim" d={d.clone()} /><path class="wall-core" d={d.clone()} /><path class="wall-hatch" {d} />
-                </svg>
-                { for wall.side.iter().filter(|_| wall.lines.is_empty()).filter_map(|node| layout.node(*node)).map(outline) }
+                { for wall.side.iter().filter(|_| lines.is_empty()).filter_map(|node| layout.node(*node)).map(outline) }
                 { button }
             </>
         }
     });
     crate::names::shown(walls.collect())
+}
+
+/// A short list of the nodes behind the wall.
+fn side_label(wall: &Partition) -> String {
+    let names: Vec<String> = wall.side.iter().map(|node| labels::node_slug(*node)).collect();
+    match names.as_slice() {
+        [first, second, third, _, more @ ..] => format!("{first}, {second}, {third} and {} more", more.len() + 1),
+        _ => names.join(", "),
+    }
 }
 
 /// In a crowd there is no room for a wall, so the nodes behind it are outlined.
@@ -73,8 +80,8 @@ fn outline(node: &Node) -> Html {
 }
 
 /// The free place that is nearest to the middle of the wall.
-fn label_place(wall: &Wall, layout: &Layout, width: f64, labels: &[Rect]) -> Rect {
-    let line = wall.lines.iter().max_by_key(|line| line.len()).map_or(&[][..], Vec::as_slice);
+fn label_place(wall: &Partition, lines: &[Vec<Point>], layout: &Layout, width: f64, labels: &[Rect]) -> Rect {
+    let line = lines.iter().max_by_key(|line| line.len()).map_or(&[][..], Vec::as_slice);
     let ends = line.get(line.len().saturating_sub(1) / 2).zip(line.get(line.len() / 2));
     let first = wall.side.first().and_then(|node| layout.node(*node)).map_or(layout.bounds, |node| node.rect);
     let middle = ends.map_or(first.centre(), |(one, other)| one.towards(*other, 0.5));

@@ -1,11 +1,14 @@
 //! What clients wrote and what disks hold, and which results turned out to be wrong.
 
 use replicarium_engine::check::LostWrite;
-use replicarium_engine::replication::Copy;
+use replicarium_engine::replication::{Copy, Version};
 use replicarium_engine::sim::{Content, FileId, OperationId, ServerId};
 use replicarium_engine::world::{EventKind, OperationKind, OperationView, OutcomeView};
 
 use super::Session;
+
+/// A read is compared with the reads among so many events before it.
+const RECENT_EVENTS: usize = 1_000;
 
 /// What is wrong with a result that a client got as a success.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,7 +16,7 @@ use super::Session;
 pub enum Anomaly {
     /// The ledger calls this acknowledged write lost.
     Lost,
-    /// The read missed a write that was acknowledged before it began.
+    /// The read missed a write that was acknowledged, or read, before it began.
     Stale,
     /// The read returned damaged bytes.
     Corrupt,
@@ -25,16 +28,41 @@ impl Session {
     /// What is wrong with an operation's result, as far as is known now.
     #[must_use]
     pub fn anomaly(&self, operation: &OperationView) -> Option<Anomaly> {
-        let OutcomeView::Ok { content, .. } = &operation.outcome else { return None };
+        let OutcomeView::Ok { content, version } = &operation.outcome else { return None };
         match operation.kind {
             OperationKind::Call => None,
             OperationKind::Read if content.as_ref().is_some_and(Content::is_corrupt) => Some(Anomaly::Corrupt),
-            OperationKind::Read => self.missed_by(operation.id).map(|_| Anomaly::Stale),
+            OperationKind::Read => {
+                let goes_back = || version.is_some_and(|version| self.follows_newer_read(operation, version));
+                (self.missed_by(operation.id).is_some() || goes_back()).then_some(Anomaly::Stale)
+            }
             _ if self.lost_writes(operation.file).iter().any(|lost| lost.operation == operation.id) => {
                 Some(Anomaly::Lost)
             }
             _ => self.is_applied_twice(operation).then_some(Anomaly::AppliedTwice),
         }
+    }
+
+    /// Whether a higher version was read before this read began, and no write has reused the lower one since.
+    fn follows_newer_read(&self, read: &OperationView, returned: Version) -> bool {
+        let events = self.events().within(self.start(), read.ended.unwrap_or(read.started));
+        let (mut has_begun, mut newer) = (true, false);
+        for event in events.iter().rev().take(RECENT_EVENTS) {
+            match event.kind {
+                EventKind::OperationStarted { operation, .. } if operation == read.id => has_begun = false,
+                EventKind::OperationFound { file, version, .. } if file == read.file && !has_begun => {
+                    newer |= version > Some(returned);
+                }
+                // The order of the two writes decides, since a read may be older than its response.
+                EventKind::UpdateLogged { file, version, .. }
+                    if file == read.file && (version == returned || newer && version > returned) =>
+                {
+                    return version > returned;
+                }
+                _ => {}
+            }
+        }
+        false
     }
 
     /// Whether the server that answered had logged it under another version too, and discarded nothing in between.

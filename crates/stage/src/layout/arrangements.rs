@@ -24,7 +24,7 @@ impl Metrics {
         match style {
             Style::Roomy(_) => Self { style, widths: (176.0, 250.0), client: (92.0, 44.0) },
             Style::Tight(_) => Self { style, widths: (112.0, 200.0), client: (64.0, 32.0) },
-            _ => Self { style, widths: (100.0, 320.0), client: (60.0, 28.0) },
+            _ => Self { style, widths: (100.0, 500.0), client: (60.0, 28.0) },
         }
     }
 
@@ -192,7 +192,10 @@ fn column(builder: &mut Builder<'_>, servers: &[usize], width: f64) -> f64 {
 /// Client, primary and replicas from left to right.
 fn fan_right(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
     let (area, replicas, client) = (builder.area, others(&builder, hub), builder.metrics.client.0);
-    let width = builder.metrics.width(area.width * if builder.metrics.style == Style::Line { 0.3 } else { 0.25 });
+    // A line grows with its copies, so that they keep their names.
+    let copies = builder.input.servers.iter().map(|server| server.copies).max().unwrap_or(0);
+    let line = if area.width > 900.0 { (170.0 + 85.0 * number(copies)).max(320.0) } else { area.width * 0.3 };
+    let width = builder.metrics.width(if builder.metrics.style == Style::Line { line } else { area.width * 0.25 });
     column(&mut builder, &replicas, width);
     let hub_width =
         if builder.metrics.style == Style::Line { Metrics::of(Style::Tight(1)).width(area.width * 0.2) } else { width };

@@ -3,12 +3,33 @@
 use replicarium_engine::sim::NodeId;
 
 use super::arrangements::{self, Arrangement, Metrics};
-use super::node::{Input, MOST_ROWS, Node, Server, Style};
+use super::node::{Input, MOST_ROWS, Node, Server, Style, number};
 use super::route;
 use crate::geometry::Rect;
 
+/// A stage of this width can name so many copies on a line, each in this width.
+const WIDE: f64 = 900.0;
+const MOST_NAMES: usize = 4;
+const NAME_WIDTH: f64 = 80.0;
+
 /// The most detailed style that leaves the links long, or else the arrangement with the longest links.
+/// One in which every copy has its name comes first.
 pub(super) fn best(input: &Input, bounds: Rect) -> Option<Vec<Node>> {
+    let may_name = input.servers.iter().all(|server| server.copies <= MOST_NAMES) && bounds.width > WIDE;
+    may_name.then(|| best_of(input, bounds, true)).flatten().or_else(|| best_of(input, bounds, false))
+}
+
+/// Whether a server's card has room for the names of so many copies.
+pub(super) fn has_names(node: &Node, copies: usize) -> bool {
+    let (heading, in_rows) = match node.style {
+        _ if !matches!(node.id, NodeId::Server(_)) => return true,
+        Style::Roomy(rows) | Style::Tight(rows) => (16.0, rows.saturating_sub(1)),
+        _ => (150.0, 0),
+    };
+    node.rect.width - heading >= NAME_WIDTH * number(copies.saturating_sub(in_rows))
+}
+
+fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> {
     let long_enough = (bounds.width * 0.2).max(bounds.height * 0.15).clamp(62.0, 135.0);
     // All cards are judged as tall as the tallest, so that the arrangement stays while a copy spreads.
     let copies = input.servers.iter().map(|server| server.copies).max().unwrap_or(0).max(1);
@@ -19,6 +40,9 @@ pub(super) fn best(input: &Input, bounds: Rect) -> Option<Vec<Node>> {
     let mut best: Option<(f64, Style, usize)> = None;
     for style in styles {
         for (index, arrangement) in arrangements::all(&full, bounds, Metrics::of(style)).iter().enumerate() {
+            if needs_names && !arrangement.nodes.iter().all(|node| has_names(node, copies)) {
+                continue;
+            }
             let Some(length) = shortest_link(arrangement, input.headroom(), bounds) else { continue };
             // Among those that are long enough, the weight counts for more than the length.
             let score = if length * arrangement.weight.min(1.0) < long_enough {
@@ -34,7 +58,8 @@ pub(super) fn best(input: &Input, bounds: Rect) -> Option<Vec<Node>> {
             break;
         }
     }
-    best.map(|(_, style, index)| arrangements::all(input, bounds, Metrics::of(style)).swap_remove(index).nodes)
+    best.filter(|(score, ..)| !needs_names || *score >= long_enough)
+        .map(|(_, style, index)| arrangements::all(input, bounds, Metrics::of(style)).swap_remove(index).nodes)
 }
 
 /// The length of the shortest link that matters; none if something doesn't fit, or such a link has no clear way.

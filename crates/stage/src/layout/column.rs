@@ -39,7 +39,7 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Vec<Node> {
     let (width, height) = if style.is_roomy() { (92.0, 44.0) } else { (58.0, 32.0) };
     let clients = input.clients.iter().enumerate().map(|(place, id)| {
         let y = middle(place, input.clients.len(), pitch * count / number(input.clients.len())) - height / 2.0;
-        Node { id: *id, rect: Rect { x: left, y, width, height }, style }
+        Node { id: *id, rect: Rect { x: left.max(7.0), y, width, height }, style }
     });
     servers.chain(clients).collect()
 }

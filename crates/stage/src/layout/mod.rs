@@ -2,7 +2,10 @@
 //! stage is scaled down last.
 
 mod arrangements;
+mod boundary;
+mod callout;
 mod choice;
+mod clients;
 mod column;
 mod coordinator;
 mod grid;
@@ -13,6 +16,7 @@ mod route;
 mod row;
 #[cfg(test)]
 mod tests;
+mod wall;
 mod zones;
 
 use std::cell::OnceCell;
@@ -20,6 +24,7 @@ use std::cell::OnceCell;
 use replicarium_engine::sim::{NodeId, ServerId};
 
 use self::arrangements::Metrics;
+pub use self::callout::Callout;
 pub(crate) use self::column::BRACKETS_WIDTH;
 pub use self::node::{Adjustments, Input, MOST_BOXES, Node, Style, number};
 pub(crate) use self::ring::{Side, WIDE_LOGS, log_text_height};
@@ -127,6 +132,10 @@ impl Layout {
         let coordinators = coordinator::place(input, bounds, has_strip, &is_taken)?;
         layout.nodes.extend(coordinators);
         if input.topology != Topology::Crowd {
+            if !is_grid {
+                layout.forget_ways();
+                layout.place_clients(input);
+            }
             input.offsets.iter().for_each(|(server, offset)| layout.shift(*server, *offset, input.headroom()));
             if !is_grid || !input.offsets.is_empty() {
                 let panels: Vec<Rect> = layout.logs.into_iter().chain(layout.file_text).collect();

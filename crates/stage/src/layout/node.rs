@@ -5,7 +5,7 @@ use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
 
 use crate::geometry::{Point, Rect};
 use crate::scene::panels::Panel;
-use crate::scene::{Scene, Topology};
+use crate::scene::{Client, Scene, Topology};
 use crate::words::text_width;
 
 /// A card lists at most this many copies by name.
@@ -101,6 +101,8 @@ pub struct Input {
     pub(super) servers: Vec<Server>,
     pub(super) hub: Option<ServerId>,
     pub(super) clients: Vec<NodeId>,
+    /// The clients that belong beside a server.
+    pub(super) uses: Vec<(NodeId, NodeId)>,
     pub(super) coordinators: Vec<NodeId>,
     /// Empty unless they are drawn.
     pub(super) zones: Vec<ZoneId>,
@@ -137,6 +139,7 @@ impl Input {
         let widest = |is_wanted: fn(Named) -> bool| {
             scene.names.iter().filter(|(id, _)| is_wanted(*id)).map(|(_, name)| text_width(name)).fold(0.0, f64::max)
         };
+        let used = |client: &Client| Some((NodeId::Client(client.id), client.uses?.into()));
         Self {
             zone_name_width: widest(Named::is_zone),
             client_name_width: widest(|id| !id.is_zone() && !id.is_server()),
@@ -146,6 +149,7 @@ impl Input {
             servers,
             hub: scene.hub.filter(|_| scene.topology == Topology::Fan),
             clients: scene.clients.iter().map(|client| NodeId::Client(client.id)).collect(),
+            uses: scene.clients.iter().filter(|_| scene.clients.len() > 1).filter_map(used).collect(),
             coordinators: scene.coordinators.iter().map(|node| NodeId::Coordinator(node.id)).collect(),
             zones,
             offsets: adjustments.offsets.clone(),

@@ -54,10 +54,12 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Rect)> 
         Node { id: server.id.into(), rect: Rect { x, y, width: diameter, height: diameter }, style }
     });
     let (width, height) = if diameter >= ROOMY { (84.0, 38.0) } else { (56.0, 26.0) };
-    let corners = [area.x, area.right() - width];
+    // A highlight needs a margin, for which the smallest circles leave no room.
+    let margin = if diameter >= LEGIBLE + 8.0 { 7.0 } else { 0.0 };
+    let corners = [area.x + margin, area.right() - width - margin];
     let clients = input.clients.iter().zip(corners).map(|(id, x)| Node {
         id: *id,
-        rect: Rect { x, y: 0.0, width, height },
+        rect: Rect { x, y: margin, width, height },
         style,
     });
     let has_room =

@@ -18,6 +18,7 @@ fn input(topology: Topology, servers: u16, hub: u16, copies: usize, (width, heig
         servers,
         hub: Some(ServerId(hub)),
         clients: vec![NodeId::Client(ClientId(1))],
+        uses: Vec::new(),
         coordinators: Vec::new(),
         zones: Vec::new(),
         offsets: Vec::new(),
@@ -62,6 +63,14 @@ fn a_primary_has_a_long_clear_link_to_each_of_up_to_seven_replicas() {
                 assert!(!way.samples().any(|(_, point)| is_covered(point)), "to {} in {input:?}", other.id);
             }
         }
+    }
+}
+
+#[test]
+fn up_to_eight_servers_have_room_for_the_names_of_four_files_on_a_laptop() {
+    for servers in 1..=8 {
+        let layout = Layout::new(&input(Topology::Fan, servers, 1, 4, STAGES[4]));
+        assert!(layout.nodes.iter().all(|node| choice::has_names(node, 4)), "{:?}", layout.nodes);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
 use replicarium_engine::notation::Names;
-use replicarium_engine::replication::Roles;
+use replicarium_engine::replication::{AckWhen, Contract, Roles, Version};
 use replicarium_engine::sim::{FileId, NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{CopyView, Duty, EventKind, FileDescription, Role, ServerStatus, ServerView, View};
 use replicarium_session::{Session, Subject};
@@ -67,6 +67,8 @@ pub(super) struct Cards<'a> {
     /// By file, the newest version on a primary.
     newest_versions: Vec<u64>,
     newest_index: u64,
+    /// The files that have lost an acknowledged write.
+    lost: Vec<FileId>,
     has_several_groups: bool,
 }
 
@@ -96,6 +98,7 @@ impl<'a> Cards<'a> {
             featured,
             newest_versions,
             newest_index,
+            lost: super::outcome::lost_files(view),
             has_several_groups,
         }
     }
@@ -112,6 +115,18 @@ impl<'a> Cards<'a> {
             None if server.status == ServerStatus::Killed => self.lost_copies(server.id),
             None => self.copies(server),
         };
+        for chip in chips.iter_mut().filter(|chip| !chip.versions.is_empty() && self.lost.contains(&chip.file)) {
+            chip.anomaly = self.loss(server, chip);
+        }
+        // Without the lab's ledger, nothing else would show that a file is gone.
+        if self.featured.is_none() && server.status != ServerStatus::Killed && !self.detail.is_full && !is_crowd {
+            let is_gone = |row: &&LedgerRow| {
+                let is_missing = row.copies.contains(&(server.id, CopyHealth::Missing));
+                row.verdict == Verdict::LostAcknowledged && !row.is_deletion && is_missing
+            };
+            let gone = self.view.ledger.rows.iter().filter(is_gone).take(MOST_CHIPS.saturating_sub(chips.len()));
+            chips.extend(gone.map(|row| Chip::new(row.file, short_name(&row.name), "lost")));
+        }
         if self.topology != Topology::Pair && !is_crowd {
             chips.extend(self.instances(server.id));
         }
@@ -196,9 +211,50 @@ impl<'a> Cards<'a> {
         replaced
             .map(|by| format!("replaced by {}", self.names.label(by)))
             .into_iter()
+            .chain(
+                self.position(server)
+                    .filter(|_| is_up && clock.is_none() && !self.detail.is_full && self.topology == Topology::Fan),
+            )
             .chain(clock)
             .chain(notes)
             .collect()
+    }
+
+    /// The last lost write of a chip's file. After a failover, another write may have the same version.
+    fn loss(&self, server: &ServerView, chip: &Chip) -> Option<String> {
+        let lost = self.session.lost_writes(chip.file).pop()?;
+        let is_it =
+            |copy: &CopyView| copy.file == chip.file && Some(&copy.content) == self.session.written_by(lost.operation);
+        Some(match () {
+            () if lost.deletes => "deletion lost".to_owned(),
+            () if !chip.versions.contains(&lost.version.0) => format!("{} lost", lost.version),
+            () if server.copies.iter().any(is_it) => "write lost".to_owned(),
+            () => "a write lost".to_owned(),
+        })
+    }
+
+    /// The sequence number of its last update where links lose messages, or else its epoch where failovers are shown.
+    fn position(&self, server: &ServerView) -> Option<String> {
+        let roles = self.view.policy.description().roles()?;
+        if self.view.links.iter().any(|link| link.quality.loss_per_mille > 0) && !self.detail.coordinator {
+            return Some(format!("has updates up to #{}", server.last_index));
+        }
+        let has_failed_over = self.view.servers.iter().any(|other| other.epoch.0 > 1);
+        (self.detail.coordinator && has_failed_over).then(|| format!("{} {}", roles.epoch, server.epoch))
+    }
+
+    /// What the disk holds of a copy that is only in memory. A sync that every ack waits for is too brief to be shown.
+    fn on_disk(&self, server: &ServerView, copy: &CopyView) -> Option<Value> {
+        let acks_early =
+            |contract: &Contract| matches!(contract.promises.acks.when, AckWhen::Received | AckWhen::InMemory);
+        if copy.on_disk || !(server.disk.slow_factor > 1 || self.view.contracts.iter().any(acks_early)) {
+            return None;
+        }
+        let durable = self.session.durable_copy(server.id, copy.file);
+        let text = durable
+            .and_then(|copy| copy.content.as_ref())
+            .map_or_else(|| Some("nothing".to_owned()), values::short_text);
+        Some(Value { version: durable.map_or(Version(0), |copy| copy.version), text, is_list: false, timestamp: None })
     }
 
     /// Corrupt copies come last, where they keep their names.
@@ -207,7 +263,7 @@ impl<'a> Cards<'a> {
         let intact = server.copies.iter().filter(|copy| !is_corrupt(copy));
         let more = server.copies.len().saturating_sub(MOST_CHIPS);
         let shown = intact.chain(server.copies.iter().filter(is_corrupt)).skip(more);
-        (shown.map(|copy| self.chip(server.id, copy)).collect(), more)
+        (shown.map(|copy| Chip { on_disk: self.on_disk(server, copy), ..self.chip(server.id, copy) }).collect(), more)
     }
 
     fn chip(&self, server: ServerId, copy: &CopyView) -> Chip {

@@ -20,12 +20,27 @@ pub struct Chip {
     pub kind: &'static str,
     /// The content, if it is an intact picture.
     pub picture: Option<Content>,
-    /// The text and timestamp of each version, if the scenario shows them.
+    /// The text and timestamp of each version, as far as they are shown.
     pub values: Vec<Value>,
+    /// What the disk holds, if the copy is only in memory. Version 0 stands for nothing.
+    pub on_disk: Option<Value>,
+    /// What went wrong with a write of its file, as "v2 lost".
+    pub anomaly: Option<String>,
     pub is_highlighted: bool,
 }
 
 impl Chip {
+    /// The word for its state; empty if nothing is special about it.
+    #[must_use]
+    pub fn word(&self) -> &str {
+        match (self.state, &self.anomaly, &self.remark) {
+            ("corrupt", ..) => self.state,
+            (_, Some(word), _) | (_, _, Some(word)) => word,
+            ("fresh" | "behind", ..) => "",
+            _ => self.state,
+        }
+    }
+
     pub(super) fn new(file: FileId, name: String, state: &'static str) -> Self {
         Self {
             file,
@@ -36,6 +51,8 @@ impl Chip {
             kind: "",
             picture: None,
             values: Vec::new(),
+            on_disk: None,
+            anomaly: None,
             is_highlighted: false,
         }
     }

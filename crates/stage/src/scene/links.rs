@@ -3,7 +3,8 @@
 use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::{ClientId, GroupId, LinkQuality, NodeId, ServerId};
 use replicarium_engine::world::{
-    Duty, EventKind, FileDescription, LinkView, MAIN_GROUP, MessageKind, Role, ServerStatus, View,
+    Duty, EventKind, FileDescription, LinkView, MAIN_GROUP, MessageKind, OperationView, OutcomeView, Role,
+    ServerStatus, View,
 };
 use replicarium_session::Session;
 
@@ -24,10 +25,18 @@ const MOST_EVENTS: usize = 1_000;
 pub struct Link {
     pub from: NodeId,
     pub to: NodeId,
-    /// `live`, `idle`, `bad`, `cut`, or `spare` if it carries no data.
+    /// `live`, `idle`, `bad`, `cut`, `walled` if a wall shows that it is cut, or `spare` if it carries no data.
     pub state: &'static str,
     /// The sender whose messages are lost, if it is cut in one direction only.
     pub cut_from: Option<NodeId>,
+}
+
+impl Link {
+    /// Whether it is cut, in one direction at least.
+    #[must_use]
+    pub fn is_cut(&self) -> bool {
+        ["cut", "walled"].contains(&self.state)
+    }
 }
 
 /// The running servers that consider themselves the primary of a group.
@@ -69,6 +78,11 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&F
             || (view.servers.len() <= MOST_HEARTBEAT_LINKS && (is_leading(link.first) || is_leading(link.second)));
         if is_drawn && !is_repeated && (is_faulty || has_room) {
             links.add(link.first, link.second, "spare");
+        }
+    }
+    for link in &mut links.all {
+        if scene.partitions.iter().any(|partition| partition.links.contains(&(link.from, link.to))) {
+            link.state = "walled";
         }
     }
     links.all
@@ -113,6 +127,16 @@ impl Links<'_> {
         }
     }
 
+    /// Where there is a choice, a client is linked only to the server that it uses.
+    fn add_clients(&mut self, scene: &Scene, leaders: &[NodeId]) {
+        let (view, has_choice) = (self.view, scene.clients.len() > 1 || leaders.len() > 1);
+        let is_up = |id: &ServerId| view.servers.iter().any(|one| one.id == *id && one.status == ServerStatus::Up);
+        for client in &scene.clients {
+            let used = client.uses.filter(is_up).filter(|_| has_choice).map(NodeId::Server);
+            self.add_all(&[NodeId::Client(client.id)], if used.is_some() { used.as_slice() } else { leaders });
+        }
+    }
+
     fn add_topology(&mut self, scene: &Scene) {
         let view = self.view;
         let servers: Vec<NodeId> = view.servers.iter().map(|server| server.id.into()).collect();
@@ -121,7 +145,7 @@ impl Links<'_> {
         match scene.topology {
             Topology::Fan => {
                 leaders.extend(scene.hub.filter(|_| leaders.is_empty()).map(NodeId::Server));
-                self.add_all(&clients, &leaders);
+                self.add_clients(scene, &leaders);
                 if view.ledger.rows.is_empty() || view.ledger.rows.iter().any(|row| row.copies.len() > 1) {
                     self.add_all(&leaders, &servers);
                 }
@@ -137,7 +161,7 @@ impl Links<'_> {
             Topology::Pair => self.add_all(&clients, &servers),
             Topology::Ring => {
                 self.add_all(&servers, &servers);
-                self.add_all(&clients, &leaders);
+                self.add_clients(scene, &leaders);
             }
             // The links between neighbours show any partition.
             Topology::Column | Topology::Row => {
@@ -197,15 +221,36 @@ impl Links<'_> {
     }
 }
 
+/// The server that a client reads from or that served it last, or else the one that it asks. None if it spreads its reads.
+pub(super) fn used_server(client: ClientId, session: &Session, view: &View) -> Option<ServerId> {
+    let settings = session.settings().clients.get(usize::from(client.0).checked_sub(1)?)?;
+    let nearest = view.servers.iter().find(|server| Some(server.zone) == settings.zone).map(|server| server.id);
+    let is_served = |one: &&OperationView| {
+        one.client == client && one.started >= session.start() && matches!(one.outcome, OutcomeView::Ok { .. })
+    };
+    match settings.read_from {
+        ReadTarget::Any => None,
+        ReadTarget::Nearest => nearest,
+        ReadTarget::Primary => match view.operations.iter().rfind(is_served) {
+            Some(operation) => contact(operation, session, view),
+            None => last_contact(client, session, view).map(|(_, server)| server).or(view.coordinator.primary),
+        },
+    }
+}
+
 /// The place of a client's last operation among those of the view, and the server that it asked last.
 fn last_contact(client: ClientId, session: &Session, view: &View) -> Option<(usize, ServerId)> {
     let (place, operation) = view.operations.iter().enumerate().rfind(|(_, one)| one.client == client)?;
+    Some((place, contact(operation, session, view)?))
+}
+
+fn contact(operation: &OperationView, session: &Session, view: &View) -> Option<ServerId> {
     let events = session.events().within(operation.started, operation.ended.unwrap_or(view.now));
     events.iter().rev().take(MOST_EVENTS).find_map(|event| match event.kind {
         EventKind::MessageSent { from, to: NodeId::Server(server), cargo, .. }
-            if from == NodeId::Client(client) && cargo.kind == MessageKind::Request =>
+            if from == NodeId::Client(operation.client) && cargo.kind == MessageKind::Request =>
         {
-            Some((place, server))
+            Some(server)
         }
         _ => None,
     })

@@ -7,8 +7,12 @@ mod detail;
 pub mod featured;
 mod holders;
 mod links;
+mod outcome;
 pub mod panels;
+pub mod partition;
 pub mod rebuilt;
+#[cfg(test)]
+mod story_tests;
 #[cfg(test)]
 mod tests;
 mod topology;
@@ -17,10 +21,8 @@ mod zones;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{Description, ElectionTimer};
-use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId, Time};
-use replicarium_engine::world::{
-    MessageKind, MessageView, OperationKind, OperationView, OutcomeView, Role, ServerStatus, ServerView, View,
-};
+use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId};
+use replicarium_engine::world::{MessageKind, MessageView, OperationView, Role, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 
 use self::card::Cards;
@@ -30,16 +32,20 @@ pub use self::coordinator::Coordinator;
 pub use self::detail::Detail;
 use self::featured::{Sets, followed};
 pub use self::links::{Link, primaries};
+pub use self::outcome::Outcome;
 use self::panels::Panel;
+use self::partition::{CUT_OFF, Partition};
 use self::rebuilt::Rebuilt;
 pub use self::topology::{Topology, is_service};
-pub use self::values::Value;
+pub use self::values::{Value, short_text};
 pub use self::zones::Zone;
 use crate::logs::Logs;
 use crate::words::{client_name, list};
 
 /// The last box of so many stands for all further clients too.
 const MOST_CLIENTS: usize = 3;
+/// The texts of so many of the last operations label their requests.
+const MOST_WRITES: usize = 8;
 
 /// A client's box.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,8 +55,10 @@ pub struct Client {
     pub name: String,
     /// Whether it reaches no server.
     pub is_cut_off: bool,
-    /// What became of its last operation, where a story shows that.
-    pub result: Option<String>,
+    /// What became of its last operation.
+    pub outcome: Option<Outcome>,
+    /// The server that answered it last, or that it will read from.
+    pub uses: Option<ServerId>,
 }
 
 /// Everything on the stage except the messages.
@@ -72,6 +80,10 @@ pub struct Scene {
     /// Empty unless the detail includes them.
     pub zones: Vec<Zone>,
     pub links: Vec<Link>,
+    /// Those that are drawn as walls.
+    pub partitions: Vec<Partition>,
+    /// What the clients' pending writes store, if it is a short text.
+    pub writes: Vec<(ClientId, FileId, String)>,
     /// Which server waits for what.
     pub waiting: Option<(ServerId, String)>,
     /// The terms and logs, where the servers elect their leader.
@@ -109,6 +121,9 @@ impl Scene {
         let shown = Detail { coordinator: !coordinators.is_empty(), ..detail };
         let cards = Cards::new(session, view, topology, shown, file.as_ref());
         let names = session.names();
+        let pending_write = |one: &OperationView| {
+            Some((one.client, one.file, short_text(session.written_by(one.id).filter(|_| one.ended.is_none())?)?))
+        };
         let mut scene = Self {
             protocol: session.description(),
             topology,
@@ -116,10 +131,12 @@ impl Scene {
             hub,
             chain: if topology == Topology::Line { chain(view, hub) } else { Vec::new() },
             cards: view.servers.iter().map(|server| cards.of(server)).collect(),
-            clients: clients(view, topology, detail, &names),
+            clients: clients(session, view, topology, detail, &names),
             coordinators,
             zones: if detail.zones || is_crowd { Zone::all(view, is_crowd) } else { Vec::new() },
             links: Vec::new(),
+            partitions: if is_crowd { Vec::new() } else { partition::partitions(view) },
+            writes: view.operations.iter().rev().take(MOST_WRITES).filter_map(pending_write).collect(),
             waiting: view
                 .servers
                 .iter()
@@ -140,6 +157,32 @@ impl Scene {
         };
         let states = scene.coordinators.iter_mut().map(|node| &mut node.state);
         states.chain(scene.waiting.iter_mut().map(|(_, text)| text)).for_each(|text| scene.names.apply_to(text));
+        // Only the lab's wall has a label that can say "one way".
+        let is_drawn = |node: &NodeId| {
+            matches!(node, NodeId::Server(_)) || shown.coordinator && !matches!(node, NodeId::Client(_))
+        };
+        scene.partitions.retain(|one| {
+            (detail.is_full || one.effect == CUT_OFF)
+                && one.side.iter().any(is_drawn)
+                && one.others.iter().any(is_drawn)
+        });
+        // A client that reaches both sides is drawn on that of its server, so that no wall runs through it.
+        for Partition { side, others, .. } in &mut scene.partitions {
+            for client in &scene.clients {
+                let (node, is_behind) =
+                    (NodeId::Client(client.id), client.uses.is_some_and(|id| side.contains(&id.into())));
+                if !side.contains(&node) && !others.contains(&node) {
+                    if is_behind { side.push(node) } else { others.push(node) }
+                }
+            }
+        }
+        for (file, version) in scene.clients.iter().filter_map(|client| client.outcome.as_ref()?.duplicate) {
+            for chip in scene.cards.iter_mut().flat_map(|card| &mut card.chips) {
+                if chip.file == file && chip.versions.contains(&version.0) {
+                    chip.anomaly.get_or_insert_with(|| "twice".to_owned());
+                }
+            }
+        }
         scene.links = links::all(&scene, session, view, file.as_ref());
         scene
     }
@@ -178,38 +221,12 @@ impl Scene {
         }
     }
 
-    /// Adds to each client the result of its last operation since `start`.
-    pub fn show_results(&mut self, view: &View, start: Time) {
-        // The last box may stand for several clients.
-        let shown = self.clients.len();
-        let is_own_box = |index: usize| index + 1 < shown || view.clients.len() == shown;
-        for (_, client) in self.clients.iter_mut().enumerate().filter(|(index, _)| is_own_box(*index)) {
-            let last = view.operations.iter().rfind(|one| one.client == client.id && one.started >= start);
-            client.result = last.map(result);
-        }
-    }
-
     /// Leaves out which server leads.
     pub fn hide_roles(&mut self) {
         self.panels.retain(|panel| !panel.shows_roles());
         for card in self.cards.iter_mut().filter(|card| card.status == ServerStatus::Up) {
             (card.role, card.is_leader, card.is_notable) = ("", false, false);
         }
-    }
-}
-
-fn result(operation: &OperationView) -> String {
-    match (&operation.outcome, operation.kind) {
-        (OutcomeView::Pending, _) => "waiting".to_owned(),
-        (OutcomeView::Ok { .. }, OperationKind::Read) if operation.siblings.len() > 1 => {
-            format!("{} siblings", operation.siblings.len())
-        }
-        (OutcomeView::Ok { version: Some(version), .. }, OperationKind::Read) => format!("read {version}"),
-        (OutcomeView::Ok { .. }, OperationKind::Read) => "read nothing".to_owned(),
-        (OutcomeView::Ok { version: Some(version), .. }, OperationKind::Write) => format!("{version} ok"),
-        (OutcomeView::Ok { .. }, _) => "ok".to_owned(),
-        (OutcomeView::Refused(_), _) => "refused".to_owned(),
-        (OutcomeView::Unknown, _) => "no answer".to_owned(),
     }
 }
 
@@ -234,7 +251,7 @@ fn chain(view: &View, head: Option<ServerId>) -> Vec<ServerId> {
     chain
 }
 
-fn clients(view: &View, topology: Topology, detail: Detail, names: &Names) -> Vec<Client> {
+fn clients(session: &Session, view: &View, topology: Topology, detail: Detail, names: &Names) -> Vec<Client> {
     let most = match topology {
         Topology::Row => 1,
         Topology::Ring => MOST_CLIENTS - 1,
@@ -252,7 +269,11 @@ fn clients(view: &View, topology: Topology, detail: Detail, names: &Names) -> Ve
         let cuts = cuts.filter(|ends| {
             ends.contains(&NodeId::Client(id)) && ends.iter().any(|end| matches!(end, NodeId::Server(_)))
         });
-        Client { id, name, result: None, is_cut_off: cuts.count() == view.servers.len().max(1) }
+        let has_own_box = others == 0 || index == 0;
+        let outcome = has_own_box.then(|| Outcome::of(id, session, view, detail)).flatten();
+        let has_one_server = has_own_box && matches!(topology, Topology::Fan | Topology::Ring);
+        let uses = has_one_server.then(|| links::used_server(id, session, view)).flatten();
+        Client { id, name, outcome, uses, is_cut_off: cuts.count() == view.servers.len().max(1) }
     };
     view.clients.iter().map(|client| client.id).take(most).enumerate().map(client).collect()
 }

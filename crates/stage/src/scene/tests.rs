@@ -157,10 +157,10 @@ fn texts(card: &Card) -> Vec<&str> {
 }
 
 #[test]
-fn a_card_shows_the_text_of_each_sibling_only_if_the_scenario_asks() {
+fn a_card_shows_the_text_of_each_sibling_if_it_is_short() {
     assert_eq!(texts(&story(&at("quorum-cart", 590)).cards[0]), ["milk, eggs", "milk, bread"]);
     assert_eq!(texts(&story(&at("gitlab-2017", 0)).cards[0]), ["Projects as of 17:20"]);
-    assert!(story(&at("quorum-overlap", 0)).cards.iter().all(|card| texts(card).is_empty()));
+    assert!(story(&at("read-spread", 0)).cards.iter().all(|card| texts(card).is_empty()));
 }
 
 #[test]

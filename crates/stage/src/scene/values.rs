@@ -1,4 +1,4 @@
-//! The texts, timestamps and clocks on the cards, for a scenario that lists them under `show`.
+//! The texts, timestamps and clocks on the cards.
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{Content, FileId, ServerId, Time};
@@ -6,10 +6,13 @@ use replicarium_engine::text::visible;
 use replicarium_scenario::StagePart;
 use replicarium_session::Session;
 
-use crate::words::seconds;
+use crate::words::{seconds, shortened};
 
 /// Only so much of a text is kept, from its end, where writes usually differ.
 const TEXT_LIMIT_BYTES: usize = 120;
+/// A bigger file shows its text only if the scenario lists the contents under `show`.
+const SHORT_BYTES: usize = 500;
+const SHORT_CHARACTERS: usize = 60;
 
 /// A copy, or one of its siblings.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,6 +21,8 @@ pub struct Value {
     pub version: Version,
     /// Its lines, separated by commas. None unless it is a text.
     pub text: Option<String>,
+    /// Whether the end of the text matters most, as in a list that grows.
+    pub is_list: bool,
     pub timestamp: Option<String>,
 }
 
@@ -34,18 +39,37 @@ impl Value {
         version: Version,
         content: Option<&Content>,
     ) -> Option<Self> {
-        let text = content.filter(|_| is_shown(session, StagePart::Contents)).and_then(text);
+        let is_listed = is_shown(session, StagePart::Contents);
+        let text = content.and_then(if is_listed { text } else { short_text });
+        let is_list = is_listed && content.is_some_and(|content| content.bytes().trim_ascii_end().contains(&b'\n'));
         let timestamp = is_shown(session, StagePart::Timestamps).then(|| session.timestamp(server, file, version));
         let timestamp = timestamp.flatten().map(|at| since_start(session, at));
-        (text.is_some() || timestamp.is_some()).then_some(Self { version, text, timestamp })
+        (text.is_some() || timestamp.is_some()).then_some(Self { version, text, is_list, timestamp })
     }
+}
+
+/// The beginning of a short text, on one line. A corrupt one keeps what is left of it.
+#[must_use]
+pub fn short_text(content: &Content) -> Option<String> {
+    let bytes = Some(content.bytes()).filter(|bytes| (1..=SHORT_BYTES).contains(&bytes.len()))?;
+    // Generated contents begin with four words of five letters, and mean nothing.
+    if bytes.iter().skip(5).step_by(6).take(4).eq(b"---\n") && bytes[..5].iter().all(u8::is_ascii_lowercase) {
+        return None;
+    }
+    let whole = String::from_utf8_lossy(bytes);
+    let is_text = content.is_corrupt() || matches!(whole, std::borrow::Cow::Borrowed(_)) && !bytes.contains(&0);
+    is_text.then(|| shortened(&one_line(&whole), SHORT_CHARACTERS)).filter(|text| !text.is_empty())
+}
+
+fn one_line(text: &str) -> String {
+    let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+    lines.map(|line| visible(line).to_string()).collect::<Vec<_>>().join(", ")
 }
 
 pub(super) fn text(content: &Content) -> Option<String> {
     let whole = std::str::from_utf8(content.bytes()).ok()?;
     let from = (whole.len().saturating_sub(TEXT_LIMIT_BYTES)..=whole.len()).find(|at| whole.is_char_boundary(*at))?;
-    let lines = whole[from..].lines().map(str::trim).filter(|line| !line.is_empty());
-    let text = lines.map(|line| visible(line).to_string()).collect::<Vec<_>>().join(", ");
+    let text = one_line(&whole[from..]);
     Some(match from {
         0 if text.is_empty() => "(empty)".to_owned(),
         0 => text,

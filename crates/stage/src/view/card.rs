@@ -2,7 +2,7 @@
 
 use gloo::file::{Blob, ObjectUrl};
 use replicarium_engine::replication::counted;
-use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ServerStatus;
 use yew::prelude::*;
 
@@ -10,15 +10,17 @@ use super::controls::ServerButton;
 use super::placed::data_box;
 use super::values;
 use crate::hue::hue_index;
-use crate::layout::{Node, Side, Style};
+use crate::layout::{Node, Side, Style, number};
 use crate::media::media_type;
 use crate::scene::{Card, Chip};
 use crate::words::text_width;
 
 /// The width of a copy without its name, with the gap after it.
 const MINI_WIDTH: f64 = 30.0;
-/// With this much room, a lone copy on a line keeps its name.
-const NAMED_WIDTH: f64 = 90.0;
+/// With this much room for each, the copies on a line keep their names.
+const NAMED_WIDTH: f64 = 60.0;
+/// With this much, they show their texts too.
+const VALUE_WIDTH: f64 = 90.0;
 /// The bar of a box stands for so many of the newest updates.
 const BAR_UPDATES: u64 = 64;
 
@@ -43,6 +45,7 @@ pub(super) struct Props {
     pub(super) emphasis: Option<&'static str>,
     /// Whether its menu is open, if it has one.
     pub(super) menu: Option<bool>,
+    pub(super) open: Option<Callback<(ServerId, FileId)>>,
 }
 
 #[function_component]
@@ -127,6 +130,8 @@ fn button(Props { card: Card { id, name, .. }, button, .. }: &Props) -> Option<H
 
 fn circle(props: &Props, Member { state, votes, time_out, .. }: &Member) -> Html {
     let (id, label) = (props.card.id, format!("Force a timeout on {}", props.card.name));
+    let copies = || props.card.chips.iter().filter(|chip| !chip.versions.is_empty() && votes.is_none());
+    let held = copies().find(|chip| chip.is_highlighted).or_else(|| copies().next_back());
     html! {
         <>
             <svg class="timer" viewBox="0 0 100 100" aria-hidden="true">
@@ -135,6 +140,9 @@ fn circle(props: &Props, Member { state, votes, time_out, .. }: &Member) -> Html
             { name(&props.card) }
             <span class={classes!("role", votes.map(|_| "asking"))}>{ state.clone() }</span>
             if let Some((votes, needed)) = votes { <span class="role">{ format!("{votes} of {needed}") }</span> }
+            if let Some(held) = held.filter(|_| props.node.style.is_roomy() || props.card.notes.is_empty()) {
+                { chip(props, held, Some(0.0)) }
+            }
             if let Some(time_out) = time_out {
                 <button type="button" class="timeout" title={label.clone()} aria-label={label}
                     data-testid={format!("timeout-{id}")} onclick={time_out.reform(move |_| id)} />
@@ -196,67 +204,90 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
         <>
             <div class="heading">
                 { name(card) }<span class="role">{ card.role }</span>
-                if rows == 0 && room > MINI_WIDTH * 0.8 { { minis(card, small, room) } }
+                if rows == 0 && room > MINI_WIDTH * 0.8 { { minis(props, small, room) } }
                 if rows > 0 && small.is_empty() && card.more > 0 {
                     <span class="more" title="Copies of other files">{ format!("+{}", card.more) }</span>
                 }
                 if let Some(epoch) = &card.epoch { <span class="epoch">{ epoch.clone() }</span> }
                 { button(props) }
             </div>
-            if rows > 0 && !small.is_empty() { { minis(card, small, room) } }
-            { for named.iter().map(|one| chip(card.id, one, Some(room))) }
+            if rows > 0 && !small.is_empty() { { minis(props, small, room) } }
+            { for named.iter().map(|one| chip(props, one, Some(room))) }
         </>
     }
 }
 
 /// As many copies as fit without their names, the newest last.
-fn minis(card: &Card, chips: &[Chip], room: f64) -> Html {
+fn minis(props @ Props { card, .. }: &Props, chips: &[Chip], room: f64) -> Html {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a small count")]
     let fitting = (room / MINI_WIDTH).max(1.0) as usize;
     let is_overfull = chips.len() + card.more.min(1) > fitting;
     let hidden = if is_overfull { chips.len().saturating_sub((fitting - 1).max(1)) } else { 0 };
-    let is_named = chips.len() + card.more == 1 && room >= NAMED_WIDTH;
+    let width = Some(room / number(chips.len() + card.more.min(1))).filter(|width| *width >= NAMED_WIDTH);
     html! {
-        <div class={classes!("minis", is_named.then_some("named"))}>
+        <div class={classes!("minis", width.map(|_| "named"))}>
             if hidden + card.more > 0 && fitting > 1 { <span class="more">{ format!("+{}", hidden + card.more) }</span> }
-            { for chips[hidden..].iter().map(|one| chip(card.id, one, is_named.then_some(room))) }
+            { for chips[hidden..].iter().map(|one| chip(props, one, width)) }
         </div>
     }
 }
 
-/// A chip with its name has a `width`.
-fn chip(server: ServerId, chip: &Chip, width: Option<f64>) -> Html {
+/// A chip with its name has a `width`. On a circle it has only its text.
+fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64>) -> Html {
+    let (server, file) = (card.id, chip.file);
     let version = chip.versions.iter().map(|version| format!("v{version}")).collect::<Vec<_>>().join(", ");
     let state = if ["fresh", "behind"].contains(&chip.state) { "" } else { chip.state };
     let remark = chip.remark.as_deref().unwrap_or_default();
     let said = values::description(chip);
-    let label = [chip.name.as_str(), &version, state, remark, &said].into_iter().filter(|part| !part.is_empty());
+    let anomaly = chip.anomaly.as_deref().unwrap_or_default();
+    let label =
+        [chip.name.as_str(), &version, state, remark, anomaly, &said].into_iter().filter(|part| !part.is_empty());
     let label = label.collect::<Vec<_>>().join(" ");
     let class = classes!(
         "copy",
         chip.state,
         chip.kind,
         (chip.versions.len() > 1).then_some("siblings"),
+        chip.anomaly.as_ref().map(|_| "wrong"),
+        chip.on_disk.as_ref().map(|_| "apart"),
         chip.is_highlighted.then_some("highlighted"),
         format!("hue-{}", hue_index(chip.file))
     );
     let mark = match chip.state {
         "gone" | "lost" => "×".to_owned(),
         "corrupt" => "!".to_owned(),
+        _ if chip.anomaly.is_some() => "!".to_owned(),
         _ if chip.kind == "instance" => "svc".to_owned(),
         _ => version.clone(),
     };
-    html! {
-        <div {class} role="img" aria-label={label.clone()} title={label} data-testid={format!("copy-{server}-{}", chip.name)}
-            data-file={(chip.kind != "instance").then(|| chip.file.0.to_string())} data-health={if state.is_empty() { "fresh" } else { state }}>
-            if let Some(content) = chip.picture.clone() { <Thumbnail {content} /> }
-            if let Some(width) = width.filter(|_| !chip.values.is_empty()) {
-                { values::draw(chip, width) }
-            } else if width.is_some() {
-                <span class="name" dir="auto">{ chip.name.clone() }</span><i>{ chip.remark.clone().unwrap_or_else(|| state.to_owned()) }</i><b>{ version }</b>
-            } else if chip.picture.is_none() {
-                <b>{ mark }</b>
+    let open = open.as_ref().filter(|_| chip.kind != "instance").map(|open| open.reform(move |()| (server, file)));
+    let onkeydown = open.clone().map(|open| {
+        move |event: KeyboardEvent| {
+            if matches!(event.key().as_str(), "Enter" | " ") {
+                event.prevent_default();
+                open.emit(());
             }
+        }
+    });
+    let text = chip.values.last().and_then(|value| value.text.clone());
+    let inside = match (width, &chip.on_disk) {
+        (None, _) => html! { if chip.picture.is_none() { <b>{ mark }</b> } },
+        (Some(width), Some(on_disk)) if width >= VALUE_WIDTH => values::draw_apart(chip, on_disk),
+        (Some(width), _) if width >= VALUE_WIDTH && !chip.values.is_empty() => values::draw(chip, width),
+        _ => {
+            // Without room for both, a lone copy shows its text.
+            let name = if member.is_some() { String::new() } else { chip.name.clone() };
+            let name = text.filter(|_| member.is_some() || card.chips.len() + card.more == 1).unwrap_or(name);
+            html! { <><span class="name" dir="auto">{ name }</span><i>{ chip.word().to_owned() }</i><b>{ version }</b></> }
+        }
+    };
+    html! {
+        <div {class} role={if open.is_some() { "button" } else { "img" }} tabindex={open.as_ref().map(|_| "0")}
+            onclick={open.as_ref().map(|open| open.reform(|_| ()))} {onkeydown}
+            aria-label={(open.is_none() || width.is_none()).then(|| label.clone())} title={label} data-testid={format!("copy-{server}-{}", chip.name)}
+            data-file={(chip.kind != "instance").then(|| chip.file.0.to_string())} data-health={if state.is_empty() { "fresh" } else { state }}>
+            if let Some(content) = chip.picture.clone().filter(|_| member.is_none()) { <Thumbnail {content} /> }
+            { inside }
         </div>
     }
 }

@@ -1,6 +1,6 @@
 //! What a view lets its user do on the stage.
 
-use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
+use replicarium_engine::sim::{FileId, NodeId, ServerId, ZoneId};
 use yew::prelude::*;
 
 use crate::geometry::Point;
@@ -24,6 +24,10 @@ pub struct Controls<'a> {
     pub has_menus: bool,
     /// The part whose menu is open.
     pub open: Option<Part>,
+    /// Gets a click on a server's copy of a file.
+    pub open_copy: Option<Callback<(ServerId, FileId)>>,
+    /// Draws the logs, the walls and the other [diagrams](super::diagrams).
+    pub diagrams: Option<super::diagrams::Diagrams>,
     /// Drawn above everything else, in the units of the layout.
     pub overlay: Html,
 }

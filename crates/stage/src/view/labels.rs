@@ -2,20 +2,53 @@
 
 use std::borrow::Cow;
 
-use replicarium_engine::sim::NodeId;
+use replicarium_engine::sim::{FileId, NodeId, ServerId};
 use replicarium_engine::world::{MessageKind, MessageView, OperationKind, View};
 
 use crate::geometry::{Rect, Way};
 use crate::layout::Layout;
 use crate::painter::{Extent, Surface};
 use crate::scene::{Scene, Topology};
-use crate::words::{short_name, text_width};
+use crate::words::{short_name, shortened, text_width};
+
+const LABEL_CHARACTERS: usize = 14;
 
 /// A layout, with what the labels of messages need to know.
 pub struct Labelled<'a> {
     pub(super) layout: &'a Layout,
     pub(super) scene: &'a Scene,
     pub(super) view: &'a View,
+}
+
+impl Labelled<'_> {
+    /// The short text that a write, an update or the reply to a read carries.
+    fn text(&self, message: &MessageView, verb: &str) -> Option<&str> {
+        match (message.kind, message.from) {
+            (MessageKind::Request, NodeId::Client(client)) if verb == "write" => {
+                let mut writes =
+                    self.scene.writes.iter().filter(|write| (write.0, Some(write.1)) == (client, message.file));
+                // Of two pending writes, nothing says which one this is.
+                writes.next().filter(|_| writes.next().is_none()).map(|write| write.2.as_str())
+            }
+            (MessageKind::Update, NodeId::Server(server)) => self.text_on(server, message.file?, &message.label),
+            (MessageKind::Answer, NodeId::Server(server)) => {
+                // A reply doesn't name its file, so it has a text only if its client waits for just one read.
+                let operations = self.view.operations.iter();
+                let mut pending =
+                    operations.filter(|one| NodeId::Client(one.client) == message.to && one.ended.is_none());
+                let read = pending.next().filter(|one| one.kind == OperationKind::Read && pending.next().is_none())?;
+                self.text_on(server, read.file, &message.label)
+            }
+            _ => None,
+        }
+    }
+
+    /// The text of a server's copy, if that has this version.
+    fn text_on(&self, server: ServerId, file: FileId, version: &str) -> Option<&str> {
+        let card = self.scene.cards.iter().find(|card| card.id == server)?;
+        let mut values = card.chips.iter().filter(|chip| chip.file == file).flat_map(|chip| &chip.values);
+        values.find(|value| value.version.to_string() == version)?.text.as_deref()
+    }
 }
 
 impl Surface for Labelled<'_> {
@@ -55,6 +88,9 @@ impl Surface for Labelled<'_> {
         };
         let is_between_servers = matches!((message.from, message.to), (NodeId::Server(_), NodeId::Server(_)));
         let (topology, has_data) = (self.scene.topology, !version.is_empty());
+        if let Some(text) = self.text(message, verb).filter(|_| !is_short) {
+            return format!("“{}”", shortened(text, LABEL_CHARACTERS)).into();
+        }
         match message.kind {
             MessageKind::Request if is_between_servers && protocol.waits_for_quorums() => "read".into(),
             MessageKind::Update | MessageKind::Answer

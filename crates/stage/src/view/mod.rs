@@ -4,8 +4,10 @@
 mod brackets;
 mod card;
 mod controls;
+pub mod diagrams;
 mod hover;
 mod labels;
+mod outcomes;
 mod panels;
 mod parts;
 pub mod placed;
@@ -101,23 +103,24 @@ impl Stage {
             })
         });
         let drawing = self.layout().map(|layout| {
-            let waiting = scene.waiting.as_ref().and_then(|(server, text)| {
-                let place = layout.beside(*server, text_width(text) * 1.05)?;
-                Some(html! { <div class="wait" data-testid="waiting" data-box={data_box(place)}><span>{ text.clone() }</span></div> })
+            let waiting = scene.waiting.as_ref();
+            let waiting = waiting.and_then(|(server, text)| Some((text, layout.beside(*server, text_width(text) * 1.05)?)));
+            let callouts = layout.callouts(scene, waiting.map(|(_, place)| place));
+            let waiting = waiting.map(|(text, place)| {
+                html! { <div class="wait" data-testid="waiting" data-box={data_box(place)}><span>{ text.clone() }</span></div> }
             });
             let class = classes!("drawing", layout.is_roomy().then_some("spacious"), layout.logs.map(|_| "circles"));
             // Each optional part keeps its slot. Otherwise Yew would recreate the cards, and they would lose the focus.
             html! {
                 <div {class} {onclick} data-ground="" data-box={data_box(layout.bounds)}>
                     <div>{ for scene.cards.iter().filter_map(|one| card(one, scene, layout, controls)) }</div>
-                    <div>{ parts::clients(scene, layout, controls) }</div>
+                    <div>{ parts::clients(scene, layout, &callouts, controls) }</div>
                     <div>{ parts::coordinators(scene, layout, controls) }</div>
                     { parts::links(scene, layout, controls) }
                     <div>{ parts::zones(scene, layout, controls) }</div>
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
-                    { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout, &scene.names)).unwrap_or_default() }
-                    { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)).unwrap_or_default() }
-                    <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area, &scene.names)) }</div>
+                    <div>{ controls.diagrams.map(|draw| draw(scene, layout)) }</div>
+                    <div>{ outcomes::draw(scene, &callouts) }</div>
                     { waiting.unwrap_or_default() }
                     { controls.overlay.clone() }
                 </div>
@@ -219,6 +222,6 @@ fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) ->
     let (button, menu) = (controls.button.and_then(|button| button(id)), controls.menu(Part::Node(id.into())));
     Some(
         html! { <ServerCard key={id.0} card={card.clone()} {node} {member} {button} is_next={controls.next == Some(id)}
-        emphasis={scene.emphasis(id.into())} {menu} /> },
+        emphasis={scene.emphasis(id.into())} {menu} open={controls.open_copy.clone()} /> },
     )
 }

@@ -5,9 +5,8 @@ use yew::prelude::*;
 
 use super::controls::{Controls, Part};
 use super::placed::data_box;
-use super::rebuilt;
 use crate::geometry::{Rect, px};
-use crate::layout::{Area, Layout};
+use crate::layout::{Area, Callout, Layout};
 use crate::scene::{Link, Scene, Topology};
 
 /// With more links than this they leave the tab order; a server's menu lists its own.
@@ -26,13 +25,18 @@ fn element(part: Part, class: Classes, rect: Rect, controls: &Controls<'_>, cont
 }
 
 /// Below a row of shards, the rebuilt file takes the first client's place.
-pub(super) fn clients(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Html {
+pub(super) fn clients(scene: &Scene, layout: &Layout, callouts: &[Callout], controls: &Controls<'_>) -> Html {
     let placed = scene
         .clients
         .iter()
         .filter_map(|one| Some((one, layout.nodes.iter().find(|node| node.id == NodeId::Client(one.id))?)));
     let all = placed.map(|(client, node)| {
-        let note = client.result.clone().or_else(|| client.is_cut_off.then(|| "cut off".to_owned()));
+        // A result without a place of its own goes into the box.
+        let outcome = client
+            .outcome
+            .as_ref()
+            .filter(|_| layout.file_text.is_none() && callouts.iter().all(|callout| callout.client != client.id));
+        let note = client.is_cut_off.then(|| "cut off".to_owned()).or_else(|| outcome.map(|one| one.status.clone()));
         let title = scene.names.get(client.id).map(str::to_owned);
         let class = title.is_some().then_some("client-name");
         let name = html! {
@@ -42,11 +46,12 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -
             </>
         };
         match scene.rebuilt.as_ref().zip(layout.file_text) {
-            Some((file, text)) => {
+            Some(_) => {
                 let tag = Rect { x: node.rect.x - 8.0, y: node.rect.bottom() - 20.0, width: 46.0, height: 28.0 };
-                let tag =
-                    controls.has_menus.then(|| element(Part::Node(node.id), classes!("client"), tag, controls, name));
-                html! { <>{ rebuilt::draw(file, node.rect, text, &scene.names) }{ tag }</> }
+                let tag = controls
+                    .has_menus
+                    .then(|| element(Part::Node(node.id), classes!("client", "tag"), tag, controls, name));
+                tag.unwrap_or_default()
             }
             None => {
                 element(Part::Node(node.id), classes!("client", scene.emphasis(node.id)), node.rect, controls, name)
@@ -104,7 +109,7 @@ pub(super) fn links(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
             html! {
                 <path class="handle" d={way.path()} role="button" tabindex={if scene.links.len() > MOST_TAB_STOPS { "-1" } else { "0" }}
                     aria-label={scene.names.apply(description(link))} aria-haspopup="dialog" aria-expanded={is_open.to_string()}
-                    data-target={part.slug()} data-testid={part.slug()} data-cut={(link.state == "cut").to_string()} />
+                    data-target={part.slug()} data-testid={part.slug()} data-cut={link.is_cut().to_string()} />
             }
         });
         // WebKit doesn't repaint a path whose dashes change, so each state gets an element of its own.
@@ -124,8 +129,8 @@ pub(super) fn links(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
 
 fn description(link: &Link) -> String {
     let state = match (link.state, link.cut_from) {
-        ("cut", Some(from)) => format!("cut for messages from {from}"),
-        ("cut", None) => "cut".to_owned(),
+        ("cut" | "walled", Some(from)) => format!("cut for messages from {from}"),
+        ("cut" | "walled", None) => "cut".to_owned(),
         ("bad", _) => "lossy or slow".to_owned(),
         _ => "healthy".to_owned(),
     };

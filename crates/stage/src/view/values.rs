@@ -8,32 +8,46 @@ use crate::scene::{Chip, Value};
 /// The width of a letter of the smallest type, about.
 const LETTER: f64 = 6.0;
 
-/// The inside of a chip that is so wide. Its file's name is shown only if there is room to spare.
+/// The inside of a chip that is so wide.
 pub(super) fn draw(chip: &Chip, width: f64) -> Html {
     let shown = &chip.values[chip.values.len().saturating_sub(2)..];
-    let line = |(index, Value { version, text, timestamp }): (usize, &Value)| {
+    let word = if shown.len() == 1 { chip.word() } else { chip.anomaly.as_deref().unwrap_or_default() };
+    let line = |(index, Value { version, text, is_list, timestamp }): (usize, &Value)| {
         let room = width - 44.0 - if timestamp.is_some() { 54.0 } else { 0.0 };
         let text = text.as_deref().unwrap_or(&chip.name);
-        let is_long = number(text.chars().count()) * LETTER * 1.6 > room;
+        let is_long = *is_list && number(text.chars().count()) * LETTER * 1.6 > room;
         // Wrapping wastes some of the first line.
-        let text = ending(text, if shown.len() == 1 { room * 1.4 } else { room });
-        let hidden = Some(chip.values.len() - shown.len()).filter(|hidden| index == 0 && *hidden > 0);
+        let text =
+            if *is_list { ending(text, if shown.len() == 1 { room * 1.4 } else { room }) } else { text.to_owned() };
+        let hidden = Some(chip.values.len() - shown.len()).filter(|hidden| *hidden > 0);
+        let word = hidden.map_or_else(|| word.to_owned(), |hidden| format!("+{hidden}"));
+        let is_captioned = shown.len() == 1 && !is_long && text != chip.name;
         html! {
             <div class={classes!("value", is_long.then_some("long"))}>
                 <span class="text" dir="auto">
-                    if shown.len() == 1 && !is_long && text != chip.name {
-                        <small>{ chip.name.clone() }</small><span class="below">{ text }</span>
-                    } else {
-                        { text }
-                    }
+                    if is_captioned { { captioned(&chip.name, word.clone(), text) } } else { { text } }
                 </span>
-                <i>{ hidden.map(|hidden| format!("+{hidden}")) }</i>
+                <i>{ if index == 0 && !is_captioned { word } else { String::new() } }</i>
                 <time>{ timestamp.as_ref().map(|at| format!("at {at}")) }</time>
                 <b>{ version.to_string() }</b>
             </div>
         }
     };
     html! { <div class="values">{ for shown.iter().enumerate().map(line) }</div> }
+}
+
+fn captioned(caption: &str, word: String, text: String) -> Html {
+    html! { <><small><span>{ caption.to_owned() }</span><i>{ word }</i></small><span class="below">{ text }</span></> }
+}
+
+/// The inside of a chip whose copy is only in memory, with what the disk holds beside it.
+pub(super) fn draw_apart(chip: &Chip, on_disk: &Value) -> Html {
+    let half = |place: &'static str, version: u64, text: Option<&String>| {
+        let caption = if version == 0 { place.to_owned() } else { format!("{place} v{version}") };
+        html! { <div class={classes!("value", place)}><span class="text" dir="auto">{ captioned(&caption, String::new(), text.unwrap_or(&chip.name).clone()) }</span></div> }
+    };
+    let text = chip.values.last().and_then(|value| value.text.as_ref());
+    html! { <>{ half("memory", chip.versions.last().copied().unwrap_or(0), text) }{ half("disk", on_disk.version.0, on_disk.text.as_ref()) }</> }
 }
 
 /// As much of a text's end as fits a width.
@@ -48,5 +62,9 @@ pub(super) fn description(chip: &Chip) -> String {
     let parts = chip.values.iter().flat_map(|Value { text, timestamp, .. }| {
         [text.as_ref().map(|text| format!("“{text}”")), timestamp.as_ref().map(|at| format!("at {at}"))]
     });
-    parts.flatten().collect::<Vec<_>>().join(" ")
+    let on_disk = chip.on_disk.as_ref().map(|on_disk| match on_disk.version.0 {
+        0 => "only in memory".to_owned(),
+        version => format!("in memory, v{version} on disk"),
+    });
+    parts.flatten().chain(on_disk).collect::<Vec<_>>().join(" ")
 }

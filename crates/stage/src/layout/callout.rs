@@ -1,0 +1,83 @@
+//! The places of the clients' results.
+
+use replicarium_engine::sim::{ClientId, NodeId};
+
+use super::{Layout, number};
+use crate::geometry::{Point, Rect};
+use crate::scene::{Outcome, Scene};
+use crate::words::text_width;
+
+const GAP: f64 = 7.0;
+/// Where nothing else fits, the texts are cut to this width.
+const NARROW: f64 = 112.0;
+
+/// A client's result in its place.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Callout {
+    pub client: ClientId,
+    pub rect: Rect,
+    /// Whether it has the bigger type.
+    pub is_large: bool,
+}
+
+impl Layout {
+    /// A place beside each client that has a result. It covers nothing, and as little of the links as possible. A
+    /// client without such a place is left out.
+    #[must_use]
+    pub fn callouts(&self, scene: &Scene, reserved: Option<Rect>) -> Vec<Callout> {
+        let mut callouts = Vec::new();
+        if self.file_text.is_some() || scene.clients.iter().all(|client| client.outcome.is_none()) {
+            return callouts;
+        }
+        let mut taken: Vec<Rect> =
+            self.taken().chain(self.buttons.iter().map(|(.., rect)| *rect)).chain(reserved).collect();
+        let mut points: Vec<Point> = Vec::new();
+        for way in
+            scene.links.iter().filter(|link| link.state != "walled").filter_map(|link| self.way(link.from, link.to))
+        {
+            points.extend(way.samples().map(|(_, at)| at));
+        }
+        for (client, outcome) in scene.clients.iter().filter_map(|client| Some((client.id, client.outcome.as_ref()?))) {
+            let Some(node) = self.node(NodeId::Client(client)) else { continue };
+            let place = |(is_large, widest, distance): (bool, f64, f64)| {
+                let (width, height) = size(outcome, is_large);
+                let places = around(node.rect.grown(distance), (width.min(widest), height))
+                    .map(|rect| rect.kept_in(&self.bounds.grown(-2.0)));
+                let free =
+                    places.into_iter().filter(|rect| !taken.iter().any(|other| other.overlaps(&rect.grown(2.0))));
+                let rect =
+                    free.min_by_key(|rect| points.iter().filter(|point| rect.grown(4.0).contains(**point)).count())?;
+                Some(Callout { client, rect, is_large })
+            };
+            let sizes =
+                [(self.is_roomy(), f64::MAX, 0.0), (false, f64::MAX, 0.0), (false, NARROW, 0.0), (false, NARROW, 24.0)];
+            if let Some(callout) = sizes.into_iter().find_map(place) {
+                taken.push(callout.rect);
+                callouts.push(callout);
+            }
+        }
+        callouts
+    }
+}
+
+/// As `stage.css` draws it.
+fn size(Outcome { subject, status, earlier_loss, .. }: &Outcome, is_large: bool) -> (f64, f64) {
+    let marked = |text: &String| (text_width(text) + 18.0) * 0.93;
+    let width = (text_width(subject) * 1.16).max(marked(status)).max(earlier_loss.as_ref().map_or(0.0, marked));
+    let height = 35.0 + 14.0 * number(usize::from(earlier_loss.is_some()));
+    let scale = if is_large { 1.35 } else { 1.0 };
+    (((width + 12.0) * scale).ceil(), (height * scale).ceil())
+}
+
+/// The places around a box, the preferred one first.
+fn around(of: Rect, (width, height): (f64, f64)) -> [Rect; 12] {
+    let (left, middle, right) = (of.x, of.centre().x - width / 2.0, of.right() - width);
+    let (below, above, level) = (of.bottom() + GAP, of.y - GAP - height, of.centre().y - height / 2.0);
+    let (before, after) = (of.x - GAP - width, of.right() + GAP);
+    let under = [(middle, below), (middle, above), (after, level), (before, level)];
+    let shifted = [(left, below), (right, below), (left, above), (right, above)];
+    let corners = [(after, below - GAP), (before, below - GAP), (after, above + GAP), (before, above + GAP)];
+    let all = [under, shifted, corners];
+    std::array::from_fn(|index| Rect { x: all[index / 4][index % 4].0, y: all[index / 4][index % 4].1, width, height })
+}

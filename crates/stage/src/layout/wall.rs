@@ -1,0 +1,83 @@
+//! Where the wall of a partition is.
+
+use replicarium_engine::sim::NodeId;
+
+use super::{Layout, Style, boundary, number};
+use crate::geometry::{Point, Rect};
+use crate::scene::partition::Partition;
+
+impl Layout {
+    /// The polylines of a wall: a straight line in the widest gap between the two sides, or else winding ones. A crowd
+    /// has no room for any.
+    #[must_use]
+    pub fn wall(&self, partition: &Partition) -> Vec<Vec<Point>> {
+        let rects = |nodes: &[NodeId]| -> Vec<Rect> {
+            self.nodes.iter().filter(|node| nodes.contains(&node.id)).map(|node| node.rect).collect()
+        };
+        let (behind, before) = (rects(&partition.side), rects(&partition.others));
+        if behind.is_empty() || before.is_empty() || matches!(self.nodes[0].style, Style::Box | Style::Cell) {
+            return Vec::new();
+        }
+        let is_clear =
+            |line: &Vec<Point>| !self.nodes.iter().any(|node| node.rect.grown(4.0).is_crossed_by(line[0], line[1]));
+        let winding = || boundary::between(&behind, &before, (self.bounds.width, self.bounds.height));
+        straight(&behind, &before, self).filter(is_clear).map_or_else(winding, |line| vec![line])
+    }
+}
+
+/// The mean of the rectangles' centres.
+fn centre(rects: &[Rect]) -> Point {
+    let count = number(rects.len());
+    let sum =
+        rects.iter().map(Rect::centre).fold(Point::default(), |sum, at| Point { x: sum.x + at.x, y: sum.y + at.y });
+    Point { x: sum.x / count, y: sum.y / count }
+}
+
+/// A straight line in the widest gap between two sides, if there is one.
+fn straight(behind: &[Rect], before: &[Rect], layout: &Layout) -> Option<Vec<Point>> {
+    let (from, to) = (centre(behind), centre(before));
+    let length = from.distance(to).max(1e-6);
+    let axes = [
+        Point { x: (to.x - from.x) / length, y: (to.y - from.y) / length },
+        Point { x: if to.x < from.x { -1.0 } else { 1.0 }, y: 0.0 },
+        Point { x: 0.0, y: if to.y < from.y { -1.0 } else { 1.0 } },
+    ];
+    let far = |rect: &Rect, axis: Point, end: f64| {
+        let centre = rect.centre();
+        let reach = (axis.x * rect.width / 2.0).abs() + (axis.y * rect.height / 2.0).abs();
+        centre.x * axis.x + centre.y * axis.y + reach * end
+    };
+    let gap = |axis: Point| {
+        let near = behind.iter().map(|rect| far(rect, axis, 1.0)).fold(f64::MIN, f64::max);
+        let next = before.iter().map(|rect| far(rect, axis, -1.0)).fold(f64::MAX, f64::min);
+        (near, next)
+    };
+    let widest = axes
+        .into_iter()
+        .map(|axis| (axis, gap(axis)))
+        .max_by(|(_, one), (_, other)| (one.1 - one.0).total_cmp(&(other.1 - other.0)));
+    let (axis, (near, next)) = widest.filter(|(_, (near, next))| next - near > 14.0)?;
+    Some(across(axis, f64::midpoint(near, next), (behind, before), layout))
+}
+
+/// A line perpendicular to an axis, slightly longer than both sides are wide.
+fn across(axis: Point, offset: f64, (behind, before): (&[Rect], &[Rect]), layout: &Layout) -> Vec<Point> {
+    let along = Point { x: -axis.y, y: axis.x };
+    let extent = |rects: &[Rect]| {
+        let project = |rect: &Rect, end: f64| {
+            let centre = rect.centre();
+            let reach = (along.x * rect.width / 2.0).abs() + (along.y * rect.height / 2.0).abs();
+            centre.x * along.x + centre.y * along.y + reach * end
+        };
+        let start = rects.iter().map(|rect| project(rect, -1.0)).fold(f64::MAX, f64::min);
+        let end = rects.iter().map(|rect| project(rect, 1.0)).fold(f64::MIN, f64::max);
+        (start, end)
+    };
+    let ((a, b), (c, d)) = (extent(behind), extent(before));
+    let (start, end) = (a.min(c) - 26.0, b.max(d) + 26.0);
+    let at = |share: f64| Point {
+        x: (axis.x * offset + along.x * share).clamp(6.0, (layout.bounds.width - 6.0).max(6.0)),
+        y: (axis.y * offset + along.y * share).clamp(6.0, (layout.bounds.height - 6.0).max(6.0)),
+    };
+    vec![at(start), at(end)]
+}

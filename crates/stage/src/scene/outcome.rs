@@ -1,0 +1,102 @@
+//! What a client was told last, and what is wrong with it.
+
+use replicarium_engine::check::Verdict;
+use replicarium_engine::replication::Version;
+use replicarium_engine::sim::{ClientId, FileId, Span};
+use replicarium_engine::world::{OperationKind, OperationView, OutcomeView, View};
+use replicarium_session::{Anomaly, Session};
+
+use super::detail::Detail;
+use super::values::short_text;
+use crate::words::{short_name, shortened};
+
+/// Under a workload, an operation counts as waiting only after this long. Otherwise no result would stay in sight.
+const NOTICEABLE_WAIT: Span = Span::from_millis(150);
+/// An earlier loss is looked for among so many writes to files that have lost one.
+const MOST_WRITES: usize = 20;
+const VALUE_CHARACTERS: usize = 18;
+
+/// The result of an operation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Outcome {
+    /// The text that was written or read, or else the file and its version.
+    pub subject: String,
+    /// What became of it: "write ok", "stale read".
+    pub status: String,
+    /// `good`, `bad` for an anomaly, `unsuccessful` or `waiting`.
+    pub tone: &'static str,
+    /// An earlier write of the same client that is lost.
+    pub earlier_loss: Option<String>,
+    /// The version that a retry added.
+    pub(super) duplicate: Option<(FileId, Version)>,
+}
+
+pub(super) fn lost_files(view: &View) -> Vec<FileId> {
+    view.ledger.rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged).map(|row| row.file).collect()
+}
+
+impl Outcome {
+    /// Of a client's last operation since the start of the run.
+    pub(super) fn of(client: ClientId, session: &Session, view: &View, detail: Detail) -> Option<Self> {
+        let own = || view.operations.iter().rev().filter(|one| one.client == client && one.started >= session.start());
+        let settings = session.settings().clients.get(usize::from(client.0).wrapping_sub(1));
+        let is_busy = detail.is_full || settings.is_some_and(|settings| settings.workload.is_some());
+        let counts =
+            |one: &&OperationView| one.ended.is_some() || !is_busy || view.now.since(one.started) >= NOTICEABLE_WAIT;
+        // A response stays in sight if the next request leaves at the same moment.
+        let last =
+            own().filter(counts).max_by_key(|one| (one.ended.unwrap_or(one.started), one.ended.is_some(), one.id))?;
+        let (anomaly, lost) = (session.anomaly(last), lost_files(view));
+        let mut writes =
+            own().filter(|one| one.kind != OperationKind::Read && lost.contains(&one.file)).take(MOST_WRITES);
+        let earlier = writes.find(|one| session.anomaly(one) == Some(Anomaly::Lost)).filter(|one| one.id != last.id);
+        let (status, tone) = status(last, anomaly);
+        let version = if let OutcomeView::Ok { version, .. } = last.outcome { version } else { None };
+        Some(Self {
+            subject: subject(last, session),
+            status,
+            tone,
+            earlier_loss: earlier.map(|write| match write.kind {
+                OperationKind::Delete => "the deletion is lost".to_owned(),
+                _ => format!("{} is lost", subject(write, session)),
+            }),
+            duplicate: version.filter(|_| anomaly == Some(Anomaly::AppliedTwice)).map(|version| (last.file, version)),
+        })
+    }
+}
+
+fn subject(operation: &OperationView, session: &Session) -> String {
+    let (version, read) = match &operation.outcome {
+        OutcomeView::Ok { version, content } => (*version, content.as_ref()),
+        _ => (None, None),
+    };
+    let name = short_name(&operation.name);
+    match (read.or_else(|| session.written_by(operation.id)).and_then(short_text), version) {
+        _ if operation.siblings.len() > 1 => format!("{} siblings", operation.siblings.len()),
+        (Some(text), _) => format!("“{}”", shortened(&text, VALUE_CHARACTERS)),
+        (None, Some(version)) if operation.kind != OperationKind::Delete => format!("{name} {version}"),
+        _ if operation.kind == OperationKind::Read && matches!(operation.outcome, OutcomeView::Ok { .. }) => {
+            format!("no {name}")
+        }
+        _ => name,
+    }
+}
+
+fn status(operation: &OperationView, anomaly: Option<Anomaly>) -> (String, &'static str) {
+    let (noun, doing) = match operation.kind {
+        OperationKind::Write => ("write", "writing"),
+        OperationKind::Read => ("read", "reading"),
+        OperationKind::Delete => ("deletion", "deleting"),
+        OperationKind::Call => ("call", "calling"),
+    };
+    match (&operation.outcome, anomaly) {
+        (OutcomeView::Pending, _) => (doing.to_owned(), "waiting"),
+        (OutcomeView::Refused(_), _) => (format!("{noun} refused"), "unsuccessful"),
+        (OutcomeView::Unknown, _) => (format!("{noun}: no reply"), "unsuccessful"),
+        (_, None) => (format!("{noun} ok"), "good"),
+        (_, Some(Anomaly::Stale)) => ("stale read".to_owned(), "bad"),
+        (_, Some(Anomaly::Corrupt)) => ("corrupt read".to_owned(), "bad"),
+        (_, Some(Anomaly::AppliedTwice)) => ("applied twice".to_owned(), "bad"),
+        (_, Some(_)) => ("told ok, but lost".to_owned(), "bad"),
+    }
+}

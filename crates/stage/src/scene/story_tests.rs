@@ -1,0 +1,197 @@
+//! Every step of every built-in story, judged by its picture.
+
+use replicarium_engine::check::{CopyHealth, Verdict};
+use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::world::{OperationKind, OutcomeView};
+use replicarium_scenario::{Condition, Highlight, Scenario, StoryStep};
+
+use super::tests::{at, story};
+use super::*;
+use crate::geometry::Rect;
+use crate::layout::{Adjustments, Input, Layout};
+
+/// The stage of a story at 1366×768, 700×450 and 390×844.
+const STAGES: [(f64, f64); 3] = [(1_342.0, 520.0), (688.0, 270.0), (378.0, 560.0)];
+
+fn each_step(mut judge: impl FnMut(&str, &StoryStep, &Session, &Scene)) {
+    for scenario in Scenario::all() {
+        let opened = Session::new(scenario, scenario.seed);
+        for (number, (step, result)) in (1..).zip(opened.steps().iter().zip(opened.check_steps())) {
+            let mut session = opened.run_of_step(step).unwrap();
+            session.advance(session.start() + result.at.unwrap());
+            let mut scene = story(&session);
+            let rows = session.ledger().rows;
+            let files = rows.iter().filter(|row| step.highlight.contains(&Highlight::File(row.name.clone())));
+            scene.highlight(Vec::new(), &files.map(|row| row.file).collect::<Vec<_>>());
+            judge(&format!("{} step {number}", scenario.slug), step, &session, &scene);
+        }
+    }
+}
+
+fn is_visible(condition: &Condition, session: &Session, scene: &Scene) -> bool {
+    let card = |server: &ServerId| scene.cards.iter().find(|card| card.id == *server).unwrap();
+    let chip = |server, file: &str| card(server).chips.iter().find(|chip| session.file_name(chip.file) == file);
+    let is_crowd = scene.topology == Topology::Crowd;
+    match condition {
+        Condition::Version { file, server, version } => {
+            is_crowd
+                || chip(server, file)
+                    .map_or(*version == 0, |chip| chip.versions.contains(version) || scene.rebuilt.is_some())
+        }
+        Condition::Text { file, server, text } => {
+            let words =
+                |text: &str| text.split([',', ' ', '\n']).filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+            let mut shown =
+                chip(server, file).into_iter().flat_map(|chip| &chip.values).filter_map(|value| value.text.as_ref());
+            shown.any(|shown| words(shown).contains(&words(text)))
+        }
+        Condition::Health { file, server, health: CopyHealth::Corrupt } => {
+            chip(server, file).is_some_and(|chip| chip.word() == "corrupt")
+        }
+        Condition::Health { file, server, health: CopyHealth::Stale } => {
+            chip(server, file).is_some_and(|chip| chip.state == "stale" && !chip.word().is_empty())
+        }
+        Condition::Status { server, status } => card(server).status == *status,
+        Condition::Read { .. } => scene
+            .clients
+            .iter()
+            .filter_map(|client| client.outcome.as_ref())
+            .any(|one| one.status.contains("read") && one.tone != "waiting"),
+        Condition::Verdict { file: Some(file), verdict: Verdict::LostAcknowledged } => {
+            let mut chips = scene.cards.iter().filter_map(|card| chip(&card.id, file));
+            scene.rebuilt.is_some() || chips.any(|chip| chip.word().contains("lost"))
+        }
+        Condition::Primary(Some(server)) => {
+            card(server).is_leader
+                || card(server).status != ServerStatus::Up
+                || scene.cards.iter().all(|card| card.role.is_empty())
+        }
+        _ => true,
+    }
+}
+
+#[test]
+fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
+    let mut faults = Vec::new();
+    each_step(|place, step, session, scene| {
+        let hidden = step.conditions.iter().filter(|condition| !is_visible(condition, session, scene));
+        faults.extend(hidden.map(|condition| format!("{place} doesn't show {condition:?}")));
+        faults.extend(drawn_as_good(session, scene).map(|fault| format!("{place}: {fault}")));
+        for stage in STAGES {
+            let layout = Layout::new(&Input::of(scene, stage, &Adjustments::default()));
+            let callouts = layout.callouts(scene, None);
+            let told = scene.clients.iter().filter(|client| client.outcome.is_some() && scene.rebuilt.is_none());
+            if told.count() > callouts.len() && scene.topology != Topology::Crowd {
+                faults.push(format!("{place} has no room for a result on {stage:?}"));
+            }
+            // The corners of a circle's box are empty.
+            let slack = if scene.topology == Topology::Ring { 0.15 } else { 0.01 };
+            let all: Vec<Rect> = layout.taken().chain(callouts.iter().map(|callout| callout.rect)).collect();
+            let all: Vec<Rect> = all.iter().map(|rect| rect.grown(-rect.height.min(rect.width) * slack)).collect();
+            for (index, rect) in all.iter().enumerate() {
+                if rect.kept_in(&layout.bounds) != *rect || all[..index].iter().any(|other| other.overlaps(rect)) {
+                    faults.push(format!("{place} covers or clips {rect:?} on {stage:?}"));
+                }
+            }
+        }
+    });
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
+/// Judged from the clients' operations and the ledger, without the session's anomalies.
+fn drawn_as_good(session: &Session, scene: &Scene) -> Option<String> {
+    let view = session.view();
+    for row in view.ledger.rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged) {
+        let mut chips = scene.cards.iter().flat_map(|card| &card.chips).filter(|chip| chip.file == row.file);
+        if let Some(chip) = chips.find(|chip| {
+            !chip.versions.is_empty() && !["lost", "corrupt"].iter().any(|word| chip.word().contains(word))
+        }) {
+            return Some(format!("{chip:?} hides a loss"));
+        }
+    }
+    let good = scene.clients.iter().filter(|client| client.outcome.as_ref().is_some_and(|one| one.status == "read ok"));
+    for client in good {
+        let read = view.operations.iter().rfind(|one| one.client == client.id && one.ended.is_some())?;
+        let OutcomeView::Ok { version, content } = &read.outcome else { continue };
+        let is_missed = |write: &OperationView| {
+            let is_earlier = write.file == read.file && write.ended.is_some_and(|at| at < read.started);
+            let is_newer =
+                matches!(write.outcome, OutcomeView::Ok { version: own, .. } if version.is_some() && own > *version);
+            write.kind == OperationKind::Write && is_earlier && is_newer && session.lost_writes(read.file).is_empty()
+        };
+        if content.as_ref().is_some_and(Content::is_corrupt) || view.operations.iter().any(is_missed) {
+            return Some(format!("{read:?} looks good"));
+        }
+    }
+    None
+}
+
+#[test]
+fn a_bad_result_is_never_drawn_as_a_good_one_under_random_faults() {
+    let chaos = Scenario::by_slug("stormy-weather").unwrap().set("protocol.acks", "none").unwrap();
+    let chaos = std::sync::Arc::new(chaos.set("clients[1].read_from", "any").unwrap());
+    let mut statuses = Vec::new();
+    for seed in 0..3 {
+        let mut session = Session::new(&chaos, seed);
+        for _ in 0..200 {
+            session.advance(session.now() + Span::from_millis(100));
+            let scene = story(&session);
+            assert_eq!(drawn_as_good(&session, &scene), None, "seed {seed} at {}", session.now());
+            statuses.extend(scene.clients.into_iter().filter_map(|client| client.outcome).map(|one| one.status));
+        }
+    }
+    assert!(statuses.iter().any(|status| status == "stale read"));
+}
+
+fn told(slug: &str, variation: Option<usize>) -> Vec<String> {
+    let scenario = std::sync::Arc::new(Scenario::by_slug(slug).unwrap().varied(variation).unwrap());
+    let mut session = Session::new(&scenario, scenario.seed);
+    session.advance(session.start() + scenario.until);
+    let outcomes = story(&session).clients.into_iter().filter_map(|client| client.outcome);
+    outcomes
+        .map(|one| {
+            [Some(one.subject), Some(one.status), one.earlier_loss].into_iter().flatten().collect::<Vec<_>>().join(" ")
+        })
+        .collect()
+}
+
+#[test]
+fn each_anomaly_is_named_at_the_client_that_it_concerns() {
+    assert_eq!(told("split-brain", None), ["“12A: Bob” read ok “12A: Ann” is lost", "“12A: Bob” write ok"]);
+    assert_eq!(told("twice", None), ["“Deposit $10” applied twice"]);
+    assert_eq!(told("twice", Some(1)), ["“Deposit $10” write ok"]);
+    assert_eq!(told("rot-unseen", None), ["“Pay $500” corrupt read"]);
+}
+
+#[test]
+fn a_read_that_goes_back_is_stale_although_it_misses_no_acknowledged_write() {
+    let text = "version = 2\nfiles = [{ name = 'a', text = 'old' }]\nprotocol = { name = 'quorum', write_quorum = 3, read_quorum = 1 }
+        at = [{ time = '0 s', partition = ['S3'] }, { time = '0 s', heal = ['S3', 'C1'] },
+            { time = '10 ms', write = { file = 'a', text = 'new', via = 'S1' } },
+            { time = '100 ms', read = { file = 'a', via = 'S1' } }, { time = '200 ms', read = { file = 'a', via = 'S3' } }]";
+    let mut session = Session::new(&std::sync::Arc::new(Scenario::parse("t", text).unwrap()), 1);
+    let statuses = [90, 190, 290].map(|milliseconds| {
+        session.advance(session.start() + Span::from_millis(milliseconds));
+        story(&session).clients[0].outcome.clone().unwrap().status
+    });
+    assert_eq!(statuses, ["writing", "read ok", "stale read"]);
+}
+
+#[test]
+fn memory_and_disk_are_apart_while_they_differ() {
+    let on_disk = |milliseconds| story(&at("ack-in-memory", milliseconds)).cards[1].chips[0].on_disk.clone();
+    assert_eq!(on_disk(200), None);
+    assert_eq!(on_disk(380).and_then(|value| value.text).as_deref(), Some("Meet at 5"));
+}
+
+#[test]
+fn a_partition_is_a_wall_without_cut_links_and_a_client_is_beside_its_server() {
+    let scene = story(&at("raft-stale-read", 1_100));
+    assert!(scene.partitions.len() == 1 && scene.links.iter().all(|link| link.state != "cut"), "{:?}", scene.links);
+    let scene = story(&at("stale-reads", 0));
+    for stage in STAGES {
+        let layout = Layout::new(&Input::of(&scene, stage, &Adjustments::default()));
+        let length = |server| layout.way(NodeId::Client(ClientId(2)), ServerId(server).into()).unwrap().length();
+        assert!(length(3) < length(1).min(length(2)), "{stage:?}");
+    }
+}

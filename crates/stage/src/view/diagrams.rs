@@ -1,0 +1,67 @@
+//! The parts of the stage that a simple cluster doesn't have. A view can download them when it first needs them.
+
+use std::fmt::Write as _;
+use std::rc::Rc;
+
+use yew::prelude::*;
+
+use super::{brackets, panels, rebuilt, ring};
+use crate::geometry::px;
+use crate::layout::Layout;
+use crate::scene::Scene;
+use crate::scene::partition::Partition;
+
+/// The type of [`draw`].
+pub type Diagrams = fn(&Scene, &Rc<Layout>) -> Html;
+
+/// Whether [`draw`] has anything to draw.
+#[must_use]
+pub fn are_needed(scene: &Scene) -> bool {
+    let has_own = scene.sets.is_some() || scene.logs.is_some() || scene.rebuilt.is_some();
+    has_own || !scene.panels.is_empty() || !scene.partitions.is_empty()
+}
+
+/// The walls, the brackets of quorums, the logs, the rebuilt file and the panels.
+pub fn draw(scene: &Scene, layout: &Rc<Layout>) -> Html {
+    let client =
+        scene.clients.first().and_then(|client| layout.node(replicarium_engine::sim::NodeId::Client(client.id)));
+    let file = scene.rebuilt.as_ref().zip(client).zip(layout.file_text);
+    html! {
+        <>
+            <Walls partitions={scene.partitions.clone()} layout={Rc::clone(layout)} />
+            { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout, &scene.names)).unwrap_or_default() }
+            { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)).unwrap_or_default() }
+            { file.map(|((file, node), text)| rebuilt::draw(file, node.rect, text, &scene.names)).unwrap_or_default() }
+            <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area, &scene.names)) }</div>
+        </>
+    }
+}
+
+#[derive(Properties)]
+struct Props {
+    partitions: Vec<Partition>,
+    layout: Rc<Layout>,
+}
+
+impl PartialEq for Props {
+    fn eq(&self, other: &Self) -> bool {
+        self.partitions == other.partitions && Rc::ptr_eq(&self.layout, &other.layout)
+    }
+}
+
+/// Two lines with a hatch between them.
+#[function_component]
+fn Walls(Props { partitions, layout }: &Props) -> Html {
+    let wall = |partition: &Partition| {
+        let mut d = String::new();
+        for (index, at) in layout.wall(partition).iter().flat_map(|line| line.iter().enumerate()) {
+            let _ = write!(d, "{}{} {}", if index == 0 { 'M' } else { 'L' }, px(at.x), px(at.y));
+        }
+        html! {
+            <svg class="wall" data-testid="wall" role="img" aria-label="A network partition">
+                <path class="wall-rim" d={d.clone()} /><path class="wall-core" d={d.clone()} /><path class="wall-hatch" {d} />
+            </svg>
+        }
+    };
+    partitions.iter().map(wall).collect()
+}

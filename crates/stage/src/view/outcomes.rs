@@ -1,0 +1,23 @@
+//! What each client was told, beside its box.
+
+use yew::prelude::*;
+
+use super::placed::data_box;
+use crate::layout::Callout;
+use crate::scene::Scene;
+
+pub(super) fn draw(scene: &Scene, callouts: &[Callout]) -> Html {
+    let draw = |callout: &Callout| {
+        let client = scene.clients.iter().find(|client| client.id == callout.client)?;
+        let outcome = client.outcome.as_ref()?;
+        Some(html! {
+            <div key={client.id.0} class={classes!("told", outcome.tone, outcome.earlier_loss.as_ref().map(|_| "has-loss"), callout.is_large.then_some("large"))}
+                data-testid={format!("told-{}", client.id)} data-box={data_box(callout.rect)}>
+                <b dir="auto">{ outcome.subject.clone() }</b>
+                <span>{ outcome.status.clone() }</span>
+                if let Some(loss) = outcome.earlier_loss.clone() { <span class="loss">{ loss }</span> }
+            </div>
+        })
+    };
+    callouts.iter().filter_map(draw).collect()
+}
