@@ -131,6 +131,8 @@ async function followTheCaptions(browser) {
   await page.says(byId("suggestion"), /^Write a file/);
   await page.says(".server.leader", /^S2\s*primary/);
   await page.click("button.next");
+  await page.says(byId("file-write"), /^Write/);
+  await page.click(byId("file-write"));
   await page.says(byId("suggestion"), /^Add a server/);
   await page.click("button.next");
   await page.says(byId("tally-notes.txt"), /3 copies/);

@@ -56,6 +56,7 @@ test("following the caption by mouse shows update, ack, loss, survival, failover
   await says(suggestion, /^Write a file/);
   assert.match(await page.locator(".server.leader").innerText(), /^S2\s+primary/);
   await page.locator("button.next").click();
+  await page.getByTestId("file-write").click();
   await says(suggestion, /^Add a server/);
   await page.locator("button.next").click();
   await says(page.getByTestId("tally-notes.txt"), /3 copies/);

@@ -31,7 +31,9 @@ test("a find has its why and its remedy, is saved as a scenario, and is told in 
   await ended(page);
   await says(page.getByTestId("search-sentence"), /^With 1 fault, an acknowledged write to \S+ is lost/);
   await says(page.getByTestId("search-why"), /only S1 had it on disk/);
-  await says(page.getByTestId("search-remedy"), /^How to prevent it: Wait for an ack from 1 replica.*found no loss/);
+  await says(page.getByTestId("search-remedy"), /^How to prevent it: Wait for an ack from 1 replica/);
+  await page.getByTestId("search-details").click();
+  await says(page.getByTestId("search-confirmation"), /found no loss/);
   await page.getByTestId("search-settings").click();
   await assertAccessible(page);
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("search-save").click()]);
@@ -39,15 +41,36 @@ test("a find has its why and its remedy, is saved as a scenario, and is told in 
   assert.match(readFileSync(await download.path(), "utf8"), /kill = "S1"/);
 
   await page.getByTestId("search-watch").click();
-  await says(page.getByTestId("caption"), /asks to write/);
+  await says(page.getByTestId("caption"), /^The cluster starts without any fault/);
   const count = Number(/of (\d+)/.exec(await page.getByTestId("step-count").innerText())[1]);
   for (let step = 2; step <= count; step++) {
     await page.getByTestId("step-next").click();
     await page.locator(`[data-step="${step}"][data-moving="false"]`).waitFor();
   }
-  await says(page.getByTestId("caption"), /^Remedy: Wait for an ack/);
+  await says(page.getByTestId("caption"), /only S1 had it on disk/);
   await page.getByTestId("leave-failure").click();
   await page.getByTestId("try").waitFor();
+  await close(page);
+});
+
+test("the game starts healthy, shows the loss, and searches again with the fix", async () => {
+  const page = await open("");
+  await page.getByTestId("write").click();
+  await page.getByTestId("file-write").click();
+  await page.getByTestId("button-S1").click();
+  await page.getByTestId("search").click();
+  await page.getByTestId("search-watch").click(SLOW);
+  await page.locator('[data-step="1"]').waitFor();
+  assert.equal(await page.getByTestId("server-S1").getAttribute("data-status"), "up");
+  await page.getByTestId("play-all").click();
+  await page.getByTestId("fix").waitFor(SLOW);
+  assert.equal(await page.getByTestId("copy-S1-draft.txt").getAttribute("data-health"), "lost");
+  await page.getByTestId("fix").click();
+  await page.locator('[data-testid="search-panel"][data-round="2"]').waitFor(SLOW);
+  await says(page.getByTestId("search-rounds"), /draft\.txt is lost\.\s+1–3\s+\d+–\d+ ms[^]*2 copies[^]*2–3/);
+  await page.getByTestId("search-adopt").click();
+  await says(page.getByTestId("tally-draft.txt"), /2 copies/);
+  await page.getByTestId("tally-todo.txt").waitFor();
   await close(page);
 });
 
@@ -75,6 +98,7 @@ test("a figure with only that button tells a find, and goes back to its own run"
   const page = await article(figure('scenario="ack-none" buttons="search"'));
   await page.getByTestId("search").click();
   await page.getByTestId("search-watch").click(SLOW);
+  await page.getByTestId("step-next").click();
   await says(page.getByTestId("caption"), /asks to write/);
   await page.getByTestId("step-next").click();
   await says(page.getByTestId("caption"), /S1 was killed/);
@@ -85,7 +109,7 @@ test("a figure with only that button tells a find, and goes back to its own run"
   await close(page);
 });
 
-test("the lab opens a find as a branch", async () => {
+test("the lab opens a find as a branch, with its steps", async () => {
   const page = await open("#/example/ack-none");
   await page.getByTestId("open-lab").click();
   await page.getByTestId("tab-audit").click();
@@ -93,5 +117,12 @@ test("the lab opens a find as a branch", async () => {
   await page.getByTestId("search-watch").click(SLOW);
   await page.getByText("Found by a search: a loss of an acknowledged write").locator("visible=true").first().waitFor();
   await page.getByTestId("search-panel").waitFor({ state: "detached" });
+  const steps = page.getByTestId("lab-steps");
+  while ((await steps.getByTestId("step-next").getAttribute("aria-disabled")) === "false") {
+    await steps.getByTestId("step-next").click({ force: true });
+  }
+  await says(steps, /only S1 had it on disk/);
+  await steps.getByTestId("step-back").click();
+  await says(steps, /^(?![^]*only S1 had it on disk)/);
   await close(page);
 });

@@ -172,6 +172,8 @@ pub(crate) enum Act {
     StopStep,
     ToStart,
     Seek(Time),
+    /// Goes to a time, which may not have been reached yet, and gives the commands that are due then.
+    ShowStep(Time),
     SetSpeed(usize),
     Faster,
     Slower,

@@ -54,7 +54,7 @@ use crate::browser::size::SizeObserver;
 use crate::browser::slice::Next;
 use crate::browser::theme;
 use crate::card::attempts::Attempts;
-use crate::card::{CompactStory, Story};
+use crate::card::{CompactStory, Story, steps as story_steps};
 use crate::compare::state::ComparisonState;
 use crate::course::source::asked;
 use crate::course::state::CourseState;
@@ -354,6 +354,7 @@ impl Component for Playground {
                 <Header key="header" scenario={scenario.clone()} seed={self.session().seed()} theme={theme::shown()} in_course={self.course.is_some()}
                     undo={self.runs.undo_label().map(str::to_owned)} redo={self.runs.redo_label().map(str::to_owned)} act={act.clone()} />
                 { self.view_steps() }
+                { for story_steps::draw(self.session(), act).filter(|_| self.course.is_none()) }
                 { for self.view_engine_notice() }
                 </div>
                 <main key="main" class={self.locks()}>

@@ -14,6 +14,7 @@ pub(crate) const MOST_SERVERS: usize = 8;
 /// *Write a file* creates files until there are this many, and then writes new versions.
 const MOST_FILES: usize = 3;
 const NEW_FILES: [&str; 4] = ["todo.txt", "report.txt", "diary.txt", "letter.txt"];
+const TEXTS: [&str; 5] = ["Buy milk\n", "Call Bob\n", "Pay Ann $10\n", "Feed the cat\n", "Book a table\n"];
 
 /// Something that a visitor does to the cluster.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,6 +23,10 @@ pub enum Action {
     Write,
     /// Reads the file that `Write` would write last.
     Read,
+    /// Writes a file with the visitor's own name and text.
+    WriteFile(String, Content),
+    /// Reads the file with this name.
+    ReadFile(String),
     /// Makes a client write the union of the siblings that it has read of a file.
     Merge(ClientId, String),
     /// Adds a server.
@@ -88,8 +93,8 @@ impl Action {
     /// Its name in a figure's events.
     pub(crate) fn name(&self) -> &'static str {
         match self {
-            Self::Write => "write",
-            Self::Read => "read",
+            Self::Write | Self::WriteFile(..) => "write",
+            Self::Read | Self::ReadFile(_) => "read",
             Self::Merge(..) => "merge",
             Self::AddServer => "add",
             Self::Kill(_) => "kill",
@@ -142,9 +147,13 @@ impl Action {
             Self::Write => {
                 let known = newest_text_file(view).filter(|_| view.ledger.rows.len() >= MOST_FILES);
                 let file = featured.or(known).unwrap_or_else(|| new_file(view));
-                let content = Content::new(format!("Written at {}.\n", view.now).as_bytes());
-                Command::Write { file, content, placement }
+                Command::Write {
+                    file,
+                    content: Content::new(TEXTS[session.given() % TEXTS.len()].as_bytes()),
+                    placement,
+                }
             }
+            Self::ReadFile(file) => Command::Read { file, from: ReadFrom::Primary },
             Self::Read => {
                 let first = || view.ledger.rows.first().map_or_else(|| new_file(view), |row| row.name.clone());
                 Command::Read {
@@ -160,7 +169,7 @@ impl Action {
             Self::Crash(server) => Command::Crash { server },
             Self::Restart(server) => Command::Restart { server },
             Self::Resume(server) => Command::Resume { server },
-            Self::Store(file, content) => Command::Write { file, content, placement },
+            Self::Store(file, content) | Self::WriteFile(file, content) => Command::Write { file, content, placement },
             Self::TimeOut(server) => Command::ForceTimeout { server },
             Self::Drop(from, to, message) => Command::DropMessage { from, to, message },
             Self::Split => {

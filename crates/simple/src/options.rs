@@ -11,6 +11,7 @@ use crate::gallery::GALLERY;
 use crate::parts::{NOT_LOADED, part};
 use crate::run::Run;
 use replicarium_stage::scene::Topology;
+use replicarium_stage::view::diagrams::{self, Diagrams};
 
 const BUTTONS: [(&str, Button); 21] = [
     ("write", Button::Write),
@@ -191,12 +192,15 @@ pub(crate) struct Stories {
     of_link: fn(&str) -> Result<Opening, String>,
     /// The next example in the gallery.
     pub(crate) after: fn(&str) -> Option<&'static Arc<Scenario>>,
+    /// Most stories need these too, so they come in the same download.
+    pub(crate) diagrams: Diagrams,
 }
 
 part!(pub(crate) STORIES: Stories in stories = Stories {
     built_in,
     of_link: |link| Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
     after: |slug| Scenario::by_slug(GALLERY.after(slug)?),
+    diagrams: diagrams::draw,
 });
 
 /// Whoever opens a link or names a built-in scenario loads this part first.

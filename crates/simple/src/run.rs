@@ -132,6 +132,13 @@ impl Run {
         self.seek(at);
     }
 
+    /// Shows a session without any commands, as a step of a story.
+    pub(crate) fn show_opening(&mut self, healthy: Session) {
+        (self.hidden.captions, self.highlight, self.target) = (true, Some(Vec::new()), None);
+        self.session = healthy;
+        self.show_now();
+    }
+
     /// Hands the run back to the narrator.
     pub(crate) fn leave_story(&mut self) {
         (self.hidden.captions, self.highlight, self.target) = (false, None, None);
@@ -352,7 +359,6 @@ impl Run {
         }
         if let Some(all) = &self.highlight {
             highlight(&mut scene, all, view);
-            scene.show_results(view, session.start());
         }
         self.shown = Shown {
             scene,

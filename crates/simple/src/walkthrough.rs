@@ -1,7 +1,9 @@
 //! A reader's way through the steps of a story: a scenario's own, or those that lead up to a grade.
 
+use std::sync::Arc;
+
 use replicarium_engine::sim::Span;
-use replicarium_scenario::Highlight;
+use replicarium_scenario::{Highlight, Scenario};
 use replicarium_session::{Fulfilment, Session};
 
 use crate::run::Run;
@@ -42,6 +44,8 @@ pub struct Walkthrough {
     /// The session whose story it is, without the reader's actions.
     untouched: Session,
     steps: Vec<Step>,
+    /// Whether the first step shows the run before its first command. The scenario has only the others.
+    has_opening: bool,
     index: usize,
     phase: Phase,
 }
@@ -70,13 +74,26 @@ impl Walkthrough {
     /// The story of a session, if it has steps. The narrator has the run until a step is shown.
     pub(crate) fn of(session: &Session) -> Result<Option<Self>, String> {
         let steps = steps_of(session)?;
-        Ok((!steps.is_empty()).then(|| Self { untouched: session.clone(), steps, index: 0, phase: Phase::Left }))
+        Ok((!steps.is_empty()).then(|| Self {
+            untouched: session.clone(),
+            steps,
+            has_opening: false,
+            index: 0,
+            phase: Phase::Left,
+        }))
+    }
+
+    /// The same story, after a step that shows the cluster before anything happens.
+    pub(crate) fn with_opening(mut self, text: &str) -> Self {
+        self.steps.insert(0, Step::new(Span::ZERO, Some(text)));
+        Self { has_opening: true, ..self }
     }
 
     /// Shows the last of these steps of a run; none if there are no steps.
     pub fn at_end(run: &mut Run, steps: Vec<Step>) -> Option<Self> {
         let index = steps.len().checked_sub(1)?;
-        let mut story = Self { untouched: run.session().clone(), steps, index, phase: Phase::Moving };
+        let mut story =
+            Self { untouched: run.session().clone(), steps, has_opening: false, index, phase: Phase::Moving };
         story.arrive(run);
         Some(story)
     }
@@ -125,13 +142,19 @@ impl Walkthrough {
     pub fn go_to(&mut self, run: &mut Run, index: usize, is_animated: bool) {
         let index = index.min(self.steps.len() - 1);
         let (from, step) = (self.index, &self.steps()[index]);
-        let is_same_run = self.is_active() && self.steps()[from].variation == step.variation;
+        let leaves_opening = self.has_opening && from == 0 && index > 0;
+        let is_same_run = self.is_active() && self.steps()[from].variation == step.variation && !leaves_opening;
         if is_same_run && index == from {
             return;
         }
         if !is_same_run {
             // It was opened once already, to check the step.
-            let Ok(session) = self.untouched.run_of_step(&self.untouched.steps()[index]) else { return };
+            let Ok(session) = self
+                .untouched
+                .run_of_step(&self.untouched.steps()[index.saturating_sub(usize::from(self.has_opening))])
+            else {
+                return;
+            };
             *run = Run::new(session).with_history(run.shown().history.is_some());
         }
         let start = if is_same_run { self.steps[from].at } else { Span::ZERO };
@@ -174,7 +197,12 @@ impl Walkthrough {
 
     /// Shows the step at once.
     pub fn arrive(&mut self, run: &mut Run) {
-        run.show_step(run.session().start() + self.steps[self.index].at, &self.steps[self.index].highlight);
+        if self.has_opening && self.index == 0 {
+            let healthy = Scenario { plan: Vec::new(), chaos: None, ..Scenario::clone(self.untouched.scenario()) };
+            run.show_opening(Session::new(&Arc::new(healthy), self.untouched.seed()));
+        } else {
+            run.show_step(run.session().start() + self.steps[self.index].at, &self.steps[self.index].highlight);
+        }
         self.phase = Phase::Shown(0.0);
     }
 }

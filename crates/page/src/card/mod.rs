@@ -3,6 +3,7 @@
 pub(crate) mod attempts;
 mod invitation;
 pub(crate) mod question;
+pub(crate) mod steps;
 
 use std::sync::Arc;
 

@@ -62,6 +62,11 @@ impl Playground {
             }
             Act::ToStart => self.seek(self.session().start()),
             Act::Seek(to) => self.seek(to),
+            Act::ShowStep(to) => {
+                self.seek(to);
+                self.runs.session_mut().advance(to);
+                self.refresh();
+            }
             Act::Apply(command) => self.apply(command),
             Act::ApplyAll(commands, name) => self.give_with(|runs| runs.apply_all(commands, &name)),
             Act::Select(server) => {

@@ -111,9 +111,9 @@ fn a_story_shows_each_client_what_became_of_its_last_operation() {
         step = [{ text = "a", time = "0 s" }, { text = "b", event = "request" }, { text = "c", event = "response" },
             { text = "d", event = "response" }]"#;
     let (mut story, mut run) = open(&parse(text)).unwrap();
-    for (index, expected) in [None, Some("waiting"), Some("v1 ok"), Some("read v1")].into_iter().enumerate() {
+    for (index, expected) in [None, Some("writing"), Some("write ok"), Some("read ok")].into_iter().enumerate() {
         story.go_to(&mut run, index, false);
-        assert_eq!(run.scene().clients[0].result.as_deref(), expected);
+        assert_eq!(run.scene().clients[0].outcome.as_ref().map(|outcome| outcome.status.as_str()), expected);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::ServerId;
 use replicarium_stage::layout::Adjustments;
-use replicarium_stage::view::{Controls, ServerButton, Stage};
+use replicarium_stage::view::{Controls, ServerButton, Stage, diagrams};
 use web_sys::{Element, ShadowRootInit, ShadowRootMode};
 use yew::prelude::*;
 
@@ -58,7 +58,10 @@ impl EmbeddedStage {
         seek: Option<&Callback<u64>>,
     ) -> Html {
         let Some((host, root)) = self.elements.clone() else { return Html::default() };
-        let stage = self.stage.draw(run.scene(), &Controls { button: Some(button), next, ..Controls::default() });
+        let stage = self.stage.draw(
+            run.scene(),
+            &Controls { button: Some(button), next, diagrams: Some(diagrams::draw), ..Controls::default() },
+        );
         html! { <>{ Html::VRef(host.into()) }{ create_portal(html! { <>{ stage }{ history::draw(run, seek) }</> }, root) }</> }
     }
 

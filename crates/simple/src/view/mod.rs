@@ -6,6 +6,7 @@ mod database;
 mod dialog;
 pub mod embedded;
 mod examples;
+mod file;
 pub(crate) mod front;
 mod history;
 mod lab_link;

@@ -2,19 +2,26 @@
 
 use replicarium_engine::check::Verdict;
 use replicarium_engine::sim::ServerId;
+use replicarium_engine::text::visible;
 use replicarium_stage::layout::Adjustments;
+use replicarium_stage::scene::Topology;
 use replicarium_stage::view as stage;
+use replicarium_stage::view::diagrams::{self, Diagrams};
 use yew::prelude::*;
 
 use super::controls::Controls;
 use super::step_controls::{self, StepControls};
-use super::{Message, Player};
+use super::{FileDialog, Message, Player};
 use crate::action::{Action, Button};
-use crate::options::Captions;
+use crate::options::{Captions, STORIES};
+use crate::parts::part;
 use crate::run::Run;
 use crate::story::Tone;
 use crate::suggestion::{OPENING, Step, Suggestion};
-use crate::view::{caption, history};
+use crate::view::dialog::Dialog;
+use crate::view::{caption, file, history, loading};
+
+part!(DIAGRAMS: Diagrams in diagrams = diagrams::draw);
 
 impl Player {
     pub(super) fn content(&self, ctx: &Context<Self>, run: &Run) -> Html {
@@ -43,6 +50,9 @@ impl Player {
             next: if let Some(Step::Act(action)) = next { action.server() } else { None },
             time_out: buttons.contains(&Button::Timeout).then(|| act.reform(Action::TimeOut)),
             click: buttons.contains(&Button::Drop).then(|| ctx.link().callback(|click| Message::Drop(Some(click)))),
+            open_copy: (props.is_front && run.scene().topology != Topology::Row)
+                .then(|| ctx.link().callback(|copy| Message::File(Some(FileDialog(Some(copy)))))),
+            diagrams: STORIES.get().map(|stories| stories.diagrams).or_else(|| DIAGRAMS.get()),
             ..stage::Controls::default()
         };
         let (send, story) = (ctx.link().callback(|message| message), self.story());
@@ -92,11 +102,30 @@ impl Player {
                 <div class="notices" role="status">
                     if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
                 </div>
+                if controls.diagrams.is_none() && diagrams::are_needed(run.scene()) {
+                    <div class="awaited">{ loading::wait_for(&DIAGRAMS, ctx.link().callback(|()| Message::Loaded)) }</div>
+                }
                 { below }
+                { self.file_dialog(ctx, run) }
                 { self.why_dialog(ctx) }
                 { self.search_dialog(ctx) }
             </>
         }
+    }
+
+    fn file_dialog(&self, ctx: &Context<Self>, run: &Run) -> Html {
+        let Some(FileDialog(copy)) = self.file else { return Html::default() };
+        let title = copy.map_or_else(
+            || "Write a file".to_owned(),
+            |(server, file)| {
+                format!("{} on {}", visible(run.session().file_name(file)), run.scene().names.label(server))
+            },
+        );
+        let form = file::FORM.get().map_or_else(
+            || loading::wait_for(&file::FORM, ctx.link().callback(|()| Message::Loaded)),
+            |form| form(ctx.props().run.clone(), copy, ctx.link().callback(Message::Act)),
+        );
+        html! { <Dialog {title} closed={ctx.link().callback(|()| Message::File(None))}>{ form }</Dialog> }
     }
 
     fn caption(&self, ctx: &Context<Self>, run: &Run, suggestion: Option<&Suggestion>) -> Html {

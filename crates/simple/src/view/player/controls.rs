@@ -5,7 +5,7 @@ use replicarium_stage::scene::Topology;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::{Message, Move, Props};
+use super::{FileDialog, Message, Move, Props};
 use crate::action::{Action, Button, MOST_SERVERS, is_service};
 use crate::run::Run;
 use crate::settings::Selector;
@@ -38,7 +38,11 @@ impl Controls<'_> {
         let (view, has) = (self.run.view(), |button| self.buttons.contains(&button));
         let act = |label, action: Action| {
             let is_next = self.next == Some(&Step::Act(action.clone()));
-            self.button(action.name(), label, is_next, move || Message::Act(action.clone()))
+            let asks = self.props.is_front && action == Action::Write && !is_service(view);
+            let message = action.clone();
+            let message =
+                move || if asks { Message::File(Some(FileDialog(None))) } else { Message::Act(message.clone()) };
+            self.button(action.name(), label, is_next, message)
         };
         let is_playing = self.is_playing;
         let is_next = |button| self.next == Some(&Step::Press(button));

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
-use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::sim::{FileId, ServerId, Span};
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Opening;
 use replicarium_stage::geometry::Point;
@@ -69,6 +69,10 @@ pub(crate) struct Props {
     pub(crate) notify: Callback<Notice>,
 }
 
+/// The form for a server's copy, or else for a new file.
+#[derive(Clone, Copy)]
+pub(crate) struct FileDialog(Option<(ServerId, FileId)>);
+
 pub(crate) enum Message {
     Slice,
     Frame(f64),
@@ -88,6 +92,8 @@ pub(crate) enum Message {
     Undo,
     Replay,
     Vary(Option<usize>),
+    /// Opens or closes the form of a file.
+    File(Option<FileDialog>),
     /// Replays the run with other settings.
     Set(Vec<Override>),
     /// Explains the loss of a file, or closes the explanation.
@@ -98,6 +104,10 @@ pub(crate) enum Message {
     Search(bool),
     /// Tells the story of a failure that the search has found.
     Watch(Arc<Scenario>),
+    /// Applies the remedy for that failure, and searches again.
+    Fix,
+    /// Plays the design that the search's remedies have led to.
+    Adopt(Vec<Override>),
     /// Goes back to the figure's own run.
     LeaveFailure,
     Files(Vec<File>),
@@ -133,7 +143,10 @@ pub(crate) struct Player {
     story_source: Source,
     /// Whether the run that is being opened brings another story.
     has_new_story: bool,
+    /// The last search. It is kept while its find is watched.
     searched: Option<Searched>,
+    is_searching: bool,
+    file: Option<FileDialog>,
     opening: Option<(Opening, Option<NextSlice>)>,
     selectors: Vec<Selector>,
     /// The write of the visitor's own file, with which each replay of an erasure code begins.
@@ -180,6 +193,8 @@ impl Component for Player {
             story_source: options.source.clone(),
             has_new_story: false,
             searched: None,
+            is_searching: false,
+            file: None,
             opening: None,
             selectors: Vec::new(),
             own_file: None,
@@ -303,7 +318,7 @@ impl Player {
             Message::Play(is_playing) => self.play(ctx, is_playing),
             Message::Story(to) => self.move_story(ctx, to),
             Message::Key(to) => {
-                if self.story().is_some() && !ctx.props().is_covered && self.searched.is_none() {
+                if self.story().is_some() && !ctx.props().is_covered && !self.has_dialog() {
                     self.move_story(ctx, to);
                 }
             }
@@ -352,10 +367,15 @@ impl Player {
                 }
             }
             Message::Set(values) => {
-                self.searched = None;
                 self.replay_as(ctx, |scenario| settings::with(scenario, &values));
                 ctx.props().notify.emit(Notice::Action("settings", None));
             }
+            Message::File(dialog) => self.file = dialog,
+            Message::Fix => {
+                self.searched.iter().for_each(Searched::ask_for_fix);
+                self.is_searching = self.searched.is_some();
+            }
+            Message::Adopt(fixes) => self.adopt(ctx, &fixes),
             Message::Why(file) => self.question = file,
             Message::Loaded => {}
             Message::Search(is_open) => self.show_search(ctx, is_open),
@@ -375,6 +395,10 @@ impl Player {
             Message::Uploaded(Err(notice)) | Message::Notice(notice) => self.show_notice(ctx, notice),
             Message::NoticeRead => self.notice = None,
         }
+    }
+
+    fn has_dialog(&self) -> bool {
+        self.question.is_some() || self.is_searching || self.file.is_some()
     }
 
     fn upload(&mut self, ctx: &Context<Self>, files: Vec<File>) {
@@ -425,7 +449,7 @@ impl Player {
         let is_over = story.map_or_else(|| run.is_over(), Walkthrough::is_over);
         let loops = options.loops && !run.can_undo();
         let moves = story.is_some_and(Walkthrough::is_moving) || (self.is_playing && (!is_over || loops));
-        if !moves || !self.is_visible || *is_covered || self.question.is_some() || self.searched.is_some() {
+        if !moves || !self.is_visible || *is_covered || self.has_dialog() {
             (self.frame, self.last_frame_ms) = (None, None);
         } else if self.frame.is_none() {
             let link = ctx.link().clone();

@@ -1,14 +1,19 @@
 //! Opens the search and *why*, and tells the story of what the search finds.
 
+use std::sync::Arc;
+
+use replicarium_scenario::Override;
+use replicarium_session::Opening;
 use yew::html::Scope;
 use yew::prelude::*;
 
 use super::{Message, Notice, Player};
 use crate::options::Source;
 use crate::parts::part;
+use crate::settings;
 use crate::view::dialog::Dialog;
 use crate::view::loading;
-use crate::view::search::{SearchPanel, Searched, TITLE};
+use crate::view::search::{SearchPanel, Searched, TITLE, given};
 use crate::view::shared_run::SharedRun;
 use crate::view::why::Why;
 
@@ -19,7 +24,7 @@ struct Analyses {
 }
 
 part!(ANALYSES: Analyses in analyses = Analyses {
-    search: |searched, link| html! { <SearchPanel {searched} watch={link.callback(Message::Watch)} fix={link.callback(Message::Set)} /> },
+    search: |searched, link| html! { <SearchPanel {searched} watch={link.callback(Message::Watch)} fix={link.callback(Message::Adopt)} /> },
     why: |run, file| html! { <Why {run} {file} /> },
 });
 
@@ -29,14 +34,15 @@ fn analysis(ctx: &Context<Player>, draw: impl FnOnce(Analyses) -> Html) -> Html 
 
 impl Player {
     pub(super) fn show_search(&mut self, ctx: &Context<Self>, is_open: bool) {
-        self.searched = ctx.props().run.read(|run| Searched::new(run.session())).filter(|_| is_open);
+        self.is_searching = is_open;
         if is_open {
+            self.searched = ctx.props().run.read(|run| Searched::as_game(run.session()));
             ctx.props().notify.emit(Notice::Action("search", None));
         }
     }
 
     pub(super) fn search_dialog(&self, ctx: &Context<Self>) -> Html {
-        let Some(searched) = self.searched.clone() else { return Html::default() };
+        let Some(searched) = self.searched.clone().filter(|_| self.is_searching) else { return Html::default() };
         html! {
             <Dialog title={TITLE} closed={ctx.link().callback(|()| Message::Search(false))}>
                 { analysis(ctx, |analyses| (analyses.search)(searched, ctx.link())) }
@@ -57,10 +63,30 @@ impl Player {
     pub(super) fn tell(&mut self, ctx: &Context<Self>, source: Source, step: Option<usize>) {
         self.leave_story(ctx);
         (self.source, self.story_source) = (source.clone(), source);
-        (self.searched, self.own_file, self.walkthrough) = (None, None, None);
+        (self.is_searching, self.own_file, self.walkthrough) = (false, None, None);
         (self.first_step, self.has_new_story) = (step, true);
         (self.is_playing, self.is_announced) = (true, true);
         self.open(ctx);
+    }
+
+    /// Starts the scenario that was searched over, with these settings and with the visitor's actions except faults.
+    pub(super) fn adopt(&mut self, ctx: &Context<Self>, fixes: &[Override]) {
+        let Some(searched) = self.searched.take() else { return };
+        self.is_searching = false;
+        self.leave_story(ctx);
+        if self.shows_failure(ctx) {
+            (self.story_source, self.walkthrough) = (ctx.props().options.source.clone(), None);
+        }
+        let session = searched.session();
+        let scenario = match settings::with(session.scenario(), fixes) {
+            Ok(scenario) => Arc::new(scenario),
+            Err(error) => return self.show_notice(ctx, format!("That isn't possible: {error}")),
+        };
+        let commands = given(session).filter(|timed| !timed.command.is_fault()).collect();
+        self.opening = Some((Opening::like(&scenario, session.seed(), commands), None));
+        (self.source, self.is_playing, self.is_announced) = (Source::Scenario(scenario, session.seed()), true, true);
+        self.slice(ctx);
+        ctx.props().notify.emit(Notice::Action("settings", None));
     }
 
     /// Whether the run is one that the search has found.

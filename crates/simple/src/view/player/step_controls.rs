@@ -8,6 +8,7 @@ use crate::action::Button;
 use crate::options::STORIES;
 use crate::view::caption;
 use crate::view::save::Save;
+use crate::view::search::FIX;
 use crate::walkthrough::{Step, Walkthrough};
 
 /// With more steps than this, only their count is shown.
@@ -60,7 +61,7 @@ impl StepControls<'_> {
                 if options.buttons.contains(&Button::Save) {
                     <div class="story-save"><Save run={self.props.run.clone()} notify={self.send.reform(Message::Notice)} /></div>
                 }
-                { self.variation().unwrap_or(play_all) }
+                { self.fix().or_else(|| self.variation()).unwrap_or(play_all) }
                 <div class="stepper">
                     <button type="button" data-testid="step-back" aria-disabled={(index == 0).to_string()} onclick={go(Move::Back)}>
                         <span aria-hidden="true">{ "← " }</span>{ "Back" }
@@ -87,6 +88,13 @@ impl StepControls<'_> {
                 onclick={self.send.reform(move |_| Message::Vary(Some(number)))}>
                 <span><b>{ if is_told { "Watch in full: " } else { "Variation: " } }</b>{ title.to_owned() }</span>
             </button>
+        })
+    }
+
+    fn fix(&self) -> Option<Html> {
+        let onclick = self.send.reform(|_| Message::Fix);
+        (self.is_failure && self.story.is_over() && !self.is_playing).then(|| {
+            html! { <button type="button" class="next offer" data-testid="fix" {onclick}><span>{ FIX }</span></button> }
         })
     }
 

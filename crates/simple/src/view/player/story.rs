@@ -11,6 +11,8 @@ use crate::walkthrough::Walkthrough;
 /// A narrated run that loops rests this long at its end, beyond the time to read its last caption.
 const REST_MS: f64 = 2_000.0;
 
+const HEALTHY: &str = "The cluster starts without any fault. The next steps show what the search has found.";
+
 /// Where to go in a story.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Move {
@@ -50,6 +52,7 @@ impl Player {
     pub(super) fn open_story(&mut self, ctx: &Context<Self>) -> Result<(), String> {
         let props = ctx.props();
         match props.run.read(|run| Walkthrough::of(run.session())) {
+            Some(Ok(Some(story))) if self.shows_failure(ctx) => self.walkthrough = Some(story.with_opening(HEALTHY)),
             Some(Ok(Some(story))) => self.walkthrough = Some(story),
             Some(Err(error)) if self.first_step.is_some() => return Err(error),
             _ if props.options.requires_steps => {

@@ -23,15 +23,18 @@ pub(super) struct Form {
     settings: SearchSettings,
     kinds: Vec<SearchFault>,
     schedules: usize,
-    is_from_now: bool,
+    pub(super) is_from_now: bool,
 }
 
 impl Form {
-    /// A run that the user has changed is searched from now, since the changes may be part of its design.
-    pub(super) fn new(session: &Session) -> Self {
+    /// A run that the user has changed is searched from now, since the changes may be part of its design. A game
+    /// starts from a healthy cluster, so there it is searched from the start after any fault.
+    pub(super) fn new(session: &Session, is_game: bool) -> Self {
+        let mut commands = session.scenario().plan.iter().chain(&session.commands()[..session.given()]);
+        let is_from_now = session.given() > 0 && !(is_game && commands.any(|timed| timed.command.is_fault()));
         let settings = SearchSettings::default();
         let schedules = usize::try_from(settings.schedules).unwrap_or(usize::MAX);
-        Self { settings, kinds: session.usual_faults(), schedules, is_from_now: session.given() > 0 }
+        Self { settings, kinds: session.usual_faults(), schedules, is_from_now }
     }
 
     pub(super) fn apply(&mut self, change: Change) {

@@ -1,0 +1,43 @@
+//! The steps of a story that has times for all of them, such as a search's find. The text follows the run's clock.
+
+use replicarium_engine::sim::Time;
+use replicarium_scenario::{StepMoment, StoryStep};
+use replicarium_session::Session;
+use yew::prelude::*;
+
+use crate::act::Act;
+
+/// The steps with their times; none if they have conditions, which only the simple view checks.
+fn timed(session: &Session) -> Option<Vec<(Time, &StoryStep)>> {
+    let at = |step: &StoryStep| match step.moment {
+        StepMoment::Time(span) if step.variation.is_none() && step.conditions.is_empty() => {
+            Some(session.start() + span)
+        }
+        _ => None,
+    };
+    session.steps().iter().map(|step| Some((at(step)?, step))).collect()
+}
+
+/// The steps of the last moment that has passed, with buttons for the moments before and after it.
+pub(crate) fn draw(session: &Session, act: &Callback<Act>) -> Option<Html> {
+    let (steps, now) = (timed(session).filter(|steps| !steps.is_empty())?, session.now());
+    let passed = steps.partition_point(|(at, _)| *at <= now);
+    let current = passed.checked_sub(1).map(|last| steps[last].0);
+    let first = steps.partition_point(|(at, _)| Some(*at) < current);
+    let text: Vec<String> = steps[first..passed].iter().map(|(_, step)| step.text()).collect();
+    let moments = |steps: &[(Time, &StoryStep)]| steps.chunk_by(|one, other| one.0 == other.0).count();
+    let before =
+        first.checked_sub(1).map(|before| steps[before].0).or((now > session.start()).then(|| session.start()));
+    let button = |id: &'static str, label: &'static str, to: Option<Time>| {
+        let onclick = to.map(|to| act.reform(move |_| Act::ShowStep(to)));
+        html! { <button type="button" data-testid={id} aria-disabled={to.is_none().to_string()} {onclick}>{ label }</button> }
+    };
+    Some(html! {
+        <div key="steps" class="steps-bar" data-testid="lab-steps" role="group" aria-label="Steps">
+            <p role="status">{ if text.is_empty() { "The first step is still ahead.".to_owned() } else { text.join(" ") } }</p>
+            { button("step-back", "Back", before) }
+            <span>{ format!("Step {} of {}", moments(&steps[..passed]), moments(&steps)) }</span>
+            { button("step-next", "Next", steps.get(passed).map(|(at, _)| *at)) }
+        </div>
+    })
+}

@@ -1,0 +1,151 @@
+//! The form in which a visitor writes a file, or looks at one of its copies.
+
+use gloo::file::Blob;
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::sim::{Content, FileId, ServerId};
+use replicarium_engine::world::{Command, ServerStatus};
+use replicarium_stage::export::download;
+use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
+use yew::prelude::*;
+
+use super::shared_run::SharedRun;
+use crate::action::Action;
+use crate::parts::part;
+use crate::run::Run;
+
+/// A bigger text can be downloaded, but not edited.
+const EDITABLE_BYTES: usize = 20_000;
+
+/// Draws the form for a server's copy, or for a new file.
+pub(super) type Form = fn(SharedRun, Option<(ServerId, FileId)>, Callback<Action>) -> Html;
+
+part!(pub(super) FORM: Form in file = |run, copy, act| html! { <FileForm {run} {copy} {act} /> });
+
+#[derive(PartialEq, Properties)]
+struct Props {
+    run: SharedRun,
+    copy: Option<(ServerId, FileId)>,
+    act: Callback<Action>,
+}
+
+/// The file as it was when the form opened.
+#[derive(Default)]
+struct Opened {
+    name: String,
+    /// None if the server has no whole copy.
+    content: Option<Content>,
+    /// What is known about the copy and the file.
+    state: String,
+}
+
+impl Opened {
+    fn new(run: &Run) -> Self {
+        match Action::Write.command(run.session(), run.view()) {
+            Command::Write { file, content, .. } => {
+                let text = Content::new(content.bytes().trim_ascii_end());
+                Self { name: file, content: Some(text), state: String::new() }
+            }
+            _ => Self::default(),
+        }
+    }
+
+    fn of(run: &Run, server: ServerId, file: FileId) -> Self {
+        let (session, view) = (run.session(), run.view());
+        let holder = view.servers.iter().find(|one| one.id == server);
+        let copy = holder.and_then(|holder| holder.copies.iter().find(|copy| copy.file == file));
+        let is_shard = session.describe(file).is_some_and(|file| file.protocol.splits_files());
+        let state = match copy {
+            None if holder.is_some_and(|holder| holder.status == ServerStatus::Killed) => {
+                format!("{server} lost its copy with its disk.")
+            }
+            None => format!("{server} has no copy."),
+            Some(_) if is_shard => format!("{server} has only one shard of this file."),
+            Some(copy) => {
+                let flaw = match copy.health {
+                    CopyHealth::Corrupt => ", which is corrupt",
+                    CopyHealth::Stale | CopyHealth::Missing => ", which lacks an acknowledged write",
+                    CopyHealth::Fresh => "",
+                };
+                format!("{server} has {}{}{flaw}.", copy.version, if copy.on_disk { "" } else { " in memory" })
+            }
+        };
+        let reason = view.ledger.rows.iter().find(|row| row.file == file).map_or("", |row| &row.reason);
+        Self {
+            name: session.file_name(file).to_owned(),
+            content: copy.filter(|_| !is_shard).map(|copy| copy.content.clone()),
+            state: session.named(format!("{state} {reason}")),
+        }
+    }
+
+    fn text(&self) -> Option<String> {
+        let content = self.content.as_ref().filter(|content| content.bytes().len() <= EDITABLE_BYTES)?;
+        let is_text = content.is_corrupt() || std::str::from_utf8(content.bytes()).is_ok();
+        is_text.then(|| String::from_utf8_lossy(content.bytes()).into_owned())
+    }
+}
+
+#[function_component]
+fn FileForm(Props { run, copy, act }: &Props) -> Html {
+    let (name, text, submit) = (use_node_ref(), use_node_ref(), use_node_ref());
+    let opened = use_memo(*copy, |copy| {
+        run.read(|run| copy.map_or_else(|| Opened::new(run), |(server, file)| Opened::of(run, server, file)))
+            .unwrap_or_default()
+    });
+    let (is_new, known) = (copy.is_none(), opened.text());
+    use_effect_with(
+        (name.clone(), text.clone(), opened.name.clone(), known.clone()),
+        move |(name, text, file, known)| {
+            name.cast::<HtmlInputElement>().into_iter().for_each(|field| field.set_value(file));
+            if let Some((field, known)) = text.cast::<HtmlTextAreaElement>().zip(known.as_ref()) {
+                field.set_value(known);
+                field.focus().ok();
+                is_new.then(|| field.select());
+            }
+        },
+    );
+    let onsubmit = {
+        let (name, text, file) = (name.clone(), text.clone(), opened.name.clone());
+        act.reform(move |_: SubmitEvent| {
+            let name =
+                name.cast::<HtmlInputElement>().map_or_else(|| file.clone(), |field| field.value().trim().to_owned());
+            let text = text.cast::<HtmlTextAreaElement>().map(|field| field.value()).unwrap_or_default();
+            Action::WriteFile(name, Content::new(text.as_bytes()))
+        })
+    };
+    let onkeydown = {
+        let submit = submit.clone();
+        move |event: KeyboardEvent| {
+            if event.key() == "Enter" && !event.shift_key() && !event.is_composing() {
+                event.prevent_default();
+                submit.cast::<HtmlElement>().into_iter().for_each(|button| button.click());
+            }
+        }
+    };
+    let file = opened.name.clone();
+    let read = act.reform(move |_: SubmitEvent| Action::ReadFile(file.clone()));
+    let save = opened.content.clone().map(|content| {
+        let name = opened.name.clone();
+        Callback::from(move |_| download(&name, Blob::new(content.bytes())).unwrap_or_default())
+    });
+    html! {
+        <>
+            if !is_new { <p data-testid="copy-state">{ opened.state.clone() }</p> }
+            if known.is_some() {
+                <form method="dialog" class="file-form" {onsubmit}>
+                    if is_new {
+                        <label>{ "Name" }<input ref={name} required=true maxlength="60" pattern=".*\\S.*" dir="auto" data-testid="file-name" /></label>
+                    }
+                    <label>{ "Text" }<textarea ref={text} rows="3" autofocus=true dir="auto" data-testid="file-text" {onkeydown} /></label>
+                    <button ref={submit} class="next" data-testid="file-write">{ if is_new { "Write" } else { "Write a new version" } }</button>
+                    <small>{ "Enter writes it. Shift+Enter starts a new line." }</small>
+                </form>
+            }
+            if !is_new {
+                <form method="dialog" class="actions" onsubmit={read}>
+                    <button data-testid="file-read">{ "Read it through the client" }</button>
+                    if let Some(onclick) = save { <button type="button" data-testid="file-download" {onclick}>{ "Download this copy" }</button> }
+                </form>
+            }
+        </>
+    }
+}

@@ -1,0 +1,47 @@
+// A visitor's own file on the front page.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import { dist, folder, serve, visit } from "./browser.mjs";
+import { assertAccessible, says } from "./simple.mjs";
+
+const site = await serve({ "/": folder(dist) });
+
+test("a typed file reaches each copy, and after a failure it is read back, edited and downloaded", async () => {
+  const page = await visit(site.origin, { width: 1366, height: 768 });
+  const [copy, told] = [page.getByTestId("copy-S2-my list.txt"), page.getByTestId("told-C1")];
+  await page.getByTestId("speed").selectOption("Fast");
+  await says(page.getByTestId("suggestion"), /^Kill S1/);
+  await page.getByTestId("write").click();
+  await page.getByTestId("file-name").fill("  ");
+  await page.getByTestId("file-write").click();
+  await page.getByTestId("file-name").fill("my list.txt");
+  await page.getByTestId("file-text").fill("<b>Grüße</b>");
+  await assertAccessible(page);
+  await page.keyboard.press("Enter");
+  await says(copy, /<b>Grüße<\/b>/);
+  await says(told, /“<b>Grüße<\/b>”\s*write ok/);
+
+  await page.getByTestId("button-S1").click();
+  await page.locator('[data-testid="server-S2"][data-role="primary"]').waitFor();
+  await copy.press("Enter");
+  await page.getByTestId("file-read").click();
+  await says(told, /“<b>Grüße<\/b>”\s*read ok/);
+
+  await copy.click();
+  await page.getByTestId("file-text").fill("Later");
+  await page.keyboard.press("Enter");
+  await says(page.getByTestId("copy-S3-my list.txt"), /Later/);
+  await copy.click();
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("file-download").click()]);
+  assert.deepEqual([download.suggestedFilename(), readFileSync(await download.path(), "utf8")], ["my list.txt", "Later"]);
+  await page.getByTestId("close").click();
+
+  await page.getByTestId("copy-S1-draft.txt").click();
+  await says(page.getByTestId("copy-state"), /^S1 lost its copy with its disk/);
+  assert.equal(await page.getByTestId("file-download").count(), 0);
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
+});
