@@ -23,6 +23,18 @@ fn a_file_gets_an_answer_whose_runs_can_be_replayed_without_its_passwords() {
 }
 
 #[test]
+fn a_remedy_is_printed_as_a_setting_that_every_command_takes() {
+    let path = scratch("remedy.toml");
+    std::fs::write(&path, "version = 2\nsystem = { name = 'postgresql', standbys = 0, synchronous_commit = 'off' }\n")
+        .unwrap();
+    let path = path.to_str().unwrap();
+    let setting = "system.synchronous_commit=on";
+    assert!(replicarium(&["database", path]).out.contains(&format!("--set {setting}\n")));
+    let fixed = replicarium(&["database", path, "--no-remedy", "--fail-on", "process-crash", "--set", setting]);
+    assert_eq!([fixed.code, replicarium(&["run", path, "--set", setting]).code], [Some(0); 2], "{}", fixed.err);
+}
+
+#[test]
 fn only_the_chosen_failures_decide_the_exit_code() {
     let code = |failure| replicarium(&["database", "--system", "kafka", "--no-remedy", "--fail-on", failure]).code;
     assert_eq!(["process-crash", "power-cut", "partition"].map(code), [Some(0), Some(1), Some(2)]);

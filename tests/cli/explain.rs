@@ -120,6 +120,22 @@ fn why_names_the_faults_that_a_loss_needs_and_how_the_remedy_was_confirmed() {
 }
 
 #[test]
+fn why_says_that_a_client_deleted_a_file() {
+    let ended = replicarium(&[
+        "why",
+        "three-copies",
+        "notes.txt",
+        "--set",
+        "at=[{ time = '0 s', delete = 'notes.txt' }]",
+        "--set",
+        "try=[]",
+        "--set",
+        "expect=[]",
+    ]);
+    assert!(ended.out.contains("A client deleted it."), "{}{}", ended.out, ended.err);
+}
+
+#[test]
 fn why_reports_that_nothing_is_wrong() {
     let ended = replicarium(&["why", "three-copies", "notes.txt"]);
     assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));

@@ -56,7 +56,7 @@ fn comparing_ack_levels_shows_the_outcomes_and_the_divergence() {
         .await;
         page.expect("situation-a", "data-mood", "bad").await;
         let situation = page.text("situation-a").await;
-        assert!(situation.contains("v3") && situation.contains("S1 was killed"), "{situation}");
+        assert!(situation.contains("v3") && situation.contains("the disk of S1 was lost"), "{situation}");
         page.click("at-now").await;
         assert_eq!(judgement(&page, "lost").await, "better");
         page.check_accessibility().await;

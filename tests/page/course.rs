@@ -107,7 +107,7 @@ fn an_attempt_that_is_submitted_in_the_lab_is_shown_the_run_that_fails_it() {
         page.expect("grade", "data-passed", "false").await;
         page.click("show-data").await;
         page.find("aside").await;
-        page.expect("server-S1", "data-status", "killed").await;
+        page.expect_text("caption", "Killing S1 loses draft.txt").await;
         page.click("open-lab").await;
         // The student's own run is unchanged: no server was killed in it.
         assert!(!page.text("ledger-row-draft.txt").await.contains("lost"));
@@ -157,6 +157,8 @@ fn flags_are_hidden_until_the_questions_are_answered() {
         }
         page.expect("grade", "data-passed", "false").await;
         page.click("open-lab").await;
+        page.speed("5×").await;
+        page.click("play").await;
         page.until("document.querySelector('.flag') !== null", "the flags stay hidden").await;
     });
 }

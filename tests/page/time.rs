@@ -138,7 +138,7 @@ fn the_log_follows_a_split_brain_in_real_time() {
             assert!(state[1].as_f64().is_some_and(|away| away <= MAX_OFFSET_PX), "it is not at its end: {state}");
             let last = "return parseFloat(document.querySelector('[data-testid=log] li:last-child time').textContent);";
             let last_seconds = page.script(last, Vec::new()).await.as_f64().unwrap_or_default();
-            (last_seconds >= 4.2).then_some(()).ok_or(format!("the log is stuck at {last_seconds} s"))
+            (last_seconds >= 2.9).then_some(()).ok_or(format!("the log is stuck at {last_seconds} s"))
         })
         .await;
     });

@@ -75,7 +75,7 @@ fn the_question_stays_and_the_original_scenario_can_be_restored() {
         page.click("original").await;
         page.find_css("[data-testid='try-1']:not([aria-current])").await;
         assert_eq!(page.text("kicker").await, "Scenario");
-        assert!(page.text("outcome-1").await.contains("S3 keeps S2's updates"), "what was found stays");
+        assert!(page.text("outcome-1").await.contains("S3 rejects S1's messages"), "what was found stays");
     });
 }
 

@@ -66,6 +66,7 @@ pub struct Run {
     horizon: Time,
     before_actions: Vec<Session>,
     hidden: Hidden,
+    hides_anomalies: bool,
     /// What is shown even if the story doesn't need it.
     detail: Detail,
     /// What the step highlights, while a story is told.
@@ -98,6 +99,7 @@ impl Run {
             horizon: planned_end(&session),
             before_actions: Vec::new(),
             hidden,
+            hides_anomalies: false,
             detail: Detail::default(),
             highlight: None,
             target: None,
@@ -113,6 +115,14 @@ impl Run {
     #[must_use]
     pub fn with_history(mut self, is_shown: bool) -> Self {
         self.shown.history = is_shown.then(|| HistoryPanel::of(&self.session, &self.view, None));
+        self
+    }
+
+    /// The same run, without the marks of wrong results if `are_hidden`.
+    #[must_use]
+    pub fn without_anomalies(mut self, are_hidden: bool) -> Self {
+        self.hides_anomalies = are_hidden;
+        self.look();
         self
     }
 
@@ -353,6 +363,9 @@ impl Run {
         let mut scene = Scene::of(session, view, detail, Some(&self.shown.scene));
         if self.hidden.roles {
             scene.hide_roles();
+        }
+        if self.hides_anomalies {
+            scene.hide_anomalies();
         }
         if self.hidden.acks {
             scene.waiting = None;

@@ -20,6 +20,32 @@ fn run(scenario: &std::sync::Arc<Scenario>) -> Session {
     session
 }
 
+#[test]
+fn the_story_of_each_earlier_revision_still_holds() {
+    let first = Scenario::listed().iter().filter_map(|(slug, _)| Scenario::by_versioned_slug(slug));
+    let earlier: Vec<_> = first.filter(|scenario| !scenario.is_built_in()).collect();
+    assert!(earlier.len() >= 36);
+    for scenario in earlier {
+        let steps = Session::new(scenario, scenario.seed).check_steps();
+        assert!(steps.iter().all(|step| step.fulfilment == Fulfilment::Met), "{}", scenario.slug);
+    }
+}
+
+#[test]
+fn a_workload_uses_the_files_that_are_named_for_it() {
+    let parse = |names: &str| {
+        let rest = "files = [{ name = 'a', text = 'a' }]\nclients = [{ workload = { rate = 50, files = 2 } }]";
+        Scenario::parse("t.toml", &format!("version = 2\nuntil = '1 s'\nworkload_files = {names}\n{rest}"))
+    };
+    let scenario = std::sync::Arc::new(parse("['a']").expect("it is valid"));
+    let rows = run(&scenario).ledger().rows;
+    assert_eq!(rows.iter().map(|row| row.name.clone()).collect::<Vec<_>>(), ["a", "w0002.txt"]);
+    assert!(scenario.file_names() == ["a", "w0002.txt"] && rows[0].acknowledged.is_some_and(|version| version.0 > 1));
+    for (names, place) in [("['b']", "workload_files[1]"), ("['a', 'a']", "workload_files[2]")] {
+        assert!(parse(names).expect_err("it is wrong").to_string().contains(place));
+    }
+}
+
 #[wasm_bindgen_test(unsupported = test)]
 fn each_meets_its_expectations() {
     for scenario in Scenario::all() {

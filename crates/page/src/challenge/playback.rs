@@ -39,6 +39,7 @@ impl Playback {
         let shows_history = exercise.lesson_plan().is_ok_and(|plan| plan.details.shows_history);
         let run = Run::without(session, Hidden { captions: true, ..Hidden::default() })
             .with_history(shows_history)
+            .without_anomalies(!exercise.questions.is_empty())
             .with_detail(detail(exercise));
         Self { run, moment: None }
     }

@@ -25,6 +25,7 @@ pub(crate) fn Card(Props { opened, act }: &Props) -> Html {
         <section class="story exercise" aria-label="Exercise" data-testid="exercise" data-step={opened.step.word()}>
             <h1 key="title" tabindex="-1">{ &exercise.title }</h1>
             <p key="goal" class="goal">{ &exercise.goal }</p>
+            <div key="submitted">{ for opened.submitted.iter().map(|submission| submitted(submission, act)) }</div>
             <div key="text">{ markdown(&exercise.text) }</div>
             <div key="step" class="step-body" role="group" tabindex="-1" aria-label={opened.step.title()} data-testid="step-body">
                 if opened.submitted.is_some() || opened.is_answered() && !exercise.questions.is_empty() {

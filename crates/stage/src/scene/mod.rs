@@ -221,6 +221,17 @@ impl Scene {
         }
     }
 
+    /// Leaves open which results are wrong, for a reader who is asked just that.
+    pub fn hide_anomalies(&mut self) {
+        self.cards.iter_mut().flat_map(|card| &mut card.chips).for_each(|chip| chip.anomaly = None);
+        for outcome in self.clients.iter_mut().filter_map(|client| client.outcome.as_mut()) {
+            outcome.earlier_loss = None;
+            if ["good", "bad"].contains(&outcome.tone) {
+                (outcome.status, outcome.tone) = (outcome.as_told.clone(), "unjudged");
+            }
+        }
+    }
+
     /// Leaves out which server leads.
     pub fn hide_roles(&mut self) {
         self.panels.retain(|panel| !panel.shows_roles());

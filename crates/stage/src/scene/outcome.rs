@@ -23,10 +23,12 @@ pub struct Outcome {
     pub subject: String,
     /// What became of it: "write ok", "stale read".
     pub status: String,
-    /// `good`, `bad` for an anomaly, `unsuccessful` or `waiting`.
+    /// `good`, `bad` for an anomaly, `unsuccessful`, `waiting`, or `unjudged`.
     pub tone: &'static str,
     /// An earlier write of the same client that is lost.
     pub earlier_loss: Option<String>,
+    /// The status as far as the client knows.
+    pub(super) as_told: String,
     /// The version that a retry added.
     pub(super) duplicate: Option<(FileId, Version)>,
 }
@@ -50,12 +52,13 @@ impl Outcome {
         let mut writes =
             own().filter(|one| one.kind != OperationKind::Read && lost.contains(&one.file)).take(MOST_WRITES);
         let earlier = writes.find(|one| session.anomaly(one) == Some(Anomaly::Lost)).filter(|one| one.id != last.id);
-        let (status, tone) = status(last, anomaly);
+        let (as_told, (status, tone)) = (status(last, None).0, status(last, anomaly));
         let version = if let OutcomeView::Ok { version, .. } = last.outcome { version } else { None };
         Some(Self {
             subject: subject(last, session),
             status,
             tone,
+            as_told,
             earlier_loss: earlier.map(|write| match write.kind {
                 OperationKind::Delete => "the deletion is lost".to_owned(),
                 _ => format!("{} is lost", subject(write, session)),

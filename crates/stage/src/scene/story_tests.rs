@@ -178,6 +178,14 @@ fn a_read_that_goes_back_is_stale_although_it_misses_no_acknowledged_write() {
 }
 
 #[test]
+fn a_question_is_not_answered_by_the_picture() {
+    let mut scene = story(&at("twice", 1_000));
+    scene.hide_anomalies();
+    let outcome = scene.clients[0].outcome.clone().unwrap();
+    assert_eq!((outcome.status.as_str(), outcome.tone, scene.cards[0].chips[0].word()), ("write ok", "unjudged", ""));
+}
+
+#[test]
 fn memory_and_disk_are_apart_while_they_differ() {
     let on_disk = |milliseconds| story(&at("ack-in-memory", milliseconds)).cards[1].chips[0].on_disk.clone();
     assert_eq!(on_disk(200), None);
