@@ -29,9 +29,9 @@ const DOWNLOADS: [Download; 5] = [
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 335_000,
+        budget: 445_000,
     },
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_380_000 },
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_410_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 130_000 },
 ];
 

@@ -21,6 +21,9 @@ pub(crate) struct HistoryPanel {
     state: (Option<u64>, usize, usize),
 }
 
+/// The type of [`HistoryPanel::of`]. A run calls it through this, so that it can be downloaded on demand.
+pub(crate) type Judge = fn(&Session, &View, Option<HistoryPanel>) -> HistoryPanel;
+
 impl HistoryPanel {
     /// The panel for all that was run so far. It stays as it is while the visitor looks at the past.
     pub(crate) fn of(session: &Session, view: &View, before: Option<Self>) -> Self {

@@ -9,7 +9,7 @@ use replicarium_session::{ExpectationResult, Fulfilment, Session};
 use replicarium_stage::scene::{Detail, Scene};
 
 use crate::action::Action;
-use crate::history::HistoryPanel;
+use crate::history::{HistoryPanel, Judge};
 use crate::pace::{Moment, Pace, milliseconds};
 use crate::settings;
 use crate::story::{Beat, Caption, Narrator, QUIET, Topic, caption};
@@ -67,6 +67,7 @@ pub struct Run {
     before_actions: Vec<Session>,
     hidden: Hidden,
     hides_anomalies: bool,
+    judge: Option<Judge>,
     /// What is shown even if the story doesn't need it.
     detail: Detail,
     /// What the step highlights, while a story is told.
@@ -100,6 +101,7 @@ impl Run {
             before_actions: Vec::new(),
             hidden,
             hides_anomalies: false,
+            judge: None,
             detail: Detail::default(),
             highlight: None,
             target: None,
@@ -113,9 +115,17 @@ impl Run {
 
     /// The same run, with the clients' history below the stage if `is_shown`.
     #[must_use]
-    pub fn with_history(mut self, is_shown: bool) -> Self {
-        self.shown.history = is_shown.then(|| HistoryPanel::of(&self.session, &self.view, None));
+    pub fn with_history(self, is_shown: bool) -> Self {
+        self.judged_by(is_shown.then_some(HistoryPanel::of))
+    }
+
+    pub(crate) fn judged_by(mut self, judge: Option<Judge>) -> Self {
+        (self.judge, self.shown.history) = (judge, judge.map(|judge| judge(&self.session, &self.view, None)));
         self
+    }
+
+    pub(crate) fn judge(&self) -> Option<Judge> {
+        self.judge
     }
 
     /// The same run, without the marks of wrong results if `are_hidden`.
@@ -376,7 +386,7 @@ impl Run {
         self.shown = Shown {
             scene,
             tallies: view.ledger.rows.iter().map(|row| tally(row, view)).collect(),
-            history: self.shown.history.take().map(|before| HistoryPanel::of(session, view, Some(before))),
+            history: self.judge.map(|judge| judge(session, view, self.shown.history.take())),
         };
         self.keep_drawn(self.view.messages.clone());
     }

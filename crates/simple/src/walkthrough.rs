@@ -155,7 +155,7 @@ impl Walkthrough {
             else {
                 return;
             };
-            *run = Run::new(session).with_history(run.shown().history.is_some());
+            *run = Run::new(session).judged_by(run.judge());
         }
         let start = if is_same_run { self.steps[from].at } else { Span::ZERO };
         let plays = is_animated && self.is_active() && index == from + 1 && start < step.at;

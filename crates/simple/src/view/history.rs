@@ -3,6 +3,8 @@
 use replicarium_stage::history;
 use yew::prelude::*;
 
+use crate::history::{HistoryPanel, Judge};
+use crate::parts::part;
 use crate::run::Run;
 
 /// The panel, if the run has one. `seek` gets the time of a bar that is clicked, in microseconds on the run's clock.
@@ -19,3 +21,11 @@ pub(super) fn draw(run: &Run, seek: Option<&Callback<u64>>) -> Html {
         </section>
     }
 }
+
+#[derive(Clone, Copy)]
+pub(super) struct History {
+    pub(super) judge: Judge,
+    pub(super) draw: fn(&Run, Option<&Callback<u64>>) -> Html,
+}
+
+part!(pub(super) HISTORY: History in history = History { judge: HistoryPanel::of, draw });

@@ -8,8 +8,8 @@ use crate::scene::{Outcome, Scene};
 use crate::words::text_width;
 
 const GAP: f64 = 7.0;
-/// Where nothing else fits, the texts are cut to this width.
-const NARROW: f64 = 112.0;
+/// Where nothing else fits, the texts are cut to these widths.
+const NARROW: [f64; 2] = [112.0, 88.0];
 
 /// A client's result in its place.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -30,8 +30,10 @@ impl Layout {
         if self.file_text.is_some() || scene.clients.iter().all(|client| client.outcome.is_none()) {
             return callouts;
         }
-        let mut taken: Vec<Rect> =
-            self.taken().chain(self.buttons.iter().map(|(.., rect)| *rect)).chain(reserved).collect();
+        // The corners of a circle's box are empty.
+        let is_circle = |rect: &Rect| self.logs.is_some() && (rect.width - rect.height).abs() < 0.5;
+        let bodies = self.taken().map(|rect| if is_circle(&rect) { rect.grown(-rect.width * 0.08) } else { rect });
+        let mut taken: Vec<Rect> = bodies.chain(self.buttons.iter().map(|(.., rect)| *rect)).chain(reserved).collect();
         let mut points: Vec<Point> = Vec::new();
         for way in
             scene.links.iter().filter(|link| link.state != "walled").filter_map(|link| self.way(link.from, link.to))
@@ -50,9 +52,13 @@ impl Layout {
                     free.min_by_key(|rect| points.iter().filter(|point| rect.grown(4.0).contains(**point)).count())?;
                 Some(Callout { client, rect, is_large })
             };
-            let sizes =
-                [(self.is_roomy(), f64::MAX, 0.0), (false, f64::MAX, 0.0), (false, NARROW, 0.0), (false, NARROW, 24.0)];
-            if let Some(callout) = sizes.into_iter().find_map(place) {
+            let whole = [(self.is_roomy(), f64::MAX, 0.0), (false, f64::MAX, 0.0)];
+            let mut sizes = whole.into_iter().chain(
+                [0.0, 12.0, 24.0, 40.0, 60.0]
+                    .into_iter()
+                    .flat_map(|distance| NARROW.map(|widest| (false, widest, distance))),
+            );
+            if let Some(callout) = sizes.find_map(place) {
                 taken.push(callout.rect);
                 callouts.push(callout);
             }

@@ -37,6 +37,7 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, callouts: &[Callout], cont
             .as_ref()
             .filter(|_| layout.file_text.is_none() && callouts.iter().all(|callout| callout.client != client.id));
         let note = client.is_cut_off.then(|| "cut off".to_owned()).or_else(|| outcome.map(|one| one.status.clone()));
+        let is_wrong = outcome.is_some_and(|outcome| outcome.tone == "bad" || outcome.earlier_loss.is_some());
         let title = scene.names.get(client.id).map(str::to_owned);
         let class = title.is_some().then_some("client-name");
         let name = html! {
@@ -53,9 +54,13 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, callouts: &[Callout], cont
                     .then(|| element(Part::Node(node.id), classes!("client", "tag"), tag, controls, name));
                 tag.unwrap_or_default()
             }
-            None => {
-                element(Part::Node(node.id), classes!("client", scene.emphasis(node.id)), node.rect, controls, name)
-            }
+            None => element(
+                Part::Node(node.id),
+                classes!("client", scene.emphasis(node.id), is_wrong.then_some("wrong")),
+                node.rect,
+                controls,
+                name,
+            ),
         }
     });
     all.collect()

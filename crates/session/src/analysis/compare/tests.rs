@@ -97,7 +97,7 @@ fn a_situation_names_the_worst_problem_at_its_time() {
     comparison.seek(Span::from_millis(135));
     let Situation { mood, sentence, detail, .. } = comparison.situation(Side::B);
     assert_eq!(mood, Mood::Waiting);
-    assert!(sentence.starts_with("2 writes are still waiting for an ack: S1 is down"), "{sentence}");
+    assert!(sentence.starts_with("2 writes are still waiting for an ack: the primary S1 is down"), "{sentence}");
     assert!(detail.ends_with("A pending write is not acknowledged, so it does not count as lost."), "{detail}");
     comparison.seek(Span::from_millis(50));
     for side in Side::BOTH {

@@ -98,7 +98,7 @@ impl Player {
             <>
                 { above }
                 { self.stage.draw(run.scene(), &controls) }
-                { history::draw(run, Some(&ctx.link().callback(Message::SeekTime))) }
+                { history::HISTORY.get().map(|history| (history.draw)(run, Some(&ctx.link().callback(Message::SeekTime)))) }
                 <div class="notices" role="status">
                     if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
                 </div>

@@ -8,8 +8,10 @@ use yew::prelude::*;
 
 use super::{Message, Notice, Player, Props};
 use crate::options::Source;
+use crate::parts::NOT_LOADED;
 use crate::run::Run;
 use crate::settings;
+use crate::view::history::HISTORY;
 use crate::view::time_slice::{NextSlice, time_slice};
 
 /// A large cluster is drawn as a grid without buttons, which is enough for a story.
@@ -54,6 +56,14 @@ impl Player {
 
     /// Continues to open the run for a moment.
     pub(super) fn slice(&mut self, ctx: &Context<Self>) {
+        let has_history = ctx.props().options.history;
+        if has_history && HISTORY.get().is_none() {
+            let notify = ctx.props().notify.clone();
+            return ctx.link().send_future_batch(async move {
+                let loaded = HISTORY.load().await.map_err(|_| notify.emit(Notice::Error(NOT_LOADED.to_owned())));
+                loaded.ok().map(|_| Message::Slice)
+            });
+        }
         let Some((mut opening, _)) = self.opening.take() else { return };
         let Props { run, notify, .. } = ctx.props();
         match opening.go_on(time_slice()) {
@@ -77,8 +87,9 @@ impl Player {
                 if let Some(notice) = session.engine_notice().or_else(|| session.opening_notice()) {
                     self.show_notice(ctx, notice);
                 }
+                let judge = HISTORY.get().filter(|_| has_history).map(|history| history.judge);
                 self.selectors = settings::selectors(session.scenario());
-                if run.replace(Some(Run::new(session).with_history(ctx.props().options.history))).is_none() {
+                if run.replace(Some(Run::new(session).judged_by(judge))).is_none() {
                     notify.emit(self.open_story(ctx).map_or_else(Notice::Error, |()| Notice::Ready));
                 } else if core::mem::take(&mut self.has_new_story)
                     && let Err(error) = self.open_story(ctx)
