@@ -136,7 +136,6 @@ fn a_lesson_is_taken_by_keyboard_and_only_the_first_try_counts_as_right() {
         page.find("answer-v2").await;
         page.script("document.querySelector('[data-testid=answer-v2] input').focus()", vec![]).await;
         page.keys(&format!(" {ENTER}")).await;
-        page.find_css(".lesson-go:focus").await;
         // The run may also reach its end by itself.
         let focus =
             "document.querySelector('.lesson-go:focus, [data-step=happened] [data-testid=step-body]:focus')?.tagName";
