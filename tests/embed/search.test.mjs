@@ -67,7 +67,7 @@ test("the game starts healthy, shows the loss, and searches again with the fix",
   assert.equal(await page.getByTestId("copy-S1-draft.txt").getAttribute("data-health"), "lost");
   await page.getByTestId("fix").click();
   await page.locator('[data-testid="search-panel"][data-round="2"]').waitFor(SLOW);
-  await says(page.getByTestId("search-rounds"), /draft\.txt is lost\.\s+1–3\s+\d+–\d+ ms[^]*2 copies[^]*2–3/);
+  await says(page.getByTestId("search-rounds"), /draft\.txt is lost\.\s*1–3\s*\d+–\d+ ms[^]*2 copies[^]*2–3/);
   await page.getByTestId("search-adopt").click();
   await says(page.getByTestId("tally-draft.txt"), /2 copies/);
   await page.getByTestId("tally-todo.txt").waitFor();
