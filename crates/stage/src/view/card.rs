@@ -260,7 +260,11 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
         _ if chip.kind == "instance" => "svc".to_owned(),
         _ => version.clone(),
     };
-    let open = open.as_ref().filter(|_| chip.kind != "instance").map(|open| open.reform(move |()| (server, file)));
+    // A circle is a button of its own, and its chip is too small for another.
+    let open = open
+        .as_ref()
+        .filter(|_| chip.kind != "instance" && member.is_none())
+        .map(|open| open.reform(move |()| (server, file)));
     let onkeydown = open.clone().map(|open| {
         move |event: KeyboardEvent| {
             if matches!(event.key().as_str(), "Enter" | " ") {
