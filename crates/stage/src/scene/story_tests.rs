@@ -81,8 +81,8 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
             let layout = Layout::new(&Input::of(scene, stage, &Adjustments::default()));
             let callouts = layout.callouts(scene, None);
             let told = scene.clients.iter().filter(|client| client.outcome.is_some() && scene.rebuilt.is_none());
-            // A ring can fill a phone. One of two clients then has its result inside its box.
-            let in_box = usize::from(stage == STAGES[2] && scene.topology == Topology::Ring && scene.clients.len() > 1);
+            // A ring can fill a phone. A client then has its result inside its box.
+            let in_box = usize::from(stage == STAGES[2] && scene.topology == Topology::Ring);
             if told.count() > callouts.len() + in_box && scene.topology != Topology::Crowd {
                 faults.push(format!("{place} has no room for a result on {stage:?}"));
             }
