@@ -142,7 +142,7 @@ test("two designs are compared under the same seed, and neither session changes"
   assert.ok(report.firstDifference.atMs >= 0 && report.firstDifference.a.sentence !== report.firstDifference.b.sentence);
   const of = (report, key) => report.outcomes.find((row) => row.key === key);
   assert.deepEqual([of(report, "lost").a.value, of(report, "lost").b.value, of(report, "lost").judgement], [1, 0, "better"]);
-  assert.match(report.a.situation.sentence, /^C1 received the ack for v3 at 0\.0\d\d s\. .* later, S1 was killed\.$/);
+  assert.match(report.a.situation.sentence, /^notes\.txt v3 was lost\. When it was acknowledged, only S1 had it on disk\. /);
   assert.equal(of(all.compare(none, { untilMs: 1500 }), "lost").judgement, "worse");
   const itself = none.compare(none);
   assert.equal(itself.firstDifference, undefined);

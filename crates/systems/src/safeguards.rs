@@ -90,6 +90,13 @@ impl Safeguard {
         )
     }
 
+    /// Whether it adds replicas, or makes writes wait for more of them.
+    #[must_use]
+    pub fn needs_replicas(self) -> bool {
+        let waits = ["wait", "min.insync.replicas", "write_consistency", "synchronous_standby_names"];
+        self.adds_copies() || waits.contains(&self.first.0) || self.first.0.starts_with("synchronous_mode")
+    }
+
     /// What it costs, in words.
     #[must_use]
     pub fn cost(self) -> &'static str {

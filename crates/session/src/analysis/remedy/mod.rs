@@ -12,7 +12,7 @@ pub(super) mod policy;
 mod setting;
 mod system;
 
-use replicarium_systems::Configuration;
+use replicarium_systems::{Configuration, Safeguard};
 
 pub(super) use self::candidates::{Design, helpful};
 pub(super) use self::change::FileCopies;
@@ -44,6 +44,13 @@ pub(super) struct Selection<R> {
 
 fn is_speculative(changes: &[RemedyChange]) -> bool {
     changes.iter().any(|change| change.is_speculative())
+}
+
+/// Added replicas and the settings that wait for them can be left out only together. Empty if none are added.
+fn without_replicas(changes: &[RemedyChange]) -> Vec<RemedyChange> {
+    let has = |change: &RemedyChange, is: fn(Safeguard) -> bool| change.safeguard().is_some_and(is);
+    let adds_replicas = changes.iter().any(|change| has(change, Safeguard::adds_copies));
+    changes.iter().filter(|change| adds_replicas && !has(change, Safeguard::needs_replicas)).copied().collect()
 }
 
 impl<R> Selection<R> {
@@ -79,9 +86,10 @@ impl<R> Selection<R> {
             }
             Verdict::Works(remedy) => {
                 if self.minimizes {
-                    let untested = if self.best.is_some() { self.waiting.len() } else { changes.len() };
-                    self.waiting =
-                        (0..untested).map(|index| [&changes[..index], &changes[index + 1..]].concat()).collect();
+                    let untested =
+                        if self.best.is_some() { self.waiting.len().saturating_sub(1) } else { changes.len() };
+                    let without_one = (0..untested).map(|index| [&changes[..index], &changes[index + 1..]].concat());
+                    self.waiting = [without_replicas(&changes)].into_iter().chain(without_one).collect();
                 }
                 self.best = Some(remedy);
             }
