@@ -22,7 +22,7 @@ pub struct Callout {
 }
 
 impl Layout {
-    /// A place beside each client that has a result. It covers nothing, and as little of the links as possible. A
+    /// A place beside each client that has a result. It covers nothing, and as little of the walls and links as possible. A
     /// client without such a place is left out.
     #[must_use]
     pub fn callouts(&self, scene: &Scene, reserved: Option<Rect>) -> Vec<Callout> {
@@ -40,6 +40,9 @@ impl Layout {
         {
             points.extend(way.samples().map(|(_, at)| at));
         }
+        let walls: Vec<Vec<Point>> = scene.partitions.iter().flat_map(|partition| self.wall(partition)).collect();
+        let hides_wall =
+            |rect: &Rect| walls.iter().flat_map(|wall| wall.windows(2)).any(|two| rect.is_crossed_by(two[0], two[1]));
         for (client, outcome) in scene.clients.iter().filter_map(|client| Some((client.id, client.outcome.as_ref()?))) {
             let Some(node) = self.node(NodeId::Client(client)) else { continue };
             let place = |(is_large, widest, distance): (bool, f64, f64)| {
@@ -48,13 +51,13 @@ impl Layout {
                     .map(|rect| rect.kept_in(&self.bounds.grown(-2.0)));
                 let free =
                     places.into_iter().filter(|rect| !taken.iter().any(|other| other.overlaps(&rect.grown(2.0))));
-                let rect =
-                    free.min_by_key(|rect| points.iter().filter(|point| rect.grown(4.0).contains(**point)).count())?;
+                let covered = |rect: &Rect| points.iter().filter(|point| rect.grown(4.0).contains(**point)).count();
+                let rect = free.min_by_key(|rect| (hides_wall(rect), covered(rect)))?;
                 Some(Callout { client, rect, is_large })
             };
             let whole = [(self.is_roomy(), f64::MAX, 0.0), (false, f64::MAX, 0.0)];
             let mut sizes = whole.into_iter().chain(
-                [0.0, 12.0, 24.0, 40.0, 60.0]
+                [0.0, 12.0, 24.0, 40.0, 60.0, 90.0, 130.0]
                     .into_iter()
                     .flat_map(|distance| NARROW.map(|widest| (false, widest, distance))),
             );

@@ -2,6 +2,7 @@
 
 use replicarium_engine::notation::Named;
 use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
+use replicarium_engine::sort;
 
 use crate::geometry::{Point, Rect};
 use crate::scene::panels::Panel;
@@ -127,7 +128,9 @@ impl Input {
             zone: card.zone,
             copies: card.chips.len().max(adjustments.reserved_copies),
         });
-        let servers = if zones.is_empty() || !scene.topology.groups_zones() {
+        let servers = if scene.topology == Topology::Ring {
+            in_ring(all.collect(), scene)
+        } else if zones.is_empty() || !scene.topology.groups_zones() {
             // The members of a chain take its places in their order; any other server keeps its own.
             let mut members = scene.chain.iter().filter_map(|id| all.clone().find(|server| server.id == *id));
             let place =
@@ -173,6 +176,17 @@ impl Input {
     pub(super) fn headroom(&self) -> f64 {
         if self.zones.is_empty() { 0.0 } else { ZONE_NAME_HEIGHT }
     }
+}
+
+/// The order of a ring. If one wall couldn't separate the sides of a partition, the first server's side comes first.
+fn in_ring(mut servers: Vec<Server>, scene: &Scene) -> Vec<Server> {
+    let side = |server: &Server| scene.partitions.iter().position(|one| one.side.contains(&server.id.into()));
+    let borders = servers.iter().zip(servers.iter().cycle().skip(1)).filter(|(one, next)| side(one) != side(next));
+    if borders.count() > scene.partitions.len() + 1 {
+        let first = servers.first().map(side);
+        sort::by_key(&mut servers, |server| (Some(side(server)) != first, side(server)));
+    }
+    servers
 }
 
 /// A small count as a length.

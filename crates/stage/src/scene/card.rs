@@ -3,7 +3,7 @@
 use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{AckWhen, Contract, Roles, Version};
-use replicarium_engine::sim::{FileId, NodeId, ServerId, ZoneId};
+use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, ZoneId};
 use replicarium_engine::world::{CopyView, Duty, EventKind, FileDescription, Role, ServerStatus, ServerView, View};
 use replicarium_session::{Session, Subject};
 
@@ -18,6 +18,10 @@ use crate::words::short_name;
 
 /// No card has room for more chips than this.
 const MOST_CHIPS: usize = 12;
+/// With more files, a mark on each leader's copy would hide their names.
+const MOST_LEADERS: usize = 3;
+/// How long a note on an event stays.
+const NOTE_TIME: Span = Span::from_millis(400);
 
 /// A server.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -118,6 +122,12 @@ impl<'a> Cards<'a> {
         for chip in chips.iter_mut().filter(|chip| !chip.versions.is_empty() && self.lost.contains(&chip.file)) {
             chip.anomaly = self.loss(server, chip);
         }
+        if self.topology == Topology::Mesh
+            && server.status == ServerStatus::Up
+            && self.view.ledger.rows.len() <= MOST_LEADERS
+        {
+            self.mark_leaders(server, &mut chips);
+        }
         // Without the lab's ledger, nothing else would show that a file is gone.
         if self.featured.is_none() && server.status != ServerStatus::Killed && !self.detail.is_full && !is_crowd {
             let is_gone = |row: &&LedgerRow| {
@@ -215,9 +225,32 @@ impl<'a> Cards<'a> {
                 self.position(server)
                     .filter(|_| is_up && clock.is_none() && !self.detail.is_full && self.topology == Topology::Fan),
             )
+            .chain(self.overwritten(server).filter(|_| is_up && self.topology == Topology::Ring))
             .chain(clock)
             .chain(notes)
             .collect()
+    }
+
+    /// The first log entry that it has just had to discard.
+    fn overwritten(&self, server: &ServerView) -> Option<String> {
+        let recent = self.session.events().incidents().iter().rev();
+        recent.take_while(|event| self.view.now.since(event.at) < NOTE_TIME).find_map(|event| match event.kind {
+            EventKind::Truncated { server: id, from_index, .. } if id == server.id => {
+                Some(format!("#{from_index} overwritten"))
+            }
+            _ => None,
+        })
+    }
+
+    /// Where each file has its own leader, the leader's copy says so.
+    fn mark_leaders(&self, server: &ServerView, chips: &mut [Chip]) {
+        let Some(roles) = self.view.policy.description().roles() else { return };
+        for chip in chips.iter_mut().filter(|chip| chip.state == "fresh" && chip.remark.is_none()) {
+            let group = server.copies.iter().find(|copy| copy.file == chip.file).map(|copy| copy.group);
+            if server.groups.iter().any(|one| Some(one.group) == group && one.role == Role::Primary) {
+                chip.remark = Some(roles.leader.to_owned());
+            }
+        }
     }
 
     /// The last lost write of a chip's file. After a failover, another write may have the same version.

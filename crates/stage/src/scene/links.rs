@@ -3,8 +3,8 @@
 use replicarium_engine::client::ReadTarget;
 use replicarium_engine::sim::{ClientId, GroupId, LinkQuality, NodeId, ServerId};
 use replicarium_engine::world::{
-    Duty, EventKind, FileDescription, LinkView, MAIN_GROUP, MessageKind, OperationView, OutcomeView, Role,
-    ServerStatus, View,
+    Duty, EventKind, FileDescription, LinkView, MAIN_GROUP, MessageKind, OperationKind, OperationView, OutcomeView,
+    Role, ServerStatus, View,
 };
 use replicarium_session::Session;
 
@@ -154,7 +154,13 @@ impl Links<'_> {
                 for (server, station) in view.servers.iter().filter_map(|server| Some((server, server.station?))) {
                     self.add_all(&[server.id.into()], station.next.map(NodeId::Server).as_slice());
                     if server.role == Role::Primary || station.next.is_none() {
-                        self.add_all(&clients, &[server.id.into()]);
+                        let own: Vec<NodeId> = scene
+                            .clients
+                            .iter()
+                            .filter(|one| !only_reads(one.id, scene, view))
+                            .map(|one| NodeId::Client(one.id))
+                            .collect();
+                        self.add_all(&own, &[server.id.into()]);
                     }
                 }
             }
@@ -185,7 +191,9 @@ impl Links<'_> {
             let asked = last_contact(client.id, session, view).map(|(_, server)| server);
             for server in &view.servers {
                 let was_asked = asked == Some(server.id) && server.status == ServerStatus::Up;
-                if was_asked || settings.read_from == ReadTarget::Any || has_only_copy(server.id) {
+                let spreads = settings.read_from == ReadTarget::Any
+                    && !(scene.topology == Topology::Line && settings.workload.is_none() && asked.is_some());
+                if was_asked || spreads || has_only_copy(server.id) {
                     self.add(NodeId::Client(client.id), server.id.into(), "live");
                 }
             }
@@ -219,6 +227,12 @@ impl Links<'_> {
             self.add(holder.server.into(), NodeId::Client(client.id), state);
         }
     }
+}
+
+/// Whether one of several clients has read, and not written.
+fn only_reads(client: ClientId, scene: &Scene, view: &View) -> bool {
+    let mut own = view.operations.iter().filter(|one| one.client == client).peekable();
+    scene.clients.len() > 1 && own.peek().is_some() && own.all(|one| one.kind == OperationKind::Read)
 }
 
 /// The server that a client reads from or that served it last, or else the one that it asks. None if it spreads its reads.

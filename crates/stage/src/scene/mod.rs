@@ -179,7 +179,7 @@ impl Scene {
         for (file, version) in scene.clients.iter().filter_map(|client| client.outcome.as_ref()?.duplicate) {
             for chip in scene.cards.iter_mut().flat_map(|card| &mut card.chips) {
                 if chip.file == file && chip.versions.contains(&version.0) {
-                    chip.anomaly.get_or_insert_with(|| "twice".to_owned());
+                    chip.anomaly.get_or_insert_with(|| DUPLICATE.to_owned());
                 }
             }
         }
@@ -223,7 +223,10 @@ impl Scene {
 
     /// Leaves open which results are wrong, for a reader who is asked just that.
     pub fn hide_anomalies(&mut self) {
-        self.cards.iter_mut().flat_map(|card| &mut card.chips).for_each(|chip| chip.anomaly = None);
+        // A caption tells of a loss anyway, and a doomed copy must not look healthy beside it.
+        for chip in self.cards.iter_mut().flat_map(|card| &mut card.chips) {
+            chip.anomaly.take_if(|anomaly| anomaly == DUPLICATE);
+        }
         for outcome in self.clients.iter_mut().filter_map(|client| client.outcome.as_mut()) {
             outcome.earlier_loss = None;
             if ["good", "bad"].contains(&outcome.tone) {
@@ -240,6 +243,9 @@ impl Scene {
         }
     }
 }
+
+/// The mark of a copy that a retry has added.
+const DUPLICATE: &str = "twice";
 
 fn carries_data(message: &MessageView) -> bool {
     match message.kind {

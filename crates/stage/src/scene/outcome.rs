@@ -100,6 +100,6 @@ fn status(operation: &OperationView, anomaly: Option<Anomaly>) -> (String, &'sta
         (_, Some(Anomaly::Stale)) => ("stale read".to_owned(), "bad"),
         (_, Some(Anomaly::Corrupt)) => ("corrupt read".to_owned(), "bad"),
         (_, Some(Anomaly::AppliedTwice)) => ("applied twice".to_owned(), "bad"),
-        (_, Some(_)) => ("told ok, but lost".to_owned(), "bad"),
+        (_, Some(_)) => (format!("{noun} ok, but lost"), "bad"),
     }
 }

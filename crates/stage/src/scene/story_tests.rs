@@ -81,9 +81,7 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
             let layout = Layout::new(&Input::of(scene, stage, &Adjustments::default()));
             let callouts = layout.callouts(scene, None);
             let told = scene.clients.iter().filter(|client| client.outcome.is_some() && scene.rebuilt.is_none());
-            // A ring can fill a phone. A client then has its result inside its box.
-            let in_box = usize::from(stage == STAGES[2] && scene.topology == Topology::Ring);
-            if told.count() > callouts.len() + in_box && scene.topology != Topology::Crowd {
+            if told.count() > callouts.len() && scene.topology != Topology::Crowd {
                 faults.push(format!("{place} has no room for a result on {stage:?}"));
             }
             // The corners of a circle's box are empty.
@@ -185,6 +183,15 @@ fn a_question_is_not_answered_by_the_picture() {
     scene.hide_anomalies();
     let outcome = scene.clients[0].outcome.clone().unwrap();
     assert_eq!((outcome.status.as_str(), outcome.tone, scene.cards[0].chips[0].word()), ("write ok", "unjudged", ""));
+}
+
+#[test]
+fn the_sides_of_a_ring_are_together_and_an_overwritten_entry_is_marked() {
+    let scene = story(&at("raft-membership-bug", 1_400));
+    let layout = Layout::new(&Input::of(&scene, STAGES[0], &Adjustments::default()));
+    assert_eq!(layout.wall(&scene.partitions[0]).len(), 1);
+    let notes = |milliseconds| story(&at("raft-figure-8", milliseconds)).cards[1].notes.clone();
+    assert_eq!((notes(2_200), notes(2_950)), (Vec::new(), vec!["#2 overwritten".to_owned()]));
 }
 
 #[test]

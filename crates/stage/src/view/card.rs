@@ -217,7 +217,7 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
     }
 }
 
-/// As many copies as fit without their names, the newest last.
+/// As many copies as fit in a row, the newest last.
 fn minis(props @ Props { card, .. }: &Props, chips: &[Chip], room: f64) -> Html {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a small count")]
     let fitting = (room / MINI_WIDTH).max(1.0) as usize;
@@ -230,6 +230,11 @@ fn minis(props @ Props { card, .. }: &Props, chips: &[Chip], room: f64) -> Html 
             { for chips[hidden..].iter().map(|one| chip(props, one, width)) }
         </div>
     }
+}
+
+/// A file's name without its extension.
+fn stem(name: &str) -> &str {
+    name.rsplit_once('.').map(|(stem, _)| stem).filter(|stem| !stem.is_empty()).unwrap_or(name)
 }
 
 /// A chip with its name has a `width`. On a circle it has only its text.
@@ -274,13 +279,23 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
         }
     });
     let text = chip.values.last().and_then(|value| value.text.clone());
+    let is_one_of_several = card.chips.len() + card.more > 1 && chip.picture.is_none() && member.is_none();
     let inside = match (width, &chip.on_disk) {
+        // Several files are told apart by their names, unless one has a mark to show.
+        (None, _) if is_one_of_several && mark == version => {
+            html! { <><span class="name" dir="auto">{ stem(&chip.name) }</span><b>{ mark }</b></> }
+        }
         (None, _) => html! { if chip.picture.is_none() { <b>{ mark }</b> } },
         (Some(width), Some(on_disk)) if width >= VALUE_WIDTH => values::draw_apart(chip, on_disk),
         (Some(width), _) if width >= VALUE_WIDTH && !chip.values.is_empty() => values::draw(chip, width),
         _ => {
             // Without room for both, a lone copy shows its text.
-            let name = if member.is_some() { String::new() } else { chip.name.clone() };
+            let name = match width {
+                _ if member.is_some() => "",
+                Some(width) if width < VALUE_WIDTH * 1.3 => stem(&chip.name),
+                _ => &chip.name,
+            };
+            let name = name.to_owned();
             let name = text.filter(|_| member.is_some() || card.chips.len() + card.more == 1).unwrap_or(name);
             html! { <><span class="name" dir="auto">{ name }</span><i>{ chip.word().to_owned() }</i><b>{ version }</b></> }
         }

@@ -29,6 +29,10 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
     let mut steps: Vec<CounterexampleStep> = Vec::new();
     let first = explained.iter().find(|step| step.at >= session.start()).map(|step| step.event);
     let own = session.events().get(known).map_or(EventId(u64::MAX), |event| event.id);
+    let is_explained_read = |event: &Event| {
+        matches!(event.kind, EventKind::OperationFound { .. }) && explained.iter().any(|step| step.event == event.id)
+    };
+    let last_read = session.events().iter().filter(is_explained_read).last().map(|event| event.id);
     let mut leader = target.roles.leader;
     let events = session.events().skip(session.events().before_time(session.start()).len());
     for event in events.iter().skip_while(|event| event.id < first.map_or(own, |first| first.min(own))) {
@@ -44,7 +48,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
             };
         let sentence = match explained.iter().find(|step| step.event == event.id) {
             // What the explanation adds to an earlier event is hindsight, and may name a later version.
-            Some(step) if matches!(event.kind, EventKind::OperationFound { .. }) => step.sentence.clone(),
+            Some(step) if Some(event.id) == last_read => step.sentence.clone(),
             Some(_) => session.sentence(&event),
             None if event.id >= own && (is_of_log || is_told(&event, target)) => session.sentence(&event),
             None => continue,

@@ -16,7 +16,7 @@ pub use self::hash_ring::{HashRing, Holding, RingFile};
 use crate::words::short_name;
 
 /// So many of the last operations have their latency shown.
-pub(crate) const MOST_LATENCIES: usize = 12;
+pub(crate) const MOST_LATENCIES: usize = 10;
 
 /// A panel.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -111,6 +111,9 @@ fn backup(drawing: &mut Drawing, Backup { title, status, summary, files, more }:
     }
 }
 
+/// Fast operations have short bars, so that two runs can be compared.
+const SHORTEST_SCALE_US: u64 = 100_000;
+
 fn latencies(drawing: &mut Drawing, all: &[Latency]) {
     let longest = all.iter().map(|one| one.span.as_micros()).max().unwrap_or(0);
     // A column has room for three digits.
@@ -130,7 +133,10 @@ fn latencies(drawing: &mut Drawing, all: &[Latency]) {
             OperationKind::Delete => "delete",
             OperationKind::Call => "call",
         };
-        let (x, height) = (LEFT + pitch * number(index), (46.0 * ratio(one.span.as_micros(), longest.max(1))).max(2.0));
+        let (x, height) = (
+            LEFT + pitch * number(index),
+            (46.0 * ratio(one.span.as_micros(), longest.max(SHORTEST_SCALE_US))).max(2.0),
+        );
         drawing.rect(
             &format!("bar {kind} {}", one.state),
             Rect { x: x + 3.0, y: 82.0 - height, width: pitch - 6.0, height },

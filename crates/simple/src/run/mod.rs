@@ -1,0 +1,426 @@
+//! A session as the simple view plays it: paced by its messages and captions, and at rest when nothing is left to see.
+
+mod motion;
+
+use std::mem::{Discriminant, discriminant};
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, Traffic, View};
+use replicarium_scenario::{Highlight, Scenario};
+use replicarium_session::{ExpectationResult, Fulfilment, Session};
+use replicarium_stage::scene::{Detail, Scene};
+
+use crate::action::Action;
+use crate::history::{HistoryPanel, Judge};
+use crate::pace::{Pace, milliseconds};
+use crate::settings;
+use crate::story::{Beat, Caption, Narrator, Topic, caption};
+use crate::tally::{Tally, tally};
+
+/// The run continues for at least this long after an action.
+const AFTER_ACTION: Span = Span::from_millis(1_000);
+/// A caption of a kind that was shown before stays for half its reading time, but at least this long.
+const REPEATED_MS: f64 = 1_500.0;
+const UNDO_LIMIT: usize = 30;
+
+/// What a lesson leaves out, because it has its own captions or hasn't introduced it yet.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Hidden {
+    /// The captions; the run then doesn't wait for them to be read.
+    pub captions: bool,
+    /// Which server is the primary.
+    pub roles: bool,
+    /// Acks, and what waits for them.
+    pub acks: bool,
+}
+
+/// What is shown of a moment, apart from the caption and the messages.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Shown {
+    pub(crate) scene: Scene,
+    pub(crate) tallies: Vec<Tally>,
+    pub(crate) history: Option<HistoryPanel>,
+}
+
+/// A run that is being watched.
+pub struct Run {
+    session: Session,
+    narrator: Narrator,
+    view: View,
+    shown: Shown,
+    /// The messages that are drawn.
+    messages: Vec<MessageView>,
+    caption: Caption,
+    /// The number of the beat that the caption reports.
+    beat: u64,
+    unread_ms: f64,
+    /// How long the caption has had its present text.
+    written_ms: f64,
+    seen: Vec<Discriminant<Beat>>,
+    pace: Pace,
+    /// Where the run comes to rest, as far as is known.
+    horizon: Time,
+    before_actions: Vec<Session>,
+    hidden: Hidden,
+    hides_anomalies: bool,
+    judge: Option<Judge>,
+    /// What is shown even if the story doesn't need it.
+    detail: Detail,
+    /// What the step highlights, while a story is told.
+    highlight: Option<Vec<Highlight>>,
+    /// Where it is going and, if it hurries, for how many milliseconds it has been moving.
+    target: Option<(Time, Option<f64>)>,
+}
+
+impl Run {
+    /// Starts to watch a session where it is.
+    #[must_use]
+    pub fn new(session: Session) -> Self {
+        Self::without(session, Hidden::default())
+    }
+
+    /// The same, with some details left out.
+    #[must_use]
+    pub fn without(session: Session, hidden: Hidden) -> Self {
+        let (narrator, view) = (Narrator::new(&session), session.view());
+        let scene = Scene::of(&session, &view, Detail::default(), None);
+        let mut run = Self {
+            shown: Shown { scene, tallies: Vec::new(), history: None },
+            messages: Vec::new(),
+            caption: Caption::plain(Topic::Opening, ""),
+            beat: 0,
+            unread_ms: 0.0,
+            written_ms: 0.0,
+            seen: Vec::new(),
+            pace: Pace::new(session.scenario().until),
+            horizon: planned_end(&session),
+            before_actions: Vec::new(),
+            hidden,
+            hides_anomalies: false,
+            judge: None,
+            detail: Detail::default(),
+            highlight: None,
+            target: None,
+            session,
+            narrator,
+            view,
+        };
+        run.show_now();
+        run
+    }
+
+    /// The same run, with the clients' history below the stage if `is_shown`.
+    #[must_use]
+    pub fn with_history(self, is_shown: bool) -> Self {
+        self.judged_by(is_shown.then_some(HistoryPanel::of))
+    }
+
+    pub(crate) fn judged_by(mut self, judge: Option<Judge>) -> Self {
+        (self.judge, self.shown.history) = (judge, judge.map(|judge| judge(&self.session, &self.view, None)));
+        self
+    }
+
+    pub(crate) fn judge(&self) -> Option<Judge> {
+        self.judge
+    }
+
+    /// The same run, without the marks of wrong results if `are_hidden`.
+    #[must_use]
+    pub fn without_anomalies(mut self, are_hidden: bool) -> Self {
+        self.hide_anomalies(are_hidden);
+        self
+    }
+
+    /// Shows the marks of wrong results, or hides them.
+    pub fn hide_anomalies(&mut self, are_hidden: bool) {
+        if std::mem::replace(&mut self.hides_anomalies, are_hidden) != are_hidden {
+            self.look();
+        }
+    }
+
+    /// The same run, with these parts on the stage from the start.
+    #[must_use]
+    pub fn with_detail(mut self, detail: Detail) -> Self {
+        self.detail = detail;
+        self.look();
+        self
+    }
+
+    /// Shows a time of a story, with the step's highlights. The narrator's captions no longer hold the run up.
+    pub(crate) fn show_step(&mut self, at: Time, highlight: &[Highlight]) {
+        (self.hidden.captions, self.highlight) = (true, Some(highlight.to_vec()));
+        // A run at its horizon is over, and draws no messages.
+        self.horizon = self.horizon.max(at + Span::from_micros(1));
+        self.seek(at);
+    }
+
+    /// Shows a session without any commands, as a step of a story.
+    pub(crate) fn show_opening(&mut self, healthy: Session) {
+        (self.hidden.captions, self.highlight, self.target) = (true, Some(Vec::new()), None);
+        self.session = healthy;
+        self.show_now();
+    }
+
+    /// Hands the run back to the narrator.
+    pub(crate) fn leave_story(&mut self) {
+        (self.hidden.captions, self.highlight, self.target) = (false, None, None);
+        self.show_now();
+    }
+
+    /// The session.
+    #[must_use]
+    pub fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// The world as of its last change; its time and its messages may be older than now.
+    #[must_use]
+    pub fn view(&self) -> &View {
+        &self.view
+    }
+
+    /// The caption.
+    #[must_use]
+    pub fn caption(&self) -> &Caption {
+        &self.caption
+    }
+
+    /// Whether the coordinator is on the stage.
+    #[must_use]
+    pub fn shows_coordinator(&self) -> bool {
+        !self.scene().coordinators.is_empty()
+    }
+
+    pub(crate) fn scene(&self) -> &Scene {
+        &self.shown.scene
+    }
+
+    pub(crate) fn shown(&self) -> &Shown {
+        &self.shown
+    }
+
+    /// The messages that are drawn.
+    pub(crate) fn traffic(&self) -> Traffic<'_> {
+        Traffic { now: self.session.now(), messages: &self.messages }
+    }
+
+    pub(crate) fn narrator(&self) -> &Narrator {
+        &self.narrator
+    }
+
+    /// Whether the caption reports the latest beat. If not, time waits until the caption has been read.
+    pub(crate) fn is_caption_current(&self) -> bool {
+        self.beat == self.narrator.number()
+    }
+
+    /// Whether nothing is left to see.
+    #[must_use]
+    pub fn is_over(&self) -> bool {
+        self.is_caption_current() && (self.session.now() >= self.horizon || self.session.check_room().is_err())
+    }
+
+    /// Whether there is an action to take back.
+    pub(crate) fn can_undo(&self) -> bool {
+        !self.before_actions.is_empty()
+    }
+
+    /// The place of a time on the timeline, from 0 to 1.
+    pub(crate) fn share(&self, at: Time) -> f64 {
+        let start = self.session.start();
+        (milliseconds(at.since(start)) / milliseconds(self.horizon.since(start)).max(0.001)).min(1.0)
+    }
+
+    /// The times of the planned faults and of the visitor's.
+    pub(crate) fn faults(&self) -> Vec<Time> {
+        let (plan, start) = (&self.session.scenario().plan, self.session.start());
+        let planned = plan.iter().map(|timed| (start + timed.at.since(Time::ZERO), &timed.command));
+        let given = self.session.commands().iter().map(|timed| (timed.at, &timed.command));
+        planned.chain(given).filter(|(_, command)| command.is_fault()).map(|(at, _)| at).collect()
+    }
+
+    /// The time since the start.
+    #[must_use]
+    pub fn clock(&self) -> Span {
+        self.session.now().since(self.session.start())
+    }
+
+    fn look(&mut self) {
+        self.view = self.session.view();
+        let (session, view) = (&self.session, &self.view);
+        let detail = Detail::for_story(session);
+        let coordinator = (detail.coordinator || self.detail.coordinator) && !self.hidden.roles;
+        let detail = Detail { coordinator, zones: detail.zones || self.detail.zones, ..detail };
+        let mut scene = Scene::of(session, view, detail, Some(&self.shown.scene));
+        if self.hidden.roles {
+            scene.hide_roles();
+        }
+        if self.hides_anomalies {
+            scene.hide_anomalies();
+        }
+        if self.hidden.acks {
+            scene.waiting = None;
+        }
+        if let Some(all) = &self.highlight {
+            highlight(&mut scene, all, view);
+        }
+        self.shown = Shown {
+            scene,
+            tallies: view.ledger.rows.iter().map(|row| tally(row, view)).collect(),
+            history: self.judge.map(|judge| judge(session, view, self.shown.history.take())),
+        };
+        self.keep_drawn(self.view.messages.clone());
+    }
+
+    fn keep_drawn(&mut self, mut messages: Vec<MessageView>) {
+        messages.retain(|one| self.scene().draws(one) && !(self.hidden.acks && one.kind == MessageKind::Ack));
+        self.messages = messages;
+        if self.is_over() {
+            // A background workload would leave its messages hanging.
+            self.messages.clear();
+        }
+    }
+
+    fn write_caption(&mut self) {
+        let caption = self.answer().unwrap_or_else(|| caption(self.narrator.beat(), &self.session, &self.view));
+        if caption != self.caption {
+            self.written_ms = 0.0;
+        }
+        self.caption = caption;
+    }
+
+    /// What a variation shows, once it has come true without the visitor's interference.
+    fn answer(&self) -> Option<Caption> {
+        let tried = self.session.scenario().tried().filter(|_| self.is_over() && self.session.given() == 0)?;
+        let is_met = |result: &ExpectationResult| result.fulfilment == Fulfilment::Met;
+        let is_true = !settings::is_changed(self.session.scenario())
+            && (self.is_built_in_run() || self.session.check_expectations().iter().all(is_met));
+        (is_true && !tried.answer.is_empty()).then(|| Caption::plain(Topic::Summary, &tried.answer))
+    }
+
+    /// Whether this is a built-in scenario or variation under its own seed. The tests check all expectations of those,
+    /// also the ones on invariants and bytes, which this program can't measure.
+    fn is_built_in_run(&self) -> bool {
+        let scenario = self.session.scenario();
+        let built_in = scenario.as_written().ok().filter(Scenario::is_built_in);
+        let built_in = built_in.and_then(|built_in| built_in.varied(scenario.variation).ok());
+        let seed = scenario.tried().and_then(|tried| tried.seed).unwrap_or(scenario.seed);
+        self.session.seed() == seed && built_in.as_ref() == Some(scenario)
+    }
+
+    fn show_beat(&mut self) {
+        self.beat = self.narrator.number();
+        self.look();
+        self.write_caption();
+        let beat = self.narrator.beat();
+        let is_key = matches!(beat, Beat::Failure(..) | Beat::Update { after_ack: true, .. });
+        let is_routine = (!is_key || self.narrator.has_elections()) && !self.narrator.is_lasting();
+        let is_repeated = self.seen.contains(&discriminant(beat));
+        if !is_repeated {
+            self.seen.push(discriminant(beat));
+        }
+        if self.hidden.captions {
+            self.unread_ms = 0.0;
+            return;
+        }
+        let reading_ms = self.caption.reading_ms();
+        self.unread_ms = if is_repeated && is_routine { (reading_ms / 2.0).max(REPEATED_MS) } else { reading_ms };
+    }
+
+    /// Shows the present at once, whether the last caption has been read or not.
+    fn show_now(&mut self) {
+        if self.unread_ms > 0.0 {
+            self.seen.pop();
+        }
+        self.narrator = Narrator::new(&self.session);
+        self.beat = self.narrator.number();
+        self.extend_horizon();
+        self.show_beat();
+    }
+
+    /// Carries out a visitor's action. In the past, it replaces what the visitor did later.
+    ///
+    /// # Errors
+    /// If the engine refuses it; nothing changes then.
+    pub fn act(&mut self, action: Action) -> Result<(), CommandError> {
+        self.apply(action.command(&self.session, &self.view))
+    }
+
+    /// The same for any command.
+    ///
+    /// # Errors
+    /// If the engine refuses it; nothing changes then.
+    pub fn apply(&mut self, command: Command) -> Result<(), CommandError> {
+        let before = self.session.clone();
+        // Each action has a moment of its own, so that the caption reports the last one even while the run is paused.
+        if self.narrator.at() == self.session.now() && self.narrator.number() > 0 {
+            self.session.advance(self.session.now() + Span::from_micros(1));
+        }
+        if let Err(error) = self.session.apply(command) {
+            self.session = before;
+            // The picture may be waiting for its caption, and not show the reason yet.
+            if !self.is_caption_current() {
+                self.show_now();
+            }
+            return Err(error);
+        }
+        if self.before_actions.len() == UNDO_LIMIT {
+            self.before_actions.remove(0);
+        }
+        self.before_actions.push(before);
+        self.horizon = planned_end(&self.session);
+        self.show_now();
+        Ok(())
+    }
+
+    /// Takes back the last action.
+    pub fn undo(&mut self) {
+        if let Some(before) = self.before_actions.pop() {
+            self.session = before;
+            self.horizon = planned_end(&self.session);
+            self.show_now();
+        }
+    }
+
+    /// Goes to a place on the timeline, from 0 to 1.
+    pub(crate) fn seek_share(&mut self, share: f64) {
+        let start = self.session.start();
+        #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is within the run")]
+        let clock = (milliseconds(self.horizon.since(start)) * share.clamp(0.0, 1.0) * 1_000.0).round() as u64;
+        self.seek(start + Span::from_micros(clock));
+        // The end moves away as events on the way there are found.
+        for _ in 0..100 {
+            if share < 1.0 || self.is_over() {
+                break;
+            }
+            self.seek(self.horizon);
+        }
+    }
+
+    /// Goes to a time, which may be beyond what was run so far.
+    pub fn seek(&mut self, to: Time) {
+        self.target = None;
+        self.session.seek(to);
+        self.session.advance(to);
+        self.horizon = self.horizon.max(self.session.now());
+        self.show_now();
+    }
+}
+
+fn highlight(scene: &mut Scene, all: &[Highlight], view: &View) {
+    let (mut nodes, mut files) = (Vec::new(), Vec::new());
+    for one in all {
+        match one {
+            Highlight::Node(node) => nodes.push(*node),
+            Highlight::File(name) => {
+                files.extend(view.ledger.rows.iter().find(|row| row.name == *name).map(|row| row.file));
+            }
+        }
+    }
+    scene.highlight(nodes, &files);
+}
+
+/// The end of the scenario, or of what was recorded or done since.
+fn planned_end(session: &Session) -> Time {
+    let after_action = session.commands().last().map_or(Time::ZERO, |last| last.at + AFTER_ACTION);
+    (session.start() + session.scenario().until).max(session.end()).max(after_action)
+}

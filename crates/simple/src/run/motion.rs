@@ -1,0 +1,145 @@
+//! How a run moves through virtual time: at the pace of its captions, or ever faster towards a step.
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::{MessageKind, MessageView};
+
+use super::Run;
+use crate::pace::Moment;
+use crate::story::{QUIET, Topic};
+
+/// A run moves to a step this much faster than it is narrated, at first.
+const HURRIED_SPEED: f64 = 1.5;
+/// That speed doubles in this time, so that even a distant step is reached in a few seconds.
+const HURRY_DOUBLING_MS: f64 = 800.0;
+/// After this long, the rest of the way is skipped.
+const LONGEST_HURRY_MS: f64 = 4_000.0;
+
+impl Run {
+    /// Lets so many milliseconds of the wall clock pass, at the usual speed.
+    pub fn tick(&mut self, frame_ms: f64) {
+        self.tick_until(frame_ms, Time::from_micros(u64::MAX));
+    }
+
+    /// The same, but virtual time stops at `limit`.
+    fn tick_until(&mut self, frame_ms: f64, limit: Time) {
+        self.unread_ms -= frame_ms;
+        self.written_ms += frame_ms;
+        if self.is_caption_current() {
+            let (now, is_following) = (self.session.now(), self.narrator.is_following());
+            let timeout = self.scene().timers.iter().map(|(_, timer)| timer.expires.since(timer.set)).max();
+            let (messages, unread_ms, shows_heartbeats) = (&self.messages, self.unread_ms, self.shows_heartbeats());
+            let moment = Moment { now, messages, unread_ms, is_following, shows_heartbeats, timeout };
+            let step = self.pace.step(frame_ms, moment);
+            self.advance((now + step).min(self.horizon).min(limit));
+        }
+        if !self.is_caption_current() && self.unread_ms <= 0.0 {
+            self.show_beat();
+        }
+    }
+
+    /// Whether time slows down for the coordinator's heartbeats: only while there is a caption to read beside them.
+    fn shows_heartbeats(&self) -> bool {
+        !self.scene().coordinators.is_empty() && self.unread_ms > 0.0
+    }
+
+    /// Starts to play to a time, which may be past the scenario's end. [`Self::approach`] moves it.
+    pub fn play_to(&mut self, target: Time) {
+        self.target = Some((target, None));
+    }
+
+    /// The same, ever faster. It jumps to a time that has passed.
+    pub fn hurry_to(&mut self, target: Time) {
+        if target > self.session.now() {
+            self.target = Some((target, Some(0.0)));
+        } else {
+            self.seek(target);
+        }
+    }
+
+    /// Whether it is on its way to a time.
+    #[must_use]
+    pub fn is_moving(&self) -> bool {
+        self.target.is_some()
+    }
+
+    /// Moves towards that time for one frame.
+    pub fn approach(&mut self, frame_ms: f64) {
+        let target = self.target;
+        match target {
+            Some((target, None)) if self.tick_towards(frame_ms, target) => self.target = None,
+            Some((target, Some(moved_ms))) => {
+                self.target = Some((target, Some(moved_ms + frame_ms)));
+                let speed = HURRIED_SPEED * (moved_ms / HURRY_DOUBLING_MS).exp2();
+                // The run stops at each beat, so a fast one needs several ticks for a frame.
+                let ticks = speed.ceil();
+                let mut parts = (0_u8..).take_while(|part| f64::from(*part) < ticks);
+                if moved_ms >= LONGEST_HURRY_MS || parts.any(|_| self.tick_towards(frame_ms * speed / ticks, target)) {
+                    self.arrive();
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Jumps to that time.
+    pub fn arrive(&mut self) {
+        if let Some((target, _)) = self.target {
+            self.seek(target);
+        }
+    }
+
+    /// Returns whether the run is there.
+    fn tick_towards(&mut self, frame_ms: f64, target: Time) -> bool {
+        self.horizon = self.horizon.max(target + Span::from_micros(1));
+        self.tick_until(frame_ms, target);
+        self.is_caption_current() && (self.session.now() >= target || self.session.check_room().is_err())
+    }
+
+    /// Advances in small steps, and stops early at a new beat or at the first message after a wait.
+    fn advance(&mut self, until: Time) {
+        let step = Span::from_micros((until.since(self.session.now()).as_micros() / 32).max(500));
+        let (scene, shows_heartbeats) = (&self.shown.scene, self.shows_heartbeats());
+        let is_paced = |message: &MessageView| {
+            (shows_heartbeats || message.kind != MessageKind::Heartbeat) && scene.draws(message)
+        };
+        let was_idle = !self.messages.iter().any(is_paced);
+        let (mut has_changed, events) = (false, self.session.events().len());
+        while self.session.now() < until && self.session.check_room().is_ok() {
+            self.session.advance((self.session.now() + step).min(until));
+            let is_new = self.narrator.read(&self.session);
+            has_changed |= is_new;
+            let has_message = was_idle && (is_new || shows_heartbeats) && self.session.messages().iter().any(is_paced);
+            if has_message || !self.is_caption_current() {
+                break;
+            }
+        }
+        self.extend_horizon();
+        if !self.is_caption_current() {
+            // The picture waits with the caption, and `show_beat` brings both up to date.
+            self.view = self.session.view();
+            return;
+        }
+        let is_ending = self.is_over();
+        // A lost message fades without any further event.
+        if has_changed || is_ending || self.messages.iter().any(|message| message.arrives <= self.session.now()) {
+            self.look();
+            // A summary under a workload would change too often to be read.
+            let is_due = self.caption.topic != Topic::Summary || self.written_ms >= self.caption.reading_ms();
+            if is_due || is_ending {
+                self.write_caption();
+            }
+        } else if !self.scene().coordinators.is_empty() && self.session.events().len() > events {
+            self.keep_drawn(self.session.messages());
+        }
+    }
+
+    pub(super) fn extend_horizon(&mut self) {
+        let now = self.session.now();
+        if !self.narrator.is_lasting() {
+            self.horizon = self.horizon.max(self.narrator.at() + QUIET);
+        }
+        if self.narrator.is_following() || self.narrator.is_catching_up() || self.session.is_restoring() {
+            self.horizon = self.horizon.max(now + Span::from_millis(100));
+        }
+    }
+}
