@@ -1,5 +1,6 @@
 // What the pages have in common that platforms open: they show the assignment, and say what goes wrong.
 
+import { lastOpened } from "./progress.js";
 import { embed } from "./replicarium.js";
 
 /** Where the page itself is. It names the file, because Moodle answers 404 for a folder. */
@@ -41,6 +42,9 @@ export function show(record, { onChange, onResult }) {
     state: record.progress,
     onProgress({ state }) {
       pending = state;
+      const open = lastOpened(state);
+      const counts = open === null || record.exercises.includes(open);
+      notice(counts ? "" : "This exercise is not part of your assignment, so it doesn't count toward your score.", "unassigned");
       // The page reports progress just before the result that caused it. Its reply to a command comes after both.
       page.result().catch(() => {}).then(() => takeProgress() && onChange());
     },

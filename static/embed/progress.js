@@ -21,6 +21,13 @@ function pieces(text) {
   return { beginning, exercises };
 }
 
+/**
+ * The short name of the exercise that was opened last.
+ * @param {string} text
+ * @returns {string | null}
+ */
+export const lastOpened = (text) => JSON.parse(/^last = (".*")$/m.exec(pieces(text).beginning)?.[1] ?? "null");
+
 /** How each exercise stands that was opened: `{ "one-copy": { step: "why", done: true, tries: 1 } }`. */
 export function standings(text) {
   const value = (block, name) => JSON.parse(new RegExp(`^${name} = (.*)$`, "m").exec(block)?.[1] ?? "null");

@@ -179,3 +179,20 @@ fn a_submission_is_graded_against_the_revision_that_it_names() {
     }
     assert_eq!(rows(&["one-copy", &path, "--min-revision", "3"])[0]["status"], "ungradable");
 }
+
+#[test]
+fn a_design_that_passes_only_its_earlier_revision_gets_a_note() {
+    let notes = |name: &str, zones: &str| {
+        let design = format!("set = [\"cluster.zones = {zones}\", 'protocol.acks = 2']\n");
+        let text = submission("survive-any-zone", 1, &design).replace("revision = 1", "revision = 2");
+        let row = rows(&["survive-any-zone", &file(&format!("only-earlier/{name}.toml"), text.as_bytes())]).remove(0);
+        assert_eq!(row["grade"]["passed"], true, "{row}");
+        row["notes"].to_string()
+    };
+    let crowded = notes("crowded", "['A', 'F', 'F', 'F', 'F']");
+    assert!(
+        crowded.contains("passes only revision 2, and would fail revision 3") && crowded.contains("Zone F"),
+        "{crowded}"
+    );
+    assert!(!notes("spread", "['A', 'A', 'B', 'B', 'C']").contains("passes only"));
+}

@@ -111,6 +111,15 @@ test("Moodle, SCORM 1.2: opening sends no score, and failed commits arrive befor
   await assertRecovered(moodle, SCORM_12);
 });
 
+test("an exercise that the package doesn't assign says that it doesn't count", async () => {
+  const { player, lesson, notice } = await openInMoodle(SCORM_12);
+  await within(lesson)("exercise").evaluate(() => { location.hash = "#/course/lose-an-ok"; });
+  await notice.getByText("doesn't count toward your score").waitFor();
+  await within(lesson)("exercise").evaluate(() => history.back());
+  await notice.waitFor({ state: "hidden" });
+  await player.context().close();
+});
+
 test("Moodle, SCORM 2004: a result arrives although no commit had worked and the server was unreachable", async () => {
   const moodle = await openInMoodle(SCORM_2004, { isDown: true });
   await moodle.player.route("**", (route) => route.abort("connectionfailed"));

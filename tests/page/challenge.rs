@@ -105,6 +105,14 @@ fn a_failed_design_is_shown_its_run_in_steps_and_is_mended() {
         page.click("hand-in").await;
         page.expect("grade", "data-passed", "true").await;
         page.expect_text("caption", "meets every criterion").await;
+        page.expect("own-design", "data-complete", "true").await;
+        page.expect_text("own-design", "misses a goal").await;
+
+        press(&page, "set-protocol-conflicts", "last writer wins").await;
+        page.click("hand-in").await;
+        page.expect_text("grade", "Solved earlier. This try: 3 of 4").await;
+        page.client.refresh().await.expect("the page loads again");
+        page.expect_text("grade", "Solved earlier").await;
     });
 }
 

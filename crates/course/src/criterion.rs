@@ -1,6 +1,8 @@
 //! Criteria: the graded requirements of a challenge, checked under one seed or many.
 
-use replicarium_engine::sim::Span;
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::text::listed;
+use replicarium_scenario::embedding::Problem;
 use replicarium_scenario::{Expectation, Override, TimedCommand};
 use replicarium_session::analysis::Harm;
 
@@ -32,6 +34,37 @@ pub struct Criterion {
     pub because: String,
 }
 
+impl Criterion {
+    /// The time of its first command, counted from when the learner enters.
+    pub(super) fn begins_at(&self) -> Span {
+        self.commands.iter().map(|timed| timed.at.since(Time::ZERO)).min().unwrap_or_default()
+    }
+
+    /// The same criterion with its commands and checks delayed, so that the first command comes at this time.
+    #[must_use]
+    pub fn delayed_to(&self, time: Span) -> Self {
+        let delay = Span::from_micros(time.as_micros().saturating_sub(self.begins_at().as_micros()));
+        let mut delayed = self.clone();
+        delayed.commands.iter_mut().for_each(|timed| timed.at = timed.at + delay);
+        delayed.expectations.iter_mut().for_each(|expectation| expectation.at = expectation.at + delay);
+        delayed
+    }
+
+    /// The settings that it changes in the learner's design or its surroundings, in words. `None` if it changes at most
+    /// the length of the run, its random faults and its workloads.
+    #[must_use]
+    pub fn changed_settings(&self) -> Option<String> {
+        let is_setting =
+            |one: &&Override| one.key != "until" && !one.key.starts_with("chaos") && !one.key.contains("workload");
+        let words = |Override { key, value }: &Override| {
+            let name = key.rsplit('.').next().unwrap_or(key).replace('_', " ");
+            if value.contains(['{', '[']) { format!("another setting of {key}") } else { format!("{name} = {value}") }
+        };
+        let changed: Vec<String> = self.overrides.iter().filter(is_setting).map(words).collect();
+        (!changed.is_empty()).then(|| listed(&changed))
+    }
+}
+
 /// An inclusive range of seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seeds {
@@ -61,3 +94,12 @@ pub(super) const KEPT: [(&str, Harm); 4] = [
     ("writes", Harm::StopsWrites),
     ("services", Harm::StopsService),
 ];
+
+/// The harms that the keywords of `keeps` rule out.
+pub(super) fn harms(field: &str, keeps: &[String]) -> Result<Vec<Harm>, Problem> {
+    let harm = |word: &String| KEPT.iter().find(|(kept, _)| kept == word).map(|(_, harm)| *harm);
+    let harms: Option<Vec<Harm>> = keeps.iter().map(harm).collect();
+    let words: Vec<&str> = KEPT.iter().map(|(word, _)| *word).collect();
+    let expected = || Problem::new(format!("{field}.keeps"), format!("expected some of {}", words.join(", ")));
+    harms.filter(|harms| !harms.is_empty()).ok_or_else(expected)
+}

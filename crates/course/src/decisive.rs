@@ -36,6 +36,7 @@ impl Criterion {
         let missed = judged().find(|(_, result)| result.fulfilment == Fulfilment::Failed);
         let violation = session.violations().first().filter(|_| self.invariants);
         let (at, expectation) = match (missed, violation) {
+            (Some((expectation, _)), _) if is_about_nines(&expectation.condition) => return None,
             (Some((expectation, result)), _) => (settled_at(session, expectation, result), expectation),
             (None, Some(violation)) => {
                 let sentence = session.named(format!("An invariant is violated: {}.", violation.sentence));
@@ -48,6 +49,11 @@ impl Criterion {
         };
         Some((at, judge_at(&mut session.clone(), expectation, at)?.sentence))
     }
+}
+
+/// Whether the durability model decides a condition, and no moment of the run.
+pub(super) fn is_about_nines(condition: &Condition) -> bool {
+    matches!(condition, Condition::Count { counted: Counted::Nines | Counted::IndependentNines, .. })
 }
 
 /// When a condition last changed to its final result. If it never did, a failed request or its check decides.

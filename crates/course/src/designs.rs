@@ -119,7 +119,7 @@ impl Exercise {
     }
 }
 
-fn is_same(one: &Scenario, other: &Scenario) -> bool {
+pub(super) fn is_same(one: &Scenario, other: &Scenario) -> bool {
     (&one.settings, &one.files, &one.plan, &one.chaos) == (&other.settings, &other.files, &other.plan, &other.chaos)
         && one.backups() == other.backups()
 }

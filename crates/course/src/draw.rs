@@ -129,15 +129,27 @@ fn error_at(file: &str, line: Option<usize>, field: &str, message: &str) -> Exer
     ScenarioError { file: file.to_owned(), place, field: field.to_owned(), message: message.to_owned() }.into()
 }
 
+/// With fewer stories, ruling out the latest ones would give the next away.
+const STORIES_MIN: usize = 5;
+
 /// How many values each name of an exercise can draw. It reads the text once, so trying thousands of seeds is cheap.
 pub(super) struct Choices<'a> {
     file: &'a str,
     counts: Vec<(String, usize)>,
+    /// The place in `counts` of the name that draws the most text, which is the story of a variant.
+    pub(super) story: Option<usize>,
 }
 
 impl<'a> Choices<'a> {
     pub(super) fn of(file: &'a str, source: &str) -> Self {
-        Self { file, counts: draws(source).into_iter().map(|(name, of)| (name, of.len())).collect() }
+        let draws = draws(source);
+        let length = |value: &Value| match value {
+            Value::One(text) => text.len(),
+            Value::Table(entries) => entries.iter().map(|(_, text)| text.len()).sum(),
+        };
+        let story = draws.values().enumerate().max_by_key(|(_, of)| of.iter().map(length).sum::<usize>());
+        let story = story.filter(|(_, of)| of.len() >= STORIES_MIN).map(|(place, _)| place);
+        Self { file, counts: draws.into_iter().map(|(name, of)| (name, of.len())).collect(), story }
     }
 
     /// The index of the value that each name draws in a variant.

@@ -33,6 +33,7 @@ pub(super) struct ExerciseForm {
     #[serde(default)]
     pub happened: Vec<QuestionForm>,
     pub explain: Option<String>,
+    pub explained: Option<Vec<String>>,
     pub task: Option<TaskForm>,
     pub challenge: Option<String>,
     #[serde(default)]
@@ -186,6 +187,8 @@ pub(super) struct AllowForm {
     pub settings: Vec<String>,
     #[serde(default)]
     pub commands: Vec<String>,
+    #[serde(default)]
+    pub zones: Vec<String>,
     pub because: String,
 }
 
@@ -222,6 +225,8 @@ pub(super) struct CriterionForm {
     pub invariants: bool,
     pub audit: Option<AuditForm>,
     pub search: Option<SearchForm>,
+    pub tolerates: Option<ToleratesForm>,
+    pub moments: Option<Whole<u8, 1, 50>>,
     pub because: Option<String>,
 }
 
@@ -242,6 +247,19 @@ pub(super) struct AuditForm {
     pub keeps: Vec<String>,
     #[serde(default)]
     pub own_links: bool,
+}
+
+/// The failures of the submitted design that it must tolerate.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table of its fields")]
+pub(super) struct ToleratesForm {
+    pub any: Whole<u8, 1, 5>,
+    pub of: String,
+    #[serde(default)]
+    pub lose_disks: bool,
+    pub after_write: Option<String>,
+    pub time: Option<Duration>,
+    pub keeps: Vec<String>,
 }
 
 /// The search that must not break the design.

@@ -13,7 +13,7 @@ use super::rubric::Rubric;
 use super::run::Attempt;
 use super::secret::Secret;
 use super::submission::Submission;
-use super::task::Exercise;
+use super::task::{Exercise, Kind};
 
 /// The result of grading a submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,7 +53,7 @@ pub struct CriterionGrade {
     pub maximum: u32,
     /// Whether it is met.
     pub passed: bool,
-    /// The explanation of the result. Empty if `found` says it all.
+    /// The author's advice, or the explanation of an answer. Empty if `found` says it all.
     pub feedback: String,
     /// What was observed in the run. Empty if nothing was run.
     pub found: String,
@@ -113,7 +113,7 @@ impl Grading {
         let mut notes = Vec::from_iter(submission.engine_notice());
         let (overrides, commands) = (&submission.overrides, &submission.commands);
         let scenario = exercise.varied(overrides)?;
-        let refusal = exercise.allowed.check(exercise.limits, &scenario, overrides, commands).err();
+        let refusal = exercise.check_attempt(&scenario, overrides, commands).err();
         if refusal.is_none() && !exercise.criteria.is_empty() {
             notes.extend(Attempt::run(&scenario, exercise.grading_seed(), commands).refused);
         }
@@ -160,10 +160,9 @@ impl Grading {
                 judging
             } else {
                 let attempt = (self.submission.overrides.as_slice(), self.submission.commands.as_slice());
-                let search = self.rubric.search(&criterion.id);
-                Judging::new(criterion, search, &self.exercise, attempt, &self.secret.seeds)?
+                Judging::new(criterion, self.rubric.of(&criterion.id), &self.exercise, attempt, &self.secret.seeds)?
             };
-            let Some(judged) = judging.step(criterion) else {
+            let Some(judged) = judging.step() else {
                 self.judging = Some(judging);
                 return Ok(());
             };
@@ -178,7 +177,13 @@ impl Grading {
                 (false, criterion.because.trim(), found)
             }
         };
-        let found = self.names.apply(found);
+        let has_reruns = || self.exercise.criteria.iter().any(|other| other.changed_settings().is_some());
+        let found = self.names.apply(match criterion.changed_settings() {
+            _ if found.is_empty() => found,
+            Some(settings) => format!("In a rerun with {settings}: {found}"),
+            None if self.exercise.kind == Kind::Break && has_reruns() => format!("In your own run: {found}"),
+            None => found,
+        });
         let of = (criterion.id.as_str(), criterion.title.as_str(), criterion.points);
         self.graded.push(graded(of, is_met, feedback.to_owned(), found));
         Ok(())
@@ -207,7 +212,7 @@ impl Grading {
         let is_complete = self.graded.len() >= criteria.len();
         let are_others_met = is_complete && criteria.iter().all(|one| one.already || is_met(&one.id));
         for (criterion, graded) in criteria.iter().zip(&mut self.graded) {
-            let partners = self.rubric.counts_with(&criterion.id);
+            let partners = &self.rubric.of(&criterion.id).counts_with;
             if !criterion.already || !graded.passed || are_others_met || partners.iter().any(is_met) {
                 continue;
             }
@@ -225,6 +230,11 @@ impl Grading {
     /// Takes the failing run of each missed criterion, with the criterion's short name.
     pub fn take_counterexamples(&mut self) -> Vec<(String, Counterexample)> {
         core::mem::take(&mut self.counterexamples)
+    }
+
+    /// Whether the submission does something that the exercise doesn't allow.
+    pub(super) fn is_refused(&self) -> bool {
+        self.refusal.is_some()
     }
 
     /// The first criterion that was missed so far.

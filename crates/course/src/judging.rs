@@ -2,23 +2,36 @@
 
 use std::sync::Arc;
 
+use replicarium_engine::notation::exact;
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::world::Command;
-use replicarium_scenario::{Override, Scenario, TimedCommand};
-use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Fault, Harm, HarmDone, SearchSettings};
+use replicarium_scenario::{Condition, Counted, Expectation, Override, Scenario, TimedCommand};
+use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Fault, Harm, HarmDone};
 use replicarium_session::{Fulfilment, Session};
 
 use super::criterion::{Audited, Criterion, KEPT, Seeds};
+use super::decisive::is_about_nines;
 use super::error::ExerciseError;
 use super::judged::{Counterexample, Judged};
+use super::rubric::CriterionRules;
 use super::run::{Attempt, Running};
 use super::searching::Searching;
-use super::task::Exercise;
+use super::task::{Exercise, Kind};
+use super::tolerance::{Tolerance, Tolerating};
+use super::{cause, evidence};
+
+/// The bounds of the time over which a criterion's `moments` are spread.
+const SHORTEST_CYCLE: Span = Span::from_millis(1_000);
+const LONGEST_CYCLE: Span = Span::from_millis(120_000);
 
 /// The check of one criterion, in progress.
 pub(super) struct Judging {
-    scenario: Arc<Scenario>,
+    /// The criterion and the scenario for each of its moments.
+    moments: Vec<(Criterion, Arc<Scenario>)>,
+    /// The learner's commands.
     commands: Vec<TimedCommand>,
+    tolerance: Option<Tolerance>,
+    /// Whether the cause is named for a success too.
+    is_break: bool,
     /// The search, until it has ended. It comes first, because its failing run is the shortest.
     searching: Option<Searching>,
     /// What the search tried, if it found no failure.
@@ -26,35 +39,57 @@ pub(super) struct Judging {
     seeds: Vec<u64>,
     /// How many of the seeds are public. Feedback must not name the others.
     public: usize,
-    /// How many of the seeds were judged.
+    /// How many cases were judged. A case is a moment under a seed.
     done: usize,
-    /// The run under the next seed, if it has begun.
-    running: Option<Running>,
-    /// The audit in progress, the run that it injects faults into, and the observations so far.
-    audit: Option<(Audit, Box<Session>, Vec<String>)>,
+    stage: Option<Stage>,
+    /// What held in the first case.
+    observed: Vec<String>,
+}
+
+/// How far a case has come.
+enum Stage {
+    Running(Box<Running>),
+    Tolerating(Box<Tolerating>, Box<Attempt>),
+    /// With the run that it injects faults into.
+    Auditing(Box<Audit>, Box<Session>),
 }
 
 impl Judging {
     /// Starts checking an attempt.
     pub fn new(
         criterion: &Criterion,
-        search: Option<&SearchSettings>,
+        rules: &CriterionRules,
         exercise: &Exercise,
         (overrides, commands): (&[Override], &[TimedCommand]),
         secret: &[u64],
     ) -> Result<Self, ExerciseError> {
-        let overrides: Vec<Override> = overrides.iter().chain(&criterion.overrides).cloned().collect();
+        let overrides = [overrides, &criterion.overrides].concat();
         let scenario = exercise.varied(&overrides)?;
-        let searching =
-            search.map(|settings| Searching::new(&scenario, exercise.grading_seed(), commands, settings.clone()));
-        let commands = commands.iter().chain(&criterion.commands).cloned().collect();
-        let seeds = criterion.seeds(exercise.grading_seed(), secret);
-        let public = criterion.seeds(exercise.grading_seed(), &[]).len();
-        Ok(Self { scenario, commands, searching, searched: None, seeds, public, done: 0, running: None, audit: None })
+        let seed = exercise.grading_seed();
+        let searching = rules.search.clone().map(|settings| Searching::new(&scenario, seed, commands, settings));
+        let mut moments = vec![(criterion.clone(), Arc::clone(&scenario))];
+        for delay in delays(&scenario, rules.moments.unwrap_or(1)) {
+            let until = Override { key: "until".to_owned(), value: exact(scenario.until + delay) };
+            let longer = exercise.varied(&[overrides.as_slice(), &[until]].concat())?;
+            moments.push((criterion.delayed_to(criterion.begins_at() + delay), longer));
+        }
+        Ok(Self {
+            moments,
+            commands: commands.to_vec(),
+            tolerance: rules.tolerance.clone(),
+            is_break: exercise.kind == Kind::Break,
+            searching,
+            searched: None,
+            seeds: criterion.seeds(seed, secret),
+            public: criterion.seeds(seed, &[]).len(),
+            done: 0,
+            stage: None,
+            observed: Vec::new(),
+        })
     }
 
     /// Runs one slice of a search, a run or an audit. Returns the result once it is known.
-    pub fn step(&mut self, criterion: &Criterion) -> Option<Judged> {
+    pub fn step(&mut self) -> Option<Judged> {
         if let Some(searching) = self.searching.take() {
             match searching.step() {
                 Searching::Ended(Judged::Met(sentence)) => self.searched = Some(sentence),
@@ -63,97 +98,137 @@ impl Judging {
             }
             return None;
         }
-        let Some(seed) = self.seeds.get(self.done).copied() else { return Some(self.met(&[])) };
-        if let Some((mut audit, session, sentences)) = self.audit.take() {
-            if audit.go_on(|| false).is_some() {
-                self.audit = Some((audit, session, sentences));
-                return None;
-            }
-            let Some(audited) = &criterion.audit else { return self.next(sentences, None) };
-            return match audited.found(&audit) {
-                Some((found, faults)) => Some(self.missed(seed, &found, with_faults(*session, &faults), audited.at)),
-                None => self.next(sentences, Some(audited)),
-            };
-        }
-        let begin = || Running::new(&self.scenario, seed, &self.commands);
-        let mut running = self.running.take().unwrap_or_else(begin);
-        if running.step() {
-            self.running = Some(running);
-            return None;
-        }
-        let attempt = running.finish();
-        match criterion.judge(&attempt) {
-            Err(missed) => {
-                let first = criterion.commands.iter().map(|timed| timed.at.since(Time::ZERO)).min();
-                Some(self.missed(seed, &missed, attempt.session, first.unwrap_or_default()))
-            }
-            Ok(sentences) => match &criterion.audit {
-                Some(audited) => {
-                    let session = attempt.at(audited.at);
-                    self.audit = Some((audited.begin(&session), Box::new(session), sentences));
-                    None
-                }
-                None => self.next(sentences, None),
-            },
-        }
-    }
-
-    fn next(&mut self, mut sentences: Vec<String>, audited: Option<&Audited>) -> Option<Judged> {
-        sentences.extend(audited.map(Audited::sentence));
-        self.done += 1;
-        (self.done == self.seeds.len()).then(|| self.met(&sentences))
-    }
-
-    fn met(&self, sentences: &[String]) -> Judged {
-        let sentence = match self.seeds.len() {
-            0 => "The criterion has no seed to check.".to_owned(),
-            1 => sentences.join(" "),
-            count => format!("It holds under all {count} seeds."),
+        let Some(seed) = self.seeds.get(self.done / self.moments.len()).copied() else { return Some(self.met()) };
+        let (criterion, scenario) = &self.moments[self.done % self.moments.len()];
+        let begin = || Running::new(scenario, seed, &[self.commands.as_slice(), &criterion.commands].concat());
+        let audit = |attempt: &Attempt| {
+            let audited = criterion.audit.as_ref()?;
+            let session = attempt.at(audited.at);
+            Some(Stage::Auditing(Box::new(audited.begin(&session)), Box::new(session)))
         };
-        if self.seeds.is_empty() {
-            return Judged::Missed(sentence, None);
-        }
-        let sentence = format!("{sentence} {}", self.searched.as_deref().unwrap_or_default());
-        Judged::Met(sentence.trim().to_owned())
+        let (sentences, next) = match self.stage.take().unwrap_or_else(|| Stage::Running(Box::new(begin()))) {
+            Stage::Running(mut running) => {
+                if running.step() {
+                    (Vec::new(), Some(Stage::Running(running)))
+                } else {
+                    let attempt = running.finish();
+                    let sentences = match criterion.judge(&attempt, self.is_break) {
+                        Ok(sentences) => sentences,
+                        Err(missed) => return Some(self.in_case(missed, seed)),
+                    };
+                    let next = match &self.tolerance {
+                        Some(tolerance) => {
+                            let tolerating = Tolerating::new(tolerance, attempt.at(tolerance.at));
+                            Some(Stage::Tolerating(Box::new(tolerating), Box::new(attempt)))
+                        }
+                        None => audit(&attempt),
+                    };
+                    (sentences, next)
+                }
+            }
+            Stage::Tolerating(mut tolerating, attempt) => match tolerating.step() {
+                None => (Vec::new(), Some(Stage::Tolerating(tolerating, attempt))),
+                Some(Judged::Met(sentence)) => (vec![sentence], audit(&attempt)),
+                Some(missed) => return Some(self.in_case(missed, seed)),
+            },
+            Stage::Auditing(mut audit, session) => {
+                let audited = criterion.audit.as_ref()?;
+                if audit.go_on(|| false).is_some() {
+                    (Vec::new(), Some(Stage::Auditing(audit, session)))
+                } else if let Some((found, faults, done)) =
+                    harm_found(&audit.finish(), &audited.harms, audited.own_links)
+                {
+                    let run = Counterexample { session: evidence::of_harm(*session, &faults, &done), from: audited.at };
+                    return Some(self.in_case(Judged::Missed(found, Some(Box::new(run))), seed));
+                } else {
+                    (vec![audited.sentence()], None)
+                }
+            }
+        };
+        self.observed.extend(sentences.into_iter().filter(|_| self.done == 0));
+        self.done += usize::from(next.is_none());
+        self.stage = next;
+        None
     }
 
-    fn missed(&self, seed: u64, found: &str, session: Session, from: Span) -> Judged {
-        let sentence = match self.seeds.len() {
-            0 | 1 => found.to_owned(),
-            _ if self.done >= self.public => format!("Under a secret seed: {found}"),
+    fn met(&self) -> Judged {
+        let (criterion, _) = &self.moments[0];
+        let (all, first) = match (self.seeds.as_slice(), self.moments.len()) {
+            ([], _) => return Judged::Missed("The criterion has no seed to check.".to_owned(), None),
+            ([_], 1) => (String::new(), String::new()),
+            ([_], count) => (format!("It holds at all {count} moments tried."), "At the first:".to_owned()),
+            ([first, ..], _) => {
+                (format!("It holds under all {} seeds.", self.seeds.len()), format!("Under seed {first}:"))
+            }
+        };
+        let has_figure = criterion.expectations.iter().any(|expectation| is_measurement(&expectation.condition));
+        let mut parts = vec![all.as_str()];
+        if all.is_empty() || has_figure {
+            parts.push(&first);
+            parts.extend(self.observed.iter().map(String::as_str));
+        }
+        parts.extend(self.searched.as_deref());
+        Judged::Met(parts.join(" ").trim().to_owned())
+    }
+
+    /// Says in which case a criterion was missed, if it has several.
+    fn in_case(&self, judged: Judged, seed: u64) -> Judged {
+        let Judged::Missed(mut found, run) = judged else { return judged };
+        if self.moments.len() > 1 {
+            let (criterion, _) = &self.moments[self.done % self.moments.len()];
+            found = format!("With the failure at {}: {found}", Time::ZERO + criterion.begins_at());
+        }
+        let found = match self.seeds.len() {
+            0 | 1 => found,
+            _ if self.done / self.moments.len() >= self.public => format!("Under a secret seed: {found}"),
             _ => format!("Under seed {seed}: {found}"),
         };
-        Judged::Missed(sentence, Some(Box::new(Counterexample { session, from })))
+        Judged::Missed(found, run)
     }
 }
 
-/// Injects these faults into the run now.
-fn with_faults(mut session: Session, faults: &[Fault]) -> Session {
-    let commands: Vec<Command> = faults.iter().flat_map(|fault| fault.commands_in(&session)).collect();
-    for command in commands {
-        // The audit has already applied the same command.
-        session.apply(command).ok();
-    }
-    session
+/// The delays of all moments but the first. They cover one cycle of the design's slowest backup schedule.
+fn delays(scenario: &Scenario, moments: u8) -> impl Iterator<Item = Span> {
+    let intervals = scenario.backups().into_iter().flat_map(|backup| [backup.every, backup.log_archive]).flatten();
+    let cycle_ms = intervals.max().unwrap_or_default().clamp(SHORTEST_CYCLE, LONGEST_CYCLE).as_micros() / 1_000;
+    (1..moments).map(move |number| Span::from_millis(cycle_ms * u64::from(number) / u64::from(moments)))
+}
+
+/// Whether a condition compares a measured figure with a goal.
+#[must_use]
+pub fn is_measurement(condition: &Condition) -> bool {
+    use Counted::{BackupBytes, DollarsPerTerabyte, SentBytes, StoredBytes};
+    is_about_nines(condition)
+        || matches!(
+            condition,
+            Condition::Latency { .. }
+                | Condition::Availability { .. }
+                | Condition::Recovery { .. }
+                | Condition::Count { counted: BackupBytes | DollarsPerTerabyte | SentBytes | StoredBytes, .. }
+        )
 }
 
 impl Criterion {
-    /// Describes everything that holds in a run, or else the first thing that fails.
-    fn judge(&self, attempt: &Attempt) -> Result<Vec<String>, String> {
-        if let Some(full) = attempt.full {
-            return Err(format!("The run stopped early: {full}."));
-        }
+    /// Describes everything that holds in a run, or else the first thing that fails, with its cause.
+    fn judge(&self, attempt: &Attempt, explains_success: bool) -> Result<Vec<String>, Judged> {
         let session = &attempt.session;
+        let run = || Some(Box::new(Counterexample { session: session.clone(), from: self.begins_at() }));
+        if let Some(full) = attempt.full {
+            return Err(Judged::Missed(format!("The run stopped early: {full}."), run()));
+        }
         let mut sentences: Vec<String> = Vec::new();
-        for result in session.judge(&self.expectations) {
-            match result.fulfilment {
-                Fulfilment::Met => sentences.push(result.sentence),
-                Fulfilment::Failed | Fulfilment::Open => return Err(result.sentence),
+        for (expectation, result) in self.expectations.iter().zip(session.judge(&self.expectations)) {
+            if result.fulfilment != Fulfilment::Met {
+                return Err(missed(session, expectation, result.sentence, run()));
             }
+            sentences.push(result.sentence);
+        }
+        if explains_success {
+            sentences.extend(self.expectations.first().and_then(|first| cause::of(session, first)));
         }
         if self.invariants {
             if let Some(violation) = session.violations().first() {
-                return Err(format!("An invariant was broken: {}.", violation.sentence));
+                return Err(Judged::Missed(format!("An invariant was broken: {}.", violation.sentence), run()));
             }
             sentences.push("Every invariant held.".to_owned());
         }
@@ -173,14 +248,28 @@ impl Criterion {
     }
 }
 
+/// An expectation that failed, with its cause and the run that shows it.
+fn missed(session: &Session, expectation: &Expectation, found: String, run: Option<Box<Counterexample>>) -> Judged {
+    if is_about_nines(&expectation.condition) {
+        let from = session.now().since(session.start());
+        return match evidence::of_loss(session.clone()) {
+            Some((session, loss)) => {
+                Judged::Missed(format!("{found} {loss}"), Some(Box::new(Counterexample { session, from })))
+            }
+            None => Judged::Missed(found, None),
+        };
+    }
+    match (&expectation.condition, cause::of(session, expectation)) {
+        // No run shows a price.
+        (Condition::Count { counted: Counted::DollarsPerTerabyte, .. }, _) => Judged::Missed(found, None),
+        (_, Some(cause)) => Judged::Missed(format!("{found} {cause}"), run),
+        (_, None) => Judged::Missed(found, run),
+    }
+}
+
 impl Audited {
     fn begin(&self, session: &Session) -> Audit {
         Audit::idle_only(session, AuditSettings { pairs: self.pairs, ..AuditSettings::default() })
-    }
-
-    /// The first forbidden harm that the audit found, and the faults that cause it.
-    fn found(&self, audit: &Audit) -> Option<(String, Vec<Fault>)> {
-        harm_found(&audit.finish(), &self.harms, self.own_links)
     }
 
     fn sentence(&self) -> String {
@@ -192,19 +281,21 @@ impl Audited {
 
 /// Describes the first of these harms that an audit found, and returns the faults that cause it. Cutting a client's own
 /// link counts only with `own_links`, because it says nothing about the cluster.
-fn harm_found(report: &AuditFindings, harms: &[Harm], own_links: bool) -> Option<(String, Vec<Fault>)> {
+fn harm_found(report: &AuditFindings, harms: &[Harm], own_links: bool) -> Option<(String, Vec<Fault>, HarmDone)> {
     let is_relevant = |done: &HarmDone| harms.contains(&done.harm) && (own_links || done.client.is_none());
     if let Some(done) = report.already.iter().find(|done| is_relevant(done)) {
-        return Some((format!("Even without a fault, the cluster {}.", done.describe()), Vec::new()));
+        return Some((format!("Even without a fault, the cluster {}.", done.describe()), Vec::new(), done.clone()));
     }
-    let finding = report.findings.iter().find(|found| found.harms.iter().any(is_relevant));
-    finding.map(|finding| (finding.sentence.clone(), finding.faults.clone()))
+    report.findings.iter().find_map(|finding| {
+        let done = finding.harms.iter().find(|done| is_relevant(done))?;
+        Some((finding.sentence.clone(), finding.faults.clone(), done.clone()))
+    })
 }
 
 /// For each keyword of `keeps`, the audit's finding that violates it, if any.
 #[must_use]
 pub fn kept(report: &AuditFindings) -> Vec<(&'static str, Option<String>)> {
-    let found = |harm| harm_found(report, &[harm], false).map(|(sentence, _)| sentence);
+    let found = |harm| harm_found(report, &[harm], false).map(|(sentence, ..)| sentence);
     KEPT.iter().map(|(word, harm)| (*word, found(*harm))).collect()
 }
 

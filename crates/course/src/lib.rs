@@ -4,17 +4,20 @@
 //! answer states what would be true if it were right, and the engine checks that in the variant drawn from the
 //! learner's seed. A grade depends only on the exercise and the submission, so anyone with both can reproduce it.
 
+mod ablation;
 mod allowed;
 mod allowed_names;
 mod assignment;
 #[cfg(feature = "built-in")]
 mod built_in;
+mod cause;
 mod criterion;
 mod deciding;
 mod decisive;
 mod designs;
 mod draw;
 mod error;
+mod evidence;
 mod fact;
 mod fields;
 mod findings;
@@ -47,8 +50,10 @@ mod student_copy;
 mod submission;
 mod sum;
 mod task;
+mod tolerance;
 mod vary;
 
+pub use ablation::{Ablation, Contribution};
 pub use allowed::{Allowed, Limits, NotAllowed, is_test, name_of};
 pub use assignment::assigned_seed;
 #[cfg(feature = "built-in")]
@@ -65,7 +70,7 @@ pub use guessing::{GUESSES, GUESSING_LIMIT, Guessing};
 pub use id::{REVISIONS_FOLDER, is_id, revision_name, short_name};
 pub use index::{Course, Entry, Part};
 pub use judged::Counterexample;
-pub use judging::kept;
+pub use judging::{is_measurement, kept};
 pub use lesson::{Details, LessonPlan, Pause, Played, Practice, PracticeAction};
 pub use limits::{ANSWERS_LIMIT, COMMANDS_LIMIT, EXERCISE_SIZE_LIMIT_BYTES, SEEDS_LIMIT, SUBMISSION_SIZE_LIMIT_BYTES};
 pub use lint::{Lint, Linting, lint};

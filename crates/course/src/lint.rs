@@ -7,6 +7,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text::quoted;
 use replicarium_session::analysis::Progress;
 
+use super::designs::is_same;
 use super::draw::Choices;
 use super::error::ExerciseError;
 use super::findings::{Complaint, Findings};
@@ -330,6 +331,12 @@ fn check_trials(exercise: &Exercise, findings: &mut Findings) {
         if count > COMMANDS_LIMIT {
             let message = format!("it has {count} commands, but a submission can have at most {COMMANDS_LIMIT}");
             findings.add(format!("solution {number}"), message);
+        }
+    }
+    if let Some(explained) = exercise.rubric().explained {
+        let mut solutions = exercise.solutions.iter().filter_map(|trial| exercise.varied(&trial.overrides).ok());
+        if !solutions.any(|solution| is_same(&solution, &explained)) {
+            findings.add("explained", "expected the settings of one of the solutions");
         }
     }
     if exercise.wrong.len() < MIN_WRONG_ATTEMPTS {

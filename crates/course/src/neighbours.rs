@@ -7,6 +7,7 @@ use replicarium_scenario::{Condition, Counted, Override, modern_key, parse_span}
 
 use super::criterion::{Criterion, Seeds};
 use super::task::{Exercise, Trial};
+use super::tolerance::Tolerance;
 
 /// The maximum number of neighbouring designs that are graded.
 const DESIGNS_LIMIT: usize = 16;
@@ -36,7 +37,7 @@ pub(super) fn designs(exercise: &Exercise) -> Vec<Trial> {
     }
     let cluster = |trial: &Trial| {
         let scenario = exercise.varied(&trial.overrides).ok()?;
-        exercise.allowed.check(exercise.limits, &scenario, &trial.overrides, &trial.commands).ok()?;
+        exercise.check_attempt(&scenario, &trial.overrides, &trial.commands).ok()?;
         Some((scenario.settings.clone(), scenario.files.clone(), scenario.backups(), trial.commands.clone()))
     };
     let mut known: Vec<_> = trials().filter_map(cluster).collect();
@@ -84,7 +85,12 @@ fn stepped(value: &str, step: usize) -> Option<String> {
 /// design must meet those about durability; on the others, some design is always on the edge.
 pub(super) fn under_more_seeds(exercise: &Exercise, is_solution: bool) -> Exercise {
     let mut wider = exercise.clone();
-    wider.criteria.retain(|criterion| is_about_durability(criterion) || (is_solution && criterion.seeds.is_some()));
+    let rubric = exercise.rubric();
+    let keeps_data =
+        |criterion: &Criterion| rubric.of(&criterion.id).tolerance.as_ref().is_some_and(Tolerance::keeps_data);
+    wider.criteria.retain(|criterion| {
+        is_about_durability(criterion) || keeps_data(criterion) || (is_solution && criterion.seeds.is_some())
+    });
     for criterion in &mut wider.criteria {
         let count = if criterion.seeds.is_some() && criterion.audit.is_none() { MORE_SEEDS } else { FEW_SEEDS };
         criterion.seeds = Some(Seeds { from: FIRST_SEED, to: FIRST_SEED + count - 1 });

@@ -9,7 +9,7 @@ use replicarium_scenario::embedding::{Document, Problem, with_lf};
 use replicarium_scenario::{Override, Scenario};
 
 use super::allowed::{Allowed, Limits};
-use super::criterion::{Audited, Criterion, KEPT, Seeds};
+use super::criterion::{Audited, Criterion, Seeds, harms};
 use super::draw::{self, Variant};
 use super::error::ExerciseError;
 use super::fields::{ReadError, all, at_most, check_text, commands, expectations, overrides};
@@ -114,7 +114,8 @@ impl Exercise {
         let reader = Reader { file, scenario: &scenario };
         let read = reader.exercise(&form, variant, source).and_then(|exercise| {
             let plan = LessonPlan::read(&form, &exercise)?;
-            Ok((exercise, plan, Rubric::read(&form)?))
+            let rubric = Rubric::read(&form, &exercise)?;
+            Ok((exercise, plan, rubric))
         });
         read.map_err(|wrong| match wrong {
             ReadError::Field(problem) => document.locate(problem).into(),
@@ -275,8 +276,9 @@ impl Reader<'_> {
         }
         let audit =
             form.audit.as_ref().map(|form| form.audited(&format!("{field}.audit"), scenario.until)).transpose()?;
-        if form.expect.is_empty() && !form.invariants && audit.is_none() && form.search.is_none() {
-            let message = "expected something that is judged: expect, invariants, audit or search";
+        let has_experiment = audit.is_some() || form.search.is_some() || form.tolerates.is_some();
+        if form.expect.is_empty() && !form.invariants && !has_experiment {
+            let message = "expected something that is judged: expect, invariants, tolerates, audit or search";
             return Err(Problem::new(field, message).into());
         }
         Ok(Criterion {
@@ -335,17 +337,12 @@ impl LimitsForm {
 
 impl AuditForm {
     fn audited(&self, field: &str, until: Span) -> Result<Audited, Problem> {
-        let harm = |word: &String| KEPT.iter().find(|(kept, _)| kept == word).map(|(_, harm)| *harm);
-        let harms: Option<Vec<_>> = self.keeps.iter().map(harm).collect();
-        let harms = harms.filter(|harms| !harms.is_empty());
-        let words: Vec<&str> = KEPT.iter().map(|(word, _)| *word).collect();
-        let expected = || Problem::new(format!("{field}.keeps"), format!("expected some of {}", words.join(", ")));
         let at = self.time.map_or(until, |time| time.0);
         if at > until {
             return Err(Problem::new(format!("{field}.time"), "expected a time up to the end of the run"));
         }
         let pairs = self.faults.is_some_and(|faults| faults.0 > 1);
-        Ok(Audited { at, pairs, harms: harms.ok_or_else(expected)?, own_links: self.own_links })
+        Ok(Audited { at, pairs, harms: harms(field, &self.keeps)?, own_links: self.own_links })
     }
 }
 

@@ -18,6 +18,9 @@ use super::task::{Exercise, Kind};
 /// from which each one in a sequence differs.
 pub(super) const VARIANTS_MIN: usize = 20;
 
+/// A variant's story differs from those of so many variants before it.
+const STORIES_AVOIDED: usize = 2;
+
 /// The answers to one variant, by question.
 type Answers = BTreeMap<String, String>;
 
@@ -35,6 +38,9 @@ pub struct Streak {
     /// Whether the last of these tries is known to be right. The grader ignores it.
     #[serde(default)]
     pub(super) right: bool,
+    /// Whether the sequence avoids the stories of the last variants. Those of earlier releases don't.
+    #[serde(default)]
+    pub(super) varied: bool,
 }
 
 impl Exercise {
@@ -48,7 +54,7 @@ impl Exercise {
     }
 
     /// The seeds of the sequence that begins with `first`.
-    pub(super) fn sequence(&self, first: u64) -> impl Iterator<Item = u64> {
+    pub(super) fn sequence(&self, first: u64, is_varied: bool) -> impl Iterator<Item = u64> {
         let choices = Choices::of(&self.file, &self.source);
         let mut recent: Vec<Vec<usize>> = Vec::new();
         let later = (1_u64..).map(move |index| {
@@ -58,8 +64,10 @@ impl Exercise {
         let has_variants = choices.combinations() >= VARIANTS_MIN;
         let candidates = core::iter::once(first).chain(later.take_while(move |_| has_variants));
         candidates.filter(move |seed| {
-            let drawn = choices.drawn(self.variant(*seed)).into_iter().map(|(_, index)| index).collect();
-            let is_new = !recent.contains(&drawn);
+            let drawn: Vec<usize> = choices.drawn(self.variant(*seed)).into_iter().map(|(_, index)| index).collect();
+            let repeats =
+                |story| recent.iter().rev().take(STORIES_AVOIDED).any(|last| last.get(story) == drawn.get(story));
+            let is_new = !recent.contains(&drawn) && !choices.story.filter(|_| is_varied).is_some_and(repeats);
             if is_new {
                 recent.push(drawn);
                 recent.drain(..recent.len().saturating_sub(GUESSES as usize));
@@ -73,7 +81,7 @@ impl Streak {
     /// No tries yet, in the sequence that begins with this seed. `is_revealed` skips that first variant.
     #[must_use]
     pub fn new(first_seed: u64, is_revealed: bool) -> Self {
-        Self { first_seed, start: Whole(is_revealed.into()), answers: Vec::new(), tries: 0, right: false }
+        Self { first_seed, start: Whole(is_revealed.into()), answers: Vec::new(), tries: 0, right: false, varied: true }
     }
 
     /// The seed with which its sequence begins.
@@ -111,7 +119,7 @@ impl Streak {
         match exercise.streak() {
             None => (self.used() == 0).then_some(first),
             Some(needed) if first == self.first_seed && self.length() >= needed => None,
-            Some(_) => exercise.sequence(first).nth(self.used() as usize),
+            Some(_) => exercise.sequence(first, self.varied).nth(self.used() as usize),
         }
     }
 
@@ -146,6 +154,9 @@ impl Streak {
         };
         let answers = self.answers.iter().map(table).collect::<Vec<_>>().join(", ");
         let mut text = format!("{{ first_seed = {}, start = {}, answers = [{answers}]", self.first_seed, self.start.0);
+        if self.varied {
+            text += ", varied = true";
+        }
         if self.tries > 0 {
             let _ = write!(text, ", tries = {}, right = {}", self.tries, self.right);
         }

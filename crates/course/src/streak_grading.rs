@@ -28,7 +28,7 @@ impl Streak {
 
     /// Its tries, oldest first. Empty if the sequence is too short for them.
     fn submissions(&self, exercise: &Exercise) -> Vec<Submission> {
-        let seeds = exercise.sequence(self.first_seed).skip(self.start.0 as usize);
+        let seeds = exercise.sequence(self.first_seed, self.varied).skip(self.start.0 as usize);
         let tries = self.answers.iter().zip(seeds);
         let tries: Vec<Submission> = tries
             .map(|(answers, seed)| Submission { seed, answers: answers.clone(), ..Submission::new(exercise) })

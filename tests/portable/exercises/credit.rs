@@ -91,7 +91,10 @@ fn a_design_that_makes_any_progress_gets_the_points_of_every_criterion_that_it_m
 fn withheld_points_name_the_criteria_that_they_count_with() {
     let writes = &graded(&current("size-the-quorums"), "").criteria[1];
     assert_eq!((writes.passed, writes.score), (true, 0));
-    assert!(writes.feedback.contains("only together with “Reads continue with three servers down” or “"), "{writes:?}");
+    assert!(
+        writes.feedback.contains("only together with “Reads continue with any three servers down” or “"),
+        "{writes:?}"
+    );
 }
 
 #[test]

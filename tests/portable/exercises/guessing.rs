@@ -138,6 +138,22 @@ fn the_variants_of_a_sequence_differ_and_an_assignment_fixes_them() {
 }
 
 #[test]
+fn a_story_does_not_return_within_three_variants_unless_the_streak_is_of_an_earlier_release() {
+    let exercise = super::credit::current("which-read-first");
+    let repeats = |varied: &str| {
+        let story = |start: usize| {
+            let text = format!("first_seed = 5\nstart = {start}\nanswers = []\n{varied}");
+            let seed =
+                toml::from_str::<Streak>(&text).expect("it parses").next_seed(&exercise, None).expect("one is due");
+            let text = exercise.drawn(seed).expect("it parses").text;
+            ["**all**", "is cut", "**no**", "to apply it"].map(|words| text.contains(words))
+        };
+        (0..20).map(story).collect::<Vec<_>>().windows(3).any(|three| three[..2].contains(&three[2]))
+    };
+    assert_eq!((repeats("varied = true"), repeats("")), (false, true));
+}
+
+#[test]
 fn the_grader_checks_every_variant_of_a_streak() {
     let mut student = Student::new(None);
     student.answer(true);

@@ -6,6 +6,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 #[cfg(not(target_arch = "wasm32"))]
 mod credit;
 #[cfg(not(target_arch = "wasm32"))]
+mod designs;
+#[cfg(not(target_arch = "wasm32"))]
 mod files;
 #[cfg(not(target_arch = "wasm32"))]
 mod guessing;

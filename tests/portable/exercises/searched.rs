@@ -70,7 +70,7 @@ fn the_search_gives_a_design_the_same_grade_under_every_seed() {
     let exercise = current("survive-any-server");
     let under =
         |seed| graded(&exercise.drawn(seed).expect("it parses"), "set = ['policy.failover = automatic']").criteria;
-    assert!(under(1).iter().any(|one| one.found.starts_with("With 1 fault")), "{:?}", under(1));
+    assert!(under(1).iter().any(|one| one.found.contains("With 1 fault")), "{:?}", under(1));
     assert_eq!(under(1), under(2));
 }
 

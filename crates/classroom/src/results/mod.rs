@@ -6,7 +6,7 @@ mod integrity;
 use std::collections::BTreeMap;
 
 use anyhow::Result;
-use replicarium_course::{Attempt, CriterionGrade, Exercise, Grading, Provenance, Secret, Submission};
+use replicarium_course::{Attempt, CriterionGrade, Exercise, Grading, Provenance, Secret, Submission, grade_with};
 use replicarium_engine::text::quoted;
 use replicarium_report::{CriterionReport, GradeReport};
 use serde::Serialize;
@@ -269,6 +269,7 @@ impl Grader {
             notes.push(format!("Graded against revision {}; the current revision is {current}.", exercise.revision));
         }
         let (grade, review) = self.grade(exercise, submission, provenance)?;
+        notes.extend(self.under_current_revision(exercise, submission).filter(|_| grade.passed));
         Ok(Row {
             grade: Some(grade),
             error: None,
@@ -279,6 +280,26 @@ impl Grader {
             fingerprint: integrity::fingerprint(submission),
             ..Row::ungradable(upload.place.path.clone(), String::new())
         })
+    }
+
+    /// A note if an attempt at an earlier revision would not pass the current one. Answers can't be carried over.
+    fn under_current_revision(&self, earlier: &Exercise, submission: &Submission) -> Option<String> {
+        let current = self.exercises.iter().find(|exercise| exercise.id == earlier.id)?;
+        if current.revision == earlier.revision || earlier.kind.is_of_questions() {
+            return None;
+        }
+        let carried = Submission { revision: current.revision, ..submission.clone() };
+        let reason = match grade_with(current, &carried, &self.secret) {
+            Ok(grade) => match (grade.refusal, grade.criteria.iter().find(|one| !one.passed)?) {
+                (Some(refusal), _) => refusal,
+                (None, missed) => format!("It misses {}. {}", quoted(&missed.title), missed.found),
+            },
+            Err(error) => format!("It can't be graded: {error}."),
+        };
+        Some(format!(
+            "It passes only revision {}, and would fail revision {}. {reason}",
+            earlier.revision, current.revision
+        ))
     }
 
     fn grade(

@@ -32,7 +32,7 @@ const SECTIONS: [&str; 18] = [
 ];
 
 /// The order of a section's fields, as in the built-in exercises.
-const ORDER: [&str; 38] = [
+const ORDER: [&str; 42] = [
     "version",
     "revision",
     "kind",
@@ -58,9 +58,11 @@ const ORDER: [&str; 38] = [
     "then",
     "set",
     "seeds",
+    "moments",
     "at",
     "expect",
     "invariants",
+    "tolerates",
     "audit",
     "search",
     "because",
@@ -69,8 +71,10 @@ const ORDER: [&str; 38] = [
     "challenge",
     "hints",
     "explain",
+    "explained",
     "settings",
     "commands",
+    "zones",
 ];
 
 pub(super) fn file(root: &Field) -> String {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_course::Exercise;
+use replicarium_engine::sim::ZoneId;
 use replicarium_engine::sort;
 use replicarium_scenario::Scenario;
 
@@ -20,9 +21,11 @@ pub(super) struct Design {
     pending: Vec<(String, String)>,
     /// Why they can't run.
     pub(super) conflict: Option<String>,
+    /// The zones that exist, if the exercise lists them.
+    pub(super) zones: Vec<ZoneId>,
 }
 
-fn settings(exercise: &Exercise, scenario: &Scenario) -> Vec<Setting> {
+pub(super) fn settings(exercise: &Exercise, scenario: &Scenario) -> Vec<Setting> {
     let all = rows::sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings);
     let mut own: Vec<Setting> = all.filter(|setting| exercise.allowed.allows_setting(&setting.key)).collect();
     // In the author's order. Another protocol is rarely the answer, unless the author names that setting.
@@ -43,6 +46,7 @@ impl Design {
             settings: settings(exercise, scenario),
             pending: Vec::new(),
             conflict: None,
+            zones: exercise.zones(),
         }
     }
 
@@ -81,7 +85,7 @@ impl Design {
         }
         let scenario = fit(&exercise.scenario, &changes, &|key| exercise.allowed.allows_setting(key))?.scenario;
         let overrides = scenario.overrides.get(given..).unwrap_or_default();
-        let checked = exercise.allowed.check(exercise.limits, &scenario, overrides, &[]);
+        let checked = exercise.check_attempt(&scenario, overrides, &[]);
         checked.map_err(|refusal| labels::sentence(&refusal.0))?;
         Ok(scenario)
     }

@@ -3,12 +3,15 @@
 mod design;
 mod moves;
 mod panel;
+mod placement;
 mod playback;
 mod review;
+mod takeaway;
 #[cfg(test)]
 mod tests;
 mod view;
 
+use gloo::timers::callback::Timeout;
 use replicarium_course::{Attempt, Entry, Kind, Question};
 use replicarium_engine::sim::{NodeId, Span};
 use replicarium_engine::world::Command;
@@ -21,6 +24,7 @@ use self::design::Design;
 use self::moves::{Choice, Moves, Verb};
 use self::playback::{Playback, Stride};
 use self::review::{Review, decisive};
+use self::takeaway::Takeaway;
 use crate::act::Act;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
@@ -47,6 +51,8 @@ pub(crate) struct Props {
 pub(crate) enum Message {
     Frame(f64),
     Resized,
+    /// Does a slice of the reruns that explain a design.
+    Explain,
     Stride(Stride),
     Seek(Span),
     /// Gives a verb's command, or asks for its target.
@@ -72,6 +78,9 @@ pub(crate) struct Challenge {
     /// The run that an answer supposes, likewise.
     supposed: Option<Playback>,
     design: Design,
+    takeaway: Option<Takeaway>,
+    /// The next slice of its reruns.
+    explaining: Option<Timeout>,
     is_testing: bool,
     /// The verb that asks for its target, and the nodes picked so far.
     menu: Option<(Verb, Vec<NodeId>)>,
@@ -113,6 +122,13 @@ impl Component for Challenge {
         if crash::stopped() {
             return false;
         }
+        if matches!(message, Message::Explain) {
+            let known = self.takeaway.as_ref().map(Takeaway::progress);
+            self.explaining = None;
+            self.takeaway.iter_mut().for_each(Takeaway::work);
+            self.keep_explaining(ctx);
+            return known != self.takeaway.as_ref().map(Takeaway::progress);
+        }
         let (is_frame, was_moving) = (matches!(message, Message::Frame(_)), self.shown().run.is_moving());
         let is_handed_over = !matches!(message, Message::Frame(_) | Message::Resized);
         self.handle(ctx.props(), message);
@@ -148,6 +164,8 @@ impl Challenge {
             review: None,
             supposed: None,
             design: Design::new(&opened.exercise, attempt.scenario()),
+            takeaway: None,
+            explaining: None,
             is_testing: attempt.commands().iter().any(|timed| opened.is_design_test(&timed.command)),
             menu: None,
             notice: None,
@@ -195,6 +213,7 @@ impl Challenge {
                 }
             }
             Message::Resized => self.stage.measure(),
+            Message::Explain => {}
             Message::Stride(stride) => self.stride(opened, stride),
             Message::Seek(to) => {
                 let to = to.min(self.end(opened));
@@ -288,7 +307,10 @@ impl Challenge {
 
     /// Shows the moment that decided the grade.
     fn show_result(&mut self, opened: &Opened) {
+        self.takeaway = None;
         let Some(grade) = &opened.grade else { return };
+        let passed = opened.last_submission.as_ref().filter(|_| grade.passed);
+        self.takeaway = passed.and_then(|submission| Takeaway::new(&opened.exercise, submission));
         (self.review, self.menu, self.notice) = (None, None, None);
         let exercise = &opened.exercise;
         if exercise.kind.is_of_questions() {
@@ -332,8 +354,18 @@ impl Challenge {
         self.supposed.as_mut().unwrap_or(&mut self.own).seek(at);
     }
 
+    fn keep_explaining(&mut self, ctx: &Context<Self>) {
+        if self.explaining.is_none() && self.takeaway.as_ref().is_some_and(|takeaway| !takeaway.progress().1) {
+            let link = ctx.link().clone();
+            self.explaining = Some(Timeout::new(0, move || link.send_message(Message::Explain)));
+        }
+    }
+
     /// Asks for the next frame while the run moves; returns whether more than the messages changed.
     fn refresh(&mut self, ctx: &Context<Self>) -> bool {
+        self.keep_explaining(ctx);
+        let are_hidden = !ctx.props().opened.is_answered();
+        self.supposed.as_mut().unwrap_or(&mut self.own).run.hide_anomalies(are_hidden);
         if self.shown().run.is_moving() && Ticker::is_motion_reduced() {
             match &mut self.review {
                 Some(review) => review.story.arrive(&mut review.playback.run),

@@ -187,7 +187,8 @@ impl Moves<'_> {
         let view = self.view();
         let servers = view.servers.iter().map(|server| NodeId::Server(server.id));
         let clients = view.clients.iter().map(|client| NodeId::Client(client.id));
-        servers.chain(clients).chain(view.coordinator.nodes.iter().map(|node| NodeId::Coordinator(node.id)))
+        let coordinators = view.coordinator.nodes.iter().filter(|_| self.playback.run.shows_coordinator());
+        servers.chain(clients).chain(coordinators.map(|node| NodeId::Coordinator(node.id)))
     }
 
     /// The scenario's own files, or else those that it has written so far.

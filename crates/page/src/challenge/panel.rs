@@ -8,12 +8,12 @@ use replicarium_session::command_label;
 use yew::prelude::*;
 
 use super::moves::{Choice, Moves, Verb};
-use super::{Challenge, Message, Props};
+use super::{Challenge, Message, Props, placement, takeaway};
 use crate::course::card::{self, button};
 use crate::course::{CourseAct, ask, graded};
 use crate::markdown::markdown;
 use crate::policy::control::Control;
-use crate::policy::rows::Setting;
+use crate::policy::rows::{Setting, ZONES};
 use crate::{labels, names};
 
 /// With more settings than this, all but the first few are folded away.
@@ -86,6 +86,9 @@ impl Panel<'_> {
         let design = &self.challenge.design;
         let change = self.send.reform(|(key, value)| Message::Change(key, value));
         let control = |setting: &Setting| {
+            if setting.key == ZONES && !design.zones.is_empty() && self.props.opened.submitted.is_none() {
+                return placement::draw(design, setting, &change);
+            }
             html! {
                 <Control key={setting.key.clone()} setting={setting.clone()} pending={design.pending(&setting.key).cloned()}
                     is_locked={self.props.opened.submitted.is_some()} change={change.clone()} />
@@ -179,12 +182,15 @@ impl Panel<'_> {
     fn grade(&self) -> Html {
         let Props { opened, name, onward, act, .. } = self.props;
         let is_outdated = opened.grade.is_some() && !opened.is_unchanged_since_submission(self.challenge.own.session());
+        let exercise = &opened.exercise;
+        let takeaway =
+            exercise.questions.is_empty().then(|| takeaway::draw(self.challenge.takeaway.as_ref(), exercise));
         html! {
             <div class={is_outdated.then_some("outdated")}>
                 if is_outdated {
                     <p key="outdated" class="quiet-note" data-testid="outdated">{ "You have changed your attempt since this result." }</p>
                 }
-                <div key="grade">{ graded::draw(opened, name.as_deref(), onward.as_ref(), &self.send.reform(Message::Review), act) }</div>
+                <div key="grade">{ graded::draw(opened, name.as_deref(), onward.as_ref(), takeaway, &self.send.reform(Message::Review), act) }</div>
             </div>
         }
     }

@@ -7,6 +7,7 @@ use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
 use replicarium_simple::moments::{Moment, moments};
 use replicarium_simple::run::{Hidden, Run};
+use replicarium_simple::story::{Caption, Topic, outcome};
 use replicarium_stage::scene::Detail;
 
 use crate::policy::rows;
@@ -32,6 +33,8 @@ pub(super) struct Playback {
     pub(super) run: Run,
     /// The moment that the last stride led to.
     moment: Option<Moment>,
+    /// The time to which the last stride let the cluster settle.
+    settled: Option<Time>,
 }
 
 impl Playback {
@@ -41,7 +44,7 @@ impl Playback {
             .with_history(shows_history)
             .without_anomalies(!exercise.questions.is_empty())
             .with_detail(detail(exercise));
-        Self { run, moment: None }
+        Self { run, moment: None, settled: None }
     }
 
     pub(super) fn session(&self) -> &Session {
@@ -51,6 +54,12 @@ impl Playback {
     /// What has just happened, unless the narrator's caption says it.
     pub(super) fn sentence(&self) -> Option<&str> {
         self.moment.as_ref().filter(|moment| moment.at == self.session().now())?.sentence.as_deref()
+    }
+
+    /// What became of the student's last action, once the run has settled or the narrator has nothing newer to say.
+    pub(super) fn outcome(&self) -> Option<Caption> {
+        let is_due = self.settled == Some(self.session().now()) || self.run.caption().topic == Topic::Summary;
+        (is_due && !self.run.is_moving()).then(|| outcome(self.session(), &self.session().view())).flatten()
     }
 
     pub(super) fn seek(&mut self, to: Span) {
@@ -76,7 +85,9 @@ impl Playback {
             Stride::Settle => all.find(|moment| moment.at > later && moment.is_quiet),
         };
         let otherwise = if stride == Stride::Back { start } else { until.max(now) };
-        self.run.hurry_to(self.moment.as_ref().map_or(otherwise, |moment| moment.at));
+        let target = self.moment.as_ref().map_or(otherwise, |moment| moment.at);
+        self.settled = (stride == Stride::Settle).then_some(target);
+        self.run.hurry_to(target);
     }
 
     /// Gives a command. In the past, it replaces the later ones.
@@ -85,7 +96,7 @@ impl Playback {
         if self.run.clock() < FIRST_COMMAND_AT {
             self.seek(FIRST_COMMAND_AT);
         }
-        self.moment = None;
+        (self.moment, self.settled) = (None, None);
         self.run.apply(command)
     }
 
@@ -114,7 +125,9 @@ fn detail(exercise: &Exercise) -> Detail {
     let is_zoned = |key: &str| allowed.settings.iter().any(|allowed| allowed == key);
     Detail {
         zones: is_zoned(rows::ZONES) || allowed.allows_command("zone_outage"),
-        coordinator: allowed.allows_command("crash_coordinator") || exercise.text.contains("(term:coordinator)"),
+        coordinator: allowed.allows_command("crash_coordinator")
+            || exercise.text.contains("(term:coordinator)")
+            || (allowed.allows_command("partition") && exercise.scenario.settings.needs_coordinator()),
         is_full: false,
     }
 }

@@ -11,14 +11,14 @@ use super::playback::Playback;
 
 /// Only so many moments before the deciding one are told.
 const MOST_STEPS: usize = 11;
-/// The time in which the harm of an audit's fault shows.
-const AFTER_AUDIT: Span = Span::from_millis(1_000);
 
 pub(super) struct Review {
     pub(super) playback: Playback,
     /// The title of the criterion.
     pub(super) title: String,
     pub(super) is_met: bool,
+    /// The settings in which the run differs from the student's.
+    pub(super) rerun: Option<String>,
     /// What is true at the deciding moment.
     conclusion: String,
     pub(super) story: Walkthrough,
@@ -31,7 +31,9 @@ pub(super) fn decisive<'a>(
     grade: &Grade,
     has_counterexample: impl Fn(&str) -> bool,
 ) -> Option<&'a Criterion> {
-    let missed = exercise.criteria.iter().find(|criterion| has_counterexample(&criterion.id));
+    let missed = exercise.criteria.iter().filter(|criterion| has_counterexample(&criterion.id));
+    // An attack is judged best by the student's own run.
+    let missed = missed.min_by_key(|criterion| exercise.kind == Kind::Break && criterion.changed_settings().is_some());
     let goal = exercise.criteria.iter().filter(|criterion| !criterion.already).max_by_key(|criterion| criterion.points);
     missed.or(goal.filter(|_| grade.passed && exercise.kind == Kind::Break))
 }
@@ -56,14 +58,15 @@ impl Review {
         // The search writes its run as a scenario of its own, with steps.
         let is_found = session.scenario().source != exercise.scenario.source;
         let told = if is_found { steps_of(&session).unwrap_or_default() } else { Vec::new() };
-        let is_audited = criterion.audit.is_some() && session.now() < session.start() + session.scenario().until;
+        // The run of an audit has faults of its own, and ends when their harm has shown.
+        let is_audited = session.now() != session.start() + session.scenario().until;
+        let deciding = || criterion.delayed_to(run.from).deciding_moment(&session).filter(|_| !is_audited && !is_found);
         let (conclusion, steps) = if !told.is_empty() {
             (session.scenario().teaches.clone(), told)
-        } else if let Some((at, conclusion)) = criterion.deciding_moment(&session).filter(|_| !is_audited && !is_found)
-        {
+        } else if let Some((at, conclusion)) = deciding() {
             (conclusion, narrated(&session, run.from, at))
         } else {
-            let end = session.now().since(session.start()).max(run.from + AFTER_AUDIT);
+            let end = session.now().since(session.start());
             (found.to_owned(), narrated(&session, run.from, end))
         };
         Self::new(exercise, session, criterion, false, conclusion, steps)
@@ -79,7 +82,7 @@ impl Review {
     ) -> Option<Self> {
         let mut playback = Playback::new(exercise, session);
         let story = Walkthrough::at_end(&mut playback.run, steps)?;
-        Some(Self { playback, title: of.title.clone(), is_met, conclusion, story })
+        Some(Self { playback, title: of.title.clone(), is_met, rerun: of.changed_settings(), conclusion, story })
     }
 
     /// Goes to the next step or to the previous one.

@@ -10,6 +10,7 @@ use super::design::Design;
 use super::moves::{Choice, Moves};
 use super::playback::{Playback, Stride};
 use super::review::{Review, decisive};
+use super::takeaway::Takeaway;
 use crate::course::state::Opened;
 
 fn challenges(kind: Kind) -> Vec<Exercise> {
@@ -23,11 +24,16 @@ fn challenge(id: &str) -> Exercise {
 }
 
 fn caption(playback: &Playback) -> String {
-    playback.sentence().map_or_else(|| playback.run.caption().text(), str::to_owned)
+    let narration = || playback.outcome().as_ref().unwrap_or(playback.run.caption()).text();
+    playback.sentence().map_or_else(narration, str::to_owned)
 }
 
 /// Presses buttons: a verb and its targets, `settle`, or `next: WORDS` until the caption has those words.
 fn play(exercise: &Exercise, script: &[&str]) -> Submission {
+    Opened::new(exercise.clone()).submission(played(exercise, script).session())
+}
+
+fn played(exercise: &Exercise, script: &[&str]) -> Playback {
     let mut playback = Playback::new(exercise, Session::new(&exercise.scenario, exercise.seed));
     let limit = exercise.limits.time.unwrap_or(exercise.scenario.until);
     for line in script {
@@ -60,7 +66,7 @@ fn play(exercise: &Exercise, script: &[&str]) -> Submission {
             playback.apply(command.unwrap()).unwrap();
         }
     }
-    Opened::new(exercise.clone()).submission(playback.session())
+    playback
 }
 
 /// The grade, and the run that the stage shows with it.
@@ -129,6 +135,33 @@ fn every_break_challenge_is_solved_without_hitting_a_millisecond() {
         let review = review.unwrap();
         assert!(review.is_met && review.conclusion().is_some(), "{}", exercise.id);
     }
+}
+
+#[test]
+fn after_settling_the_caption_says_what_became_of_the_action() {
+    let said = |id: &str, script: &[&str]| caption(&played(&challenge(id), script));
+    let script = ["Partition > S4 > S5 > Cut them off", "Write", "settle", "Read > from S5", "settle"];
+    assert_eq!(said("miss-the-quorum", &script[..3]), "The write of notes.txt was acknowledged as v2.");
+    assert_eq!(said("miss-the-quorum", &script), "The read of notes.txt fails: the client could not reach S5.");
+    let split = said("two-primaries-one-cut", &["Partition > S1 > C1 > Cut them off", "settle"]);
+    assert!(split.ends_with("Two servers now act as the primary: S1 and S2."), "{split}");
+    let lost = said("longest-log-wins", &solution("longest-log-wins")[..15]);
+    assert!(lost.starts_with("S1 asked for votes, but has not won. S3 refuses"), "{lost}");
+}
+
+#[test]
+fn a_design_that_passes_is_compared_with_the_authors() {
+    let exercise = challenge("eight-nines");
+    let differences = |index: usize| {
+        Takeaway::new(&exercise, &Submission::of(&exercise, exercise.solutions.get(index)))
+            .unwrap()
+            .differences()
+            .unwrap()
+    };
+    assert_eq!(differences(0), [""; 0]);
+    assert!(
+        matches!(&differences(2)[..], [data, parity] if data.ends_with("4 (yours: 6)") && parity.ends_with("4 (yours: 5)"))
+    );
 }
 
 #[test]

@@ -40,7 +40,9 @@ impl Challenge {
     fn caption(&self, opened: &Opened) -> Html {
         let shown = self.shown();
         let text = |text: &str| Html::from(with_non_breaking_units(text));
-        let narration = |own: Option<&str>| own.map_or_else(|| caption::parts(shown.run.caption()), text);
+        let narration = |own: Option<&str>| {
+            own.map_or_else(|| caption::parts(shown.outcome().as_ref().unwrap_or(shown.run.caption())), text)
+        };
         if let Some(review) = &self.review {
             let class = if review.is_met { "good" } else { "bad" };
             let own = review.story.caption().map(|caption| caption.text());
@@ -88,6 +90,10 @@ impl Challenge {
 }
 
 fn steps(review: &Review, send: &Callback<Message>) -> Html {
+    let run = review
+        .rerun
+        .as_ref()
+        .map_or_else(|| "The run that".to_owned(), |settings| format!("A rerun with {settings}. It"));
     let (number, count) = (review.story.index() + 1, review.story.steps().len());
     html! {
         <>
@@ -97,7 +103,7 @@ fn steps(review: &Review, send: &Callback<Message>) -> Html {
                 { stride("Next →", "step-next", if number < count { "next" } else { "" }, Stride::Next, number < count, send) }
             </div>
             <p class="quiet-note" data-testid="aside">
-                { format!("The run that {} “{}”", if review.is_met { "meets" } else { "misses" }, review.title) }
+                { format!("{run} {} “{}”", if review.is_met { "meets" } else { "misses" }, review.title) }
             </p>
         </>
     }

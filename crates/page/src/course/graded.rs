@@ -10,11 +10,13 @@ use crate::course::state::Opened;
 use crate::course::{address, assignment};
 use crate::markdown::{markdown, with_non_breaking_units};
 
-/// The grade, or the grading progress. `review` shows the run that misses a criterion.
+/// The grade, or the grading progress. `takeaway` replaces the author's explanation, and `review` shows the run that
+/// misses a criterion.
 pub(crate) fn draw(
     opened: &Opened,
     name: Option<&str>,
     onward: Option<&Entry>,
+    takeaway: Option<Html>,
     review: &Callback<String>,
     act: &Callback<Act>,
 ) -> Html {
@@ -33,14 +35,22 @@ pub(crate) fn draw(
             </div>
         };
     }
-    let Some(grade) = &opened.grade else { return standing(opened, act) };
+    let Some(grade) = &opened.grade else {
+        let maximum = opened.exercise.maximum();
+        let best = opened.best_score(maximum).filter(|best| *best > 0);
+        return best.map_or_else(|| standing(opened, act), |best| {
+            html! { <p class="quiet-note" data-testid="best">{ format!("Your best result: {best} of {maximum} points.") }</p> }
+        });
+    };
     let is_right = is_right(grade);
     let exercise = &opened.exercise;
     // The standing replaces the note on the streak, which comes last.
     let notes = &grade.notes[..grade.notes.len().saturating_sub(usize::from(opened.open_streak().is_some()))];
     let can_vary =
         opened.counting.next_seed.is_some() || (assignment::key().is_none() && exercise.another(0).is_some());
-    let takeaway = exercise.explain.as_ref().or(exercise.teacher.as_ref().map(|teacher| &teacher.teaches));
+    let explanation = exercise.explain.as_ref().or(exercise.teacher.as_ref().map(|teacher| &teacher.teaches));
+    let takeaway =
+        takeaway.or_else(|| Some(html! { <div key="teaches" data-testid="teaches">{ markdown(explanation?) }</div> }));
     html! {
         <section class={classes!("grade", if is_right { "passed" } else { "missed" })} aria-label="Your result" data-testid="grade" data-passed={grade.passed.to_string()}>
             <h2 key="score" tabindex="-1">{ opened.headline(grade) }</h2>
@@ -55,10 +65,10 @@ pub(crate) fn draw(
                         if grade.passed || opened.counting.needed.is_none() {
                             <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
                         }
+                        if !one.found.is_empty() { <p key="found">{ with_non_breaking_units(&one.found) }</p> }
                         if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) && !assignment::is_assessment() {
-                            <p key="feedback">{ with_non_breaking_units(&one.feedback) }</p>
+                            <p key="feedback" class="quiet-note">{ with_non_breaking_units(&one.feedback) }</p>
                         }
-                        if !one.found.is_empty() { <p key="found"><small>{ with_non_breaking_units(&one.found) }</small></p> }
                         if opened.counterexamples.contains_key(&one.id) {
                             { counterexample(&one.id, review) }
                         }
@@ -67,7 +77,7 @@ pub(crate) fn draw(
             </ul>
             { for notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="quiet-note">{ note }</p> }) }
             if let Some(takeaway) = takeaway.filter(|_| grade.passed) {
-                <div key="teaches" data-testid="teaches">{ markdown(takeaway) }</div>
+                { takeaway }
             }
             if grade.passed && opened.submitted.is_none() {
                 { for onward.map(|entry| next(entry, "primary")) }
@@ -154,6 +164,13 @@ impl Opened {
         Some((self.counting.length(), needed)).filter(|(length, needed)| length < needed)
     }
 
+    /// The student's best score in a build or break challenge.
+    fn best_score(&self, maximum: u32) -> Option<u32> {
+        let (best, of) = self.right;
+        let best = if self.done { Some(maximum) } else { (of == maximum).then_some(best) };
+        best.filter(|_| !self.exercise.kind.is_of_questions() && self.submitted.is_none())
+    }
+
     /// The result of a try, in a few words.
     pub(crate) fn headline(&self, grade: &Grade) -> String {
         let verdict = if is_right(grade) { "Correct" } else { "Not correct" };
@@ -163,8 +180,12 @@ impl Opened {
             _ if self.counting.needed.is_some() && self.submitted.is_some() => format!("{verdict} on this variant"),
             _ => {
                 let points = if grade.maximum == 1 { "point" } else { "points" };
-                let word = if grade.passed { "Solved" } else { "Not solved yet" };
-                format!("{word}: {} of {} {points}", grade.score, grade.maximum)
+                let score = format!("{} of {} {points}", grade.score, grade.maximum);
+                match self.best_score(grade.maximum).filter(|best| *best > grade.score) {
+                    Some(best) if best == grade.maximum => format!("Solved earlier. This try: {score}"),
+                    Some(best) => format!("Best so far: {best} of {}. This try: {score}", grade.maximum),
+                    None => format!("{}: {score}", if grade.passed { "Solved" } else { "Not solved yet" }),
+                }
             }
         }
     }

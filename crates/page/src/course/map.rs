@@ -103,6 +103,7 @@ fn for_teachers(act: &Callback<Act>) -> Html {
 /// An exercise's status: a symbol, a CSS class and a label.
 fn status_of(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
     match kept {
+        Some(kept) if kept.done && Step::of(&kept.step) == Some(Step::Work) => ("✓", "done", "finished".to_owned()),
         Some(kept) if kept.done && kept.right < kept.asked => {
             ("•", "done partly", format!("finished, {} of {} correct", kept.right, kept.asked))
         }

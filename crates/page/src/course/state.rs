@@ -80,7 +80,7 @@ pub(crate) struct Opened {
     pub(crate) counterexamples: Shared<BTreeMap<String, Counterexample>>,
     pub(crate) tries: u32,
     pub(crate) counting: Counting,
-    /// A graded lesson's number of correct answers, and its number of questions.
+    /// A graded lesson's points, or the best of a build or break challenge, and the maximum.
     pub(crate) right: (u32, u32),
     /// Whether the exercise has been completed, in this attempt or an earlier one.
     pub(crate) done: bool,

@@ -116,6 +116,9 @@ fn criterion(form: &Form<'_>, number: usize) -> Html {
             if !audit.is_empty() {
                 <p key="audit" class="quiet-note">{ format!("Met when no single fault affects {}. Cutting a client’s own link doesn’t count.", audit.iter().map(Field::said).collect::<Vec<_>>().join(", ")) }</p>
             }
+            if manuscript.get(&own("tolerates")).is_some() {
+                <p key="tolerates" class="quiet-note">{ format!("Met when the design tolerates the failure of any {} of its {}.", manuscript.said(&own("tolerates.any")), manuscript.said(&own("tolerates.of"))) }</p>
+            }
             { already(form, &own("already")) }
             { form.line(&own("because"), "Feedback when it is not met", "Hint at the reason without giving away the solution.") }
             <div key="row" class="beside">

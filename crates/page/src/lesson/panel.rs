@@ -1,6 +1,7 @@
 //! The panel beside a lesson's stage: the current step and its buttons.
 
 use replicarium_course::{Practice, Question};
+use replicarium_session::{ExpectationResult, Fulfilment};
 use yew::prelude::*;
 
 use super::playback::{Outcome, Playback};
@@ -15,6 +16,11 @@ pub(super) struct Panel<'a> {
     pub(super) playback: &'a Playback,
     pub(super) shows_hint: bool,
     pub(super) send: &'a Callback<Message>,
+}
+
+fn measured(result: &ExpectationResult) -> Html {
+    let mark = if result.fulfilment == Fulfilment::Met { "✓ " } else { "✕ " };
+    html! { <p class="lesson-measured">{ mark }{ with_non_breaking_units(&result.sentence) }</p> }
 }
 
 impl Panel<'_> {
@@ -137,6 +143,7 @@ impl Panel<'_> {
         html! {
             <>
                 { markdown(&task.text) }
+                <div aria-live="polite" data-testid="measured">{ for playback.measurements().iter().map(measured) }</div>
                 <div class="lesson-moves" data-testid="moves" data-solved={is_solved.to_string()}>{ for moves }</div>
                 <div class="lesson-extras">
                     if playback.run.is_moving() { { self.button("Skip ahead", "to-bound", "quiet", Message::Skip) } }

@@ -1,9 +1,10 @@
 //! A lesson's run: it moves from pause to pause, and then follows the moves of the task. Nothing here depends on the
 //! browser.
 
-use replicarium_course::{Attempt, Exercise, LessonPlan, Pause, Played, PossibleAnswer};
+use replicarium_course::{Attempt, Exercise, LessonPlan, Pause, Played, PossibleAnswer, is_measurement};
 use replicarium_engine::sim::Span;
-use replicarium_session::Session;
+use replicarium_scenario::Expectation;
+use replicarium_session::{ExpectationResult, Session};
 use replicarium_simple::run::{Hidden, Run};
 
 pub(super) struct Playback {
@@ -126,6 +127,17 @@ impl Playback {
         }
     }
 
+    /// The figures that the task's goal is about, once a move has been shown.
+    pub(super) fn measurements(&self) -> Vec<ExpectationResult> {
+        let (Some(practice), Some((played, Some(_)))) = (&self.plan.practice, &self.played) else { return Vec::new() };
+        let (session, mut goals) = (&played.session, Vec::new());
+        for condition in practice.goal.iter().filter(|condition| is_measurement(condition) && !self.run.is_moving()) {
+            let at = session.now().since(session.start());
+            goals.push(Expectation { at, condition: condition.clone(), because: String::new() });
+        }
+        session.judge(&goals)
+    }
+
     pub(super) fn has_moves(&self) -> bool {
         matches!(self.played, Some((_, Some(_))))
     }
@@ -212,6 +224,17 @@ mod tests {
             assert_eq!(playback.outcome(), Some(Outcome::Solved(practice.success.clone())), "{}", lesson.id);
             assert_eq!(playback.run.session().trace_hash(), playback.played.unwrap().0.session.trace_hash());
         }
+    }
+
+    #[test]
+    fn a_numeric_goal_shows_its_measured_figure() {
+        let mut playback = Playback::new(&lessons().into_iter().find(|lesson| lesson.id == "the-ack").unwrap());
+        playback.start_task();
+        assert_eq!(playback.measurements(), []);
+        playback.act(0);
+        watch(&mut playback);
+        let [measured] = &playback.measurements()[..] else { panic!("the task has one numeric goal") };
+        assert!(measured.sentence.contains("was 400") && measured.sentence.contains("250 ms"), "{measured:?}");
     }
 
     #[test]

@@ -286,7 +286,7 @@ impl Playground {
         match opened.exercise.drawn(seed) {
             Ok(exercise) => {
                 self.begin_exercise(exercise, InitialState::Fresh);
-                self.notify(format!("New variant, generated from seed {seed}."), false);
+                self.announce_text("This is a new variant.");
             }
             Err(error) => self.notify(format!("This variant can't be generated: {error}."), true),
         }

@@ -10,7 +10,9 @@ mod search;
 mod trouble;
 mod why;
 
-pub use audit::{Audit, AuditFindings, AuditSettings, Fault, Finding, Harm, HarmDone, Progress, WritesInFlight};
+pub use audit::{
+    Audit, AuditCase, AuditFindings, AuditSettings, Fault, Finding, Harm, HarmDone, Progress, WritesInFlight,
+};
 pub use causality::{
     Absence, Arrow, Causality, Conclusion, Cone, Diagram, Fate, Heartbeats, Learned, Link, Outage, Point, Primacy,
     Quiet, Sort, Wait,

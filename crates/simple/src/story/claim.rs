@@ -94,6 +94,15 @@ pub enum Claim {
     VotedFor { server: ServerId, term: Epoch, voters: Vec<ServerId> },
     /// So many voters are running, which is less than a majority of so many.
     NoMajority { group: GroupId, running: usize, needed: usize },
+
+    /// This write or deletion was acknowledged with this version.
+    Done { operation: OperationId, version: Version },
+    /// This operation has begun and not ended.
+    Pending(OperationId),
+    /// This server has asked for votes, and doesn't lead this group.
+    NotElected { server: ServerId, group: GroupId },
+    /// This server has refused this candidate its vote.
+    RefusedVote { voter: ServerId, candidate: ServerId },
 }
 
 impl fmt::Display for Claim {

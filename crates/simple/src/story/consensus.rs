@@ -1,6 +1,6 @@
 //! The words for the beats of a group that elects its own leader.
 
-use replicarium_engine::replication::{ConsensusRole, Epoch};
+use replicarium_engine::replication::{ConsensusRole, ElectionTimer, Epoch};
 use replicarium_engine::sim::{GroupId, ServerId};
 use replicarium_engine::world::{ConsensusServerView, ConsensusView, ServerStatus};
 use replicarium_session::Session;
@@ -103,7 +103,7 @@ fn deposed(caption: &mut Caption, leader: &ConsensusServerView, group: GroupId) 
 }
 
 /// Who leads, or why nobody does.
-pub(super) fn leadership(caption: &mut Caption, group: &ConsensusView) {
+pub(super) fn leadership(caption: &mut Caption, group: &ConsensusView, session: &Session) {
     let is_up = |id: &&ServerId| group.servers.iter().any(|one| one.id == **id && one.status == ServerStatus::Up);
     let (up, needed) = (group.status.members.iter().filter(is_up).count(), group.status.quorum.unwrap_or(1));
     let newest = running(group, ConsensusRole::Leader).max_by_key(|leader| leader.term);
@@ -118,7 +118,13 @@ pub(super) fn leadership(caption: &mut Caption, group: &ConsensusView) {
         }
         Some(leader) => deposed(caption, leader, group.group),
         None if up > 0 => {
-            caption.say("Without heartbeats, the election timers run down.");
+            // An exercise turns the timers off by making them longer than its run.
+            let runs_down = |timer: &ElectionTimer| timer.expires.since(timer.set) < session.scenario().until;
+            caption.say(if group.servers.iter().filter_map(|server| server.timer.as_ref()).any(runs_down) {
+                "Without heartbeats, the election timers run down."
+            } else {
+                "No server is the leader now."
+            });
         }
         None => {}
     }

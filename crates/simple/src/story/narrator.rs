@@ -438,7 +438,7 @@ fn cargo(kind: &EventKind) -> Option<&Cargo> {
     }
 }
 
-fn is_operation(command: &Command) -> bool {
+pub(super) fn is_operation(command: &Command) -> bool {
     matches!(
         command,
         Command::ByClient { .. }

@@ -30,14 +30,19 @@ pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
         writer.beat(beat);
     }
     match (beat, group) {
-        (Beat::Summary | Beat::Failure(..), Some(group)) => consensus::leadership(&mut writer.caption, &group),
+        (Beat::Summary | Beat::Failure(..), Some(group)) => consensus::leadership(&mut writer.caption, &group, session),
         (Beat::Discarded(..), Some(_)) => writer.losses(),
         _ => {}
     }
     if matches!(beat, Beat::Summary | Beat::Failure(..)) {
         restorable(&mut writer.caption, session, view);
     }
-    let (mut caption, names) = (writer.caption, session.names());
+    named(writer.caption, session, view)
+}
+
+/// The caption with the scenario's own names for its nodes.
+pub(super) fn named(mut caption: Caption, session: &Session, view: &View) -> Caption {
+    let names = session.names();
     if !names.is_empty() {
         caption.parts.iter_mut().for_each(|(_, text)| *text = with_names(text, &names, view));
     }

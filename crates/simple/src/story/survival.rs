@@ -142,7 +142,8 @@ fn is_corrupted(session: &Session, row: &LedgerRow) -> bool {
 fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str) {
     let lost = session.describe(file).and_then(|file| file.lost);
     let is_deletion = lost.is_some_and(|lost| lost.deletes);
-    if is_deletion && session.ledger_reason(file).1.claims().any(|claim| matches!(claim, check::Claim::Has { .. })) {
+    let (_, reason) = session.ledger_reason(file);
+    if is_deletion && reason.claims().any(|claim| matches!(claim, check::Claim::Has { .. })) {
         caption.claim(Claim::Undeleted(file));
         caption.sentence(Tone::Bad, &format!("{name} is back")).then(", although its deletion was acknowledged.");
         return;
@@ -154,6 +155,13 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
         None => format!("A write of {name}"),
     };
     caption.sentence(Tone::Bad, &format!("{write} is lost")).then(", although it was acknowledged.");
+    // Without this, the copies that are still on the stage would contradict the caption.
+    if let [lacks @ check::Claim::Lacks(_), .., holders @ check::Claim::Holders(_)] =
+        reason.claims().collect::<Vec<_>>()[..]
+    {
+        let [lacks, holders] = [lacks, holders].map(|claim| caption.claim(Claim::Ledger(file, claim.clone())));
+        caption.say(&format!("{lacks} leads without it, so {holders} must discard it."));
+    }
 }
 
 /// These files are unavailable, if there are any.

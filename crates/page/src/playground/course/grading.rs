@@ -142,7 +142,9 @@ impl Playground {
         let message = format!("{}.", opened.headline(&grade));
         opened.graded = None;
         opened.done |= grade.passed;
-        if is_lesson && is_new {
+        let is_best = !opened.exercise.kind.is_of_questions()
+            && (opened.right.1 != grade.maximum || opened.right.0 < grade.score);
+        if (is_lesson || is_best) && is_new {
             opened.right = (grade.score, grade.maximum);
         }
         opened.grade = Some(Shared::new(grade));
@@ -155,7 +157,9 @@ impl Playground {
         // A lesson explains its answers one by one instead.
         if !is_lesson && !is_regrade {
             self.announce_text(&message);
-            dom::focus_and_scroll_later("[data-testid='grade'] h2");
+            // The explanation of a wrong answer stands above the grade.
+            let is_wrong = self.opened().is_some_and(|opened| opened.verdicts.values().any(|one| !one.is_right));
+            dom::focus_and_scroll_later(if is_wrong { ".judged.wrong" } else { "[data-testid='grade'] h2" });
         } else if is_lesson && counting.is_practice && progress_store::is_held() {
             self.notify("This try is practice. Only your first answer counts for the score.".to_owned(), false);
         }

@@ -18,6 +18,7 @@ mod list;
 pub(super) mod probe;
 mod reason;
 pub(super) mod report;
+mod single;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -38,6 +39,7 @@ pub use self::in_flight::WritesInFlight;
 use self::probe::Subjects;
 use self::report::sentence;
 pub use self::report::{AuditFindings, Finding, Harm, HarmDone};
+pub use self::single::AuditCase;
 use super::experiment::Rehearsal;
 use super::experiment::settling::{settling_limit, settling_time};
 use crate::session::Session;

@@ -65,6 +65,18 @@ impl Judge<'_> {
                 self.pieces(file, &on_disks) < if is_split { self.design.read } else { 1 }
                     && servers.iter().all(|server| self.log.status(*server) != ServerStatus::Killed)
             }
+            check::Claim::Lacks(server) => !self.up_to_date(file, false).0.contains(&server),
+            check::Claim::Holders(ref servers) => {
+                let (group, newest) = (self.world.group_of(file).expect("a group"), self.log.newest(file));
+                let has_it = |server: &ServerId| {
+                    let (held, in_memory) = (
+                        self.world.held_on_disk(*server, group, file),
+                        self.world.copy_in_memory(*server, group, file),
+                    );
+                    held.all().iter().chain(in_memory).any(|copy| is_recent(copy, newest))
+                };
+                servers.iter().all(has_it)
+            }
             check::Claim::ShardsNeeded(count) => count == self.design.read,
             check::Claim::SurvivesOneFailure => running.all(|server| self.is_readable_without(file, server, false)),
             check::Claim::CouldBlock => running.any(|server| !self.is_readable_without(file, server, true)),

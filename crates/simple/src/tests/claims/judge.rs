@@ -64,6 +64,17 @@ impl Judge<'_> {
             | Claim::Missed { read, .. }
             | Claim::Concurrent { read, .. } => self.holds_of_read(read, claim).unwrap_or(false),
             Claim::Failure(operation, ref claim) => self.explains(operation, claim).unwrap_or(false),
+            Claim::Done { operation: id, version: number } => kinds.any(|kind| {
+                matches!(*kind, EventKind::OperationDone { operation, version, .. } if (operation, version) == (id, number))
+            }),
+            Claim::Pending(operation) => self.log.start_of(operation).is_some() && self.log.end_of(operation).is_none(),
+            Claim::NotElected { server, group } => {
+                self.log.sent(server.into()).any(|(_, cargo)| cargo.kind == MessageKind::VoteRequest)
+                    && self.log.leads_in(server, group).is_none()
+            }
+            Claim::RefusedVote { voter, candidate } => {
+                self.log.sent(voter.into()).any(|(to, cargo)| (to, cargo.kind) == (candidate.into(), MessageKind::VoteRefused))
+            }
             Claim::Running { server, is_up } => self.log.is_up(server) == is_up,
             _ => self.holds_of_leaders(claim).unwrap_or_else(|| self.holds_of_file(claim)),
         }
@@ -226,6 +237,7 @@ impl Judge<'_> {
             check::Claim::DiskFull(full) => {
                 self.world.view().servers.iter().any(|server| server.id == full && server.disk.full)
             }
+            check::Claim::InSyncNeeded(count) => count == self.design.min_in_sync,
             check::Claim::Cut(first, second) => self.world.is_cut(first, second),
             check::Claim::CutFromCoordinator(client) => self
                 .world

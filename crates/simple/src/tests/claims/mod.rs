@@ -2,6 +2,7 @@
 //!
 //! `REPLICARIUM_SEEDS` sets the number of runs, and `REPLICARIUM_SEED` chooses a single one.
 
+mod challenges;
 mod evidence;
 mod files;
 mod judge;
@@ -13,13 +14,13 @@ use std::fmt::Write as _;
 use replicarium_engine::check;
 use replicarium_engine::replication::{Epoch, Held, Version};
 use replicarium_engine::sim::{NodeId, ServerId, Span};
-use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, MessageKind};
+use replicarium_engine::world::{Command, Event, EventKind, MAIN_GROUP, MessageKind};
 use replicarium_session::Session;
 
 use self::evidence::Log;
 use self::judge::Judge;
-use self::runs::Random;
-use crate::story::{Beat, Claim, Narrator, caption};
+use self::runs::{Design, Random};
+use crate::story::{Beat, Caption, Claim, Narrator, caption, outcome};
 
 const SEEDS: u64 = 240;
 const COMMANDS: usize = 24;
@@ -31,7 +32,23 @@ const STEP: Span = Span::from_millis(4);
 fn play(seed: u64, inspect: &mut dyn FnMut(&Judge<'_>) -> Result<(), String>) -> Result<(), String> {
     let mut random = Random::new(seed);
     let (scenario, design) = random.cluster(seed);
-    let mut session = Session::new(&scenario, seed);
+    let mut prelude = random.prelude().into_iter();
+    let mut next = |session: &Session| {
+        let planned = prelude.next().map(|command| (command, 200));
+        planned.unwrap_or_else(|| (random.command(&session.view()), random.pick(&[1, 4, 15, 15, 40, 120])))
+    };
+    play_in(Session::new(&scenario, seed), design, COMMANDS, &mut next, inspect)
+}
+
+/// The same for any cluster. `next` gives each command, and how many steps follow it.
+fn play_in(
+    mut session: Session,
+    design: Design,
+    commands: usize,
+    next: &mut dyn FnMut(&Session) -> (Command, u64),
+    inspect: &mut dyn FnMut(&Judge<'_>) -> Result<(), String>,
+) -> Result<(), String> {
+    let (scenario, seed) = (session.scenario().clone(), session.seed());
     session.stop_saving_worlds();
     let mut narrator = Narrator::new(&session);
     let is_heartbeat = |event: &Event| {
@@ -40,11 +57,10 @@ fn play(seed: u64, inspect: &mut dyn FnMut(&Judge<'_>) -> Result<(), String>) ->
     };
     let mut events: Vec<Event> = session.events().iter().filter(|event| !is_heartbeat(event)).collect();
     let (opening, mut read) = (events.len(), session.events().len());
-    let (mut transcript, mut shown) = (scenario.source.to_string(), 0);
-    let mut look = |session: &Session, beat: &Beat, transcript: &mut String| {
+    let (mut transcript, mut shown) = (format!("{}{:?}\n", scenario.source, scenario.overrides), 0);
+    let mut look = |session: &Session, caption: Caption, transcript: &mut String| {
         events.extend(session.events().skip(read).iter().filter(|event| !is_heartbeat(event)));
         read = session.events().len();
-        let caption = caption(beat, session, &session.view());
         let _ = writeln!(transcript, "{}   {}", session.now(), caption.text());
         if caption.claims().is_empty() {
             return Ok(());
@@ -65,11 +81,8 @@ fn play(seed: u64, inspect: &mut dyn FnMut(&Judge<'_>) -> Result<(), String>) ->
             format!("{transcript}{reasons:?}\nseed {seed}: {claim} is false")
         })
     };
-    let mut prelude = random.prelude().into_iter();
-    for _ in 0..COMMANDS {
-        let planned = prelude.next().map(|command| (command, 200));
-        let (command, steps) =
-            planned.unwrap_or_else(|| (random.command(&session.view()), random.pick(&[1, 4, 15, 15, 40, 120])));
+    for _ in 0..commands {
+        let (command, steps) = next(&session);
         let note = format!("{} {command:?}", session.now());
         let _ = writeln!(transcript, "{note}{}", if session.apply(command).is_ok() { "" } else { " (refused)" });
         for step in 0..=steps {
@@ -78,10 +91,13 @@ fn play(seed: u64, inspect: &mut dyn FnMut(&Judge<'_>) -> Result<(), String>) ->
             }
             narrator.read(&session);
             if std::mem::replace(&mut shown, narrator.number()) != narrator.number() {
-                look(&session, narrator.beat(), &mut transcript)?;
+                look(&session, caption(narrator.beat(), &session, &session.view()), &mut transcript)?;
             }
         }
-        look(&session, &Beat::Summary, &mut transcript)?;
+        let view = session.view();
+        for caption in [caption(&Beat::Summary, &session, &view)].into_iter().chain(outcome(&session, &view)) {
+            look(&session, caption, &mut transcript)?;
+        }
     }
     Ok(())
 }
@@ -131,6 +147,18 @@ fn contradictions(claim: &Claim, judge: &Judge<'_>) -> Vec<Claim> {
             all.extend([Claim::NoIntactCopy(file), Claim::Ledger(file, check::Claim::InTransit(vec![only]))]);
             return all;
         }
+        Claim::Done { operation, version } => {
+            return vec![
+                Claim::Pending(*operation),
+                Claim::Done { operation: *operation, version: Version(version.0 + 1) },
+            ];
+        }
+        Claim::Ledger(file, check::Claim::Lacks(server)) => {
+            return vec![Claim::Ledger(*file, check::Claim::Holders(vec![*server]))];
+        }
+        Claim::Ledger(file, check::Claim::Holders(servers)) => {
+            return vec![Claim::Ledger(*file, check::Claim::Lacks(servers[0]))];
+        }
         Claim::NoCopyLeft(file) => return vec![Claim::NotLost(*file)],
         Claim::Missed { read, version } => return vec![Claim::Concurrent { read: *read, version: *version }],
         Claim::Concurrent { read, version } => return vec![Claim::Missed { read: *read, version: *version }],
@@ -165,7 +193,10 @@ fn contradictions(claim: &Claim, judge: &Judge<'_>) -> Vec<Claim> {
         | Claim::ReadQuorum { servers, .. }
         | Claim::Overlap(servers)
         | Claim::VotedFor { voters: servers, .. } => servers.extend((1..=judge.design.servers).map(ServerId)),
-        Claim::TookOver { server, .. } | Claim::ClaimsToLead { server, .. } => *server = next(*server),
+        Claim::TookOver { server, .. }
+        | Claim::ClaimsToLead { server, .. }
+        | Claim::NotElected { server, .. }
+        | Claim::RefusedVote { voter: server, .. } => *server = next(*server),
         Claim::Leads { term, .. } => *term = Epoch(term.0 + 1),
         _ => return Vec::new(),
     }

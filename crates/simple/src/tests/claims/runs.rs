@@ -16,6 +16,7 @@ pub(super) struct Design {
     pub(super) read: usize,
     pub(super) write: usize,
     pub(super) is_fenced: bool,
+    pub(super) min_in_sync: usize,
 }
 
 pub(super) struct Random(rand_pcg::Pcg32);
@@ -35,7 +36,14 @@ impl Random {
 
     /// A cluster of one of the five protocols, with the file `a.txt`. Quorums come twice, once for each conflict rule.
     pub(super) fn cluster(&mut self, family: u64) -> (Arc<Scenario>, Design) {
-        let mut design = Design { servers: self.pick(&[3, 3, 4, 5]), members: 3, read: 0, write: 0, is_fenced: true };
+        let mut design = Design {
+            servers: self.pick(&[3, 3, 4, 5]),
+            members: 3,
+            read: 0,
+            write: 0,
+            is_fenced: true,
+            min_in_sync: 1,
+        };
         let mut text = String::new();
         let protocol = match family % 6 {
             0 => {
