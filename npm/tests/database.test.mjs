@@ -21,7 +21,7 @@ test("a file is answered, and a row's run and remedy can be used", () => {
 
 test("wrong options are named, and no error quotes a file", () => {
   assert.throws(() => database(), /give files or a system/);
-  assert.throws(() => database({ system: "mysql" }), /one of postgresql/);
+  assert.throws(() => database({ system: "oracle" }), /one of postgresql/);
   assert.throws(() => database({ system: "kafka", settings: { acks: 2 } }), /`acks` must be/);
   assert.throws(() => database({ files: [text] }), /^Error: files must be an array of \{ name, text \}, which are both strings$/);
 });

@@ -41,6 +41,40 @@ fn only_the_chosen_failures_decide_the_exit_code() {
 }
 
 #[test]
+fn a_check_never_passes_on_input_that_was_not_read() {
+    let check = |text, more: &[&str]| {
+        replicarium_reading(
+            &[&["database", "-", "--system", "postgresql", "--no-remedy", "--fail-on", "power-cut"], more].concat(),
+            text,
+        )
+    };
+    let plain = check("shared_buffers = 1GB\n", &[]);
+    assert!(
+        plain.code == Some(0) && plain.out.contains("This assumes PostgreSQL 18, one server and no backups."),
+        "{}",
+        plain.out
+    );
+    for text in ["", "include_dir 'conf.d'\n", "fsinc = off\n", "colour = red\n"] {
+        let ended = check(text, &[]);
+        assert!(ended.code == Some(2) && ended.err.contains("while input is unread"), "{text}: {}", ended.err);
+    }
+    assert_eq!(check("standbys = 1\nfsync = on\n", &["--set", "standbys=1"]).code, Some(0));
+}
+
+#[test]
+fn thresholds_accept_a_bounded_loss_and_refuse_a_long_outage() {
+    let code = |failure, more: &[&str]| {
+        let arguments =
+            ["database", "--system", "patroni", "--set", "backups=nightly", "--no-remedy", "--fail-on", failure];
+        replicarium(&[&arguments, more].concat()).code.unwrap()
+    };
+    assert_eq!([code("deletion", &["--max-loss", "24h"]), code("deletion", &["--max-loss", "23h"])], [0, 1]);
+    assert_eq!(code("last-copy-destroyed", &["--max-loss", "1h"]), 1);
+    let outage = |limit| code("primary-destroyed", &["--max-loss", "1s", "--max-outage", limit]);
+    assert_eq!([outage("1min"), outage("20s")], [0, 1]);
+}
+
+#[test]
 fn wrong_input_is_refused_with_its_place() {
     assert!(replicarium(&["database"]).refusal().contains("--system postgresql"));
     assert!(

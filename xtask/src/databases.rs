@@ -5,13 +5,25 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::process::{command, find, output};
+use crate::process::{command, find, output, stream};
 use crate::project::{self, Project};
 use crate::setup;
 use crate::tally::Tally;
 
 /// Unlike Debian's packages, these start no system service.
-const PACKAGES: [&str; 3] = ["postgresql=18", "redis-server=8", "etcd=3.4"];
+const PACKAGES: [&str; 9] = [
+    "postgresql=18",
+    "redis-server=8",
+    "etcd=3.4",
+    "mysql-server=9",
+    "mysql-client=9",
+    "mongodb=8",
+    "python=3.12",
+    "pip",
+    "psycopg2",
+];
+/// From its makers, on `PyPI`.
+const PATRONI: &str = "patroni[etcd3]==4.1.*";
 
 /// Under root the servers run as `nobody`, who can't read root's own cache.
 const SHARED_CACHE: &str = "/var/cache/replicarium";
@@ -30,12 +42,13 @@ fn install() -> Result<PathBuf> {
     let is_root = output(command("id").arg("-u")).as_deref() == Some("0");
     let environment = if is_root { PathBuf::from(SHARED_CACHE) } else { project::cache() }.join("databases");
     let (programs, marker) = (environment.join("bin"), environment.join("installed.txt"));
-    let wanted = PACKAGES.join(" ");
+    let wanted = format!("{} {PATRONI}", PACKAGES.join(" "));
     if fs::read_to_string(&marker).is_ok_and(|installed| installed == wanted) {
         return Ok(programs);
     }
     find("micromamba").context("the database servers come from conda-forge; install micromamba first")?;
     setup::conda_install(&environment, &PACKAGES)?;
+    stream(command(programs.join("python")).args(["-m", "pip", "install", "--quiet", PATRONI]), None)?;
     fs::write(&marker, wanted).with_context(|| format!("{} can't be written", marker.display()))?;
     Ok(programs)
 }

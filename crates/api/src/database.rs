@@ -5,7 +5,7 @@
 use js_sys::Error;
 use replicarium_report::DatabaseReport;
 use replicarium_session::analysis::DatabaseSearch;
-use replicarium_systems::{Configuration, System, read_files};
+use replicarium_systems::{Configuration, Reading, System, read_files};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use wasm_bindgen::JsValue;
@@ -37,25 +37,25 @@ fn files(list: &Value) -> Option<Vec<(&str, &str)>> {
 #[wasm_bindgen(unchecked_return_type = "DatabaseReport")]
 pub fn database(#[wasm_bindgen(unchecked_param_type = "DatabaseOptions")] options: &JsValue) -> Result<JsValue, Error> {
     let options: Options = convert::options(options, "database", EXAMPLE)?;
-    let unknown = || error(format!("the system must be one of {}", System::ALL.map(System::name).join(", ")));
+    let unknown = || error(format!("the system must be one of {}", System::names().join(", ")));
     let system = options.system.as_ref().map(|name| System::from_name(name).ok_or_else(unknown)).transpose()?;
     guarded(|| {
         let files = options.files.as_ref().map_or(Some(Vec::new()), files);
         let files = files.ok_or_else(|| error("files must be an array of { name, text }, which are both strings"))?;
         let reading = (!files.is_empty()).then(|| read_files(&files, system)).transpose().map_err(error)?;
-        let configuration =
-            reading.as_ref().map(|reading| reading.configuration.clone()).or(system.map(Configuration::new));
-        let mut configuration =
-            configuration.ok_or_else(|| error(format!("give files or a system, as in {EXAMPLE}")))?;
+        let reading = reading.or_else(|| system.map(|system| Reading::from(Configuration::new(system))));
+        let mut reading = reading.ok_or_else(|| error(format!("give files or a system, as in {EXAMPLE}")))?;
         for (name, value) in options.settings.iter().flatten() {
             let text = match value {
                 Value::String(text) => text.clone(),
                 Value::Number(_) | Value::Bool(_) => value.to_string(),
                 _ => return Err(error(format!("the setting {name} must be a string, a number or a boolean"))),
             };
-            configuration.set(name, &text).map_err(error)?;
+            reading.set(name, &text).map_err(error)?;
         }
-        let search = DatabaseSearch::new(&configuration).map_err(error)?.with_remedies(options.remedy != Some(false));
-        to_js(&DatabaseReport::new(search.finish().map_err(error)?, reading.as_ref()))
+        let search =
+            DatabaseSearch::new(&reading.configuration).map_err(error)?.with_assumptions(reading.assumptions());
+        let search = search.with_remedies(options.remedy != Some(false));
+        to_js(&DatabaseReport::new(search.finish().map_err(error)?, Some(&reading)))
     })
 }

@@ -32,7 +32,14 @@ pub(super) fn of(session: &Session, expectation: &Expectation) -> Option<String>
             of_operation(&session, operation, at)
         }
         Condition::Count { counted: Counted::Promotions | Counted::Suspicions, .. } => {
-            let event = events(&session).find(|event| matches!(event.kind, EventKind::Suspected { .. }))?;
+            // Earlier suspicions may be of replicas, which cause no promotion.
+            let promotion = events(&session)
+                .find(|event| matches!(event.kind, EventKind::BecamePrimary { .. }) && event.at > session.start());
+            let mut suspicions = events(&session).filter(|event| matches!(event.kind, EventKind::Suspected { .. }));
+            let event = match promotion {
+                Some(promotion) => suspicions.take_while(|event| event.at <= promotion.at).last(),
+                None => suspicions.next(),
+            }?;
             Some(format!("At {}: {}", clock(&session, event.at), session.sentence(&event)))
         }
         Condition::Latency { kind: OperationKind::Write, .. } => last_acks(&session),

@@ -58,7 +58,11 @@ impl Criterion {
             |one: &&Override| one.key != "until" && !one.key.starts_with("chaos") && !one.key.contains("workload");
         let words = |Override { key, value }: &Override| {
             let name = key.rsplit('.').next().unwrap_or(key).replace('_', " ");
-            if value.contains(['{', '[']) { format!("another setting of {key}") } else { format!("{name} = {value}") }
+            match value.contains(['{', '[']) {
+                _ if key.starts_with("network.") => "other network delays".to_owned(),
+                true => format!("another setting for {name}"),
+                false => format!("{name} = {value}"),
+            }
         };
         let changed: Vec<String> = self.overrides.iter().filter(is_setting).map(words).collect();
         (!changed.is_empty()).then(|| listed(&changed))

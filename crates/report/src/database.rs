@@ -19,6 +19,10 @@ pub struct DatabaseReport {
     pub version: String,
     /// The answer in a sentence or two.
     pub sentence: String,
+    /// What it assumes because nothing gave it. The sentence ends with these.
+    pub assumptions: Vec<String>,
+    /// The warnings about input that may change the answer, but was not used. A check must not pass with any.
+    pub unread: Vec<String>,
     /// False if no write succeeds even without a fault. Then there are no rows.
     pub is_writable: bool,
     /// One for each kind of failure.
@@ -51,6 +55,8 @@ pub struct DatabaseRowReport {
     pub loss: ImpactReport,
     /// How long writes stop.
     pub outage: ImpactReport,
+    /// Where the real system can do worse than the model in this failure, or null.
+    pub caveat: Option<String>,
     /// How many schedules were tried.
     pub runs: usize,
     /// The changes that help, or null.
@@ -87,6 +93,10 @@ pub struct DatabaseRemedyReport {
     pub settings: Vec<(String, String)>,
     /// What the search found with them.
     pub effect: String,
+    /// Where they must be made, or an empty text.
+    pub place: String,
+    /// What they cost in latency or availability, or an empty text.
+    pub cost: String,
 }
 
 /// A key of a configuration file.
@@ -130,10 +140,16 @@ impl DatabaseReport {
         let configuration = &answer.configuration;
         Self {
             system: configuration.system().name().to_owned(),
-            version: configuration.system().version().to_owned(),
+            version: configuration.version().to_owned(),
             sentence: answer.sentence,
+            assumptions: answer.assumptions,
+            unread: reading.into_iter().flat_map(|reading| &reading.gaps).map(|gap| gap.note.clone()).collect(),
             is_writable: answer.is_writable,
-            rows: answer.rows.into_iter().map(|row| DatabaseRowReport::new(row, configuration)).collect(),
+            rows: answer
+                .rows
+                .into_iter()
+                .map(|row| DatabaseRowReport::new(row, configuration, reading.and_then(|reading| reading.manager)))
+                .collect(),
             settings: settings(configuration),
             keys: keys.collect(),
             warnings: reading.into_iter().flat_map(|reading| reading.notes.clone()).chain(answer.warnings).collect(),
@@ -145,7 +161,7 @@ impl DatabaseReport {
 }
 
 impl DatabaseRowReport {
-    fn new(row: DatabaseRow, original: &Configuration) -> Self {
+    fn new(row: DatabaseRow, original: &Configuration, manager: Option<&str>) -> Self {
         let lost = if let DataLoss::Writes(span) | DataLoss::SinceSync(span) | DataLoss::SinceBackup(span) = row.loss {
             Some(span)
         } else {
@@ -162,6 +178,8 @@ impl DatabaseRowReport {
                 .into_iter()
                 .filter(|(name, value)| original.text(name) != value)
                 .collect(),
+            place: remedy.place(manager),
+            cost: remedy.cost,
             lines: remedy.lines,
             effect: remedy.effect,
         };
@@ -170,6 +188,7 @@ impl DatabaseRowReport {
             title: row.title,
             loss: impact(row.loss.name(), lost, row.loss_text),
             outage: impact(row.outage.name(), stopped, row.outage_text),
+            caveat: row.caveat,
             runs: row.runs,
             remedy: row.remedy.map(remedy),
             link: Session::new(&row.scenario, row.scenario.seed).to_checked_link().ok(),

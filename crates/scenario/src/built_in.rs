@@ -73,6 +73,8 @@ files![
     "kafka-last-replica",
     "first-look",
     "updates-and-acks",
+    "mysql-silent-fallback",
+    "mongodb-arbiter",
 ];
 
 macro_rules! earlier {

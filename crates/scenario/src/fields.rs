@@ -102,7 +102,7 @@ impl Scenario {
         }
         if let Some(name) = key.strip_prefix("system.") {
             let configuration = self.system()?;
-            return configuration.system().setting(name).map(|_| configuration.text(name).to_owned());
+            return configuration.system().setting_name(name).map(|_| configuration.text(name).to_owned());
         }
         let name = key.strip_prefix("policy.").or_else(|| key.strip_prefix("protocol."))?;
         let value = self.settings.policy.value(name)?;

@@ -219,7 +219,9 @@ impl File<'_> {
         let finish = |form: ScenarioForm, document: &Document<'_>, variation| {
             let (mut scenario, presentation) =
                 form.validated(self, overrides, variation).map_err(|problem| document.locate(problem))?;
-            scenario.settings.policy.role_words = super::system::role_words(document.root());
+            let (words, policy) = (super::system::words(document.root()), &mut scenario.settings.policy);
+            policy.role_words = words.map(|words| (words.leader, words.follower));
+            policy.coordinator_word = words.map(|words| words.coordinator).filter(|word| !word.is_empty());
             Ok((scenario, presentation))
         };
         let Some(number) = form.variation.map(|number| number.0 as usize) else {

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use replicarium_systems::{Configuration, SettingError, System};
+use replicarium_systems::{Configuration, SettingError, System, Words};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use toml::Spanned;
@@ -46,7 +46,7 @@ pub(super) fn configuration(root: &DeTable<'_>) -> Result<Option<Configuration>,
     let table =
         table.ok_or_else(|| Problem::new(SYSTEM, "expected a table, as in system = { name = \"postgresql\" }"))?;
     let system = table.get("name").and_then(|name| System::from_name(name.get_ref().as_str()?));
-    let names = || System::ALL.map(System::name).join("\", \"");
+    let names = || System::names().join("\", \"");
     let mut configuration =
         Configuration::new(system.ok_or_else(|| problem("name", format!("expected one of \"{}\"", names())))?);
     // A setting can have several names. The last one wins, and overrides come last.
@@ -67,23 +67,21 @@ pub(super) fn configuration(root: &DeTable<'_>) -> Result<Option<Configuration>,
     Ok(Some(configuration))
 }
 
-/// What the document's system calls its leader and a follower, if it has a leader.
-pub(super) fn role_words(root: &DeTable<'_>) -> Option<(&'static str, &'static str)> {
-    let words = configuration(root).ok()??.preset().ok()?.words;
-    (!words.leader.is_empty()).then_some((words.leader, words.follower))
+/// The words of the document's system, if it has a leader.
+pub(super) fn words(root: &DeTable<'_>) -> Option<Words> {
+    Some(configuration(root).ok()??.undescribed_preset().ok()?.words).filter(|words| !words.leader.is_empty())
 }
 
 /// The preset of the document's system as TOML, which is empty without a system.
 pub(super) fn preset_text(root: &DeTable<'_>) -> Result<String, Problem> {
     let Some(configuration) = configuration(root)? else { return Ok(String::new()) };
     let located = |error: SettingError| {
-        let is_meant =
-            |key: &&str| configuration.system().setting(key).is_some_and(|setting| setting.name == error.name);
+        let is_meant = |key: &&str| configuration.system().setting_name(key) == Some(&error.name);
         let table = root.get(SYSTEM).and_then(|section| section.get_ref().as_table());
         let written = table.into_iter().flatten().map(|(key, _)| key.get_ref().as_ref()).find(is_meant);
         problem(written.unwrap_or(&error.name), &error.message)
     };
-    Ok(configuration.preset().map_err(located)?.to_toml())
+    Ok(configuration.undescribed_preset().map_err(located)?.to_toml())
 }
 
 /// Adds the preset's settings where the document has none of its own. An error in one of them points to `[system]`.
@@ -153,7 +151,7 @@ impl schemars::JsonSchema for SystemForm {
         use serde_json::{Map, json};
 
         // Other keys are allowed, because a setting can have aliases, and one with dots can be written as tables.
-        let systems = System::ALL.map(|system| {
+        let systems = System::LIST.iter().map(|system| {
             let settings = system.settings().iter().map(|setting| {
                 (setting.name.to_owned(), json!({ "description": setting.about, "default": setting.default }))
             });
@@ -165,9 +163,9 @@ impl schemars::JsonSchema for SystemForm {
         schemars::json_schema!({
             "description": "A real database, and its settings by their own names.",
             "type": "object",
-            "properties": { "name": { "description": "The system.", "enum": System::ALL.map(System::name) } },
+            "properties": { "name": { "description": "The system.", "enum": System::names() } },
             "required": ["name"],
-            "allOf": systems,
+            "allOf": systems.collect::<Vec<_>>(),
         })
     }
 }

@@ -44,7 +44,7 @@ impl Configuration {
     #[must_use]
     pub fn new(system: System) -> Self {
         let default = |setting: &Setting| Some((setting.name, Value::parse(setting, setting.default).ok()?));
-        Self { system, values: system.settings().iter().filter_map(default).collect() }
+        Self { system, values: system.undescribed().iter().filter_map(default).collect() }
     }
 
     /// The system.
@@ -58,7 +58,7 @@ impl Configuration {
     /// # Errors
     /// If the setting is unknown or the value is invalid. Nothing changes then.
     pub fn set(&mut self, name: &str, text: &str) -> Result<(), SettingError> {
-        let setting = self.system.setting(name).ok_or_else(|| self.unknown(name))?;
+        let setting = self.system.find(name).ok_or_else(|| self.unknown(name))?;
         let value = Value::parse(setting, text)
             .map_err(|expected| SettingError::new(setting.name, format!("`{name}` must be {expected}")))?;
         if let Some(entry) = self.values.iter_mut().find(|entry| entry.0 == setting.name) {
@@ -78,7 +78,7 @@ impl Configuration {
     }
 
     fn value(&self, name: &str) -> Option<&Value> {
-        let name = self.system.setting(name)?.name;
+        let name = self.system.find(name)?.name;
         self.values.iter().find(|entry| entry.0 == name).map(|entry| &entry.1)
     }
 
@@ -103,7 +103,7 @@ impl Configuration {
     /// A duration in microseconds, or `u64::MAX` if it is longer than that.
     #[must_use]
     pub fn micros(&self, name: &str) -> u64 {
-        match self.system.setting(name).map(|setting| setting.kind) {
+        match self.system.find(name).map(|setting| setting.kind) {
             Some(Kind::Duration { unit, .. }) => self.number(name).unsigned_abs().saturating_mul(unit.unsigned_abs()),
             _ => 0,
         }
@@ -124,21 +124,23 @@ impl Configuration {
     /// The names and values that differ from the defaults.
     #[must_use]
     pub fn changed(&self) -> Vec<(&'static str, &str)> {
-        let changed = self.system.settings().iter().filter(|setting| self.text(setting.name) != setting.default);
+        let changed = self.system.undescribed().iter().filter(|setting| self.text(setting.name) != setting.default);
         changed.map(|setting| (setting.name, self.text(setting.name))).collect()
     }
 
     /// A setting as it is written in the system's own file, or as `name = value` if no file holds it.
     #[must_use]
     pub fn line(&self, name: &str) -> String {
-        let Some(&Setting { name, source, kind, .. }) = self.system.setting(name) else { return String::new() };
+        let Some(&Setting { name, source, kind, .. }) = self.system.find(name) else { return String::new() };
         let text = self.text(name);
         let is_list = kind == Kind::StandbyNames;
         match source {
             Source::PostgreSql if self.system == System::Patroni => format!("{name}: '{}'", text.replace('\'', "''")),
             Source::PostgreSql if is_list => format!("{name} = '{}'", text.replace('\\', "\\\\").replace('\'', "''")),
-            Source::PostgreSql | Source::Deployment => format!("{name} = {text}"),
-            Source::Patroni | Source::Etcd | Source::Cassandra => format!("{name}: {text}"),
+            Source::PostgreSql | Source::MySql | Source::Deployment => format!("{name} = {text}"),
+            Source::Patroni | Source::Etcd | Source::Cassandra | Source::MongoDb | Source::ReplicaSet => {
+                format!("{name}: {text}")
+            }
             Source::Broker | Source::Producer => format!("{name}={text}"),
             Source::Redis if text.is_empty() => format!("{name} \"\""),
             Source::Redis => format!("{name} {text}"),

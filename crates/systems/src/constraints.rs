@@ -22,7 +22,10 @@ impl Configuration {
                 self.check_postgresql()
             }
             System::Kafka => self.at_most("default.replication.factor", "brokers"),
-            System::Redis => Ok(()),
+            System::Redis | System::MariaDb | System::MongoDb => Ok(()),
+            System::MySql => {
+                require(self.flag("log_bin") || !self.flag("replicas"), "log_bin", "ON, unless `replicas` is 0")
+            }
             System::Etcd => {
                 let least = 5 * self.number("heartbeat-interval");
                 let rule = format!("at least 5 × `heartbeat-interval`, which is {least}");

@@ -9,6 +9,7 @@
 //! # Ok::<(), replicarium_systems::SettingError>(())
 //! ```
 
+mod advice;
 mod catalog;
 mod configuration;
 mod constraints;
@@ -22,7 +23,7 @@ mod value;
 
 pub use configuration::{Configuration, SettingError};
 #[cfg(feature = "files")]
-pub use files::{FileError, Key, MAX_FILE_BYTES, Reading, read_files};
+pub use files::{FileError, Gap, Key, MAX_FILE_BYTES, Reading, read_files};
 pub use preset::{Preset, Words};
 pub use safeguards::Safeguard;
 pub use setting::{Kind, Setting, Source, Support};

@@ -1,10 +1,9 @@
 //! The changes that may prevent a loss. Only a search shows whether they do.
 
+use crate::advice::{self, SERVER_COUNTS};
 use crate::configuration::Configuration;
 use crate::setting::Support;
 use crate::system::System;
-
-const SERVER_COUNTS: [&str; 5] = ["standbys", "replicas", "members", "brokers", "nodes"];
 
 type Change = Vec<(&'static str, Target)>;
 
@@ -84,7 +83,10 @@ impl Safeguard {
                         | "write_consistency"
                         | "synchronous_commit"
                         | "synchronous_mode"
-                        | "synchronous_standby_names",
+                        | "synchronous_standby_names"
+                        | "w"
+                        | "rpl_semi_sync_source_enabled"
+                        | "rpl_semi_sync_master_enabled",
                     _
                 )
         )
@@ -93,24 +95,16 @@ impl Safeguard {
     /// Whether it adds replicas, or makes writes wait for more of them.
     #[must_use]
     pub fn needs_replicas(self) -> bool {
-        let waits = ["wait", "min.insync.replicas", "write_consistency", "synchronous_standby_names"];
-        self.adds_copies() || waits.contains(&self.first.0) || self.first.0.starts_with("synchronous_mode")
+        let waits = ["w", "wait", "min.insync.replicas", "write_consistency", "synchronous_standby_names", "zones"];
+        self.adds_copies()
+            || waits.contains(&self.first.0)
+            || ["synchronous_mode", "rpl_semi_sync"].iter().any(|start| self.first.0.starts_with(start))
     }
 
     /// What it costs, in words.
     #[must_use]
     pub fn cost(self) -> &'static str {
-        match self.first.0 {
-            name if SERVER_COUNTS.contains(&name) => "more machines",
-            _ if self.adds_copies() => "more copies to store",
-            "min.insync.replicas" | "synchronous_mode_strict" | "unclean.leader.election.enable" => "less availability",
-            "backups" | "archive_mode" | "archive_timeout" => "storage for the backups",
-            "wal_level" | "max_wal_senders" | "use_pg_rewind" => "more WAL traffic",
-            "synchronous_standby_names" | "wait" | "write_consistency" => {
-                "slower writes, which go unacknowledged while too few replicas answer"
-            }
-            _ => "slower writes",
-        }
+        advice::cost(self.first.0)
     }
 }
 
@@ -141,7 +135,15 @@ impl Configuration {
                 self.one_of("write_consistency", &["QUORUM", "TWO", "THREE", "ALL"]),
                 self.one_of("commitlog_sync", &["batch", "group"]),
             ],
+            System::MySql | System::MariaDb => self.mysql_safeguards(),
+            System::MongoDb => vec![
+                if self.write_concern() == "majority" { Vec::new() } else { self.one_of("w", &["majority"]) },
+                self.switched("writeConcernMajorityJournalDefault", true),
+                self.one_of("j", &["true"]),
+                if self.number("members") == 1 { self.at_least("members", 3) } else { Vec::new() },
+            ],
         };
+        changes.push(self.at_least("zones", 3));
         changes.push(self.one_of("backups", &[if self.flag("backups") { "hourly" } else { "nightly" }]));
         let (system, kind) = (self.system(), Kind::Recommended);
         changes
@@ -157,7 +159,9 @@ impl Configuration {
     pub fn alternatives(&self) -> Vec<Safeguard> {
         let (system, safeguards) = (self.system(), self.safeguards());
         let mut alternatives = Vec::new();
-        for setting in system.settings().iter().filter(|setting| setting.support != Support::Ignored) {
+        // The version is a fact about the system, and an arbiter is no way to keep data.
+        let is_free = |name| !matches!(name, "version" | "arbiters");
+        for setting in system.undescribed().iter().filter(|one| one.support != Support::Ignored && is_free(one.name)) {
             // The choices are in order, and the smallest change comes first.
             let current = setting.choices.iter().position(|value| *value == self.text(setting.name));
             let mut choices: Vec<_> = setting.choices.iter().enumerate().collect();
@@ -184,9 +188,14 @@ impl Configuration {
     /// How many servers a setting requires for an operation; 0 if it is about something else.
     fn servers_required(&self, name: &str) -> i64 {
         match (name, self.text(name)) {
-            ("min-replicas-to-write" | "wait" | "min.insync.replicas" | "synchronous_node_count", _) => {
-                self.number(name)
-            }
+            (
+                "min-replicas-to-write"
+                | "wait"
+                | "min.insync.replicas"
+                | "synchronous_node_count"
+                | "rpl_semi_sync_source_wait_for_replica_count",
+                _,
+            ) => self.number(name),
             ("synchronous_standby_names", _) => {
                 self.standby_names().and_then(|names| i64::try_from(names.count).ok()).unwrap_or(0)
             }
@@ -198,27 +207,6 @@ impl Configuration {
                 _ => 1,
             },
             _ => 0,
-        }
-    }
-
-    /// The line that gives a setting its value, with whatever else the real system needs for that.
-    #[must_use]
-    pub fn instruction(&self, name: &str) -> String {
-        let (line, value) = (self.line(name), self.text(name));
-        match name {
-            "archive_mode" if self.flag(name) => format!("{line}  # needs an archive_command"),
-            "commitlog_sync" if value != "periodic" => format!("{line}  # remove commitlog_sync_period"),
-            "default.replication.factor" => format!("{line} (and reassign existing topics)"),
-            // A restart with the new line alone starts from an empty append-only file.
-            "appendonly" if self.flag(name) => "CONFIG SET appendonly yes (on each running server, then CONFIG REWRITE; editing only the file loses the data)".to_owned(),
-            "use_pg_rewind" if self.flag(name) => format!("{line}  # needs wal_log_hints or data checksums"),
-            "acks" => format!("{line} (in the producer)"),
-            "wait" => format!("WAIT {value} 1000 (after each write, and check its result)"),
-            "write_consistency" => format!("CONSISTENCY {value} (for writes)"),
-            "read_consistency" => format!("CONSISTENCY {value} (for reads)"),
-            "backups" => format!("{value} backups"),
-            name if SERVER_COUNTS.contains(&name) => format!("{value} {name}"),
-            _ => line,
         }
     }
 
@@ -243,6 +231,18 @@ impl Configuration {
             changes.push(self.one_of("archive_timeout", &["1min"]));
         }
         changes
+    }
+
+    fn mysql_safeguards(&self) -> Vec<Change> {
+        let [enabled, timeout, waits] = ["enabled", "timeout", "wait_no_slave"]
+            .map(|end| self.system().setting_name(&format!("rpl_semi_sync_master_{end}")).unwrap_or_default());
+        vec![
+            self.one_of("innodb_flush_log_at_trx_commit", &["1", "3"]),
+            self.one_of("sync_binlog", &["1"]),
+            [self.at_least("replicas", 2), self.switched("log_bin", true)].concat(),
+            self.switched(enabled, true),
+            [self.at_least(timeout, u32::MAX.into()), self.switched(waits, true)].concat(),
+        ]
     }
 
     /// Sets the first of the values, unless the setting has one of them.

@@ -45,6 +45,12 @@ pub enum Source {
     Etcd,
     /// `cassandra.yaml`.
     Cassandra,
+    /// `my.cnf`.
+    MySql,
+    /// `mongod.conf`.
+    MongoDb,
+    /// The configuration of a MongoDB replica set.
+    ReplicaSet,
 }
 
 /// The values that a setting takes.
@@ -109,6 +115,7 @@ impl Source {
         match self {
             Self::PostgreSql => &["on", "off"],
             Self::Redis | Self::Sentinel => &["yes", "no"],
+            Self::MySql => &["ON", "OFF"],
             _ => &["true", "false"],
         }
     }

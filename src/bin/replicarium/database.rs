@@ -4,11 +4,12 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use replicarium::report::DatabaseReport;
 use replicarium::session::{DatabaseFailure, DatabaseSearch, Decoded, Scenario};
+use replicarium::sim::Span;
 use replicarium::systems::{Configuration, MAX_FILE_BYTES, Reading, Source, System, read_files};
 
 use crate::lines::Lines;
@@ -17,12 +18,12 @@ use crate::{ExitStatus, table};
 
 #[derive(Args)]
 pub struct Arguments {
-    /// The configuration files of one system, such as postgresql.conf, patroni.yml, server.properties or redis.conf,
-    /// or one scenario with a system. `-` is standard input.
+    /// The configuration files of one system, such as postgresql.conf, my.cnf, a Compose file, Helm values or the
+    /// output of SHOW ALL, or one scenario with a system. `-` is standard input.
     #[arg(value_name = "FILE")]
     files: Vec<PathBuf>,
     /// The system, if there are no files or they don't show it.
-    #[arg(long, ignore_case = true, value_parser = PossibleValuesParser::new(System::ALL.map(System::name)).try_map(|name| System::from_name(&name).ok_or("no such system")))]
+    #[arg(long, ignore_case = true, value_parser = PossibleValuesParser::new(System::names()).try_map(|name| System::from_name(&name).ok_or("no such system")))]
     system: Option<System>,
     /// Change a setting, or give one that no file holds, as in standbys=1 or backups=nightly. Can be repeated.
     #[arg(long, value_name = "NAME=VALUE")]
@@ -30,6 +31,12 @@ pub struct Arguments {
     /// The failures whose loss makes the exit code 1, separated by commas. Defaults to all.
     #[arg(long, value_name = "FAILURE", value_delimiter = ',', value_parser = PossibleValuesParser::new(DatabaseFailure::ALL.iter().map(|failure| failure.name())))]
     fail_on: Vec<String>,
+    /// Accept the loss of the writes of this long a time, as in 1s or 24h. Defaults to none.
+    #[arg(long, value_name = "TIME", value_parser = crate::value::any_span)]
+    max_loss: Option<Span>,
+    /// Also exit with 1 if writes stop for longer than this, or until someone acts.
+    #[arg(long, value_name = "TIME", value_parser = crate::value::any_span)]
+    max_outage: Option<Span>,
     /// Don't search for remedies.
     #[arg(long)]
     no_remedy: bool,
@@ -43,23 +50,29 @@ pub struct Arguments {
 
 /// Searches each kind of failure, and prints the answer.
 pub fn database(arguments: &Arguments) -> Result<ExitStatus> {
-    let (mut configuration, reading) = load(arguments)?;
+    let mut reading = load(arguments)?;
     for setting in &arguments.set {
         let (name, value) = setting.split_once('=').context("--set needs a name and a value, as in backups=nightly")?;
         let value = value.trim();
         let unquoted = value.strip_prefix('\'').and_then(|value| value.strip_suffix('\''));
         // The other commands name the same settings with this prefix.
         let name = name.trim().strip_prefix("system.").unwrap_or(name.trim());
-        configuration.set(name, unquoted.unwrap_or(value)).context("--set")?;
+        reading.set(name, unquoted.unwrap_or(value)).context("--set")?;
     }
-    let answer = DatabaseSearch::new(&configuration)?.with_remedies(!arguments.no_remedy).finish()?;
+    let answer = DatabaseSearch::new(&reading.configuration)?.with_assumptions(reading.assumptions());
+    let answer = answer.with_remedies(!arguments.no_remedy).finish()?;
     let counts = |name: &str| arguments.fail_on.is_empty() || arguments.fail_on.iter().any(|chosen| chosen == name);
     if let Some(name) = arguments.fail_on.iter().find(|name| answer.rows.iter().all(|row| row.failure.name() != *name))
     {
         ensure!(!answer.is_writable, "--fail-on: {name} doesn't apply to this cluster; try primary-destroyed");
     }
-    let has_failed = !answer.is_writable || answer.rows.iter().any(|row| row.has_loss() && counts(row.failure.name()));
-    let report = DatabaseReport::new(answer, reading.as_ref());
+    let exceeds = |bound: Option<Span>, limit| bound.is_none_or(|bound| bound > limit);
+    let failed = answer.rows.iter().filter(|row| counts(row.failure.name())).filter(|row| {
+        exceeds(row.loss.bound(), arguments.max_loss.unwrap_or(Span::ZERO))
+            || arguments.max_outage.is_some_and(|limit| exceeds(row.outage.bound(), limit))
+    });
+    let failed: Vec<&str> = failed.map(|row| row.failure.name()).collect();
+    let report = DatabaseReport::new(answer, Some(&reading));
     if let Some(folder) = &arguments.save {
         fs::create_dir_all(folder).with_context(|| format!("{} can't be created", folder.display()))?;
         for row in &report.rows {
@@ -70,19 +83,29 @@ pub fn database(arguments: &Arguments) -> Result<ExitStatus> {
     if arguments.json {
         Target::Output.json(&report)?;
     } else {
-        Target::Output.lines(&lines(&configuration, &report))?;
+        Target::Output.lines(&lines(&reading, &report))?;
     }
-    Ok(if has_failed { ExitStatus::Failure } else { ExitStatus::Success })
+    let is_check = !arguments.fail_on.is_empty() || arguments.max_loss.or(arguments.max_outage).is_some();
+    if is_check && !failed.is_empty() {
+        output::note(&format!("the check fails on {}", failed.join(", ")));
+    }
+    if !report.is_writable || !failed.is_empty() {
+        return Ok(ExitStatus::Failure);
+    }
+    if let Some(first) = report.unread.first() {
+        bail!("the check can't pass while input is unread, as in {first}");
+    }
+    Ok(ExitStatus::Success)
 }
 
-fn load(arguments: &Arguments) -> Result<(Configuration, Option<Reading>)> {
+fn load(arguments: &Arguments) -> Result<Reading> {
     let files = arguments.files.iter().map(|path| read(path)).collect::<Result<Vec<_>>>()?;
     let files: Vec<(&str, &str)> = files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
     match files[..] {
         [] => {
             let system =
                 arguments.system.context("name a configuration file, or a system as in --system postgresql")?;
-            Ok((Configuration::new(system), None))
+            Ok(Configuration::new(system).into())
         }
         [(name, text)] if Path::new(name).extension().is_some_and(|extension| extension == "toml") => {
             let configuration = Scenario::parse(name, text)?.system();
@@ -95,12 +118,9 @@ fn load(arguments: &Arguments) -> Result<(Configuration, Option<Reading>)> {
                 system.title()
             );
             output::note(&format!("only the table [system] of {name} is used"));
-            Ok((configuration, None))
+            Ok(configuration.into())
         }
-        _ => {
-            let reading = read_files(&files, arguments.system)?;
-            Ok((reading.configuration.clone(), Some(reading)))
-        }
+        _ => Ok(read_files(&files, arguments.system)?),
     }
 }
 
@@ -119,14 +139,23 @@ fn read(path: &Path) -> Result<(String, String)> {
     Ok((name, decoded.text))
 }
 
-fn lines(configuration: &Configuration, report: &DatabaseReport) -> Lines {
+fn lines(reading: &Reading, report: &DatabaseReport) -> Lines {
+    let configuration = &reading.configuration;
     let (mut lines, system) = (Lines::default(), configuration.system());
     lines.add(format_args!("{} {}: {}", system.title(), report.version, report.sentence));
     if report.is_writable {
-        let rows =
-            report.rows.iter().map(|row| vec![row.title.clone(), row.loss.text.clone(), row.outage.text.clone()]);
+        let mut caveats: Vec<&String> = Vec::new();
+        let rows = report.rows.iter().map(|row| {
+            caveats.extend(row.caveat.iter().filter(|caveat| !caveats.contains(caveat)).collect::<Vec<_>>());
+            let number = caveats.iter().position(|caveat| Some(*caveat) == row.caveat.as_ref());
+            let mark = number.map(|index| format!(" [{}]", index + 1)).unwrap_or_default();
+            vec![format!("{}{mark}", row.title), row.loss.text.clone(), row.outage.text.clone()]
+        });
         lines.blank();
         lines.append(&table::table(&["if", "what is lost", "writes stop"], rows));
+        for (number, caveat) in (1..).zip(caveats) {
+            lines.add(format_args!("[{number}] {caveat}"));
+        }
     }
     let mut section = |heading: &str, texts: Vec<String>| {
         if !texts.is_empty() {
@@ -136,8 +165,13 @@ fn lines(configuration: &Configuration, report: &DatabaseReport) -> Lines {
             lines.add(format_args!("  {}", text.trim_end()));
         }
     };
-    section("Warnings:", report.warnings.clone());
-    let remedies = report.rows.iter().filter_map(|row| Some((row, row.remedy.as_ref()?))).flat_map(|(row, remedy)| {
+    section("Not read, so the answer may be wrong:", report.unread.clone());
+    section("Warnings:", report.warnings.iter().filter(|warning| !report.unread.contains(warning)).cloned().collect());
+    // Rows with the same changes are told together, each with its own effect.
+    let all: Vec<_> = report.rows.iter().filter_map(|row| Some((row, row.remedy.as_ref()?))).collect();
+    let is_first = |index: &usize| all[..*index].iter().all(|(_, other)| other.settings != all[*index].1.settings);
+    let remedies = (0..all.len()).filter(is_first).flat_map(|index| {
+        let remedy = all[index].1;
         let set = |(name, value): &(String, String)| match format!("system.{name}={value}") {
             plain if plain.chars().all(|letter| letter.is_alphanumeric() || "._-=".contains(letter)) => {
                 format!("--set {plain}")
@@ -145,15 +179,20 @@ fn lines(configuration: &Configuration, report: &DatabaseReport) -> Lines {
             other => format!("--set '{other}'"),
         };
         let sets = remedy.settings.iter().map(set).collect::<Vec<_>>().join(" ");
-        let details =
-            remedy.lines.iter().chain([&remedy.effect]).cloned().chain([sets]).map(|line| format!("  {line}"));
-        [format!("{}:", row.title)].into_iter().chain(details)
+        let rows = all.iter().filter(|(_, other)| other.settings == remedy.settings);
+        let effects = rows.map(|(row, remedy)| format!("{}: {}", row.title, remedy.effect));
+        let details = [remedy.place.clone(), remedy.cost.clone()].into_iter().chain(effects).chain([sets]);
+        remedy.lines.iter().cloned().chain(details.filter(|line| !line.is_empty()).map(|line| format!("  {line}")))
     });
     section("What helps:", remedies.collect());
     let used = system.settings().iter().filter_map(|setting| {
         let (is_default, is_assumed) =
             (configuration.text(setting.name) == setting.default, setting.source == Source::Deployment);
-        let remark = if is_default && is_assumed { "  (change it with --set)" } else { "" };
+        let remark = if is_assumed && reading.assumed.contains(&setting.name) {
+            "  (assumed; change it with --set)"
+        } else {
+            ""
+        };
         (setting.is_main || is_assumed || !is_default).then(|| format!("{}{remark}", configuration.line(setting.name)))
     });
     section("Settings:", used.collect());

@@ -5,14 +5,22 @@ use replicarium::session::{RUN_LIMIT, parse_span};
 use replicarium::sim::{Span, Time};
 use replicarium::text::quoted;
 
-/// Reads a time such as `3 s`, `250 ms`, `1.5 min` or `300 us`, of at most an hour.
+/// Reads a time such as `3 s`, `250 ms`, `1.5 min` or `24 h`.
 ///
 /// # Errors
 /// With a sentence that names the accepted forms.
-pub fn span(text: &str) -> Result<Span, String> {
-    let span = parse_span(text).ok_or_else(|| {
+pub fn any_span(text: &str) -> Result<Span, String> {
+    parse_span(text).ok_or_else(|| {
         format!("{} is not a time; expected a value such as \"3 s\", \"250 ms\" or \"1.5 min\"", quoted(text))
-    })?;
+    })
+}
+
+/// The same for a time in a run, which is at most an hour.
+///
+/// # Errors
+/// With a sentence that names the accepted forms, or the limit.
+pub fn span(text: &str) -> Result<Span, String> {
+    let span = any_span(text)?;
     if span > RUN_LIMIT {
         return Err(format!("{} exceeds the maximum run length of {}", quoted(text), Time::ZERO + RUN_LIMIT));
     }

@@ -5,6 +5,7 @@
 
 mod case;
 mod outcome;
+mod row;
 mod step;
 mod system;
 #[cfg(test)]
@@ -12,5 +13,6 @@ mod tests;
 
 pub use case::{Case, Settings};
 pub use outcome::{Answer, Outcome, Recording};
+pub use row::{Lost, RowOutcome, Rows, Setup, Writes};
 pub use step::{Action, Condition, Node, Step};
 pub use system::System;

@@ -13,7 +13,7 @@ use serde::Deserialize;
 pub enum Node {
     /// `n1`, `n2` and so on hold the data.
     Data(u8),
-    /// `s1`, `s2` and so on run Redis Sentinel.
+    /// `s1`, `s2` and so on vote: a Sentinel, Patroni's etcd member, or an arbiter of MongoDB.
     Sentinel(u8),
 }
 

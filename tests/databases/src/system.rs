@@ -1,8 +1,8 @@
-//! The systems that have cases.
+//! The systems that run here.
 
 use std::path::{Path, PathBuf};
 
-/// A database, with one file of cases and one of outcomes.
+/// A database.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum System {
     /// Streaming replication with manual failover.
@@ -11,11 +11,19 @@ pub enum System {
     Redis,
     /// etcd.
     Etcd,
+    /// PostgreSQL under Patroni, with one etcd member.
+    Patroni,
+    /// MySQL with manual failover.
+    Mysql,
+    /// A replica set of MongoDB.
+    Mongodb,
 }
 
 impl System {
-    /// Every system.
-    pub const ALL: [Self; 3] = [Self::Postgresql, Self::Redis, Self::Etcd];
+    /// The systems that have cases.
+    pub const WITH_CASES: [Self; 3] = [Self::Postgresql, Self::Redis, Self::Etcd];
+    /// The systems that have rows.
+    pub const ALL: [Self; 6] = [Self::Postgresql, Self::Redis, Self::Etcd, Self::Patroni, Self::Mysql, Self::Mongodb];
 
     /// The name of its files, without the extension.
     #[must_use]
@@ -24,6 +32,9 @@ impl System {
             Self::Postgresql => "postgresql",
             Self::Redis => "redis",
             Self::Etcd => "etcd",
+            Self::Patroni => "patroni",
+            Self::Mysql => "mysql",
+            Self::Mongodb => "mongodb",
         }
     }
 

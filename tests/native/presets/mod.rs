@@ -1,6 +1,7 @@
 //! The presets of real databases.
 
 mod behaviour;
+mod real_rows;
 mod real_servers;
 mod section;
 mod settings;

@@ -63,7 +63,7 @@ const ESSENTIAL: [&str; 9] = [
 /// Every case, with what differs from its recording.
 fn compared(seed: u64) -> BTreeMap<String, Vec<String>> {
     let mut all = BTreeMap::new();
-    for recorded in database_cases::System::ALL {
+    for recorded in database_cases::System::WITH_CASES {
         let system = System::from_name(recorded.name()).expect("the system has a preset");
         let recording = Recording::load(recorded).expect("the outcomes are valid");
         for (name, case) in Case::load(recorded).expect("the cases are valid") {

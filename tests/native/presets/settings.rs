@@ -1,11 +1,14 @@
 //! Every setting has the effect that its mark claims, and every value gives a scenario or an error of its own.
 
-use replicarium::systems::{Configuration, Kind, Support, System};
+use replicarium::systems::{Configuration, Kind, Preset, Support, System};
 
 use super::{played, scenario};
 
 /// Settings under which others begin to matter.
-const ENABLING: [(&str, &str); 8] = [
+const ENABLING: [(&str, &str); 11] = [
+    ("j", "false"),
+    ("rpl_semi_sync_master_timeout", "4294967295"),
+    ("rpl_semi_sync_master_enabled", "ON"),
     ("backups", "nightly"),
     ("archive_mode", "on"),
     ("archive_timeout", "60"),
@@ -21,24 +24,31 @@ fn with(mut configuration: Configuration, name: &str, value: &str) -> Configurat
     configuration
 }
 
-fn bases(system: System) -> [Configuration; 2] {
+fn bases(system: System) -> Vec<Configuration> {
     let own = ENABLING.iter().filter(|(name, _)| system.setting(name).is_some());
-    [Configuration::new(system), own.fold(Configuration::new(system), |base, (name, value)| with(base, name, value))]
+    let enabled = own.fold(Configuration::new(system), |base, (name, value)| with(base, name, value));
+    // The binary log is needed, and so always on, only with replicas.
+    let alone = (system == System::MariaDb).then(|| with(Configuration::new(system), "replicas", "0"));
+    [Configuration::new(system), enabled].into_iter().chain(alone).collect()
 }
 
 #[test]
 fn a_setting_changes_the_preset_unless_it_is_marked_as_ignored() {
     let mut wrong = Vec::new();
-    for system in System::ALL {
+    for &system in System::LIST {
         for setting in system.settings() {
             let has_effect = bases(system).iter().any(|base| {
                 let mut presets =
                     setting.choices.iter().filter_map(|value| with(base.clone(), setting.name, value).preset().ok());
-                presets.any(|preset| preset.to_toml() != base.preset().unwrap().to_toml())
+                let effect = |preset: Preset| (preset.to_toml(), preset.zones);
+                presets.any(|preset| effect(preset) != effect(base.preset().unwrap()))
             });
             // These only bound another setting, so their effect is an error.
-            let is_bound = ["brokers", "nodes", "max_wal_senders", "wal_level"].contains(&setting.name)
-                && with(bases(system)[1].clone(), setting.name, setting.choices[0]).preset().is_err()
+            let is_bound = ["brokers", "nodes", "max_wal_senders", "wal_level", "log_bin"].contains(&setting.name)
+                && setting
+                    .choices
+                    .iter()
+                    .any(|value| with(bases(system)[1].clone(), setting.name, value).preset().is_err())
                 && setting.support == Support::Approximated;
             if (has_effect || is_bound) == (setting.support == Support::Ignored) {
                 wrong.push((system, setting.name));
@@ -51,7 +61,7 @@ fn a_setting_changes_the_preset_unless_it_is_marked_as_ignored() {
 #[test]
 fn every_offered_value_acknowledges_writes_and_every_extreme_is_a_valid_scenario() {
     let write = "until = '1 s'\nat = [{ time = '100 ms', write = { file = 'a', text = '1' } }]\nexpect = [{ file = 'a', acknowledged = 1 }]\n";
-    for base in System::ALL.into_iter().flat_map(bases) {
+    for base in System::LIST.iter().copied().flat_map(bases) {
         for setting in base.system().settings() {
             let offered = setting.choices.iter().map(|value| with(base.clone(), setting.name, value));
             for configuration in offered.filter(|one| one.preset().is_ok()) {
@@ -65,6 +75,7 @@ fn every_offered_value_acknowledges_writes_and_every_extreme_is_a_valid_scenario
                         (scenario(&configuration.to_toml()).settings, scenario(&preset.to_toml()).settings);
                     // Only `[system]` changes the words.
                     mapped.policy.role_words = named.policy.role_words;
+                    mapped.policy.coordinator_word = named.policy.coordinator_word;
                     assert_eq!(named, mapped);
                 }
             }
@@ -90,7 +101,7 @@ fn standbys_take_their_names_from_the_list_where_a_scenario_allows_them() {
 
 #[test]
 fn an_idle_minute_has_few_events_and_a_stream_of_writes_does_not_queue() {
-    for system in System::ALL {
+    for &system in System::LIST {
         let text = bases(system)[1].to_toml();
         let events = played(scenario(&format!("until = '1 min'\n{text}"))).events().len();
         assert!(events < if system == System::Etcd { 5_500 } else { 1_500 }, "{system:?}: {events}");

@@ -3,6 +3,7 @@
 use replicarium::client::Outcome;
 use replicarium::session::DatabaseFailure::{
     Deletion, LastCopyDestroyed, Partition, PowerCut, PrimaryDestroyed, ProcessCrash, ReplicaDestroyed, StaleReplica,
+    ZoneDestroyed,
 };
 use replicarium::session::{
     DataLoss, DatabaseAnswer, DatabaseFailure, DatabaseRow, DatabaseSearch, Fulfilment, Session, WriteOutage,
@@ -71,7 +72,7 @@ fn seconds(count: u64) -> Span {
 
 #[test]
 fn postgresql_needs_a_synchronous_standby_and_a_flush() {
-    let failovers = [PrimaryDestroyed, Partition, LastCopyDestroyed];
+    let failovers = [PrimaryDestroyed, Partition, LastCopyDestroyed, ZoneDestroyed];
     let answer = assert_loses(System::PostgreSql, "", &failovers);
     assert_eq!(row(&answer, PrimaryDestroyed).outage, WriteOutage::UntilPromotion);
     assert_eq!(row(&answer, ReplicaDestroyed).outage, WriteOutage::NotFound);
@@ -108,13 +109,13 @@ fn kafka_needs_two_in_sync_replicas_and_relies_on_the_page_cache() {
     assert_loses(System::Kafka, "", &[PrimaryDestroyed, PowerCut]);
     assert_loses(System::Kafka, "replication.factor=3", &[LastCopyDestroyed, PowerCut]);
     assert_loses(System::Kafka, "replication.factor=3; min.insync.replicas=2", &[PowerCut]);
-    let all = [ProcessCrash, PrimaryDestroyed, Partition, LastCopyDestroyed, StaleReplica, PowerCut];
+    let all = [ProcessCrash, PrimaryDestroyed, Partition, LastCopyDestroyed, StaleReplica, PowerCut, ZoneDestroyed];
     assert_loses(System::Kafka, "replication.factor=3; min.insync.replicas=2; acks=1", &all);
 }
 
 #[test]
 fn redis_bounds_a_split_brain_and_copies_an_empty_master() {
-    let all = [ProcessCrash, PrimaryDestroyed, Partition, LastCopyDestroyed, StaleReplica, PowerCut];
+    let all = [ProcessCrash, PrimaryDestroyed, Partition, LastCopyDestroyed, StaleReplica, PowerCut, ZoneDestroyed];
     let answer = assert_loses(System::Redis, "save=; min-replicas-to-write=1", &all);
     assert_eq!(row(&answer, ProcessCrash).loss, DataLoss::Everything);
     assert!((DataLoss::Writes(seconds(8))..DataLoss::Writes(seconds(15))).contains(&row(&answer, Partition).loss));
@@ -132,7 +133,7 @@ fn cassandra_needs_a_quorum_and_a_synced_commit_log() {
     assert_loses(
         System::Cassandra,
         "read_consistency=ALL",
-        &[ProcessCrash, PrimaryDestroyed, LastCopyDestroyed, PowerCut],
+        &[ProcessCrash, PrimaryDestroyed, LastCopyDestroyed, PowerCut, ZoneDestroyed],
     );
     assert_loses(System::Cassandra, "read_consistency=ALL; write_consistency=QUORUM; commitlog_sync=batch", &[]);
 }
@@ -140,7 +141,7 @@ fn cassandra_needs_a_quorum_and_a_synced_commit_log() {
 #[test]
 fn a_remedy_has_only_the_changes_that_it_needs_and_does_what_it_says() {
     let answer = DatabaseSearch::new(&configuration(System::Kafka, "acks=1")).unwrap().finish().unwrap();
-    assert_eq!(row(&answer, PowerCut).remedy.as_ref().unwrap().lines, ["log.flush.interval.messages=1"]);
+    assert_eq!(row(&answer, PowerCut).remedy.as_ref().unwrap().lines, ["flush.messages=1"]);
     for losing in answer.rows.iter().filter(|row| row.has_loss()) {
         let remedy = losing.remedy.as_ref().unwrap();
         let again = rows_of(&remedy.configuration);
@@ -160,7 +161,7 @@ fn settings_that_block_every_write_are_not_called_lossless() {
 
 #[test]
 fn every_safeguard_is_a_valid_setting() {
-    for system in System::ALL {
+    for &system in System::LIST {
         for (setting, choice) in
             system.settings().iter().flat_map(|one| one.choices.iter().map(move |choice| (one, choice)))
         {
@@ -203,4 +204,53 @@ fn a_producer_without_acks_finds_the_new_leader() {
     let answer = rows_of(&configuration(System::Kafka, "replication.factor=3; acks=0"));
     assert!(row(&answer, PrimaryDestroyed).outage < WriteOutage::For(seconds(15)));
     assert_eq!(row(&answer, PowerCut).outage, WriteOutage::UntilRestart);
+}
+
+#[test]
+fn mysql_falls_back_in_silence_and_an_arbiter_weakens_mongodb() {
+    let semi_sync = "rpl_semi_sync_source_enabled=ON";
+    assert_loses(System::MySql, semi_sync, &[Partition, LastCopyDestroyed]);
+    assert_loses(System::MySql, &format!("{semi_sync}; rpl_semi_sync_source_timeout=4294967295"), &[]);
+    assert_loses(System::MySql, "replicas=0; innodb_flush_log_at_trx_commit=2", &[PrimaryDestroyed, PowerCut]);
+    assert_loses(
+        System::MySql,
+        "replicas=0; innodb_flush_log_at_trx_commit=0",
+        &[ProcessCrash, PrimaryDestroyed, PowerCut],
+    );
+    assert_loses(System::MariaDb, "replicas=0", &[PrimaryDestroyed]);
+    assert_loses(System::MariaDb, "replicas=0; log_bin=ON", &[PrimaryDestroyed, PowerCut]);
+    assert_loses(System::MongoDb, "members=4; arbiters=1", &[]);
+    assert_loses(System::MongoDb, "j=false", &[StaleReplica, PowerCut]);
+    assert!(row(&rows_of(&configuration(System::MongoDb, "members=3; arbiters=1")), PrimaryDestroyed).has_loss());
+}
+
+#[test]
+fn a_crash_loses_the_old_data_only_if_it_never_reaches_a_disk() {
+    let loss = |system, settings| row(&rows_of(&configuration(system, settings)), ProcessCrash).loss;
+    assert!(matches!(
+        loss(System::PostgreSql, "standbys=0; synchronous_commit=off; wal_writer_delay=10s"),
+        DataLoss::Writes(_)
+    ));
+    assert!(matches!(loss(System::MongoDb, "members=1; commitIntervalMs=500"), DataLoss::Writes(_)));
+    assert_eq!(loss(System::Redis, "replicas=0; save=60 1000"), DataLoss::SinceSnapshot);
+}
+
+#[test]
+fn a_zone_takes_the_standby_that_shares_it_and_a_remedy_says_where_and_at_what_price() {
+    let remedy = |system, settings, failure| {
+        row(&DatabaseSearch::new(&configuration(system, settings)).unwrap().finish().unwrap(), failure)
+            .remedy
+            .clone()
+            .unwrap()
+    };
+    assert_eq!(
+        remedy(System::PostgreSql, "synchronous_standby_names=ANY 1 (*); zones=2", ZoneDestroyed).lines,
+        ["3 zones"]
+    );
+    let remedy = remedy(System::Kafka, "replication.factor=3", LastCopyDestroyed);
+    assert!(
+        remedy.place(None).contains("kafka-configs.sh --alter") && remedy.cost.contains("too few replicas"),
+        "{remedy:?}"
+    );
+    assert_eq!(remedy.place(Some("the Compose file")), remedy.place(None));
 }

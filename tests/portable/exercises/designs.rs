@@ -115,7 +115,7 @@ fn storm(draw: &mut Draw) -> Marks {
     match draw.pick(&[0, 1, 2, 3, 4]) {
         0 => {
             is_harmless = ["on disk", "applied"]
-                .contains(&draw.set("protocol.ack_when", &["received", "in memory", "on disk", "applied"]))
+                .contains(&draw.set("protocol.ack_when", &["received", "in memory", "on disk", "applied"]));
         }
         1 => is_harmless = draw.set("protocol.fencing", &[true, false]),
         2 => {

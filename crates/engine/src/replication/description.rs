@@ -67,14 +67,23 @@ impl Roles {
             if !text.contains(&old[1..old.len() - 1]) {
                 continue;
             }
-            let plural = old.strip_suffix('y').map_or_else(|| format!("{old}s"), |stem| format!("{stem}ies"));
             let capital = |word: &str| word[..1].to_ascii_uppercase() + &word[1..];
-            for (old, new) in [(old.to_owned(), new.to_owned()), (plural, format!("{new}s"))] {
+            for (old, new) in [(old.to_owned(), new.to_owned()), (plural(old), plural(new))] {
                 text = replace_word(&replace_word(&text, &old, &new), &capital(&old), &capital(&new));
             }
         }
         text
     }
+
+    /// The plural of [`Self::follower`].
+    #[must_use]
+    pub fn followers(self) -> String {
+        plural(self.follower)
+    }
+}
+
+fn plural(role: &str) -> String {
+    role.strip_suffix("ary").map_or_else(|| format!("{role}s"), |stem| format!("{stem}aries"))
 }
 
 /// Replaces a whole word, but not a part of `replicated`, `primary-replica` or `primary.txt`.

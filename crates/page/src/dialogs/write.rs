@@ -142,7 +142,7 @@ impl Component for WriteDialog {
                     <p key="note" class="note" role="status">
                         { if let Some(error) = self.error { error.to_owned() }
                           else if known { "This file already exists. Your write creates a new version on the servers that store it.".to_owned() }
-                          else if let Some(roles) = view.policy.description().roles() { format!("The update goes to the {} first, which forwards it to the {}s.", roles.leader, roles.follower) }
+                          else if let Some(roles) = view.policy.description().roles() { format!("The update goes to the {} first, which forwards it to the {}.", roles.leader, roles.followers()) }
                           else { "The write goes to one of the file's servers, which passes it on to the others.".to_owned() } }
                     </p>
                     <div key="actions" class="modal-actions">

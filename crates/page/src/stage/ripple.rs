@@ -150,11 +150,13 @@ fn step_text(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool)
     }
     match step {
         RippleStep::Asked => html! { <>{ format!("{}, the {leader}, gets the update", ripple.primary) }</> },
-        RippleStep::Spreads => html! { <>{ format!("it sends the update to {}", names(&replicas, follower)) }</> },
+        RippleStep::Spreads => {
+            html! { <>{ format!("it sends the update to {}", names(&replicas, &roles.followers())) }</> }
+        }
         RippleStep::Acks => {
             let who = match (ripple.acks, replicas.len()) {
                 (Acks::Count(needed), there) if needed < there && needed == 1 => format!("one {follower} acks"),
-                (Acks::Count(needed), there) if needed < there => format!("{needed} {follower}s ack"),
+                (Acks::Count(needed), there) if needed < there => format!("{needed} {} ack", roles.followers()),
                 (Acks::None | Acks::All | Acks::Count(_), 1) => format!("the {follower} acks"),
                 (Acks::None | Acks::All | Acks::Count(_), _) => format!("each {follower} acks"),
             };
@@ -210,11 +212,11 @@ fn ack(server: ServerId, has_acked: bool) -> Html {
     }
 }
 
-fn names(replicas: &[String], follower: &str) -> String {
+fn names(replicas: &[String], followers: &str) -> String {
     match replicas {
         [one] => one.clone(),
         [first @ .., last] if replicas.len() <= MOST_NAMES => format!("{} and {last}", first.join(", ")),
-        many => format!("its {} {follower}s", many.len()),
+        many => format!("its {} {followers}", many.len()),
     }
 }
 

@@ -22,7 +22,18 @@ pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
     let mut caption = Caption { topic: Topic::Summary, parts: Vec::new(), claims: Vec::new() };
     let asked = given.iter().rfind(|timed| is_operation(&timed.command)).map(|timed| timed.at);
     let own = view.operations.iter().rfind(|one| Some(one.started) == asked);
-    if let Some(operation) = own.filter(|one| one.ended.is_none_or(|ended| ended >= since)) {
+    let own = own.filter(|one| one.ended.is_none_or(|ended| ended >= since));
+    // Without a request of the visitor's, the last one that went wrong for any client shows what the action did.
+    let went_wrong = events.iter().rev().find_map(|event| match event.kind {
+        EventKind::OperationRefused { operation, .. } | EventKind::OperationUnknown { operation, .. } => {
+            Some(operation)
+        }
+        EventKind::OperationFound { operation, corrupt, .. } => {
+            (corrupt || session.missed_by(operation).is_some()).then_some(operation)
+        }
+        _ => None,
+    });
+    if let Some(operation) = own.or_else(|| view.operations.iter().find(|one| Some(one.id) == went_wrong)) {
         request(&mut caption, operation, &events, session, view);
     }
     leadership(&mut caption, &events, since, session, view);

@@ -229,7 +229,7 @@ impl Writer<'_> {
         let version = self.caption.claim(Claim::Logged { server, file: id, version });
         let replicas = match to.len() {
             1 => format!("its {}, {receivers}", self.roles.follower),
-            2 | 3 => format!("its {}s, {receivers}", self.roles.follower),
+            2 | 3 => format!("its {}, {receivers}", self.roles.followers()),
             _ => self.roles.reword(&receivers),
         };
         self.say(&match to {

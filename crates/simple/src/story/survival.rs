@@ -8,6 +8,9 @@ use replicarium_session::Session;
 use super::words::{list, short_name};
 use super::{Caption, Claim, Tone};
 
+/// After more letters than this, a caption has no room for both a loss and its reason.
+const SHORT_SENTENCE: usize = 45;
+
 /// The running servers that have the acknowledged version of a file.
 pub(crate) fn live_copies(row: &LedgerRow, view: &View) -> Vec<ServerId> {
     let is_up = |id: ServerId| view.servers.iter().any(|server| server.id == id && server.status == ServerStatus::Up);
@@ -154,10 +157,12 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
         Some(_) => format!("{name} {version}"),
         None => format!("A write of {name}"),
     };
+    let has_room = caption.text().len() < SHORT_SENTENCE;
     caption.sentence(Tone::Bad, &format!("{write} is lost")).then(", although it was acknowledged.");
     // Without this, the copies that are still on the stage would contradict the caption.
     if let [lacks @ check::Claim::Lacks(_), .., holders @ check::Claim::Holders(_)] =
         reason.claims().collect::<Vec<_>>()[..]
+        && has_room
     {
         let [lacks, holders] = [lacks, holders].map(|claim| caption.claim(Claim::Ledger(file, claim.clone())));
         caption.say(&format!("{lacks} leads without it, so {holders} must discard it."));

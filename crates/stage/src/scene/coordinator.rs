@@ -25,7 +25,9 @@ impl Coordinator {
         let is_needed = is_appointed || view.contracts.len() > 1 || !view.services.is_empty();
         let nodes = &view.coordinator.nodes;
         let node = |node: &CoordinatorNodeView| {
-            let name = if nodes.len() == 1 { "Coordinator".to_owned() } else { format!("Coord. {}", node.id.0) };
+            let word = view.policy.coordinator_word.unwrap_or(if nodes.len() == 1 { "coordinator" } else { "coord." });
+            let mut name = if nodes.len() == 1 { word.to_owned() } else { format!("{word} {}", node.id.0) };
+            name[..1].make_ascii_uppercase();
             let (tone, state) = state(*node, view, detail);
             Self { id: node.id, name, state, tone }
         };

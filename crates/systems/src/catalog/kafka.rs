@@ -1,6 +1,6 @@
 //! The settings of a broker, a topic and a producer of Kafka 4.
 
-use super::{BACKUPS, INT, LONG, millis, number};
+use super::{BACKUPS, INT, LONG, ZONES, millis, number};
 use crate::setting::Source::{Broker, Deployment, Producer};
 use crate::setting::{Kind, Setting};
 
@@ -60,4 +60,9 @@ pub(crate) const SETTINGS: &[Setting] = &[
     Producer
         .setting("delivery.timeout.ms", millis(0, INT), "120000", &["60000", "120000"])
         .about("How long the producer tries in all."),
+    Deployment
+        .setting("version", Kind::Choice, "4.1", &["3", "4.1"])
+        .about("The version: 3 stands for any before 4.1, which has no eligible leader replicas.")
+        .approximated("The defaults remain those of 4.1. Before 3.0, a producer's default was acks=1."),
+    ZONES,
 ];

@@ -3,6 +3,8 @@
 pub(crate) mod cassandra;
 pub(crate) mod etcd;
 pub(crate) mod kafka;
+pub(crate) mod mongodb;
+pub(crate) mod mysql;
 pub(crate) mod patroni;
 pub(crate) mod postgresql;
 pub(crate) mod redis;
@@ -17,6 +19,22 @@ const BACKUPS: Setting = Source::Deployment
     .setting("backups", Kind::Choice, "none", &["none", "hourly", "nightly", "weekly"])
     .about("How often a full backup is taken and stored off-site.")
     .main();
+
+const ZONES: Setting = Source::Deployment
+    .setting("zones", number(1, 3), "3", &["1", "2", "3"])
+    .about("The number of zones that the servers, and whatever elects their leader, are spread over.")
+    .approximated("It only decides what the loss of a zone destroys.");
+
+/// The same settings without `about` and `reason`.
+pub(crate) const fn undescribed<const COUNT: usize>(settings: &[Setting]) -> [Setting; COUNT] {
+    let mut all = [ZONES; COUNT];
+    let mut index = 0;
+    while index < COUNT {
+        all[index] = Setting { about: "", reason: "", ..settings[index] };
+        index += 1;
+    }
+    all
+}
 
 const fn number(min: i64, max: i64) -> Kind {
     Kind::Number { min, max }

@@ -45,7 +45,7 @@ const OWN: &[Setting] = &[
 
 const COUNT: usize = OWN.len() + postgresql::SETTINGS.len();
 
-pub(crate) static SETTINGS: [Setting; COUNT] = {
+pub(crate) const SETTINGS: [Setting; COUNT] = {
     let mut all = [OWN[0]; COUNT];
     let mut index = 0;
     while index < COUNT {

@@ -1,6 +1,6 @@
 //! The settings of Redis 8 and Sentinel.
 
-use super::{BACKUPS, INT, millis, number, seconds};
+use super::{BACKUPS, INT, ZONES, millis, number, seconds};
 use crate::setting::Source::{Deployment, Redis, Sentinel};
 use crate::setting::{Kind, Setting};
 
@@ -26,7 +26,7 @@ pub(crate) const SETTINGS: &[Setting] = &[
     Redis
         .setting("save", Kind::SavePoints, "3600 1 300 100 60 10000", &["", "3600 1 300 100 60 10000", "60 1"])
         .about("When a snapshot is written, as pairs of seconds and changes.")
-        .approximated("Only a save point that one change triggers counts, since the others depend on the load."),
+        .approximated("Only a save point that one change triggers limits the loss, since the others depend on the load."),
     Redis
         .setting("min-replicas-max-lag", seconds(0, INT), "10", &["2", "10"])
         .aliases(&["min-slaves-max-lag"])
@@ -55,4 +55,5 @@ pub(crate) const SETTINGS: &[Setting] = &[
         .setting("repl-timeout", seconds(1, INT), "60", &["10", "60"])
         .about("How many seconds a silent replication link stays open.")
         .ignored("Replicas reconnect as soon as the network allows."),
+    ZONES,
 ];

@@ -11,6 +11,10 @@ const PERIOD: &str = "commitlog_sync_period";
 pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
     for file in files {
         let pairs = yaml::pairs(file)?;
+        let lists = |key| pairs.iter().any(|pair| pair.section.is_empty() && pair.key == key);
+        if lists("seed_provider") && lists("partitioner") && !lists("commitlog_sync") {
+            return Err(file.error("Cassandra doesn't start without `commitlog_sync`; add it"));
+        }
         for pair in &pairs {
             // Before version 4.1, the unit was part of the name.
             let (key, unit) = pair.key.strip_suffix("_in_ms").map_or((pair.key.as_str(), ""), |key| (key, "ms"));
@@ -43,6 +47,14 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     }
     collector.warn_if_merged(files);
     collector.apply()?;
+    // Only the keyspace knows it.
+    collector.estimate("replication_factor", 1)?;
+    if let Some(entry) =
+        collector.get("commitlog_disk_access_mode").filter(|entry| matches!(&*entry.value, "direct" | "auto"))
+    {
+        let warning = "Early releases of Cassandra 5 don't flush safely with direct I/O (CASSANDRA-20692), so a power cut can lose more. Check yours.";
+        collector.warn(entry.place, warning);
+    }
     let has = |key| collector.get(key).is_some();
     let (key, message) = match collector.configuration.text("commitlog_sync") {
         "batch" | "group" if has(PERIOD) => (PERIOD, "remove `commitlog_sync_period`, which only periodic sync allows"),

@@ -1,8 +1,8 @@
 //! Collects the keys of all files, and decides which values are in effect.
 
-use super::file::{File, Place};
+use super::file::{File, Place, Priority};
 use super::ignored;
-use super::reading::{FileError, Key, Reading};
+use super::reading::{FileError, Gap, Key, Reading};
 use crate::configuration::Configuration;
 use crate::setting::{Setting, Source, Support};
 use crate::system::System;
@@ -13,14 +13,14 @@ const MAX_KEYS: usize = 5_000;
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct Layer {
     /// The higher rank wins.
-    pub rank: u8,
+    pub rank: (u8, Priority),
     /// The file that holds or includes the line. Within it the last line wins, and two such files must agree.
     pub root: usize,
 }
 
 impl Layer {
     pub fn of(file: &File, rank: u8) -> Self {
-        Self { rank, root: file.index }
+        Self { rank: (rank, file.priority), root: file.index }
     }
 }
 
@@ -29,7 +29,7 @@ pub(super) struct Entry<'a> {
     pub place: Place<'a>,
     pub name: &'static str,
     pub value: String,
-    layer: Layer,
+    pub layer: Layer,
 }
 
 pub(super) struct Collector<'a> {
@@ -38,14 +38,19 @@ pub(super) struct Collector<'a> {
     /// Keys that are no entries, by the index of their file.
     keys: Vec<(usize, Key)>,
     notes: Vec<String>,
-    counted: Vec<&'static str>,
+    gaps: Vec<Gap>,
+    /// The settings that are given by something other than an entry.
+    given: Vec<&'static str>,
+    /// The settings that have a value from something other than an entry, even if that is a guess.
+    estimated: Vec<&'static str>,
     seen: usize,
 }
 
 impl<'a> Collector<'a> {
     pub fn new(system: System) -> Self {
         let configuration = Configuration::new(system);
-        Self { configuration, entries: Vec::new(), keys: Vec::new(), notes: Vec::new(), counted: Vec::new(), seen: 0 }
+        let (entries, keys, notes, gaps, given, estimated) = Default::default();
+        Self { configuration, entries, keys, notes, gaps, given, estimated, seen: 0 }
     }
 
     pub fn system(&self) -> System {
@@ -75,26 +80,44 @@ impl<'a> Collector<'a> {
     pub fn report_near_miss(&mut self, place: Place, key: &str) {
         match self.system().similar_name(key) {
             Some(name) if self.setting(name).is_some() => {
-                self.warn(place, &format!("This key is unknown and was not used. Did you mean `{name}`?"));
+                self.gap(place, &format!("This key is unknown and was not used. Did you mean `{name}`?"), None);
             }
             Some(name) if name == key => {
-                self.warn(place, &format!("`{name}` is not read from a file. Set it separately."));
+                self.gap(place, &format!("`{name}` is not read from a file. Set it separately."), Some(name));
             }
             _ => {}
         }
     }
 
     pub fn note(&mut self, note: String) {
-        self.notes.push(note);
+        if !self.notes.contains(&note) {
+            self.notes.push(note);
+        }
     }
 
     pub fn warn(&mut self, place: Place, sentence: &str) {
         self.note(format!("{place}: {sentence}"));
     }
 
+    /// Warns of input that may change the answer, but was not used. A value for `setting` makes up for it.
+    pub fn gap(&mut self, place: impl std::fmt::Display, sentence: &str, setting: Option<&'static str>) {
+        let note = format!("{place}: {sentence}");
+        if !self.notes.contains(&note) {
+            self.notes.push(note.clone());
+            self.gaps.push(Gap { note, setting });
+        }
+    }
+
+    /// The keys that are listed for a line, and whether a gap is reported there.
+    pub fn reported_at(&self, place: Place) -> (Vec<&'static str>, bool) {
+        let keys = self.keys.iter().filter(|(index, key)| *index == place.file.origin && key.line == place.line);
+        let start = format!("{place}: ");
+        (keys.map(|(_, key)| key.key).collect(), self.gaps.iter().any(|gap| gap.note.starts_with(&start)))
+    }
+
     fn list(&mut self, place: Place, key: &'static str, value: Option<String>, support: Support, reason: &str) {
         let (file, reason) = (place.file.name.clone(), reason.to_owned());
-        self.keys.push((place.file.index, Key { file, line: place.line, key, value, support, reason }));
+        self.keys.push((place.file.origin, Key { file, line: place.line, key, value, support, reason }));
     }
 
     pub fn ignore(&mut self, place: Place, name: &'static str, reason: &str) {
@@ -134,26 +157,43 @@ impl<'a> Collector<'a> {
         self.configuration.set(name, value).map_err(|error| self.error(cause, &format!("in the model, {error}")))
     }
 
-    /// Sets a number of servers that the key `key` lists.
-    pub fn count(
+    /// Sets a number of servers, or another setting, from the key `key`.
+    pub fn give(
         &mut self,
         place: Place,
         key: &'static str,
         name: &'static str,
-        count: usize,
+        value: impl ToString + Copy,
     ) -> Result<(), FileError> {
         self.configuration
-            .set(name, &count.to_string())
+            .set(name, &value.to_string())
             .map_err(|error| place.error(format!("in the model, {error}")))?;
-        self.list(
-            place,
-            key,
-            Some(count.to_string()),
-            Support::Approximated,
-            &format!("It gives the number of {name}."),
-        );
-        self.counted.push(name);
+        let value = Some(self.configuration.text(name).to_owned());
+        match self.system().setting(key) {
+            Some(setting) if key == name => self.list(place, key, value, setting.support, setting.reason),
+            _ => self.list(place, key, value, Support::Approximated, &format!("It gives the setting {name}.")),
+        }
+        self.given.push(name);
+        self.estimated.push(name);
         Ok(())
+    }
+
+    /// Sets a value that the files only suggest, unless they have given or suggested one. It remains an assumption.
+    pub fn estimate(&mut self, name: &'static str, value: impl ToString + Copy) -> Result<(), FileError> {
+        if self.estimated.contains(&name) {
+            return Ok(());
+        }
+        self.estimated.push(name);
+        self.derive(name, &value.to_string(), name)
+    }
+
+    pub fn is_given(&self, name: &str) -> bool {
+        self.given.contains(&name)
+    }
+
+    /// Whether one of these keys, which are separated by spaces, has a value.
+    pub fn has_any(&self, keys: &str) -> bool {
+        keys.split(' ').any(|key| self.get(key).is_some_and(|entry| !entry.value.is_empty()))
     }
 
     /// Checks the entries that are in effect, and puts their values into the configuration.
@@ -181,7 +221,8 @@ impl<'a> Collector<'a> {
 
     /// Warns if files that the system would not read together were merged.
     pub fn warn_if_merged(&mut self, roots: &[&File]) {
-        if let [first, second, ..] = roots {
+        let mut roots = roots.iter().filter(|file| file.lines.is_empty());
+        if let (Some(first), Some(second)) = (roots.next(), roots.next()) {
             let (first, second) = (&first.name, &second.name);
             self.note(format!(
                 "{first} and {second} were merged. If they belong to different servers, check each alone."
@@ -189,7 +230,12 @@ impl<'a> Collector<'a> {
         }
     }
 
-    fn list_entries(&mut self) -> Result<(), FileError> {
+    /// Checks that the settings fit together, and lists the entries.
+    pub fn list_entries(&mut self) -> Result<(), FileError> {
+        if let Err(error) = self.configuration.check() {
+            let written = error.message.split('`').find(|name| self.get(name).is_some());
+            return Err(self.error(written.unwrap_or_default(), &error.message));
+        }
         for index in 0..self.entries.len() {
             let entry = &self.entries[index];
             let (place, name) = (entry.place, entry.name);
@@ -217,35 +263,37 @@ impl<'a> Collector<'a> {
         self.list(place, setting.name, value, setting.support, setting.reason);
     }
 
-    fn note_assumptions(&mut self) {
-        let is_assumed = |setting: &&Setting| match setting.source {
-            Source::Deployment => setting.support != Support::Ignored && !self.counted.contains(&setting.name),
-            Source::Producer => setting.is_main && self.get(setting.name).is_none(),
-            _ => false,
-        };
-        let assumed = self.system().settings().iter().filter(is_assumed);
-        let names: Vec<&str> = assumed.map(|setting| setting.name).collect();
-        self.note(format!("Check these settings, which the files don't give: {}.", names.join(", ")));
-    }
-
-    pub fn finish(mut self, files: &[&File]) -> Result<Reading, FileError> {
-        if let Err(error) = self.configuration.check() {
-            let written = error.message.split('`').find(|name| self.get(name).is_some());
-            return Err(self.error(written.unwrap_or_default(), &error.message));
-        }
-        self.list_entries()?;
-        for file in files {
-            if self.keys.iter().all(|(index, _)| *index != file.index) {
+    /// Reports a given file from which nothing was taken. That is no gap if it is a system's file that keeps the defaults.
+    pub fn check_used(&mut self, file: &File, is_recognized: bool) {
+        let is_empty =
+            file.text.lines().map(str::trim_ascii).all(|line| line.is_empty() || line.starts_with(['#', ';']));
+        if is_empty {
+            self.gap(&file.name, "It is empty, or has only comments.", None);
+        } else if self.keys.iter().all(|(index, _)| *index != file.index) {
+            if is_recognized {
                 self.note(format!("No setting was taken from {}.", file.name));
+            } else {
+                self.gap(&file.name, &format!("Nothing in it is a setting of {}.", self.system().title()), None);
             }
         }
-        self.note_assumptions();
+    }
+
+    pub fn finish(self) -> Reading {
+        let is_assumed = |setting: &&Setting| {
+            let is_unwritten = setting.is_main && self.get(setting.name).is_none();
+            match setting.source {
+                Source::Deployment => !self.is_given(setting.name),
+                Source::Producer => is_unwritten,
+                _ => is_unwritten && setting.name.ends_with("factor"),
+            }
+        };
+        let assumed = self.system().settings().iter().filter(is_assumed).map(|setting| setting.name).collect();
         // Insertion adds less Wasm than the standard sort, and the keys are few.
         let mut keys: Vec<(usize, Key)> = Vec::new();
         for (index, key) in self.keys {
             keys.insert(keys.partition_point(|other| (other.0, other.1.line) <= (index, key.line)), (index, key));
         }
         let keys = keys.into_iter().map(|(_, key)| key).collect();
-        Ok(Reading { configuration: self.configuration, keys, notes: self.notes })
+        Reading { configuration: self.configuration, keys, notes: self.notes, assumed, gaps: self.gaps, manager: None }
     }
 }

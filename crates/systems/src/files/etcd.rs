@@ -8,13 +8,7 @@ use crate::setting::Source;
 use crate::value;
 
 pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
-    // That is what etcd starts without `initial-cluster`.
-    collector.derive("members", "1", "initial-cluster")?;
     for file in files {
-        if file.text.lines().any(|line| line.starts_with("ETCD_")) {
-            return Err(file
-                .error("environment variables are not read; write ETCD_PRE_VOTE=true as `pre-vote: true`, and so on"));
-        }
         for pair in yaml::pairs(file)? {
             let (place, key, text) = (pair.place, pair.key.to_ascii_lowercase(), pair.text().unwrap_or_default());
             match collector.setting(&key) {
@@ -29,7 +23,12 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
                 None if key == "initial-cluster" && !text.is_empty() => {
                     let members =
                         members(text).ok_or_else(|| place.error("`initial-cluster` must be a list of NAME=URL"))?;
-                    collector.count(place, "initial-cluster", "members", members)?;
+                    collector.estimate("members", members).map_err(|error| place.error(error.message))?;
+                    collector.ignore(
+                        place,
+                        "initial-cluster",
+                        "etcd reads it only at its first start, so it only suggests the number of members.",
+                    );
                 }
                 _ => collector.add(place, Layer::of(file, 0), &key, text)?,
             }
@@ -38,11 +37,24 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     if let Some(entry) =
         collector.get("force-new-cluster").filter(|entry| value::flag(Source::Etcd, &entry.value) == Some(true))
     {
-        collector.warn(
+        collector.gap(
             entry.place,
             "`force-new-cluster` is not simulated. Each restart drops the other members, and can lose writes.",
+            None,
         );
     }
+    let discovery = ["discovery", "discovery-srv"]
+        .into_iter()
+        .find_map(|key| collector.get(key).filter(|entry| !entry.value.is_empty()));
+    if let Some(place) = discovery.map(|entry| entry.place).filter(|_| !collector.is_given("members")) {
+        collector.gap(
+            place,
+            "Discovery decides the number of members. Set `members`, or add the output of `etcdctl member list`.",
+            Some("members"),
+        );
+    }
+    // That is what etcd starts without `initial-cluster`.
+    collector.estimate("members", 1)?;
     collector.warn_if_merged(files);
     collector.apply()
 }

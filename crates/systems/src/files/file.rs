@@ -6,10 +6,16 @@ use super::reading::FileError;
 use crate::system::System;
 
 const PLACEHOLDERS: [&str; 5] = ["{{", "{%", "<%", "${", "$("];
-const TEMPLATE: &str = "this line is part of a template; give the rendered file, as the server reads it";
+const TEMPLATE: &str = "this line is part of a template; give the rendered file, as the server reads it, or the output of `helm template` or `docker compose config`";
 
+#[derive(Clone)]
 pub(super) struct File<'a> {
     pub index: usize,
+    /// The index of the given file that it was taken from, or its own.
+    pub origin: usize,
+    /// The line there of each of its own lines. Empty for a given file.
+    pub lines: &'a [usize],
+    pub priority: Priority,
     pub name: String,
     /// The name without folders, in lower case.
     pub base_name: String,
@@ -20,10 +26,23 @@ pub(super) struct File<'a> {
     pub format: Option<System>,
 }
 
+/// Of two values that the system would take, the later kind is in effect.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Priority {
+    File,
+    /// A command line or an environment variable.
+    Option,
+    /// What a running server reports.
+    Live,
+}
+
 #[derive(Clone, Copy)]
 pub(super) struct Place<'a> {
     pub file: &'a File<'a>,
+    /// In the given file.
     pub line: usize,
+    /// In the text of `file`.
+    row: usize,
 }
 
 impl<'a> File<'a> {
@@ -33,6 +52,9 @@ impl<'a> File<'a> {
         let bare = text.strip_prefix('\u{feff}');
         let file = Self {
             index,
+            origin: index,
+            lines: &[],
+            priority: Priority::File,
             name,
             base_name,
             text: bare.unwrap_or(text),
@@ -42,16 +64,24 @@ impl<'a> File<'a> {
         if text.contains('\0') {
             return Err(file.error("this is binary data or UTF-16; save the file as UTF-8 text"));
         }
-        // A condition or loop decides which of the other lines count.
-        let is_directive = |line: &str| PLACEHOLDERS.iter().any(|mark| line.trim_ascii_start().starts_with(mark));
-        match file.text.lines().position(is_directive) {
-            Some(index) => Err(file.at(index + 1).error(TEMPLATE)),
-            None => Ok(file),
-        }
+        Ok(file)
     }
 
-    pub fn at(&self, line: usize) -> Place<'_> {
-        Place { file: self, line }
+    /// A condition or loop decides which of the other lines count.
+    pub fn refuse_template(&self) -> Result<(), FileError> {
+        let is_directive = |line: &str| PLACEHOLDERS.iter().any(|mark| line.trim_ascii_start().starts_with(mark));
+        self.text.lines().position(is_directive).map_or(Ok(()), |index| Err(self.at(index + 1).error(TEMPLATE)))
+    }
+
+    pub fn refuse_lone_returns(&self) -> Result<(), FileError> {
+        if !self.text.trim_ascii().contains('\n') && self.text.trim_ascii().contains('\r') {
+            return Err(self.at(1).error("the server does not end a line at CR alone; save the file with LF or CRLF"));
+        }
+        Ok(())
+    }
+
+    pub fn at(&self, row: usize) -> Place<'_> {
+        Place { file: self, line: self.lines.get(row.saturating_sub(1)).copied().unwrap_or(row), row }
     }
 
     pub fn error(&self, message: impl Into<String>) -> FileError {
@@ -61,7 +91,7 @@ impl<'a> File<'a> {
 
 impl Place<'_> {
     pub fn error(self, message: impl Into<String>) -> FileError {
-        let line = self.file.text.lines().nth(self.line.saturating_sub(1)).unwrap_or_default();
+        let line = self.file.text.lines().nth(self.row.saturating_sub(1)).unwrap_or_default();
         let code = line.split('#').next().unwrap_or_default();
         let is_template = PLACEHOLDERS.iter().any(|mark| code.contains(mark));
         FileError {

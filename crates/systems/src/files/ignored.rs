@@ -12,6 +12,9 @@ const RETENTION: &str = "A replica can always catch up, and disks never fill.";
 const FLUSH: &str = "A flush is assumed to reach the disk.";
 const PLACEMENT: &str = "Each replica is assumed to be in a zone of its own, in one datacenter.";
 
+pub(super) const BEFORE_POSTGRESQL_18: &str =
+    "wal_keep_segments standby_mode trigger_file promote_trigger_file vacuum_defer_cleanup_age";
+
 const POSTGRESQL: Table = &[
     ("primary_conninfo", TOPOLOGY),
     ("archive_command archive_library", "Archiving is assumed to work if this is set."),
@@ -26,10 +29,7 @@ const POSTGRESQL: Table = &[
       wal_receiver_create_temp_slot",
         RETENTION,
     ),
-    (
-        "wal_keep_segments standby_mode trigger_file promote_trigger_file vacuum_defer_cleanup_age",
-        "It belongs to an older version. PostgreSQL 18 rejects it.",
-    ),
+    (BEFORE_POSTGRESQL_18, "It belongs to an older version. PostgreSQL 18 rejects it."),
     ("hot_standby_feedback max_standby_archive_delay max_standby_streaming_delay", READS),
     (
         "commit_delay commit_siblings wal_writer_flush_after wal_compression wal_buffers checkpoint_timeout max_wal_size \
@@ -118,6 +118,7 @@ const ETCD: Table = &[
     ("snapshot-count quota-backend-bytes max-wals max-snapshots", RETENTION),
     ("force-new-cluster", "A restart keeps the membership. With true, a real member drops all others at each start."),
     ("strict-reconfig-check initial-cluster-state", "The membership is fixed."),
+    ("discovery discovery-srv", "Discovery doesn't tell the number of members."),
     ("initial-election-tick-advance", SPEED),
 ];
 
@@ -138,6 +139,25 @@ const CASSANDRA: Table = &[
     ("incremental_backups auto_snapshot snapshot_before_compaction", "Local snapshots don't count as backups."),
 ];
 
+const MYSQL: Table = &[
+    (
+        "relay_log log_replica_updates log_slave_updates report_host read_only super_read_only server_id gtid_mode \
+      rpl_semi_sync_replica_enabled rpl_semi_sync_slave_enabled",
+        "Every replica is assumed to be set up, and to connect directly to the primary.",
+    ),
+    (
+        "binlog_do_db binlog_ignore_db replicate_do_db replicate_ignore_db replicate_do_table replicate_ignore_table \
+      replicate_wild_do_table replicate_wild_ignore_table replica_skip_errors slave_skip_errors",
+        "Every commit is assumed to be replicated and applied.",
+    ),
+    ("sync_relay_log relay_log_recovery", "A replica is assumed to keep what it has received, unless it loses power."),
+    ("binlog_expire_logs_seconds expire_logs_days", RETENTION),
+    ("innodb_flush_method innodb_doublewrite", FLUSH),
+    ("innodb_flush_log_at_timeout", "The log is assumed to be flushed every second."),
+    ("default_storage_engine", "All tables are assumed to use InnoDB."),
+    ("wsrep_on wsrep_provider group_replication_group_name", "Galera and Group Replication are not simulated."),
+];
+
 /// Finds a key among keys that are separated by spaces.
 pub(super) fn among(keys: &'static str, key: &str) -> Option<&'static str> {
     keys.split(' ').find(|known| *known == key)
@@ -152,6 +172,8 @@ pub(super) fn find(system: System, key: &str) -> Option<(&'static str, &'static 
         System::Redis => &[REDIS],
         System::Etcd => &[ETCD],
         System::Cassandra => &[CASSANDRA],
+        System::MySql | System::MariaDb => &[MYSQL],
+        System::MongoDb => &[],
     };
     tables.iter().copied().flatten().find_map(|(keys, reason)| Some((among(keys, key)?, *reason)))
 }

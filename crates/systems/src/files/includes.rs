@@ -52,9 +52,7 @@ fn parse<'a>(
     if file.has_byte_order_mark {
         return Err(file.at(1).error("the server rejects a byte order mark; save the file as UTF-8 without BOM"));
     }
-    if !file.text.trim_ascii().contains('\n') && file.text.trim_ascii().contains('\r') {
-        return Err(file.at(1).error("the server does not end a line at CR alone; save the file with LF or CRLF"));
-    }
+    file.refuse_lone_returns()?;
     let (mut directives, mut includes) = (Vec::new(), 0);
     for (index, line) in file.text.lines().enumerate() {
         let place = file.at(index + 1);
@@ -72,9 +70,10 @@ fn parse<'a>(
             return Err(place.error(format!("the file has more than the limit of {MAX_INCLUDES} includes")));
         }
         if included.as_ref().is_some_and(Vec::is_empty) {
-            collector.warn(
+            collector.gap(
                 place,
-                &format!("`{key}` names files that were not given. They may change any setting, so add them."),
+                &format!("`{key}` names files that were not given. They may change any setting, so add them, or give the live settings."),
+                None,
             );
         }
         directives.push(Directive { place, key, arguments: arguments.into(), included });

@@ -1,7 +1,7 @@
 //! The properties of a Kafka broker, topic and producer.
 
 use super::collector::{Collector, Layer};
-use super::file::File;
+use super::file::{File, Priority};
 use super::ignored;
 use super::reading::FileError;
 use super::syntax::properties::{self, Property};
@@ -15,21 +15,29 @@ const FACTOR: &str = "ReplicationFactor:";
 #[derive(Clone, Copy, PartialEq)]
 enum Role {
     Broker,
+    Controller,
     Topic,
     Producer,
+    /// An application of Kafka Streams, which has producers and creates topics.
+    Streams,
     Unknown,
 }
 
-/// A producer's key without the prefix of Spring, Kafka Connect or Kafka Streams.
+/// The prefixes of Spring, Kafka Connect and Kafka Streams. An earlier one wins, in any order of the lines.
+const PREFIXES: [&str; 5] = [
+    "spring.kafka.producer.properties.",
+    "spring.kafka.producer.",
+    "spring.kafka.properties.",
+    "producer.override.",
+    "producer.",
+];
+/// The controller takes these from its own file.
+const OF_CONTROLLER: [&str; 2] = ["unclean.leader.election.enable", "default.replication.factor"];
+const TOPIC_RANK: u8 = 2;
+
+/// A producer's key without its prefix.
 pub(super) fn without_prefix(key: &str) -> &str {
-    let prefixes = [
-        "spring.kafka.producer.properties.",
-        "spring.kafka.producer.",
-        "spring.kafka.properties.",
-        "producer.override.",
-        "producer.",
-    ];
-    prefixes.iter().find_map(|prefix| key.strip_prefix(prefix)).unwrap_or(key)
+    PREFIXES.iter().find_map(|prefix| key.strip_prefix(prefix)).unwrap_or(key)
 }
 
 pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
@@ -39,7 +47,7 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
         let role = role(file, &properties);
         let mut topics =
             properties.iter().filter(|property| property.key == "Topic" && property.value.contains(FACTOR));
-        for property in topics.next().map(described_topic).unwrap_or_default() {
+        for property in topics.next().map(|topic| described_topic(topic, &properties)).unwrap_or_default() {
             add(&property, Role::Topic, collector)?;
         }
         if let Some(second) = topics.next() {
@@ -55,14 +63,21 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     }
     collector.apply()?;
     check_producer(collector)?;
+    check_cluster(collector)?;
     let [replicas, brokers, in_sync] = ["default.replication.factor", "brokers", "min.insync.replicas"]
         .map(|name| collector.configuration.number(name));
+    if let Some(entry) =
+        collector.get("default.replication.factor").filter(|_| collector.is_given("brokers") && brokers < replicas)
+    {
+        let warning = "The files have fewer brokers than this, so no such topic can be created. The answer assumes more brokers elsewhere.";
+        collector.gap(entry.place, warning, Some("brokers"));
+    }
     collector.derive("brokers", &brokers.max(replicas).to_string(), "default.replication.factor")?;
     if in_sync > replicas {
         collector
             .note(format!("min.insync.replicas exceeds the replication factor, so Kafka 4 requires only {replicas}."));
     }
-    if !files.iter().any(|file| file.text.contains(FACTOR)) {
+    if !files.iter().any(|file| file.text.contains(FACTOR) || file.base_name.contains("topic")) {
         collector.note(
             "A topic can have its own replication factor and settings. Add the output of `kafka-topics.sh --describe --topic NAME`."
                 .into(),
@@ -71,19 +86,70 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     Ok(())
 }
 
-/// The settings in the first line of `kafka-topics.sh --describe`.
-fn described_topic<'a>(line: &Property<'a>) -> Vec<Property<'a>> {
-    let after =
-        |label| line.value.split_once(label).and_then(|(_, rest)| rest.split_whitespace().next()).unwrap_or_default();
-    let settings = after("Configs:").split(',').filter_map(|setting| setting.split_once('='));
-    let all = settings.chain([("replication.factor", after(FACTOR))]);
-    all.map(|(key, value)| Property { place: line.place, key: key.to_owned(), value: value.to_owned() }).collect()
+/// The settings in the output of `kafka-topics.sh --describe`. Its header has only the first partition's factor.
+fn described_topic<'a>(header: &Property<'a>, all: &[Property<'a>]) -> Vec<Property<'a>> {
+    fn after<'v>(line: &'v Property, label: &str) -> Option<&'v str> {
+        line.value.split_once(label)?.1.split_whitespace().next()
+    }
+    let property = |line: &Property<'a>, key: &str, value: &str| Property {
+        place: line.place,
+        key: key.to_owned(),
+        value: value.to_owned(),
+    };
+    let partitions = all.iter().filter_map(|line| Some((after(line, "Replicas:")?.split(',').count(), line)));
+    let factor = match partitions.min_by_key(|(count, _)| *count) {
+        Some((count, line)) => property(line, "replication.factor", &count.to_string()),
+        None => property(header, "replication.factor", after(header, FACTOR).unwrap_or_default()),
+    };
+    let settings =
+        after(header, "Configs:").unwrap_or_default().split(',').filter_map(|setting| setting.split_once('='));
+    settings.map(|(key, value)| property(header, key, value)).chain([factor]).collect()
+}
+
+/// Reports where the controllers or the version differ from the model's.
+fn check_cluster(collector: &mut Collector) -> Result<(), FileError> {
+    if let Some(place) =
+        collector.get("zookeeper.connect").filter(|entry| !entry.value.is_empty()).map(|entry| entry.place)
+    {
+        collector.give(place, "zookeeper.connect", "version", 3)?;
+        collector.warn(place, "This is for a version before 4, so eligible leader replicas are off. Before 3.0, a producer's default was acks=1.");
+    }
+    let roles: Vec<_> = collector
+        .entries
+        .iter()
+        .filter(|entry| entry.name == "process.roles" && !entry.value.is_empty())
+        .cloned()
+        .collect();
+    let voters = collector.get("controller.quorum.voters").filter(|entry| entry.value.matches('@').count() < 3);
+    let is_combined = roles.iter().any(|entry| entry.value.contains("controller") && entry.value.contains("broker"));
+    if let Some(place) = voters
+        .map(|entry| entry.place)
+        .filter(|_| is_combined && collector.configuration.number("default.replication.factor") > 1)
+    {
+        let warning = "With fewer than three controllers, the loss of a broker's machine can take their majority with it. Then no leader is elected, and writes stop until that machine is back.";
+        collector.gap(place, warning, None);
+    }
+    let is_decided =
+        |name| collector.get(name).is_some_and(|entry| entry.layer.rank.0 > 0 || entry.layer.rank.1 == Priority::Live);
+    if let Some(first) = roles.first().filter(|_| roles.iter().all(|entry| !entry.value.contains("controller"))) {
+        for name in OF_CONTROLLER.into_iter().filter(|name| !is_decided(name)).collect::<Vec<_>>() {
+            let warning = format!(
+                "This is only a broker, and the controllers' file decides `{name}`. Add that file, or the topic's settings."
+            );
+            collector.gap(first.place, &warning, Some(name));
+        }
+    }
+    Ok(())
 }
 
 fn role(file: &File, properties: &[Property]) -> Role {
     let has = |keys| properties.iter().any(|property| ignored::among(keys, &property.key).is_some());
     let is_named = |word| file.base_name.contains(word);
     match (has(BROKER_KEYS), has(CLIENT_KEYS)) {
+        _ if properties.iter().any(|one| one.key == "process.roles" && one.value.trim_ascii() == "controller") => {
+            Role::Controller
+        }
+        _ if has("application.id") => Role::Streams,
         _ if is_named("producer") => Role::Producer,
         _ if is_named("topic") => Role::Topic,
         _ if is_named("server") || is_named("broker") => Role::Broker,
@@ -97,16 +163,34 @@ fn add<'a>(property: &Property<'a>, role: Role, collector: &mut Collector<'a>) -
     let Property { place, key: written, value } = property;
     let (place, key) = (*place, without_prefix(written));
     let Some(&Setting { name, source, .. }) = collector.setting(key) else {
-        if let Some(variable) = key.strip_prefix("KAFKA_") {
-            collector.report_near_miss(place, variable.trim_start_matches("CFG_"));
-        } else if key.rsplit('.').next() == Some("acks") && !key.starts_with("offsets.") {
-            collector
-                .warn(place, "This key was not used. If your client takes it for `acks`, set `acks` to its value.");
-        }
         return collector.add(place, Layer::of(place.file, 0), key, value);
     };
-    let role = if key == written { role } else { Role::Producer };
     let is_topic_key = key != name;
+    let role = match role {
+        Role::Streams if key == "replication.factor" && value.trim_ascii() == "-1" => return Ok(()),
+        Role::Streams if written == "replication.factor" => {
+            collector.warn(
+                place,
+                "In Kafka Streams this is the factor of the changelog and repartition topics. The answer is for those.",
+            );
+            Role::Topic
+        }
+        Role::Controller
+            if !OF_CONTROLLER.contains(&key) && !key.starts_with("broker.") && key != "min.insync.replicas" =>
+        {
+            collector.ignore(place, name, "It is a setting of a broker, and this is only a controller.");
+            return Ok(());
+        }
+        Role::Streams => Role::Producer,
+        _ if key != written => Role::Producer,
+        _ => role,
+    };
+    let prefix = PREFIXES.iter().zip((3..8).rev()).find(|(prefix, _)| written.starts_with(**prefix));
+    let rank = match (prefix, role) {
+        (Some((_, rank)), _) => rank,
+        _ if role == Role::Topic || is_topic_key => TOPIC_RANK,
+        _ => u8::from(role == Role::Controller && OF_CONTROLLER.contains(&key)),
+    };
     match (role, source) {
         _ if place.line == 1 && place.file.has_byte_order_mark => {
             collector.no_effect(place, name, "Java reads the file's byte order mark as part of this key.");
@@ -125,12 +209,7 @@ fn add<'a>(property: &Property<'a>, role: Role, collector: &mut Collector<'a>) -
             let alias = collector.setting(name).and_then(|setting| setting.names().last()).unwrap_or(name);
             collector.no_effect(place, alias, &format!("A broker calls it {name}."));
         }
-        _ => collector.add(
-            place,
-            Layer::of(place.file, u8::from(role == Role::Topic || is_topic_key || key != written)),
-            name,
-            value,
-        )?,
+        _ => collector.add(place, Layer::of(place.file, rank), name, value)?,
     }
     Ok(())
 }
@@ -152,6 +231,14 @@ fn check_producer(collector: &Collector) -> Result<(), FileError> {
         "enable.idempotence",
         written.flag("enable.idempotence") && conflicts,
         "needs acks=all and retries above 0",
+    )?;
+    let in_flight = collector
+        .get("max.in.flight.requests.per.connection")
+        .and_then(|entry| entry.value.trim_ascii().parse::<u32>().ok());
+    reject(
+        "max.in.flight.requests.per.connection",
+        written.flag("enable.idempotence") && !conflicts && in_flight > Some(5),
+        "must be at most 5 for an idempotent producer",
     )?;
     let linger = collector.get("linger.ms").and_then(|entry| entry.value.trim_ascii().parse().ok()).unwrap_or(5);
     let least = written.number("request.timeout.ms").saturating_add(linger).min(i32::MAX.into());

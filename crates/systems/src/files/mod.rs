@@ -8,9 +8,12 @@ mod collector;
 mod detect;
 mod etcd;
 mod file;
+mod forms;
 mod ignored;
 mod includes;
 mod kafka;
+mod mongodb;
+mod mysql;
 mod patroni;
 mod postgresql;
 mod reading;
@@ -18,12 +21,14 @@ mod redis;
 mod syntax;
 #[cfg(test)]
 mod tests;
+mod unapplied;
 
-pub use reading::{FileError, Key, Reading};
+pub use reading::{FileError, Gap, Key, Reading};
 
 use crate::system::System;
 use collector::Collector;
 use file::File;
+use forms::Unit;
 
 /// The most bytes that [`read_files`] takes, in all files together.
 pub const MAX_FILE_BYTES: usize = 1 << 20;
@@ -45,10 +50,21 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
         return Err(FileError::general("the configuration is larger than the limit of 1 MiB"));
     }
     let files = files.iter().enumerate().map(|(index, (name, text))| File::new(index, name, text));
-    let mut files = files.collect::<Result<Vec<File>, FileError>>()?;
-    let system = detect::system(&mut files, system)?;
-    let files: Vec<&File> = files.iter().collect();
+    let given = files.collect::<Result<Vec<File>, FileError>>()?;
+    let (mut own, mut units) = (Vec::new(), Vec::new());
+    for file in &given {
+        match forms::units(file, &given, system)? {
+            Some(found) => file.refuse_lone_returns().map(|()| units.extend(found))?,
+            None => own.push(file.clone()),
+        }
+    }
+    let wanted = forms::choose(&mut units, &own, system)?;
+    own.extend(units.iter().flat_map(Unit::files).zip(given.len()..).map(|(file, index)| File { index, ..file }));
+    own.iter().try_for_each(File::refuse_template)?;
+    let system = detect::system(&mut own, wanted)?;
+    let files: Vec<&File> = own.iter().collect();
     let mut collector = Collector::new(system);
+    units.iter().try_for_each(|unit| unit.report(&mut collector))?;
     match system {
         System::PostgreSql => postgresql::read(&files, &mut collector),
         System::Patroni => patroni::read(&files, &mut collector),
@@ -56,6 +72,21 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
         System::Redis => redis::read(&files, &mut collector),
         System::Etcd => etcd::read(&files, &mut collector),
         System::Cassandra => cassandra::read(&files, &mut collector),
+        System::MySql | System::MariaDb => mysql::read(&files, &mut collector),
+        System::MongoDb => mongodb::read(&files, &mut collector),
     }?;
-    collector.finish(&files)
+    collector.list_entries()?;
+    for file in &given {
+        let unit = units.iter().find(|unit| unit.file.index == file.index);
+        let is_recognized = own.iter().any(|own| own.index == file.index && own.format.is_some());
+        if unit.map_or(system == System::Kafka, |unit| !unit.is_live) {
+            unapplied::report(file, unit.map(|unit| &unit.used_lines[..]), &mut collector);
+        }
+        if unit.is_none_or(|unit| unit.is_live) {
+            collector.check_used(file, unit.is_some() || is_recognized);
+        }
+    }
+    let mut reading = collector.finish();
+    reading.manager = units.iter().find_map(|unit| unit.manager);
+    Ok(reading)
 }

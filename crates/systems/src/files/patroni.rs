@@ -71,7 +71,7 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     }
     collector.apply()?;
     fit_timeouts(collector)?;
-    let least = if is_synchronous { collector.configuration.number("synchronous_node_count") } else { 0 };
+    let least = if is_synchronous { collector.configuration.number("synchronous_node_count") } else { 1 };
     postgresql::conclude(collector, least)
 }
 
@@ -88,6 +88,9 @@ fn add<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut Collect
     let layer = Layer::of(place.file, if scope == Scope::Local { 2 } else { 1 });
     let Some(setting) = collector.setting(key) else {
         let text = pair.text().unwrap_or_default();
+        let has_conf = |collector: &Collector| {
+            collector.entries.iter().any(|entry| entry.place.file.format == Some(System::PostgreSql))
+        };
         match (section, key) {
             ("", "bootstrap" | "postgresql") | ("bootstrap/", "dcs") | ("postgresql/", "parameters") => {
                 pair.require_mapping()?;
@@ -103,13 +106,14 @@ fn add<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut Collect
             ("", "pause") | ("tags/", "nofailover" | "nosync" | "nostream")
                 if value::flag(Source::Patroni, text) == Some(true) =>
             {
-                collector.warn(
+                collector.gap(
                     place,
                     &format!("`{key}` is not simulated. The real cluster may not fail over or replicate as shown."),
+                    None,
                 );
             }
-            ("postgresql/", "custom_conf") => {
-                collector.warn(place, "`custom_conf` names a file that may change any setting. Give it too.");
+            ("postgresql/", "custom_conf") if !has_conf(collector) => {
+                collector.gap(place, "`custom_conf` names a file that may change any setting. Give it too.", None);
             }
             (_, "archive_command" | "archive_library") if section != "postgresql/parameters/" => return Ok(()),
             _ => {}

@@ -1,7 +1,8 @@
 //! `postgresql.conf`, its includes and `postgresql.auto.conf`.
 
-use super::collector::{Collector, Layer};
-use super::file::File;
+use super::collector::{Collector, Entry, Layer};
+use super::file::{File, Priority};
+use super::ignored::{self, BEFORE_POSTGRESQL_18};
 use super::reading::FileError;
 use super::{includes, syntax};
 use crate::setting::Source;
@@ -18,7 +19,8 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
 pub(super) fn collect<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
     let mut main_files = Vec::new();
     for (root, directives) in includes::expand(files, syntax::postgresql::words, collector)? {
-        let is_auto = root.base_name.contains(".auto.")
+        let is_auto = root.priority > Priority::File
+            || root.base_name.contains(".auto.")
             || root.text.lines().take(2).any(|line| line.contains("by the ALTER SYSTEM"));
         main_files.extend((!is_auto).then_some(root));
         let layer = Layer::of(root, if is_auto { AUTO_RANK } else { 0 });
@@ -36,20 +38,33 @@ pub(super) fn collect<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>)
 /// Derives what follows from several keys.
 pub(super) fn conclude(collector: &mut Collector, least_standbys: i64) -> Result<(), FileError> {
     let named = collector.configuration.standby_names().map_or(0, |list| list.count.max(list.names.len()));
-    let standbys = collector.configuration.number("standbys").max(least_standbys).max(named.try_into().unwrap_or(0));
-    let standbys = standbys.min(collector.configuration.number("max_wal_senders"));
-    collector.derive("standbys", &standbys.to_string(), "synchronous_standby_names")?;
+    let follows = collector.has_any("primary_conninfo primary_slot_name standby_mode");
+    let standbys = least_standbys.max(named.try_into().unwrap_or(0)).max(follows.into());
+    collector.estimate("standbys", standbys.min(collector.configuration.number("max_wal_senders")).min(8))?;
+    let is_rejected = |entry: &&Entry| {
+        entry.place.file.priority != Priority::Live && ignored::among(BEFORE_POSTGRESQL_18, entry.name).is_some()
+    };
+    // Patroni leaves out what its version of PostgreSQL lacks.
+    if let Some(entry) = collector.entries.iter().find(is_rejected).cloned().filter(|_| least_standbys == 0) {
+        let cure = "If the file is for an older version, leave this line out, or give the output of SHOW ALL instead.";
+        collector.gap(entry.place, &format!("`{}` stops PostgreSQL 18. {cure}", entry.name), None);
+    }
 
-    let archives = |key| collector.get(key).is_some_and(|entry| !does_nothing(&entry.value));
-    let is_idle = !archives("archive_command") && !archives("archive_library");
-    if collector.configuration.flag("archive_mode") && is_idle && collector.configuration.check().is_ok() {
+    let command = |key| collector.get(key).map(|entry| entry.value.as_str()).filter(|command| !does_nothing(command));
+    let (archive, library) = (command("archive_command"), command("archive_library"));
+    let problem = match archive {
+        None if library.is_none() => Some("The files set no archive_command or archive_library that stores WAL."),
+        Some(command) if copies_locally(command) => Some(
+            "archive_command copies WAL to a folder, which is lost with the machine. If that is on another machine, set archive_mode to on yourself.",
+        ),
+        _ => None,
+    };
+    if let Some(problem) =
+        problem.filter(|_| collector.configuration.flag("archive_mode") && collector.configuration.check().is_ok())
+    {
         collector.derive("archive_mode", "off", "archive_mode")?;
         for entry in collector.take("archive_mode") {
-            collector.no_effect(
-                entry.place,
-                entry.name,
-                "The files set no archive_command or archive_library that stores WAL.",
-            );
+            collector.no_effect(entry.place, entry.name, problem);
         }
     }
     collector.note("A session, role or database can override synchronous_commit, which no file shows.".into());
@@ -62,6 +77,18 @@ fn does_nothing(command: &str) -> bool {
     let program = command.split(' ').next().unwrap_or_default().rsplit('/').next().unwrap_or_default();
     let is_single = !command.contains([';', '&', '|']);
     is_single
-        && (matches!(program, "" | ":" | "true" | "false" | "cd" | "exit" | "rem" | "echo")
+        && (matches!(program, "" | ":" | "true" | "false" | "cd" | "exit" | "rem" | "echo" | "(disabled)")
             || command.ends_with("%p /dev/null"))
+}
+
+/// Whether every program of a command only works with the folders of its own machine.
+fn copies_locally(command: &str) -> bool {
+    let programs =
+        command.split([';', '&', '|']).filter_map(|part| part.split_ascii_whitespace().next()?.rsplit('/').next());
+    let is_local = |program| match program {
+        "rsync" => !command.contains(':'),
+        "copy" => !command.contains("\\\\"),
+        _ => ignored::among("cp mv test [ gzip bzip2 xz zstd lz4 cat mkdir sync true dd install", program).is_some(),
+    };
+    programs.into_iter().all(is_local)
 }

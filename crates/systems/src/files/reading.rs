@@ -2,8 +2,9 @@
 
 use std::fmt;
 
-use crate::configuration::Configuration;
-use crate::setting::Support;
+use crate::configuration::{Configuration, SettingError};
+use crate::setting::{Source, Support};
+use crate::system::System;
 
 /// What a set of files says.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,6 +16,62 @@ pub struct Reading {
     pub keys: Vec<Key>,
     /// Warnings and assumptions, as sentences. Show all of them with any result.
     pub notes: Vec<String>,
+    /// The settings that describe the deployment or its clients, and that nothing gives.
+    pub assumed: Vec<&'static str>,
+    /// The notes that report input which was not read or not used. With any, an answer may be about another system.
+    pub gaps: Vec<Gap>,
+    /// What writes the servers' own files, such as `the Compose file`. A change must be made there.
+    pub manager: Option<&'static str>,
+}
+
+/// Input that may change the answer, but was not used.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Gap {
+    /// The note that reports it.
+    pub note: String,
+    /// The setting that it is about, if there is only one.
+    pub setting: Option<&'static str>,
+}
+
+/// Without files, every default that describes the deployment is an assumption.
+impl From<Configuration> for Reading {
+    fn from(configuration: Configuration) -> Self {
+        let is_assumed = |source| matches!(source, Source::Deployment | Source::Producer);
+        let settings = configuration.system().settings().iter();
+        let assumed = settings.filter(|one| is_assumed(one.source) && configuration.text(one.name) == one.default);
+        let (assumed, (keys, notes, gaps)) = (assumed.map(|setting| setting.name).collect(), Default::default());
+        Self { configuration, keys, notes, assumed, gaps, manager: None }
+    }
+}
+
+impl Reading {
+    /// Changes a setting. It is then no longer assumed, and the gaps about it are closed.
+    ///
+    /// # Errors
+    /// As [`Configuration::set`].
+    pub fn set(&mut self, name: &str, text: &str) -> Result<(), SettingError> {
+        self.configuration.set(name, text)?;
+        let name = self.configuration.system().setting_name(name);
+        self.assumed.retain(|assumed| Some(*assumed) != name);
+        for gap in self.gaps.extract_if(.., |gap| gap.setting == name) {
+            self.notes.retain(|note| *note != gap.note);
+        }
+        Ok(())
+    }
+
+    /// The assumptions that an answer rests on most, each in a few words.
+    #[must_use]
+    pub fn assumptions(&self) -> Vec<String> {
+        let (configuration, system) = (&self.configuration, self.configuration.system());
+        let is_versioned = system.setting("version").is_some_and(|version| !self.assumed.contains(&version.name));
+        let version = (!is_versioned).then(|| format!("{} {}", system.title(), system.version()));
+        let is_manual = matches!(system, System::PostgreSql | System::MySql | System::MariaDb)
+            && (configuration.flag("standbys") || configuration.flag("replicas"));
+        let is_manual = is_manual || (1..configuration.number("quorum")).contains(&configuration.number("sentinels"));
+        let settings = self.assumed.iter().filter_map(|name| configuration.assumption(name));
+        version.into_iter().chain(settings).chain(is_manual.then(|| "manual failover".to_owned())).collect()
+    }
 }
 
 /// A key in a file that bears on replication.

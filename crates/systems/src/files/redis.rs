@@ -1,7 +1,7 @@
 //! `redis.conf` and `sentinel.conf`.
 
 use super::collector::{Collector, Layer};
-use super::file::{File, Place};
+use super::file::{File, Place, Priority};
 use super::includes::{self, Directive};
 use super::reading::FileError;
 use super::syntax;
@@ -20,17 +20,28 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     for roots in by_program {
         collector.warn_if_merged(&roots);
     }
-    for (key, harmless, warning) in [
-        ("cluster-enabled", "no", "Redis Cluster is not simulated. The results are for one master with Sentinel."),
-        ("maxmemory-policy", "noeviction", "This policy deletes keys when memory is full, which is not simulated."),
-    ] {
-        if let Some(entry) = collector.get(key).filter(|entry| !entry.value.eq_ignore_ascii_case(harmless)) {
-            collector.warn(entry.place, warning);
-        }
+    let unless = |key, harmless| collector.get(key).filter(|entry| !entry.value.eq_ignore_ascii_case(harmless));
+    let [cluster, eviction] =
+        [unless("cluster-enabled", "no"), unless("maxmemory-policy", "noeviction")].map(|entry| Some(entry?.place));
+    if let Some(place) = cluster {
+        collector.gap(place, "Redis Cluster is not simulated. The results are for one master outside a cluster.", None);
     }
-    collector
-        .note("CONFIG SET and command-line options override these files. Check the server with CONFIG GET.".into());
-    collector.apply()
+    if let Some(place) = eviction {
+        collector.warn(place, "This policy deletes keys when memory is full, which is not simulated.");
+    }
+    if files.iter().all(|file| file.priority == Priority::File) {
+        collector.note(
+            "CONFIG SET and command-line options override these files. Give the output of CONFIG GET * to be sure."
+                .into(),
+        );
+    }
+    collector.apply()?;
+    let (quorum, is_watched) =
+        (collector.configuration.number("quorum"), collector.has_any("quorum down-after-milliseconds"));
+    let follows = is_watched || collector.has_any("replicaof slaveof");
+    collector.estimate("replicas", collector.configuration.number("min-replicas-to-write").clamp(follows.into(), 8))?;
+    // The fewest of which the quorum is a majority.
+    collector.estimate("sentinels", if is_watched { (2 * quorum - 1).min(7) } else { 0 })
 }
 
 fn read_server<'a>(
@@ -120,10 +131,10 @@ fn read_sentinel<'a>(lines: &[Directive<'a>], layer: Layer, collector: &mut Coll
         }
     }
     if let Some(place) = replicas.first() {
-        collector.count(*place, "known-replica", "replicas", replicas.len())?;
+        collector.give(*place, "known-replica", "replicas", replicas.len())?;
     }
     if let Some(place) = sentinels.first() {
-        collector.count(*place, "known-sentinel", "sentinels", sentinels.len() + 1)?;
+        collector.give(*place, "known-sentinel", "sentinels", sentinels.len() + 1)?;
     }
     Ok(())
 }

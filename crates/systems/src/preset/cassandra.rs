@@ -36,16 +36,9 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
     if configuration.text("commitlog_sync") == "periodic" {
         preset.sync_every(configuration.micros("commitlog_sync_period"));
         preset.policy.word("unsynced_in", "process");
-        preset.left_out.push("A crash of the process loses all unsynced writes. With a memory-mapped commit log, a real one loses only the latest.");
     }
     let attempt = timeout + timeout / 10;
     preset.client.time("attempt_time_out", attempt).time("time_out", 3 * attempt).set("attempts", 3);
     (preset.failover_micros, preset.longest_timer_micros) = (attempt, timeout + 10 * SECOND);
-    preset.left_out.extend([
-        "Only the replicas of one token range in one datacenter are simulated, and one of them coordinates each request.",
-        "Nobody runs nodetool repair, and a node with an empty disk returns without streaming its data.",
-        "The keyspace has durable_writes on. Without it, a crash loses whole memtables.",
-        "Clients don't learn that a node is down, so a request to it waits for a timeout.",
-    ]);
     Ok(preset)
 }

@@ -1,7 +1,7 @@
 //! etcd, which runs Raft.
 
 use super::table::SECOND;
-use super::{AGAINST_SERVERS, Preset, WRITEBACK, Words};
+use super::{Preset, WRITEBACK, Words};
 use crate::configuration::Configuration;
 
 const WORDS: Words =
@@ -15,7 +15,6 @@ pub(super) fn preset(configuration: &Configuration) -> Preset {
     preset.policy.time("heartbeat_every", configuration.micros("heartbeat-interval"));
     if configuration.flag("unsafe-no-fsync") {
         preset.sync_every(WRITEBACK);
-        preset.left_out.push("Without fsync, a power cut can also corrupt a member's whole database.");
     }
     // A real follower forwards requests to the leader. Here the client tries the next member.
     preset
@@ -28,10 +27,5 @@ pub(super) fn preset(configuration: &Configuration) -> Preset {
     }
     // This allows for one split vote.
     (preset.failover_micros, preset.longest_timer_micros) = (4 * election, 2 * election);
-    preset.checked = AGAINST_SERVERS;
-    preset.left_out.extend([
-        "A member with an empty disk rejoins by itself. In etcd, an operator must remove it and add it again.",
-        "Leases, watches and the storage quota are not simulated, and a retried write is applied only once.",
-    ]);
     preset
 }

@@ -22,7 +22,7 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
         ));
     }
     preset.fail_over_automatically(configuration.micros(heartbeat), configuration.micros(session));
-    preset.policy.word("successor", "first in sync").set("keep_min_in_sync", true);
+    preset.policy.word("successor", "first in sync").set("keep_min_in_sync", configuration.text("version") != "3");
     preset.policy.set("unclean_election", configuration.flag("unclean.leader.election.enable"));
     if configuration.number("log.flush.interval.messages") > 1 {
         preset.sync_every(WRITEBACK);
@@ -45,15 +45,8 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
         preset.policy.time("write_delay", LINGER);
         // It waits for no answer, and looks for the leader as soon as its connection breaks.
         preset.client.time("time_out", 1_000 * MILLISECOND).time("attempt_time_out", 200 * MILLISECOND);
-        preset.left_out.push(
-            "With acks=0 the simulated producer still sees which records fail. A real one loses them without an error.",
-        );
     } else {
         preset.client.set("attempts", 1 + configuration.count("retries").min(254));
     }
-    preset.left_out.extend([
-        "Only the replicas of one partition are simulated, without consumers, transactions or retention.",
-        "The controller quorum is one node, and eligible leader replicas are on, as in new clusters since Kafka 4.1.",
-    ]);
     Ok(preset)
 }

@@ -3,6 +3,9 @@
 mod cassandra;
 mod etcd;
 mod kafka;
+mod limits;
+mod mongodb;
+mod mysql;
 mod patroni;
 mod postgresql;
 mod redis;
@@ -10,15 +13,10 @@ mod table;
 
 use self::table::{DAY, HOUR, SECOND, Table};
 use crate::configuration::{Configuration, SettingError};
-use crate::setting::Support;
 use crate::system::System;
 
 /// How long Linux keeps a dirty page by default: it expires after 30 s, and the flusher wakes every 5 s.
 const WRITEBACK: u64 = 35 * SECOND;
-
-const AGAINST_SERVERS: &str =
-    "Compared with real servers. Power cuts and backups were checked against documentation only.";
-const AGAINST_DOCUMENTATION: &str = "Checked against documentation only.";
 
 /// A system's own words. A word is empty if the system has no such role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,6 +37,7 @@ pub struct Words {
 /// A system's configuration in the simulator's terms.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Preset {
     /// The names of the servers, beginning with the first leader. Each has a zone of its own.
     pub servers: Vec<String>,
@@ -54,6 +53,22 @@ pub struct Preset {
     pub unsynced_micros: u64,
     /// Whether the application counts a write as done once it is sent. Writes that fail are then lost too.
     pub is_fire_and_forget: bool,
+    /// How long the leader can keep an acknowledged write to itself, before it reaches a disk or a replica.
+    pub write_delay_micros: u64,
+    /// Whether the time between two syncs depends on the load, so that `unsynced_micros` is no limit.
+    pub has_unbounded_sync: bool,
+    /// The number of servers and arbiters that elect the leader, if the coordinator only stands for their majority.
+    pub voters: Option<usize>,
+    /// Whether only an operator can choose a leader once all the servers that were in sync have lost their disks.
+    pub promotes_only_in_sync: bool,
+    /// The number of zones that the real servers are spread over.
+    pub zones: usize,
+    /// Whether the loss of one zone can stop the coordinator.
+    pub zone_takes_coordinator: bool,
+    /// How a real failover can lose a write that a simulated one keeps, in a sentence or not at all.
+    pub failover_caveat: &'static str,
+    /// How the real system differs after a replica has been cut off for long, in a sentence or not at all.
+    pub lag_caveat: &'static str,
     /// What the simulation leaves out, in sentences.
     pub left_out: Vec<&'static str>,
     /// How the preset was checked.
@@ -71,23 +86,23 @@ impl Configuration {
     /// # Errors
     /// If the settings conflict, or no write could succeed with them.
     pub fn preset(&self) -> Result<Preset, SettingError> {
+        self.undescribed_preset().map(|preset| limits::described(self, preset))
+    }
+
+    /// [`Self::preset`] without its sentences, for code that should not link them.
+    #[doc(hidden)]
+    pub fn undescribed_preset(&self) -> Result<Preset, SettingError> {
         self.check()?;
-        let mut preset = match self.system() {
+        match self.system() {
             System::PostgreSql => postgresql::preset(self),
             System::Patroni => patroni::preset(self),
             System::Kafka => kafka::preset(self),
             System::Redis => redis::preset(self),
             System::Etcd => Ok(etcd::preset(self)),
             System::Cassandra => cassandra::preset(self),
-        }?;
-        let changed = self.changed().into_iter().filter_map(|(name, _)| self.system().setting(name));
-        preset
-            .left_out
-            .extend(changed.filter(|setting| setting.support == Support::Ignored).map(|setting| setting.reason));
-        if !preset.backups.is_empty() {
-            preset.left_out.push("Backups keep receiving data during a network partition, so real ones may have less.");
+            System::MySql | System::MariaDb => Ok(mysql::preset(self)),
+            System::MongoDb => mongodb::preset(self),
         }
-        Ok(preset)
     }
 
     fn count(&self, name: &str) -> usize {
@@ -122,8 +137,16 @@ impl Preset {
             longest_timer_micros: 0,
             unsynced_micros: 0,
             is_fire_and_forget: false,
+            write_delay_micros: 0,
+            has_unbounded_sync: false,
+            voters: None,
+            promotes_only_in_sync: false,
+            zones: configuration.count("zones"),
+            zone_takes_coordinator: configuration.count("zones") < 3,
+            failover_caveat: "",
+            lag_caveat: "",
             left_out: Vec::new(),
-            checked: AGAINST_DOCUMENTATION,
+            checked: "",
             cluster: Table::default(),
             protocol: Table::default(),
             policy: Table::default(),
@@ -153,8 +176,6 @@ impl Preset {
         self.policy.time("heartbeat_every", SECOND).timeout("detector", 10 * SECOND);
         self.policy.word("failover", "manual").set("keep_old_primary", true);
         (self.is_failover_manual, self.failover_micros, self.words.coordinator) = (true, 3 * SECOND, "operator");
-        self.left_out
-            .push("A replaced primary that restarts takes no writes. A real one does, until it is reconfigured.");
     }
 
     /// Writes are acknowledged before they are synced. An interval of more than a day counts as never.

@@ -20,24 +20,18 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
         postgresql::wait_for_named_standbys(configuration, &mut preset)?;
         preset.policy.word("successor", "best reachable");
     }
-    preset.left_out.extend([
-        "A primary always stops before its leader lock expires. Without a watchdog, a frozen or killed Patroni can leave two primaries.",
-        "The DCS is one node, and the tags of members have no effect.",
-    ]);
     Ok(preset)
 }
 
 fn wait_for_chosen_standbys(configuration: &Configuration, preset: &mut Preset) -> Result<(), SettingError> {
     let standbys = configuration.count("standbys");
+    preset.promotes_only_in_sync = true;
     preset.policy.set("sync_replicas", configuration.count("synchronous_node_count").min(standbys).max(1));
     let Some(stage) = postgresql::remote_stage(configuration) else { return Ok(()) };
     preset.protocol.word("acks", "all").word("ack_when", stage);
     if configuration.flag("synchronous_mode_strict") {
         check_enough("synchronous_mode_strict", 1, standbys, "standbys")?;
         preset.protocol.set("min_in_sync", 2);
-        if !configuration.flag("use_pg_rewind") {
-            preset.left_out.push("Without use_pg_rewind, nobody rebuilds a server that has diverged in a failover. If all have, commits block.");
-        }
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! PostgreSQL with streaming replication.
 
 use super::table::{DAY, SECOND, Table, list};
-use super::{AGAINST_SERVERS, Preset, Words, check_enough};
+use super::{Preset, Words, check_enough};
 use crate::configuration::{Configuration, SettingError};
 
 const WORDS: Words =
@@ -12,7 +12,6 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
     wait_for_named_standbys(configuration, &mut preset)?;
     preset.fail_over_manually();
     preset.policy.set("keep_diverged", true);
-    preset.checked = AGAINST_SERVERS;
     Ok(preset)
 }
 
@@ -27,7 +26,7 @@ pub(super) fn without_failover(configuration: &Configuration) -> Preset {
     preset.protocol.word("acks", "none");
     if configuration.text("synchronous_commit") == "off" {
         preset.protocol.word("ack_when", "in memory");
-        preset.unsynced_micros = write_delay;
+        (preset.unsynced_micros, preset.write_delay_micros) = (write_delay, write_delay);
     }
     if !configuration.flag("fsync") || !configuration.flag("full_page_writes") {
         // A power cut can corrupt any part of the database.
@@ -35,10 +34,6 @@ pub(super) fn without_failover(configuration: &Configuration) -> Preset {
     }
     preset.client.time("time_out", 30 * SECOND).time("attempt_time_out", 2 * SECOND);
     add_backups(configuration, &mut preset);
-    preset.left_out.extend([
-        "A commit whose wait for a standby is cancelled reports success, and a failover can lose it.",
-        "Crash recovery takes no time, and a standby with an empty disk or missing WAL is rebuilt without an operator.",
-    ]);
     preset
 }
 

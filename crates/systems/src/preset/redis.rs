@@ -1,7 +1,7 @@
 //! Redis with replicas. The coordinator stands for the Sentinels.
 
-use super::table::{MILLISECOND, SECOND};
-use super::{AGAINST_SERVERS, Preset, WRITEBACK, Words, check_enough};
+use super::table::{DAY, MILLISECOND, SECOND};
+use super::{Preset, WRITEBACK, Words, check_enough};
 use crate::configuration::{Configuration, SettingError};
 
 const WORDS: Words =
@@ -23,12 +23,9 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
     if wait > 0 {
         check_enough("wait", wait, replicas, "replicas")?;
         preset.protocol.set("acks", wait).word("ack_when", "in memory").timeout("when_short", SECOND);
-        preset.left_out.push("A write counts as acknowledged only if WAIT returns enough replicas within a second.");
     }
     persist(configuration, &mut preset);
     watch(configuration, &mut preset);
-    preset.checked = AGAINST_SERVERS;
-    preset.left_out.push("Eviction, expiry, rewrites of the append-only file and Redis Cluster are not simulated.");
     Ok(preset)
 }
 
@@ -39,9 +36,12 @@ fn persist(configuration: &Configuration, preset: &mut Preset) {
         (true, "everysec") => preset.sync_every(SECOND),
         (true, _) => preset.sync_every(WRITEBACK),
         (false, _) => {
-            // The other save points depend on the load.
-            let certain = configuration.save_points().into_iter().filter(|(_, changes)| *changes <= 1);
-            preset.sync_every(certain.map(|(seconds, _)| seconds.saturating_mul(SECOND)).min().unwrap_or(u64::MAX));
+            let points = configuration.save_points();
+            let certain = points.iter().filter(|(_, changes)| *changes <= 1);
+            let interval = certain.map(|(seconds, _)| seconds.saturating_mul(SECOND)).min().filter(|time| *time <= DAY);
+            // The other save points depend on the load, so the last snapshot can be of any age.
+            preset.has_unbounded_sync = interval.is_none() && !points.is_empty();
+            preset.sync_every(interval.unwrap_or(if points.is_empty() { u64::MAX } else { DAY }));
             preset.policy.word("unsynced_in", "process");
         }
     }
@@ -51,22 +51,11 @@ fn watch(configuration: &Configuration, preset: &mut Preset) {
     let (sentinels, quorum) = (configuration.count("sentinels"), configuration.count("quorum"));
     if quorum > sentinels {
         preset.fail_over_manually();
-        preset.left_out.extend(
-            (sentinels > 0).then_some("There are fewer Sentinels than their quorum, so they never start a failover."),
-        );
         return;
     }
     let down_after = configuration.micros("down-after-milliseconds").max(100 * MILLISECOND);
     preset.fail_over_automatically((down_after / 5).min(2 * SECOND), down_after);
-    // A changed priority is reported as an ignored setting, but the file may be that of another replica.
-    if configuration.number("replica-priority") == 100 && configuration.count("replicas") > 1 {
-        preset
-            .left_out
-            .push("All replicas have the same replica-priority. Different ones can promote a stale replica.");
-    }
     let survives_one = sentinels >= 3 && quorum < sentinels;
+    preset.zone_takes_coordinator |= !survives_one;
     preset.cluster.set("coordinators", if survives_one { 3 } else { 1 });
-    preset.left_out.push(
-        "The Sentinels run on machines of their own, and demote an old master as soon as they reach it. Real ones take seconds longer.",
-);
 }

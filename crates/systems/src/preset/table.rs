@@ -32,7 +32,11 @@ impl Table {
     }
 
     pub fn timeout(&mut self, key: &'static str, micros: u64) -> &mut Self {
-        self.set(key, format!("{{ time_out = {} }}", time(micros.min(DAY))))
+        self.rule(key, "time_out", micros)
+    }
+
+    pub fn rule(&mut self, key: &'static str, rule: &str, micros: u64) -> &mut Self {
+        self.set(key, format!("{{ {rule} = {} }}", time(micros.min(DAY))))
     }
 }
 

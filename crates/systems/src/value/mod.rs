@@ -28,7 +28,7 @@ impl Value {
         let text = if matches!(source, Source::Broker | Source::Producer) { text.trim_ascii() } else { text };
         let word = |word: &str| Self {
             text: word.to_owned(),
-            number: i64::from(!matches!(word, "" | "off" | "no" | "false" | "none" | "NONE")),
+            number: i64::from(!matches!(word, "" | "off" | "OFF" | "no" | "false" | "none" | "NONE")),
         };
         match setting.kind {
             Kind::Flag => {
@@ -71,6 +71,13 @@ pub(crate) fn flag(source: Source, text: &str) -> Option<bool> {
 }
 
 fn choice(setting: &Setting, text: &str) -> Option<&'static str> {
+    if setting.name == "version" {
+        // Each choice stands for the versions up to the next.
+        let mut numbers = text.split('.').map(str::parse::<u8>);
+        let version = (numbers.next()?.ok()?, numbers.next().unwrap_or(Ok(u8::MAX)).ok()?);
+        let first_of_latest = if setting.default == "5" { (5, 0) } else { (4, 1) };
+        return setting.choices.get(usize::from(version >= first_of_latest)).copied();
+    }
     let lower = text.to_ascii_lowercase();
     let word = match (setting.source, lower.as_str()) {
         (Source::PostgreSql | Source::Patroni, "true" | "yes" | "1") => "on",
@@ -81,6 +88,8 @@ fn choice(setting: &Setting, text: &str) -> Option<&'static str> {
         // These are the same in one datacenter.
         (Source::Deployment, "local_one") => "one",
         (Source::Deployment, "local_quorum" | "each_quorum") => "quorum",
+        (Source::MySql, "0") => "after_sync",
+        (Source::MySql, "1") => "after_commit",
         (_, word) => word,
     };
     setting.choices.iter().copied().find(|choice| choice.eq_ignore_ascii_case(word))

@@ -4,6 +4,7 @@ use std::io::{Read as _, Write as _};
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::thread::{self, JoinHandle};
 
 use anyhow::{Context as _, Result, ensure};
 
@@ -29,15 +30,19 @@ impl Programs {
     /// The name with the first version number that `PROGRAM --version` prints.
     pub fn version(&self, name: &str, program: &str) -> Result<String> {
         let text = Client::start(self.command(program).arg("--version"), "")?.finish()?.success()?;
-        let version = text.split([' ', '=', '\n']).find(|word| word.starts_with(|c: char| c.is_ascii_digit()));
+        let version = text
+            .split([' ', '=', '\n'])
+            .map(|word| word.trim_start_matches('v'))
+            .find(|word| word.starts_with(|c: char| c.is_ascii_digit()));
         Ok(format!("{name} {}", version.with_context(|| format!("{program} printed no version: {text}"))?))
     }
 }
 
-/// A running program whose output fits into a pipe. Dropping it kills the program.
+/// A request in progress: a program whose output fits into a pipe, or a thread. Dropping it kills the program.
 pub struct Client {
     name: String,
-    child: Child,
+    child: Option<Child>,
+    thread: Option<JoinHandle<Reply>>,
     reply: Option<Reply>,
 }
 
@@ -52,18 +57,31 @@ impl Client {
     pub fn start(command: &mut Command, input: &str) -> Result<Self> {
         let name = command.get_program().to_string_lossy().into_owned();
         let child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
-        let mut client = Self { child: child.with_context(|| format!("{name} can't be started"))?, name, reply: None };
-        if let Some(mut stdin) = client.child.stdin.take() {
+        let mut child = child.with_context(|| format!("{name} can't be started"))?;
+        if let Some(mut stdin) = child.stdin.take() {
             // A program that exits without reading reports its own error.
             let _ = stdin.write_all(input.as_bytes());
         }
-        Ok(client)
+        Ok(Self { name, child: Some(child), thread: None, reply: None })
+    }
+
+    /// For a system without a client program.
+    pub fn in_thread(name: &str, request: impl FnOnce() -> Result<String> + Send + 'static) -> Self {
+        let thread = thread::spawn(|| match request() {
+            Ok(output) => Reply { is_success: true, output, errors: String::new() },
+            Err(error) => Reply { is_success: false, output: String::new(), errors: format!("{error:#}") },
+        });
+        Self { name: name.to_owned(), child: None, thread: Some(thread), reply: None }
     }
 
     /// The reply, once the program has exited.
     pub fn poll(&mut self) -> Result<Option<Reply>> {
-        if let Some(status) = self.child.try_wait()?
-            && let (Some(mut stdout), Some(mut stderr)) = (self.child.stdout.take(), self.child.stderr.take())
+        if let Some(thread) = self.thread.take_if(|thread| thread.is_finished()) {
+            self.reply = thread.join().ok();
+        }
+        if let Some(child) = &mut self.child
+            && let Some(status) = child.try_wait()?
+            && let (Some(mut stdout), Some(mut stderr)) = (child.stdout.take(), child.stderr.take())
         {
             let (mut output, mut errors) = (String::new(), String::new());
             stdout.read_to_string(&mut output)?;
@@ -80,9 +98,11 @@ impl Client {
 
 impl Drop for Client {
     fn drop(&mut self) {
-        // Both fail only if the program has already exited.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
+        if let Some(child) = &mut self.child {
+            // Both fail only if the program has already exited.
+            let _ = child.kill();
+            let _ = child.wait();
+        }
     }
 }
 

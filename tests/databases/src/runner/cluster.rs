@@ -11,7 +11,7 @@ use database_cases::{Case, Node};
 use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
 
-use super::client::Programs;
+use super::client::{Client, Programs};
 use super::network::{Network, Port};
 use super::{processes, wait};
 
@@ -50,9 +50,16 @@ impl<'a> Cluster<'a> {
         self.ports[&node][0]
     }
 
-    /// The port for etcd's peers.
+    /// The port for etcd's peers, or Patroni's REST API.
     pub fn peer_port(&self, node: Node) -> Port {
         self.ports[&node][1]
+    }
+
+    /// Copies a folder that all cases share to a node's folder `data`.
+    pub fn copy_data(&self, template: &str, node: Node) -> Result<()> {
+        let mut copy = Command::new("cp");
+        copy.arg("-a").arg(self.shared.join(template)).arg(self.folder(node).join("data")).current_dir("/");
+        Client::start(&mut copy, "")?.finish()?.success().map(drop)
     }
 
     pub fn is_running(&self, node: Node) -> bool {
@@ -61,11 +68,15 @@ impl<'a> Cluster<'a> {
 
     /// Starts a node's server in its folder, and waits until that server owns the port for clients.
     pub fn spawn(&mut self, node: Node, server: &mut Command) -> Result<()> {
+        self.spawn_on(node, self.port(node), server)
+    }
+
+    /// The same for another of its ports.
+    pub fn spawn_on(&mut self, node: Node, port: Port, server: &mut Command) -> Result<()> {
         let log = File::options().create(true).append(true).open(self.log_path(node))?;
         server.current_dir(self.folder(node)).env("HOME", self.folder(node));
         let child = server.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).spawn();
         let child = child.with_context(|| format!("{} can't be started", server.get_program().display()))?;
-        let port = self.port(node);
         let child = self.running.entry(node).or_insert(child);
         wait::until(&format!("{node} to listen"), || match child.try_wait()? {
             Some(status) => bail!("the server of {node} ended with {status}"),

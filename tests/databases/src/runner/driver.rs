@@ -20,6 +20,11 @@ pub trait Driver: Sync {
     /// Starts a node from the files that it has.
     fn start(&self, cluster: &mut Cluster, node: Node, option: Option<&str>) -> Result<()>;
 
+    /// Starts a destroyed node with an empty folder, if the system takes one without an operator's commands.
+    fn replace(&self, _: &mut Cluster, _: Node) -> Result<()> {
+        Ok(())
+    }
+
     /// The signal for a clean shutdown.
     fn stop_signal(&self) -> Signal {
         Signal::TERM

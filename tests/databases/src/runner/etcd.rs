@@ -14,7 +14,7 @@ fn url(port: u16) -> String {
     format!("http://127.0.0.1:{port}")
 }
 
-fn spawn(cluster: &mut Cluster, node: Node, members: &[Node], flags: &[String]) -> Result<()> {
+pub fn spawn(cluster: &mut Cluster, node: Node, members: &[Node], flags: &[String]) -> Result<()> {
     let (port, peer) = (cluster.port(node), cluster.peer_port(node));
     let members: Vec<String> =
         members.iter().map(|&member| format!("{member}={}", url(cluster.peer_port(member).proxied))).collect();
@@ -99,6 +99,10 @@ impl Driver for Etcd {
     fn holds(&self, cluster: &Cluster, node: Node, condition: &Condition) -> Result<bool> {
         match condition {
             Condition::Available => Ok(self.read(cluster, node, None)?.is_some()),
+            Condition::Primary => {
+                let own = status(cluster, node, "MemberID")?;
+                Ok(own.is_some() && own == status(cluster, node, "Leader")?)
+            }
             Condition::Leaderless => Ok(status(cluster, node, "Leader")? == Some(0)),
             _ => bail!("etcd has no condition {condition:?}"),
         }

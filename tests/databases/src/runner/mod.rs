@@ -1,17 +1,22 @@
-//! Runs the chosen cases in parallel, and compares or records their outcomes.
+//! Runs the chosen cases and rows in parallel, and compares or records their outcomes.
 
 mod client;
 mod cluster;
 mod driver;
 mod etcd;
+mod mongodb;
+mod mysql;
 mod network;
+mod patroni;
 mod postgresql;
 mod processes;
 mod redis;
+mod row;
 mod steps;
 mod wait;
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::path::Path;
 use std::process::ExitCode;
 use std::sync::{Mutex, mpsc};
@@ -19,19 +24,47 @@ use std::time::Instant;
 use std::{env, thread};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use database_cases::{Case, Outcome, Recording, System};
+use database_cases::{Case, Outcome, Recording, RowOutcome, Rows, Setup, System};
 
 use client::Programs;
 use cluster::Cluster;
 use driver::Driver;
 
-/// How many cases run at once. A case spends most of its time waiting for the servers' timers.
-const WORKERS: usize = 6;
+/// How many jobs run at once. A job spends most of its time waiting for the servers' timers.
+const WORKERS: usize = 8;
 
 struct Job {
     system: System,
     name: String,
     case: Case,
+    /// The setup and the course, if it is a row.
+    row: Option<(Setup, String)>,
+}
+
+enum Ended {
+    Case(Outcome),
+    Row(RowOutcome),
+}
+
+fn jobs_of(system: System) -> Result<Vec<Job>> {
+    let mut jobs = Vec::new();
+    if System::WITH_CASES.contains(&system) {
+        jobs.extend(Case::load(system)?.into_iter().map(|(name, case)| Job { system, name, case, row: None }));
+    }
+    for (name, setup) in Setup::load(system)? {
+        for course in setup.failures.iter().flat_map(|failure| Setup::courses(failure)) {
+            let (name, case) = (format!("rows/{name}/{course}"), row::case(system, &setup)?);
+            jobs.push(Job { system, name, case, row: Some((setup.clone(), course)) });
+        }
+    }
+    Ok(jobs)
+}
+
+impl Job {
+    /// Its name in the recording.
+    fn key(&self) -> String {
+        self.row.as_ref().map_or_else(|| self.name.clone(), |(setup, course)| Rows::key(setup, course))
+    }
 }
 
 pub fn main() -> Result<ExitCode> {
@@ -39,7 +72,7 @@ pub fn main() -> Result<ExitCode> {
     let (folder, filter) = match &arguments[..] {
         [folder] => (folder, ""),
         [folder, filter] => (folder, filter.as_str()),
-        _ => bail!("usage: run-cases PROGRAMS [FILTER]"),
+        _ => bail!("usage: run-cases PROGRAMS [FILTER,…]"),
     };
     let programs = Programs::new(Path::new(folder))?;
     let is_recording = env::var_os("REPLICARIUM_BLESS").is_some();
@@ -48,49 +81,51 @@ pub fn main() -> Result<ExitCode> {
     let mut jobs = Vec::new();
     let mut recordings = BTreeMap::new();
     for system in System::ALL {
-        let cases = Case::load(system)?;
-        let mut recording = Recording::load(system)?;
-        recording.outcomes.retain(|name, _| cases.contains_key(name));
-        let is_chosen = |name: &String| format!("{}/{name}", system.name()).contains(filter);
-        if !cases.keys().any(is_chosen) {
+        let all = jobs_of(system)?;
+        let is_chosen =
+            |job: &Job| filter.split(',').any(|part| format!("{}/{}", system.name(), job.name).contains(part));
+        if !all.iter().any(is_chosen) {
             continue;
         }
+        let mut cases =
+            if System::WITH_CASES.contains(&system) { Recording::load(system)? } else { Recording::default() };
+        let mut rows = Rows::load(system)?;
+        cases.outcomes.retain(|name, _| all.iter().any(|job| job.key() == *name));
+        rows.rows.retain(|key, _| all.iter().any(|job| job.key() == *key));
         let versions = driver_of(system).versions(&programs)?;
         println!("{}: {}", system.name(), versions.join(", "));
-        if versions != recording.versions {
-            println!("  the outcomes were recorded with {:?}", recording.versions);
-            if is_recording {
-                ensure!(cases.keys().all(is_chosen), "record all cases of {} with the new version", system.name());
-                recording = Recording { versions, ..Recording::default() };
-            }
+        if let Some(old) =
+            [&cases.versions, &rows.versions].into_iter().find(|old| !old.is_empty() && **old != versions)
+        {
+            println!("  the outcomes were recorded with {old:?}");
+            ensure!(!is_recording || all.iter().all(is_chosen), "record all of {} with the new version", system.name());
         }
-        recordings.insert(system.name(), (system, recording));
-        jobs.extend(cases.into_iter().filter(|(name, _)| is_chosen(name)).map(|(name, case)| Job {
-            system,
-            name,
-            case,
-        }));
+        (cases.versions, rows.versions) = (versions.clone(), versions);
+        recordings.insert(system.name(), (cases, rows));
+        jobs.extend(all.into_iter().filter(is_chosen));
     }
     ensure!(!jobs.is_empty(), "no case has `{filter}` in its name");
 
     let mut passed = 0;
     run_all(&programs, &jobs, |job, result, seconds| {
-        let Some((_, recording)) = recordings.get_mut(job.system.name()) else { return };
-        let verdict = result.and_then(|outcome| {
-            if is_recording {
-                recording.outcomes.insert(job.name.clone(), outcome);
-                return Ok(());
+        let Some((cases, rows)) = recordings.get_mut(job.system.name()) else { return };
+        let verdict = result.and_then(|ended| match ended {
+            Ended::Case(outcome) if is_recording => {
+                cases.outcomes.insert(job.key(), outcome);
+                cases.save(job.system)
             }
-            compare(recording.outcomes.get(&job.name), &outcome)
+            Ended::Row(outcome) if is_recording => {
+                rows.rows.insert(job.key(), outcome);
+                rows.save(job.system)
+            }
+            Ended::Case(outcome) => compare(cases.outcomes.get(&job.key()), &outcome),
+            Ended::Row(outcome) => compare(rows.rows.get(&job.key()), &outcome),
         });
         passed += usize::from(verdict.is_ok());
         let verdict = verdict.map_or_else(|error| format!("FAILED\n{error:#}\n"), |()| "ok".to_owned());
         println!("case {}/{} ({seconds} s) ... {verdict}", job.system.name(), job.name);
     })?;
     wait::check_signals()?;
-    if is_recording {
-        recordings.values().try_for_each(|(system, recording)| recording.save(*system))?;
-    }
     let failed = jobs.len() - passed;
     println!("\ntest result: {}. {passed} passed; {failed} failed", if failed == 0 { "ok" } else { "FAILED" });
     Ok(if failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
@@ -101,17 +136,20 @@ fn driver_of(system: System) -> &'static dyn Driver {
         System::Postgresql => &postgresql::Postgresql,
         System::Redis => &redis::Redis,
         System::Etcd => &etcd::Etcd,
+        System::Patroni => &patroni::Patroni,
+        System::Mysql => &mysql::Mysql,
+        System::Mongodb => &mongodb::Mongodb,
     }
 }
 
-fn compare(recorded: Option<&Outcome>, outcome: &Outcome) -> Result<()> {
+fn compare<T: Display + PartialEq>(recorded: Option<&T>, outcome: &T) -> Result<()> {
     let recorded = recorded.with_context(|| format!("no outcome is recorded; this run gave\n{outcome}"))?;
-    ensure!(recorded == outcome, "the recorded outcome is\n{recorded}but this run gave\n{outcome}");
+    ensure!(recorded == outcome, "the recorded outcome is\n{recorded}\nbut this run gave\n{outcome}");
     Ok(())
 }
 
 /// Calls `report` on this thread with each result and its duration in seconds.
-fn run_all(programs: &Programs, jobs: &[Job], mut report: impl FnMut(&Job, Result<Outcome>, u64)) -> Result<()> {
+fn run_all(programs: &Programs, jobs: &[Job], mut report: impl FnMut(&Job, Result<Ended>, u64)) -> Result<()> {
     let queue = Mutex::new(jobs.iter());
     let next = || queue.lock().ok()?.next().filter(|_| wait::check_signals().is_ok());
     let (sender, results) = mpsc::channel();
@@ -120,8 +158,11 @@ fn run_all(programs: &Programs, jobs: &[Job], mut report: impl FnMut(&Job, Resul
             processes::drop_root_privileges()?;
             let folder = tempfile::Builder::new().prefix("replicarium-databases-").tempdir()?;
             let folder = &folder.path().canonicalize()?;
-            if jobs.iter().any(|job| job.system == System::Postgresql) {
+            if jobs.iter().any(|job| matches!(job.system, System::Postgresql | System::Patroni)) {
                 postgresql::create_template(programs, folder)?;
+            }
+            if jobs.iter().any(|job| job.system == System::Mysql) {
+                mysql::create_template(programs, folder)?;
             }
             thread::scope(|workers| {
                 for _ in 0..WORKERS {
@@ -144,8 +185,12 @@ fn run_all(programs: &Programs, jobs: &[Job], mut report: impl FnMut(&Job, Resul
     })
 }
 
-fn run(programs: &Programs, folder: &Path, job: &Job) -> Result<Outcome> {
+fn run(programs: &Programs, folder: &Path, job: &Job) -> Result<Ended> {
     let mut cluster = Cluster::new(programs, folder, &job.case)?;
-    let result = steps::run(driver_of(job.system), &mut cluster);
+    let driver = driver_of(job.system);
+    let result = match &job.row {
+        Some((setup, course)) => row::run(job.system, driver, &mut cluster, setup, course).map(Ended::Row),
+        None => steps::run(driver, &mut cluster).map(Ended::Case),
+    };
     result.map_err(|error| anyhow::anyhow!("{error:#}\n{}", cluster.last_log_lines()))
 }

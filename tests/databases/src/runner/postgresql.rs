@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use database_cases::{Action, Answer, Condition, Node, Settings};
@@ -14,7 +13,7 @@ use super::driver::{Driver, Keys, keys};
 use super::{processes, wait};
 
 /// Settings that keep a server small and inside its folder. `pg_rewind` needs the old WAL.
-const BASE_SETTINGS: [(&str, &str); 4] = [
+pub const BASE_SETTINGS: [(&str, &str); 4] = [
     ("unix_socket_directories", ""),
     ("dynamic_shared_memory_type", "mmap"),
     ("shared_buffers", "8MB"),
@@ -35,11 +34,9 @@ pub fn create_template(programs: &Programs, shared: &Path) -> Result<()> {
 }
 
 /// Gives a node its data folder. All nodes but the first are standbys.
-fn copy_template(cluster: &Cluster, node: Node) -> Result<()> {
+pub fn copy_template(cluster: &Cluster, node: Node) -> Result<()> {
     let data = cluster.folder(node).join("data");
-    let mut copy = Command::new("cp");
-    copy.arg("-a").arg(cluster.shared.join("template")).arg(&data).current_dir("/");
-    Client::start(&mut copy, "")?.finish()?.success()?;
+    cluster.copy_data("template", node)?;
     if node != Node::FIRST {
         fs::write(data.join("standby.signal"), "")?;
     }
@@ -75,7 +72,7 @@ fn query(cluster: &Cluster, node: Node, sql: &str) -> Result<Reply> {
     psql(cluster, node, "runner", &[sql])?.finish()
 }
 
-fn returns(cluster: &Cluster, node: Node, sql: &str, expected: &str) -> Result<bool> {
+pub fn returns(cluster: &Cluster, node: Node, sql: &str, expected: &str) -> Result<bool> {
     Ok(query(cluster, node, sql)?.ok().is_some_and(|output| output == expected))
 }
 

@@ -86,6 +86,11 @@ impl Driver for Redis {
         wait::until(&format!("{node} to load its data"), || Ok(ask(cluster, node, "PING")? == "PONG"))
     }
 
+    fn replace(&self, cluster: &mut Cluster, node: Node) -> Result<()> {
+        fs::write(cluster.folder(node).join("redis.conf"), configuration(cluster, node))?;
+        self.start(cluster, node, None)
+    }
+
     fn write(&self, cluster: &Cluster, node: Node, key: &str, option: Option<&str>) -> Result<Client> {
         cli(cluster, node, &format!("SET {key} 1\n{}", option.unwrap_or_default()))
     }

@@ -69,7 +69,7 @@ mod tests {
 
     #[test]
     fn a_choice_changes_its_own_control_and_no_other() {
-        for system in System::ALL {
+        for &system in System::LIST {
             let scenario =
                 Scenario::parse("t.toml", &format!("version = 2\nsystem.name = '{}'", system.name())).unwrap();
             let mut accepted = 0;

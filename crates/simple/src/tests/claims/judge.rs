@@ -4,6 +4,7 @@ use replicarium_engine::check::{self, Oracle as _};
 use replicarium_engine::replication::{Describe as _, Epoch, Failover, Version, Wait};
 use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
 use replicarium_engine::world::{Cargo, Event, EventKind, MessageKind, OperationKind, ServerStatus, World};
+use replicarium_session::Session;
 
 use super::evidence::{Acknowledged, Log, distinct};
 use super::runs::Design;
@@ -11,6 +12,7 @@ use crate::story::Claim;
 
 /// One moment of a run.
 pub(super) struct Judge<'a> {
+    pub(super) session: &'a Session,
     pub(super) world: World,
     pub(super) log: Log<'a>,
     /// How many of the events set up the cluster.
@@ -225,6 +227,14 @@ impl Judge<'_> {
         let requests_to =
             |server: ServerId| requests.iter().filter(|(to, has_arrived)| *to == server.into() && *has_arrived).count();
         let sent_to = |server: ServerId| requests.iter().filter(|(to, _)| *to == server.into()).count();
+        // A caption may tell of a failure after its cause has been repaired.
+        let world = || {
+            let (mut past, at) = (self.session.clone(), self.log.0[ended].at);
+            if at < past.now() {
+                past.seek(at);
+            }
+            past.copy_of_world()
+        };
         let coordinator = || {
             then.kinds().rev().find(|kind| {
                 matches!(kind, EventKind::CoordinatorCrashed { .. } | EventKind::CoordinatorRestarted { .. })
@@ -235,17 +245,19 @@ impl Judge<'_> {
                 !then.is_up(server) && (then.status(server) == ServerStatus::Paused) == is_paused
             }
             check::Claim::DiskFull(full) => {
-                self.world.view().servers.iter().any(|server| server.id == full && server.disk.full)
+                world().view().servers.iter().any(|server| server.id == full && server.disk.full)
             }
             check::Claim::InSyncNeeded(count) => count == self.design.min_in_sync,
-            check::Claim::Cut(first, second) => self.world.is_cut(first, second),
-            check::Claim::CutFromCoordinator(client) => self
-                .world
-                .view()
-                .coordinator
-                .nodes
-                .iter()
-                .all(|node| !node.is_up || self.world.is_cut(client, NodeId::Coordinator(node.id))),
+            check::Claim::Cut(first, second) => world().is_cut(first, second),
+            check::Claim::CutFromCoordinator(client) => {
+                let world = world();
+                world
+                    .view()
+                    .coordinator
+                    .nodes
+                    .iter()
+                    .all(|node| !node.is_up || world.is_cut(client, NodeId::Coordinator(node.id)))
+            }
             check::Claim::CoordinatorDown => matches!(coordinator(), Some(EventKind::CoordinatorCrashed { .. })),
             check::Claim::Received(server) | check::Claim::Waited { server, wait: Wait::Rule(_) } => {
                 requests_to(server) > 0

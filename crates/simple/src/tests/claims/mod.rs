@@ -65,8 +65,14 @@ fn play_in(
         if caption.claims().is_empty() {
             return Ok(());
         }
-        let judge =
-            Judge { world: session.copy_of_world(), log: Log(&events), opening, design, claims: caption.claims() };
+        let judge = Judge {
+            session,
+            world: session.copy_of_world(),
+            log: Log(&events),
+            opening,
+            design,
+            claims: caption.claims(),
+        };
         inspect(&judge).map_err(|claim| {
             let describe = |row: check::LedgerRow| {
                 let copies = |held: Held<'_>| {

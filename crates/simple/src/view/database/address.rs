@@ -21,11 +21,7 @@ pub(super) fn read(fragment: &str) -> Result<Configuration, String> {
     let system = match path.trim_matches('/') {
         "" => System::PostgreSql,
         name => System::from_name(name).ok_or_else(|| {
-            format!(
-                "There is no model of {}. The systems are {}.",
-                quoted(name),
-                System::ALL.map(System::name).join(", ")
-            )
+            format!("There is no model of {}. The systems are {}.", quoted(name), System::names().join(", "))
         })?,
     };
     let mut configuration = Configuration::new(system);
@@ -41,7 +37,7 @@ mod tests {
 
     #[test]
     fn every_choice_survives_the_address() {
-        for system in System::ALL {
+        for &system in System::LIST {
             for setting in system.settings() {
                 for choice in setting.choices {
                     let mut configuration = Configuration::new(system);
@@ -55,7 +51,7 @@ mod tests {
 
     #[test]
     fn a_wrong_address_is_refused() {
-        assert!(read("#/database/mysql").unwrap_err().contains("postgresql, patroni"));
+        assert!(read("#/database/oracle").unwrap_err().contains("postgresql, patroni"));
         assert!(read("#/database/kafka?acks=2").unwrap_err().contains("`acks` must be"));
         assert!(!is_route("#/databases"));
     }

@@ -4,9 +4,12 @@ use replicarium_session::analysis::{DatabaseAnswer, DatabaseRow, DatabaseSearch}
 use replicarium_systems::Configuration;
 use yew::prelude::*;
 
+use super::text::with_code;
+
 pub(super) fn draw(
     search: &DatabaseSearch,
     selected: Option<usize>,
+    manager: Option<&str>,
     show: &Callback<usize>,
     tried: &Callback<Configuration>,
 ) -> Html {
@@ -14,7 +17,7 @@ pub(super) fn draw(
     let row = |(index, row): (usize, &DatabaseRow)| {
         html! {
             <tr key={row.title.clone()} class={(selected == Some(index)).then_some("selected")} data-testid={format!("row-{}", row.failure.name())}>
-                <th scope="row">{ row.title.clone() }</th>
+                <th scope="row">{ row.title.clone() }{ row.caveat.as_ref().map(|_| " *") }</th>
                 <td class={if row.has_loss() { "loss bad" } else { "loss good" }}>{ row.loss_text.clone() }</td>
                 <td class="outage">{ row.outage_text.clone() }</td>
                 <td><button type="button" aria-label={format!("Show me: {}", row.title)} onclick={show.reform(move |_| index)}>{ "Show me" }</button></td>
@@ -23,6 +26,8 @@ pub(super) fn draw(
     };
     let pending = |title: String| html! { <tr key={title.clone()}><th scope="row">{ title }</th><td colspan="3">{ "Searching…" }</td></tr> };
     let rows = answer.rows.iter().enumerate().map(row).chain(search.pending_rows().into_iter().map(pending));
+    let mut caveats: Vec<&String> = answer.rows.iter().filter_map(|row| row.caveat.as_ref()).collect();
+    caveats.dedup();
     let rest = answer.sentence.strip_prefix(&answer.headline).filter(|rest| !rest.is_empty());
     html! {
         <>
@@ -37,14 +42,15 @@ pub(super) fn draw(
                 <tbody>{ for rows }</tbody>
             </table>
             <div class="remedy" data-testid="remedy">
-                { selected.map(|index| remedy(&answer.rows[index], index < search.finished_rows(), tried)) }
+                { selected.map(|index| remedy(&answer.rows[index], index < search.finished_rows(), manager, tried)) }
             </div>
+            <ul class="warnings" data-testid="caveats">{ for caveats.into_iter().map(|text| html! { <li>{ format!("* {text}") }</li> }) }</ul>
             <ul class="warnings">{ for answer.warnings.iter().map(|text| html! { <li>{ text.clone() }</li> }) }</ul>
         </>
     }
 }
 
-fn remedy(row: &DatabaseRow, is_final: bool, tried: &Callback<Configuration>) -> Html {
+fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Callback<Configuration>) -> Html {
     let title = html! { <b>{ row.title.clone() }{ ": " }</b> };
     let Some(remedy) = &row.remedy else {
         let text = match (row.has_loss(), is_final) {
@@ -60,7 +66,9 @@ fn remedy(row: &DatabaseRow, is_final: bool, tried: &Callback<Configuration>) ->
     });
     html! {
         <>
-            <p>{ title }{ "use " }{ for lines }{ remedy.effect.clone() }</p>
+            <p>{ title }{ "use " }{ for lines }{ remedy.effect.clone() }
+                <small>{ with_code(&format!("{} {}", remedy.cost, remedy.place(manager))) }</small>
+            </p>
             <button type="button" class="next" data-testid="try-remedy" onclick={tried.reform(move |_| configuration.clone())}>{ "Try it" }</button>
         </>
     }

@@ -6,6 +6,9 @@ use yew::prelude::*;
 
 use super::text::with_code;
 
+/// A setting's name, and a valid value.
+pub(super) type Change = (&'static str, String);
+
 /// The option that turns a list into a text field.
 const OTHER: &str = "Other…";
 
@@ -16,10 +19,10 @@ pub(super) fn systems(current: System, chosen: &Callback<System>) -> Html {
                 data-testid={format!("system-{}", system.name())} onclick={chosen.reform(move |_| system)}>{ system.title() }</button>
         }
     };
-    html! { <div class="systems" role="group" aria-label="System">{ for System::ALL.map(button) }</div> }
+    html! { <div class="systems" role="group" aria-label="System">{ for System::LIST.iter().copied().map(button) }</div> }
 }
 
-pub(super) fn settings(configuration: &Configuration, changed: &Callback<Configuration>) -> Html {
+pub(super) fn settings(configuration: &Configuration, changed: &Callback<Change>) -> Html {
     let is_changed = |setting: &&Setting| configuration.text(setting.name) != setting.default;
     let system = configuration.system();
     let shown = system.settings().iter().filter(|setting| setting.support != Support::Ignored || is_changed(setting));
@@ -30,7 +33,7 @@ pub(super) fn settings(configuration: &Configuration, changed: &Callback<Configu
     };
     let field = |setting: &'static Setting| {
         let key = format!("{} {}", system.name(), setting.name);
-        html! { <Field {key} {setting} configuration={configuration.clone()} changed={changed.clone()} /> }
+        html! { <Field {key} prefix="setting" {setting} configuration={configuration.clone()} changed={changed.clone()} /> }
     };
     html! {
         <>
@@ -43,15 +46,23 @@ pub(super) fn settings(configuration: &Configuration, changed: &Callback<Configu
     }
 }
 
+/// The fields of these settings alone.
+pub(super) fn questions(configuration: &Configuration, names: &[&'static str], changed: &Callback<Change>) -> Html {
+    let field = |setting: &'static Setting| html! { <Field key={setting.name} prefix="question" {setting} configuration={configuration.clone()} changed={changed.clone()} /> };
+    names.iter().filter_map(|name| configuration.system().setting(name)).map(field).collect()
+}
+
 #[derive(PartialEq, Properties)]
 struct Props {
     setting: &'static Setting,
     configuration: Configuration,
-    changed: Callback<Configuration>,
+    changed: Callback<Change>,
+    /// The start of its control's ID.
+    prefix: &'static str,
 }
 
 #[function_component]
-fn Field(Props { setting, configuration, changed }: &Props) -> Html {
+fn Field(Props { setting, configuration, changed, prefix }: &Props) -> Html {
     let (name, value) = (setting.name, configuration.text(setting.name).to_owned());
     let (control, is_typed, error) = (use_node_ref(), use_state_eq(|| false), use_state_eq(String::new));
     // Attributes don't change a control once it has been used.
@@ -76,11 +87,11 @@ fn Field(Props { setting, configuration, changed }: &Props) -> Html {
                 error.set(format!("Not applied: {cause}"));
             } else {
                 error.set(String::new());
-                changed.emit(configuration);
+                changed.emit((name, text));
             }
         })
     };
-    let id = format!("setting-{name}");
+    let id = format!("{prefix}-{name}");
     let control = if *is_typed {
         let onchange = set.reform(|event: Event| event.target_unchecked_into::<HtmlInputElement>().value());
         html! { <input id={id.clone()} spellcheck="false" aria-invalid={(!error.is_empty()).to_string()} ref={control} {onchange} /> }

@@ -9,7 +9,7 @@ mod text;
 use std::sync::Arc;
 
 use replicarium_session::analysis::{DatabaseError, DatabaseFailure, DatabaseRow, DatabaseSearch};
-use replicarium_systems::{Configuration, System};
+use replicarium_systems::{Configuration, Reading, System};
 use wasm_bindgen::JsValue;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -42,9 +42,9 @@ pub(super) struct Props {
 pub(super) enum Message {
     Slice,
     Choose(System),
+    Set(form::Change),
     Configure(Configuration),
-    /// A configuration from files, with the notes on them.
-    Import((Configuration, Vec<String>)),
+    Import(Reading),
     Show(usize),
     Open(Option<Sheet>),
 }
@@ -56,10 +56,9 @@ pub(super) enum Sheet {
 }
 
 pub(super) struct Database {
-    configuration: Configuration,
+    reading: Reading,
     /// The settings of the other systems, so that a look at one loses nothing.
-    others: Vec<Configuration>,
-    notes: Vec<String>,
+    others: Vec<Reading>,
     search: Result<DatabaseSearch, DatabaseError>,
     slice: Option<NextSlice>,
     selected: Option<usize>,
@@ -77,6 +76,10 @@ fn next_slice(ctx: &Context<Database>) -> NextSlice {
     NextSlice::new(move || link.send_message(Message::Slice))
 }
 
+fn search(reading: &Reading) -> Result<DatabaseSearch, DatabaseError> {
+    Ok(DatabaseSearch::new(&reading.configuration)?.with_assumptions(reading.assumptions()))
+}
+
 fn reveal(section: &NodeRef) {
     if let Some(section) = section.cast::<HtmlElement>() {
         section.scroll_into_view();
@@ -89,13 +92,12 @@ impl Component for Database {
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let configuration = ctx.props().initial.clone();
+        let reading = Reading::from(ctx.props().initial.clone());
         Self {
-            search: DatabaseSearch::new(&configuration),
+            search: search(&reading),
             slice: Some(next_slice(ctx)),
-            configuration,
+            reading,
             others: Vec::new(),
-            notes: Vec::new(),
             selected: None,
             followed: None,
             showings: 0,
@@ -109,13 +111,19 @@ impl Component for Database {
         match message {
             Message::Slice => return self.work(ctx),
             Message::Choose(system) => {
-                let known = self.others.iter().chain([&self.configuration]).rfind(|known| known.system() == system);
-                self.configure(ctx, known.cloned().unwrap_or_else(|| Configuration::new(system)));
+                let known =
+                    self.others.iter().chain([&self.reading]).rfind(|known| known.configuration.system() == system);
+                self.configure(ctx, known.cloned().unwrap_or_else(|| Configuration::new(system).into()));
             }
-            Message::Configure(configuration) => self.configure(ctx, configuration),
-            Message::Import((configuration, notes)) => {
-                self.configure(ctx, configuration);
-                (self.notes, self.sheet) = (notes, None);
+            Message::Set((name, value)) => self.change(ctx, [(name, value.as_str())]),
+            Message::Configure(new) => {
+                let names = new.system().settings().iter().map(|setting| setting.name);
+                let changed = names.filter(|name| new.text(name) != self.reading.configuration.text(name));
+                self.change(ctx, changed.map(|name| (name, new.text(name))).collect::<Vec<_>>());
+            }
+            Message::Import(reading) => {
+                self.configure(ctx, reading);
+                self.sheet = None;
             }
             Message::Show(index) => {
                 (self.selected, self.showings) = (Some(index), self.showings + 1);
@@ -127,15 +135,17 @@ impl Component for Database {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (link, system) = (ctx.link(), self.configuration.system());
+        let (link, system) = (ctx.link(), self.reading.configuration.system());
         let open = |sheet| link.callback(move |_| Message::Open(Some(sheet)));
         let configure = link.callback(Message::Configure);
         let settings = self.settings.clone();
         let to_settings = move |_| reveal(&settings);
         let settings_label =
-            if self.configuration.changed().is_empty() { "Default settings ↓" } else { "Your settings ↓" };
+            if self.reading.configuration.changed().is_empty() { "Default settings ↓" } else { "Your settings ↓" };
         let answer = match &self.search {
-            Ok(search) => answer::draw(search, self.selected, &link.callback(Message::Show), &configure),
+            Ok(search) => {
+                answer::draw(search, self.selected, self.reading.manager, &link.callback(Message::Show), &configure)
+            }
             Err(error) => {
                 html! { <p class="verdict" role="alert" data-testid="answer"><b>{ "These settings can't be used: " }</b>{ with_code(&error.to_string()) }</p> }
             }
@@ -149,16 +159,16 @@ impl Component for Database {
                         <button type="button" class="to-settings" onclick={to_settings}>{ settings_label }</button>
                     </div>
                     <section class="fields" aria-label="Settings" tabindex="-1" ref={self.settings.clone()}>
-                        { form::settings(&self.configuration, &configure) }
+                        { form::settings(&self.reading.configuration, &link.callback(Message::Set)) }
                     </section>
                 </div>
                 <div key="results" class="results">
                     <section class="database-answer" aria-label="Answer">
                         <div>{ answer }</div>
-                        <ul class="warnings">{ for self.notes.iter().map(|note| html! { <li>{ with_code(note) }</li> }) }</ul>
+                        <ul class="warnings">{ for self.reading.notes.iter().map(|note| html! { <li>{ with_code(note) }</li> }) }</ul>
                         if let Ok(search) = &self.search {
                             <small>
-                                { format!("A model of {} {}. {} ", system.title(), system.version(), search.answer().checked) }
+                                { format!("A model of {} {}. {} ", system.title(), self.reading.configuration.version(), search.answer().checked) }
                                 <button type="button" data-testid="limits" onclick={open(Sheet::Limits)}>{ "What it leaves out" }</button>
                             </small>
                         }
@@ -172,20 +182,27 @@ impl Component for Database {
 }
 
 impl Database {
-    fn configure(&mut self, ctx: &Context<Self>, configuration: Configuration) {
-        let before = core::mem::replace(&mut self.configuration, configuration);
+    fn change<'a>(&mut self, ctx: &Context<Self>, settings: impl IntoIterator<Item = (&'a str, &'a str)>) {
+        let mut reading = self.reading.clone();
+        if settings.into_iter().all(|(name, value)| reading.set(name, value).is_ok()) {
+            self.configure(ctx, reading);
+        }
+    }
+
+    fn configure(&mut self, ctx: &Context<Self>, reading: Reading) {
+        let before = core::mem::replace(&mut self.reading, reading);
         self.followed = self.selected_row().map(|row| row.failure).or(self.followed);
-        if before.system() != self.configuration.system() {
+        let system = before.configuration.system();
+        if system != self.reading.configuration.system() {
             self.followed = None;
-            self.notes.clear();
-            self.others.retain(|other| other.system() != before.system());
+            self.others.retain(|other| other.configuration.system() != system);
             self.others.push(before);
         }
-        (self.search, self.slice) = (DatabaseSearch::new(&self.configuration), Some(next_slice(ctx)));
+        (self.search, self.slice) = (search(&self.reading), Some(next_slice(ctx)));
         (self.selected, self.showings) = (None, 0);
         ctx.props().run.replace(None);
         if let Some(history) = web_sys::window().and_then(|window| window.history().ok()) {
-            history.replace_state_with_url(&JsValue::NULL, "", Some(&address::write(&self.configuration))).ok();
+            history.replace_state_with_url(&JsValue::NULL, "", Some(&address::write(&self.reading.configuration))).ok();
         }
     }
 

@@ -1,16 +1,17 @@
 //! Reads pasted or chosen configuration files. Their text never leaves this dialog.
 
 use replicarium_scenario::Decoded;
-use replicarium_systems::{Configuration, MAX_FILE_BYTES, Reading, System, read_files};
+use replicarium_systems::{MAX_FILE_BYTES, Reading, System, read_files};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{FileList, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use super::form::{self, Change};
 use super::text::with_code;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
-    pub(super) accepted: Callback<(Configuration, Vec<String>)>,
+    pub(super) accepted: Callback<Reading>,
 }
 
 /// Names and texts.
@@ -39,20 +40,20 @@ pub(super) fn Paste(Props { accepted }: &Props) -> Html {
     };
     let result = match read(&files, &pasted, *system) {
         Ok(None) => Html::default(),
-        Ok(Some(reading)) => preview(reading, accepted),
+        Ok(Some(reading)) => html! { <Preview {reading} accepted={accepted.clone()} /> },
         Err(error) => html! { <p class="bad" role="alert" data-testid="paste-error">{ with_code(&error) }</p> },
     };
     html! {
         <>
             <div class="field">
-                <label for="pasted">{ "Paste one file, such as postgresql.conf, patroni.yml, server.properties or redis.conf. It stays in your browser, and passwords are not kept." }</label>
+                <label for="pasted">{ "Paste one file, such as postgresql.conf, my.cnf, a Compose file, Helm values or the output of SHOW ALL. It stays in your browser, and passwords are not kept." }</label>
                 <textarea id="pasted" rows="7" spellcheck="false" autocomplete="off" value={(*pasted).clone()} {oninput} />
             </div>
             <div class="systems">
                 <input type="file" multiple=true aria-label="Or choose files" onchange={on_files} />
                 <select aria-label="System of the files" onchange={on_system}>
                     <option selected=true>{ "Detect the system" }</option>
-                    { for System::ALL.map(|system| html! { <option value={system.name()}>{ system.title() }</option> }) }
+                    { for System::LIST.iter().map(|system| html! { <option value={system.name()}>{ system.title() }</option> }) }
                 </select>
             </div>
             <div class="fields">{ result }</div>
@@ -82,7 +83,29 @@ fn read(files: &Files, pasted: &str, system: Option<System>) -> Result<Option<Re
     (!all.is_empty()).then(|| read_files(&all, system).map_err(|error| error.to_string())).transpose()
 }
 
-fn preview(reading: Reading, accepted: &Callback<(Configuration, Vec<String>)>) -> Html {
+#[derive(PartialEq, Properties)]
+struct PreviewProps {
+    reading: Reading,
+    accepted: Callback<Reading>,
+}
+
+/// Asks for what the files don't tell, and lists what they do.
+#[function_component]
+fn Preview(PreviewProps { reading: read, accepted }: &PreviewProps) -> Html {
+    let answers = use_state(Vec::<Change>::new);
+    let mut reading = read.clone();
+    for (name, value) in answers.iter().filter(|(name, _)| read.assumed.contains(name)) {
+        // An answer about another system is left out.
+        reading.set(name, value).ok();
+    }
+    let is_asked = |name: &&str| {
+        *name == "version" || [read, &reading].iter().any(|one| one.configuration.assumption(name).is_some())
+    };
+    let asked: Vec<&str> = read.assumed.iter().copied().filter(is_asked).collect();
+    let answered = Callback::from(move |change| answers.set([&answers[..], &[change]].concat()));
+    let system = reading.configuration.system();
+    let failover =
+        (system == System::PostgreSql).then_some(" If failover is automatic, choose Patroni as the system above.");
     let keys = reading.keys.iter().map(|key| {
         let setting = key.value.as_ref().map_or_else(|| key.key.to_owned(), |value| format!("{} = {value}", key.key));
         html! {
@@ -94,10 +117,14 @@ fn preview(reading: Reading, accepted: &Callback<(Configuration, Vec<String>)>) 
     });
     let list: Html =
         reading.notes.iter().map(|note| html! { <li class="risk">{ with_code(note) }</li> }).chain(keys).collect();
-    let label = format!("Use these settings of {}", reading.configuration.system().title());
-    let onclick = accepted.reform(move |_| (reading.configuration.clone(), reading.notes.clone()));
+    let label = format!("Use these settings of {}", system.title());
+    let questions = form::questions(&reading.configuration, &asked, &answered);
+    let version = format!(" The model is of {} {}.", system.title(), reading.configuration.version());
+    let onclick = accepted.reform(move |_| reading.clone());
     html! {
         <>
+            <p><b>{ "What the files don't tell." }</b>{ version }{ failover }</p>
+            <div class="questions" data-testid="questions">{ questions }</div>
             <button type="button" class="next" data-testid="use-pasted" {onclick}>{ label }</button>
             <ul data-testid="keys">{ list }</ul>
         </>

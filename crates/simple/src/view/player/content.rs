@@ -94,12 +94,17 @@ impl Player {
             }
             _ => self.caption(ctx, run, suggestion),
         };
+        // A step can replay the story with other settings, and the picture alone wouldn't show that.
+        let scenario = run.session().scenario();
+        let variation = scenario.variation.filter(|_| story.is_some() && self.notice.is_none());
+        let rerun = variation.and_then(|number| scenario.tries.get(number.checked_sub(1)?)).map(|one| &one.title);
         html! {
             <>
                 { above }
                 { self.stage.draw(run.scene(), &controls) }
                 { history::HISTORY.get().map(|history| (history.draw)(run, Some(&ctx.link().callback(Message::SeekTime)))) }
                 <div class="notices" role="status">
+                    if let Some(title) = rerun { <p class="rerun" data-testid="rerun">{ format!("Another run: {title}") }</p> }
                     if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
                 </div>
                 if controls.diagrams.is_none() && diagrams::are_needed(run.scene()) {

@@ -3,4 +3,5 @@
 pub(super) mod postgresql;
 pub(super) mod properties;
 pub(super) mod redis;
+pub(super) mod shell;
 pub(super) mod yaml;

@@ -1,4 +1,4 @@
-//! YAML as a flat list of keys, with the merge keys and integers of version 1.1, which all three systems use.
+//! YAML as a tree or a flat list of keys, with the merge keys and integers of version 1.1, which the systems use.
 
 use std::rc::Rc;
 
@@ -17,9 +17,9 @@ const TOO_LARGE: &str = "the YAML exceeds the limit of 5000 keys, 32 levels or 4
 type Member = (Rc<str>, usize, Node);
 
 #[derive(Clone)]
-enum Node {
+pub(in crate::files) enum Node {
     Null,
-    Scalar { text: Rc<str>, is_quoted: bool },
+    Scalar { text: Rc<str>, is_quoted: bool, line: usize },
     Sequence(Rc<[Node]>),
     Mapping(Rc<[Member]>),
 }
@@ -57,27 +57,81 @@ impl Pair<'_> {
     }
 }
 
-/// The keys at all levels. Of a repeated key only the last counts, with everything under it.
-pub(in crate::files) fn pairs<'a>(file: &'a File<'a>) -> Result<Vec<Pair<'a>>, FileError> {
+/// A node with the line of its key. One that doesn't exist is null, and has the line of its parent.
+#[derive(Clone, Copy)]
+pub(in crate::files) struct Item<'n> {
+    pub line: usize,
+    node: Option<&'n Node>,
+}
+
+impl<'n> Item<'n> {
+    pub fn root(node: &'n Node) -> Self {
+        let line = match node {
+            Node::Scalar { line, .. } => *line,
+            Node::Mapping(members) => members.first().map_or(1, |member| member.1),
+            _ => 1,
+        };
+        Self { line, node: Some(node).filter(|node| !matches!(node, Node::Null)) }
+    }
+
+    /// The node under keys that are separated by slashes.
+    pub fn get(self, path: &str) -> Self {
+        path.split('/').fold(self, |item, key| {
+            item.members().find(|(name, _)| *name == key).map_or(Self { node: None, ..item }, |found| found.1)
+        })
+    }
+
+    /// The first of these paths, separated by spaces, that exists.
+    pub fn any(self, paths: &str) -> Option<Self> {
+        paths.split(' ').map(|path| self.get(path)).find(|item| item.exists())
+    }
+
+    pub fn exists(self) -> bool {
+        self.node.is_some()
+    }
+
+    /// Empty unless it is a scalar.
+    pub fn text(self) -> &'n str {
+        if let Some(Node::Scalar { text, .. }) = self.node { text } else { "" }
+    }
+
+    /// The line on which a scalar's text begins.
+    pub fn first_line(self) -> usize {
+        self.node.map_or(self.line, |node| Self::root(node).line.max(self.line))
+    }
+
+    pub fn members(self) -> impl Iterator<Item = (&'n str, Self)> {
+        let members = if let Some(Node::Mapping(members)) = self.node { &members[..] } else { &[] };
+        members.iter().map(|(key, line, node)| (&**key, Self { line: *line, ..Self::root(node) }))
+    }
+
+    pub fn items(self) -> impl Iterator<Item = Self> {
+        if let Some(Node::Sequence(items)) = self.node { &items[..] } else { &[] }.iter().map(Self::root)
+    }
+}
+
+/// The documents that are not empty.
+pub(in crate::files) fn documents(file: &File) -> Result<Vec<Node>, FileError> {
     let mut loader =
         Loader { file, parser: Parser::new_from_str(file.text), anchors: Vec::new(), line: 1, keys: 0, bytes: 0 };
-    let mut pairs = Vec::new();
+    let mut documents = Vec::new();
     while let Some(document) = loader.node(0)? {
+        loader.keys += 1;
+        documents.extend(Some(document).filter(|document| !matches!(document, Node::Null)));
+    }
+    Ok(documents)
+}
+
+/// The keys at all levels. Of a repeated key only the last counts, with everything under it.
+pub(in crate::files) fn pairs<'a>(file: &'a File<'a>) -> Result<Vec<Pair<'a>>, FileError> {
+    let mut pairs = Vec::new();
+    for document in documents(file)? {
         match document {
-            Node::Null => {}
             Node::Mapping(_) if pairs.is_empty() => flatten(file, &document, "", &mut pairs)?,
             _ => return Err(file.error("expected one YAML document with lines of the form KEY: VALUE")),
         }
     }
-    match pairs
-        .iter()
-        .find(|pair| pair.section.is_empty() && matches!(pair.key.as_str(), "apiVersion" | "services" | "spec"))
-    {
-        Some(pair) => {
-            Err(pair.place.error("this is a file for Kubernetes or Compose; give the file that the server reads"))
-        }
-        None => Ok(pairs),
-    }
+    Ok(pairs)
 }
 
 fn flatten<'a>(file: &'a File<'a>, node: &Node, section: &str, pairs: &mut Vec<Pair<'a>>) -> Result<(), FileError> {
@@ -136,7 +190,8 @@ impl<'a> Loader<'a> {
         }
         let (anchor, node) = match self.event()? {
             Some(Event::Scalar(text, style, anchor, _)) => {
-                let node = scalar(&text, style != ScalarStyle::Plain);
+                let is_below = matches!(style, ScalarStyle::Literal | ScalarStyle::Folded);
+                let node = scalar(&text, style != ScalarStyle::Plain, self.line + usize::from(is_below));
                 self.bytes += text.len();
                 (anchor, node)
             }
@@ -197,12 +252,12 @@ impl<'a> Loader<'a> {
     }
 }
 
-fn scalar(text: &str, is_quoted: bool) -> Node {
+fn scalar(text: &str, is_quoted: bool, line: usize) -> Node {
     if !is_quoted && matches!(text, "" | "~" | "null" | "Null" | "NULL") {
         return Node::Null;
     }
     let integer = if is_quoted { None } else { integer(text) };
-    Node::Scalar { text: integer.map_or_else(|| text.into(), |number| number.to_string().into()), is_quoted }
+    Node::Scalar { text: integer.map_or_else(|| text.into(), |number| number.to_string().into()), is_quoted, line }
 }
 
 fn integer(text: &str) -> Option<i64> {

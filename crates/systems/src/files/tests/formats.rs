@@ -1,6 +1,6 @@
 //! The rules of each system.
 
-use super::{assert_error, assert_note, assert_value, read};
+use super::{assert_error, assert_gap, assert_note, assert_value, read};
 
 #[test]
 fn postgresql_values_are_read_like_the_server_does() {
@@ -36,7 +36,7 @@ fn standby_names_follow_postgresqls_grammar() {
 fn includes_apply_in_place_and_alter_system_last() {
     let main = ("postgresql.conf", "fsync = off\ninclude_dir 'conf.d'\nwal_writer_delay = 1s");
     let (first, second) = (("conf.d/1.conf", "fsync = off"), ("2.conf", "fsync = on\nwal_writer_delay = 2s"));
-    assert_eq!(read(&[second, main, first]).configuration.changed(), [("wal_writer_delay", "1s")]);
+    assert_eq!(read(&[second, main, first]).configuration.changed(), [("standbys", "0"), ("wal_writer_delay", "1s")]);
     assert_value(&[("postgresql.auto.conf", "wal_writer_delay = '3s'"), main], "wal_writer_delay", "3s");
     assert_note(&[main], "line 2: `include_dir` names files that were not given");
     assert_error(&[first, second], "2.conf, line 1: `fsync` has another value in conf.d/1.conf, line 1");
@@ -45,9 +45,14 @@ fn includes_apply_in_place_and_alter_system_last() {
 
 #[test]
 fn an_archive_needs_a_command_that_stores_wal() {
-    for (command, expected) in
-        [("", "off"), ("/bin/true", "off"), ("cd .", "off"), ("cd /a && push %p", "on"), ("cp %p /a/%f", "on")]
-    {
+    for (command, expected) in [
+        ("", "off"),
+        ("/bin/true", "off"),
+        ("cd .", "off"),
+        ("cd /a && push %p", "on"),
+        ("test ! -f /a/%f && cp %p /a/%f", "off"),
+        ("rsync %p b:/a/%f", "on"),
+    ] {
         assert_value(&[("", &format!("archive_mode = on\narchive_command = '{command}'"))], "archive_mode", expected);
     }
 }
@@ -60,7 +65,10 @@ fn patroni_takes_each_key_only_from_its_place() {
     );
     let dynamic = ("shown", "ttl: 40\npostgresql:\n  parameters:\n    synchronous_commit: 'on'");
     assert_value(&[local], "synchronous_mode", "on");
-    assert_eq!(read(&[local, dynamic]).configuration.changed(), [("ttl", "40"), ("synchronous_commit", "local")]);
+    assert_eq!(
+        read(&[local, dynamic]).configuration.changed(),
+        [("ttl", "40"), ("synchronous_commit", "local"), ("standbys", "1")]
+    );
     assert_value(&[local, ("postgresql.conf", "synchronous_commit = on")], "synchronous_commit", "local");
     assert_value(&[("postgresql.auto.conf", "synchronous_commit = off"), local], "synchronous_commit", "off");
     for text in [
@@ -73,7 +81,7 @@ fn patroni_takes_each_key_only_from_its_place() {
     }
     assert_eq!(
         read(&[("", "{\"ttl\": 5}")]).configuration.changed(),
-        [("ttl", "20"), ("loop_wait", "1"), ("retry_timeout", "9")]
+        [("ttl", "20"), ("loop_wait", "1"), ("retry_timeout", "9"), ("standbys", "1")]
     );
     assert_note(&[("", "tags:\n  nosync: true")], "`nosync` is not simulated");
     assert_error(&[("", "ttl: 30\nstandby_cluster:\n  host: a")], "line 3: a standby cluster");
@@ -160,5 +168,86 @@ fn a_described_topic_overrides_the_broker() {
 #[test]
 fn etcd_is_alone_without_an_initial_cluster() {
     assert_value(&[("etcd.yml", "pre-vote: true")], "members", "1");
-    assert_error(&[("etcd.conf", "ETCD_NAME=a")], "environment variables are not read");
+    assert_value(&[("etcd.conf", "ETCD_NAME=a\nETCD_INITIAL_CLUSTER=\"a=http://x,b=http://y\"")], "members", "2");
+    assert_gap(&[("etcd.yml", "discovery-srv: example.org")], "line 1: Discovery decides");
+    let list =
+        "8e9e, started, a, http://a:2380, http://a:2379, false\n91bc, started, b, http://b:2380, http://b:2379, true";
+    assert_value(&[("etcd.yml", "initial-cluster: a=http://x,b=http://y,c=http://z"), ("out", list)], "members", "1");
+}
+
+#[test]
+fn a_file_without_a_sign_of_replication_is_one_server() {
+    for (name, text, assumptions) in [
+        ("postgresql.conf", "wal_level = replica\nmax_wal_senders = 10", "PostgreSQL 18; one server; no backups"),
+        ("postgresql.conf", "primary_conninfo = 'host=a'", "PostgreSQL 18; one standby; no backups; manual failover"),
+        ("redis.conf", "appendonly yes", "Redis 8; one server; no backups"),
+        ("redis.conf", "replicaof a 1", "Redis 8; one replica; no backups; no Sentinel"),
+        ("my.cnf", "[mysqld]\nserver-id=1\nlog-bin=binlog", "MySQL 9; one server; no backups"),
+        (
+            "mongod.conf",
+            "storage:\n  dbPath: /a",
+            "MongoDB 8; the default write concern (w: 1); one server; no backups",
+        ),
+        (
+            "cassandra.yaml",
+            "commitlog_sync: batch",
+            "Cassandra 5; a replication factor of 1; writes at ONE; no backups",
+        ),
+    ] {
+        assert_eq!(read(&[(name, text)]).assumptions().join("; "), assumptions);
+    }
+}
+
+#[test]
+fn what_was_not_read_is_a_gap_until_its_setting_is_given() {
+    assert_gap(&[("postgresql.conf", "# nothing\n")], "It is empty");
+    assert_gap(&[("postgresql.conf", "include_dir 'conf.d'")], "line 1: `include_dir`");
+    assert_gap(&[("postgresql.conf", "wal_keep_segments = 8")], "line 1: `wal_keep_segments` stops PostgreSQL 18");
+    assert_gap(&[("mongod.conf", "replication:\n  replSetName: a")], "line 2: An arbiter");
+    assert_eq!(read(&[("postgresql.conf", "shared_buffers = 1GB")]).gaps, []);
+    let mut reading = read(&[(
+        "",
+        "spring.kafka.producer.retries=3\nspring.cloud.stream.kafka.binder.requiredAcks=1\napp.callbacks=2",
+    )]);
+    assert!(matches!(&reading.gaps[..], [gap] if gap.note.contains("line 2: This looks like `acks`")), "{reading:?}");
+    reading.set("acks", "1").unwrap();
+    assert!(reading.gaps.is_empty() && !reading.assumed.contains(&"acks"));
+}
+
+#[test]
+fn kafka_knows_which_file_and_which_prefix_decides() {
+    let broker = ("server.properties", "process.roles=broker\ndefault.replication.factor=3");
+    let controller = ("controller.properties", "process.roles=controller\ndefault.replication.factor=2");
+    assert_gap(&[broker], "the controllers' file decides `default.replication.factor`");
+    assert_value(&[broker, controller], "default.replication.factor", "2");
+    assert_value(&[("", "spring.kafka.producer.acks=1\nspring.kafka.properties.acks=all")], "acks", "1");
+    assert_value(&[("", "producer.override.acks=1\nproducer.acks=all")], "acks", "1");
+    assert_value(
+        &[broker, ("a", "application.id=a\nbootstrap.servers=b\nreplication.factor=1")],
+        "default.replication.factor",
+        "1",
+    );
+    let topic = "Topic: a\tReplicationFactor: 3\tConfigs:\n\tTopic: a\tPartition: 0\tReplicas: 1,2,3\n\tTopic: a\tPartition: 1\tReplicas: 2\tIsr: 2";
+    assert_value(&[("", topic)], "default.replication.factor", "1");
+    assert_value(&[("", "zookeeper.connect=a")], "version", "3");
+    assert_gap(
+        &[("", "process.roles=broker,controller\ncontroller.quorum.voters=1@a:1\ndefault.replication.factor=3")],
+        "line 2: With fewer than three",
+    );
+    assert_error(&[("", "acks=all\nmax.in.flight.requests.per.connection=6")], "line 2: `max.in.flight");
+}
+
+#[test]
+fn mysql_reads_only_the_servers_groups_and_refuses_other_ways_to_replicate() {
+    let text = "[client]\nsync_binlog=5\n[mysqld]\nloose-rpl-semi-sync-master-enabled # on\ninnodb_flush_log_at_trx_commit = '2'";
+    let changed = [("rpl_semi_sync_source_enabled", "ON"), ("innodb_flush_log_at_trx_commit", "2"), ("replicas", "1")];
+    assert_eq!(read(&[("", text)]).configuration.changed(), changed);
+    assert_note(&[("", text)], "line 2: `sync_binlog` has no effect");
+    assert_value(&[("", "[mysqld]\nskip-log-bin")], "log_bin", "OFF");
+    assert_value(&[("", "[mariadb]\nlog_bin=a")], "sync_binlog", "0");
+    let main = ("my.cnf", "[mysqld]\nsync_binlog=1\n!includedir /etc/mysql/conf.d");
+    assert_gap(&[main], "line 3: This includes");
+    assert_value(&[("fast.cnf", "[mysqld]\nsync_binlog=0"), main], "sync_binlog", "0");
+    assert_error(&[("my.cnf", "[galera]\nwsrep_on=ON")], "line 2: this is Galera");
+    assert_error(&[("my.cnf", "loose-group_replication_group_name=a")], "line 1: this is Group Replication");
 }

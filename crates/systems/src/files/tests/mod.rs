@@ -1,6 +1,7 @@
 //! What holds for all formats.
 
 mod formats;
+mod forms;
 
 use super::{MAX_FILE_BYTES, Reading, read_files};
 use crate::configuration::Configuration;
@@ -28,7 +29,29 @@ fn assert_error(files: &[(&str, &str)], expected: &str) {
     assert!(error.contains(expected), "{error}");
 }
 
-const SAMPLES: [(System, &str); 6] = [
+#[track_caller]
+fn assert_gap(files: &[(&str, &str)], expected: &str) {
+    let gaps = read(files).gaps;
+    assert!(gaps.iter().any(|gap| gap.note.contains(expected)), "{gaps:?}");
+}
+
+const SAMPLES: [(System, &str); 13] = [
+    (System::MySql, "[client]\npassword=hunter2\n[mysqld]\nsync_binlog=0\nreport_host=hunter2\n!include hunter2\n"),
+    (System::MongoDb, "mongodb://user:hunter2@hunter2/hunter2?w=1&x=hunter2\n"),
+    (System::MongoDb, "{ _id: 'hunter2', members: [{ _id: 0, host: 'hunter2' }] }\n"),
+    (System::Redis, "1) \"requirepass\"\n2) \"hunter2\"\n3) \"appendonly\"\n4) \"yes\"\n"),
+    (
+        System::Redis,
+        "services:\n  hunter2:\n    image: redis\n    command: redis-server --appendonly yes --requirepass hunter2\n    environment: [A=hunter2]\n",
+    ),
+    (
+        System::PostgreSql,
+        "auth:\n  postgresPassword: hunter2\nprimary:\n  configuration: |\n    fsync = off\n    primary_conninfo = 'hunter2'\n",
+    ),
+    (
+        System::Kafka,
+        "apiVersion: v1\nkind: ConfigMap\ndata:\n  hunter2.properties: |\n    acks=1\n    ssl.key.password=hunter2\n",
+    ),
     (
         System::PostgreSql,
         "primary_conninfo = 'password=hunter2'\narchive_command = 'push hunter2'\nfsync = off\ninclude 'hunter2'\n",
@@ -48,7 +71,7 @@ const SAMPLES: [(System, &str); 6] = [
 
 #[test]
 fn defaults_and_choices_are_canonical() {
-    for system in System::ALL {
+    for &system in System::LIST {
         let mut configuration = Configuration::new(system);
         assert_eq!((configuration.changed(), configuration.check()), (vec![], Ok(())));
         for setting in system.settings() {
@@ -64,7 +87,7 @@ fn defaults_and_choices_are_canonical() {
 
 #[test]
 fn the_line_of_a_main_setting_reads_back() {
-    for system in [System::PostgreSql, System::Kafka, System::Redis, System::Etcd] {
+    for system in [System::PostgreSql, System::MySql, System::Kafka, System::Redis, System::Etcd] {
         for setting in
             system.settings().iter().filter(|setting| setting.is_main && setting.source != Source::Deployment)
         {
@@ -111,7 +134,7 @@ fn keys_are_listed_in_order_with_only_the_values_in_use() {
     let keys: Vec<_> =
         reading.keys.iter().map(|key| (key.line, key.value.as_deref(), key.support == Support::Ignored)).collect();
     assert_eq!(keys, [(1, None, true), (3, None, true), (4, Some("local"), false)]);
-    assert_eq!(reading.configuration.changed(), [("synchronous_commit", "local")]);
+    assert_eq!(reading.configuration.changed(), [("synchronous_commit", "local"), ("standbys", "0")]);
     assert!(reading.notes.iter().any(|note| note.contains("`hot_standby` is changed but not simulated")));
 }
 
@@ -119,7 +142,10 @@ fn keys_are_listed_in_order_with_only_the_values_in_use() {
 fn near_misses_and_templates_are_reported() {
     assert_note(&[("postgresql.conf", "synchronus_commit = off")], "Did you mean `synchronous_commit`?");
     assert_note(&[("server.properties", "min.in.sync.replicas=2")], "Did you mean `min.insync.replicas`?");
-    assert_note(&[("server.properties", "KAFKA_MIN_INSYNC_REPLICAS=2")], "Did you mean `min.insync.replicas`?");
+    assert_note(
+        &[("server.properties", "node.id=1\nKAFKA_MIN_INSYNC_REPLICAS=2")],
+        "line 2: This looks like `min.insync.replicas`",
+    );
     for text in [
         "\nacks=${ACKS}",
         "\nfsync = {{ fsync }}",

@@ -41,6 +41,9 @@ macro_rules! policies {
             /// A real system's words for the leader and a follower. They change only how a run is described.
             #[serde(skip)]
             pub role_words: Option<(&'static str, &'static str)>,
+            /// Its word for the coordinator.
+            #[serde(skip)]
+            pub coordinator_word: Option<&'static str>,
             $($(#[$on])* pub $field: <$name as Protocol>::Settings),+
         }
 
@@ -194,6 +197,7 @@ macro_rules! policies {
                     files: self.files,
                     clients: self.clients,
                     role_words: self.role_words,
+                    coordinator_word: self.coordinator_word,
                     $($(#[$on])* $field: <<$name as Protocol>::Settings as Settings>::weaker(self.$field, other.$field)),+
                 }
             }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::replication::counted;
+use replicarium_engine::text::listed;
 use replicarium_scenario::Scenario;
 use replicarium_systems::{Configuration, Preset, Support};
 
@@ -27,6 +28,8 @@ pub struct DatabaseAnswer {
     pub headline: String,
     /// The answer in a sentence or two, beginning with the headline.
     pub sentence: String,
+    /// What the answer assumes because nothing gave it, each in a few words. The sentence ends with them.
+    pub assumptions: Vec<String>,
     /// False if no write succeeds even without a fault. Then there are no rows.
     pub is_writable: bool,
     /// The rows that have been searched.
@@ -55,6 +58,8 @@ pub struct DatabaseRow {
     pub outage: WriteOutage,
     /// The same in words.
     pub outage_text: String,
+    /// Where the real system can do worse than the model in this failure.
+    pub caveat: Option<String>,
     /// How many schedules were tried.
     pub runs: usize,
     /// The worst run, as a story.
@@ -88,6 +93,7 @@ impl DatabaseRow {
             loss_text,
             outage_text: outage.text(preset.words.follower),
             remedy: None,
+            caveat: Some(failure.caveat(preset, loss != DataLoss::NotFound).to_owned()).filter(|text| !text.is_empty()),
             failure,
             title,
             loss,
@@ -122,6 +128,9 @@ impl DatabaseAnswer {
         let mut limits = vec![format!(
             "A fault lasts about {hold}, and a destroyed machine is then replaced by an empty one. One that returns empty before the failover can lose more; the audit tries that as a wiped disk. Stopped machines come back in every order. Other failures, and combinations of these, may lose more."
         )];
+        if !deployment.replicas.is_empty() {
+            limits.push("The servers are spread evenly over the zones, and so is whatever elects their leader. With two zones, the one that is destroyed has its majority.".to_owned());
+        }
         if preset.is_failover_manual && !deployment.replicas.is_empty() {
             let follower = preset.words.follower;
             limits.push(format!(
@@ -141,6 +150,7 @@ impl DatabaseAnswer {
             scenario: Arc::clone(deployment.session.scenario()),
             headline: String::new(),
             sentence: String::new(),
+            assumptions: Vec::new(),
             is_writable: true,
             rows: Vec::new(),
             warnings,
@@ -174,6 +184,9 @@ impl DatabaseAnswer {
 
     fn say(&mut self, headline: String, rest: &str) {
         self.sentence = format!("{headline} {rest}");
+        if !self.assumptions.is_empty() {
+            self.sentence = format!("{} This assumes {}.", self.sentence, listed(&self.assumptions));
+        }
         self.headline = headline;
     }
 }

@@ -1,6 +1,6 @@
 //! The load of a database, and the courses of each kind of failure: the fault, and what an operator does about it.
 
-use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span};
+use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, Span};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, Direction, Placement};
 
@@ -21,7 +21,9 @@ const SHORTEST_GAP_MICROS: u64 = 100_000;
 /// Whether a trial shows how long clients wait. In the others the trial itself decides that: by a lag, a quick restart,
 /// or a partition that has the client on its wrong side.
 pub(super) fn measures_outage(failure: DatabaseFailure, variant: &Variant) -> bool {
-    !variant.is_lagging && (variant.course == 0 || failure == DatabaseFailure::ReplicaDestroyed)
+    !variant.is_lagging
+        && (variant.course == 0
+            || matches!(failure, DatabaseFailure::ReplicaDestroyed | DatabaseFailure::ZoneDestroyed))
 }
 
 impl Deployment {
@@ -36,7 +38,10 @@ impl Deployment {
         let length =
             (self.preset.unsynced_micros / 20 * 19).clamp(SHORTEST_WARM_UP.as_micros(), LONGEST_WARM_UP.as_micros());
         let round = [Action::Write(self.request()), Action::Wait(Span::from_micros(length / WARM_UP_WRITES))];
-        let warm_up = (0..WARM_UP_WRITES).flat_map(|_| round.clone()).collect();
+        // The old data must be older than the delay, or it would be lost with the latest writes.
+        let ageing = Some(Span::from_micros(self.preset.write_delay_micros)).filter(|delay| *delay > Span::ZERO);
+        let warm_up =
+            ageing.map(Action::Wait).into_iter().chain((0..WARM_UP_WRITES).flat_map(|_| round.clone())).collect();
         let write = Request { via: self.preset.words.leader.is_empty().then_some(self.primary), ..self.request() };
         Load { warm_up, writes: vec![write], patience: self.hold(), is_steady: true }
     }
@@ -59,7 +64,10 @@ impl Deployment {
         };
         let mut before = Vec::new();
         if !isolated.is_empty() {
-            let side = isolated.iter().copied().map(NodeId::Server).collect();
+            // A majority elects a leader of its own.
+            let has_majority = self.preset.voters.is_some_and(|voters| 2 * isolated.len() > voters);
+            let electors = self.coordinators().filter(|_| has_majority).map(NodeId::Coordinator);
+            let side = isolated.iter().copied().map(NodeId::Server).chain(electors).collect();
             let text = format!("**The network cuts off {}.**", listed(isolated));
             before.push(Action::Apply(vec![Command::Partition { side, direction: Direction::Both }], text));
             before.extend(self.writes_for(self.hold()));
@@ -68,9 +76,70 @@ impl Deployment {
         let restore = [Action::Restore, Action::Await(Awaited::Restore, HOLD_LIMIT)];
         let after = [&restore[..], &self.writes_for(self.hold()), &restore].concat();
         let courses = self.courses(kind).into_iter().map(|course| [&[Action::EndLag][..], &course, &after].concat());
-        let onsets = if before.is_empty() && !kind.needs_backup() { Onsets::EveryMoment } else { Onsets::Ack };
-        let hit = Vec::from_iter((kind != DatabaseFailure::ReplicaDestroyed).then_some(self.primary));
+        let onsets = match kind {
+            _ if !before.is_empty() || kind.needs_backup() => Onsets::Ack,
+            DatabaseFailure::CoordinatorDown => Onsets::Ack,
+            DatabaseFailure::ZoneDestroyed => Onsets::Lagging,
+            _ => Onsets::EveryMoment,
+        };
+        let is_spared = matches!(kind, DatabaseFailure::ReplicaDestroyed | DatabaseFailure::CoordinatorDown);
+        let hit = Vec::from_iter((!is_spared).then_some(self.primary));
         Failure { before, courses: courses.collect(), hit, onsets }
+    }
+
+    fn coordinators(&self) -> impl Iterator<Item = CoordinatorId> + use<> {
+        (1..=self.session.world.settings().coordinators).map(CoordinatorId)
+    }
+
+    /// The actions that stop the coordinator, and that start it again.
+    fn coordinator_outage(&self) -> [Action; 2] {
+        let word = self.preset.words.coordinator;
+        let subject =
+            if self.coordinators().count() > 1 { format!("The {word}s are") } else { format!("The {word} is") };
+        [
+            Action::Apply(
+                self.coordinators().map(|node| Command::CrashCoordinator { node }).collect(),
+                format!("**{subject} down.**"),
+            ),
+            Action::Apply(
+                self.coordinators().map(|node| Command::RestartCoordinator { node }).collect(),
+                format!("{subject} back."),
+            ),
+        ]
+    }
+
+    /// The time until a new primary can have been chosen among these servers, by an operator if need be.
+    fn failover(&self, candidates: &[ServerId]) -> Vec<Action> {
+        let mut actions = Vec::new();
+        if self.preset.is_failover_manual && !candidates.is_empty() {
+            actions = self.writes_for(OPERATOR_DELAY);
+            actions.push(Action::Promote(candidates.to_vec()));
+        }
+        [actions, self.writes_for(self.hold())].concat()
+    }
+
+    /// The servers are dealt out to the zones in turn. Each replica gets to share the primary's zone.
+    fn zone_courses(&self, recover: &[Action]) -> Vec<Vec<Action>> {
+        let (preset, mut replicas) = (&self.preset, self.replicas.clone());
+        let neighbours = replicas.len() / preset.zones;
+        let turns = if (1..replicas.len()).contains(&neighbours) { replicas.len() } else { 1 };
+        let takes_coordinator =
+            preset.zone_takes_coordinator && !preset.is_failover_manual && !preset.words.coordinator.is_empty();
+        let course = |_| {
+            replicas.rotate_left(1);
+            let (lost, survivors) = replicas.split_at(neighbours);
+            let lost = [&[self.primary], lost].concat();
+            let text = format!("**A zone is destroyed,** and with it {}.", listed(&lost));
+            let mut actions = vec![Action::Apply(lost.iter().map(|&server| Command::Kill { server }).collect(), text)];
+            if takes_coordinator {
+                let [stop, start] = self.coordinator_outage();
+                actions.extend([vec![stop], self.writes_for(self.hold()), vec![start]].concat());
+            }
+            actions.extend(self.failover(survivors));
+            let needs_operator = preset.promotes_only_in_sync && neighbours > 0 && !survivors.is_empty();
+            [&actions[..], if needs_operator { &[][..] } else { recover }].concat()
+        };
+        (0..turns).map(course).collect()
     }
 
     /// The ways in which a failure can go, from the fault to its repair.
@@ -84,8 +153,7 @@ impl Deployment {
         let heal = apply(vec![Command::HealAll], "The network heals.");
         let (hold, delay) = (self.writes_for(self.hold()), self.writes_for(OPERATOR_DELAY));
         let is_manual = self.preset.is_failover_manual && !self.replicas.is_empty();
-        let promotion = [delay.clone(), vec![Action::Promote(self.replicas.clone())]].concat();
-        let failover = [if is_manual { promotion } else { Vec::new() }, hold.clone()].concat();
+        let failover = self.failover(&self.replicas);
         let recover = vec![Action::Recover(Some(Span::from_micros(self.hold().as_micros() / 4 * 3)))];
         let long_and_brief = |fault: Vec<Action>| {
             let brief = vec![Action::Wait(QUICK_RESTART), Action::Recover(None)];
@@ -114,7 +182,16 @@ impl Deployment {
                 let inside = ",** together with the client. Updates in flight don't arrive.";
                 vec![with(ClientSide::Outside, ".**"), with(ClientSide::Inside, inside)]
             }
-            DatabaseFailure::LastCopyDestroyed => vec![[destroy(primary), heal, failover, recover].concat()],
+            DatabaseFailure::LastCopyDestroyed => {
+                // The simulated coordinator would take an empty machine for the last server in sync, and give up on it.
+                let recover = if self.preset.promotes_only_in_sync { Vec::new() } else { recover };
+                vec![[destroy(primary), heal, failover, recover].concat()]
+            }
+            DatabaseFailure::CoordinatorDown => {
+                let [stop, start] = self.coordinator_outage();
+                vec![[vec![stop], hold, vec![start]].concat()]
+            }
+            DatabaseFailure::ZoneDestroyed => self.zone_courses(&recover),
             DatabaseFailure::StaleReplica => {
                 let others: Vec<ServerId> =
                     servers.into_iter().filter(|server| Some(server) != self.replicas.last()).collect();

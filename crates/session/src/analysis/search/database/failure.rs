@@ -24,6 +24,10 @@ pub enum DatabaseFailure {
     AllDestroyed,
     /// A client deletes everything.
     Deletion,
+    /// Whatever appoints the primary is down for long.
+    CoordinatorDown,
+    /// The primary's zone is destroyed, with everything in it.
+    ZoneDestroyed,
 }
 
 impl DatabaseFailure {
@@ -35,7 +39,9 @@ impl DatabaseFailure {
         Self::Partition,
         Self::LastCopyDestroyed,
         Self::StaleReplica,
+        Self::CoordinatorDown,
         Self::PowerCut,
+        Self::ZoneDestroyed,
         Self::AllDestroyed,
         Self::Deletion,
     ];
@@ -53,6 +59,8 @@ impl DatabaseFailure {
             Self::PowerCut => "power-cut",
             Self::AllDestroyed => "all-destroyed",
             Self::Deletion => "deletion",
+            Self::CoordinatorDown => "coordinator-down",
+            Self::ZoneDestroyed => "zone-destroyed",
         }
     }
 
@@ -68,7 +76,24 @@ impl DatabaseFailure {
             Self::ProcessCrash | Self::PrimaryDestroyed | Self::PowerCut | Self::Deletion => true,
             Self::ReplicaDestroyed => is_replicated && !preset.words.leader.is_empty(),
             Self::StaleReplica => Self::ReplicaDestroyed.applies_to(preset) && !preset.is_failover_manual,
-            Self::Partition | Self::LastCopyDestroyed | Self::AllDestroyed => is_replicated,
+            Self::Partition | Self::LastCopyDestroyed | Self::ZoneDestroyed | Self::AllDestroyed => is_replicated,
+            Self::CoordinatorDown => {
+                Self::StaleReplica.applies_to(preset) && preset.voters.is_none() && !preset.words.coordinator.is_empty()
+            }
+        }
+    }
+
+    /// Where the real system can do worse in this failure than the model, in a sentence or not at all.
+    pub(super) fn caveat(self, preset: &Preset, has_loss: bool) -> &'static str {
+        let fails_over = match self {
+            Self::PrimaryDestroyed | Self::Partition | Self::LastCopyDestroyed | Self::ZoneDestroyed => true,
+            Self::ProcessCrash | Self::PowerCut => !preset.is_failover_manual,
+            _ => false,
+        };
+        match self {
+            _ if fails_over && !has_loss && preset.servers.len() > 1 => preset.failover_caveat,
+            Self::LastCopyDestroyed | Self::StaleReplica => preset.lag_caveat,
+            _ => "",
         }
     }
 
@@ -86,9 +111,17 @@ impl DatabaseFailure {
             }
             Self::Partition => format!("the network cuts {victim} off"),
             Self::LastCopyDestroyed => format!("{victim} is cut off from the others, then destroyed"),
+            Self::StaleReplica if preset.voters > Some(servers) => {
+                format!("all with data crash except a {follower} that was cut off")
+            }
             Self::StaleReplica => format!("all crash except a {follower} that was cut off"),
             Self::PowerCut if servers == 1 => "the machine loses power".to_owned(),
             Self::PowerCut => "all machines lose power".to_owned(),
+            Self::CoordinatorDown if words.coordinator == "DCS" => "the DCS is down".to_owned(),
+            Self::CoordinatorDown => format!("all {}s are down", words.coordinator),
+            Self::ZoneDestroyed if preset.zones == 1 => "the only zone is destroyed".to_owned(),
+            Self::ZoneDestroyed if has_leader => format!("{victim}'s zone, one of {}, is destroyed", preset.zones),
+            Self::ZoneDestroyed => format!("one of {} zones is destroyed", preset.zones),
             Self::AllDestroyed => "all machines are destroyed".to_owned(),
             Self::Deletion => "someone deletes the data".to_owned(),
         }

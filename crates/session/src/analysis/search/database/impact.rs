@@ -21,6 +21,8 @@ pub enum DataLoss {
     SinceSync(Span),
     /// Those that had not reached a backup, which receives them at this interval.
     SinceBackup(Span),
+    /// Those since the last snapshot, whose age depends on the load.
+    SinceSnapshot,
     /// Even the data from before the run.
     Everything,
 }
@@ -56,7 +58,19 @@ impl DataLoss {
             Self::WhileCutOff => "while-cut-off",
             Self::SinceSync(_) => "since-sync",
             Self::SinceBackup(_) => "since-backup",
+            Self::SinceSnapshot => "since-snapshot",
             Self::Everything => "everything",
+        }
+    }
+
+    /// For how long a time writes are lost at most. None if nothing limits that. The latest writes count as a second.
+    #[must_use]
+    pub fn bound(self) -> Option<Span> {
+        match self {
+            Self::NotFound => Some(Span::ZERO),
+            Self::Writes(span) if span < SECOND => Some(SECOND),
+            Self::SinceSync(interval) | Self::SinceBackup(interval) => Some(interval),
+            _ => None,
         }
     }
 
@@ -70,6 +84,7 @@ impl DataLoss {
             Self::SinceSync(interval) | Self::SinceBackup(interval) => {
                 format!("Up to {} of {write}s", duration(interval))
             }
+            Self::SinceSnapshot => format!("The {write}s since the last snapshot"),
             Self::Everything => "All data".to_owned(),
         }
     }
@@ -87,6 +102,16 @@ impl WriteOutage {
             Self::UntilRestart => "until-restart",
             Self::UntilRestore => "until-restore",
             Self::Indefinite => "indefinite",
+        }
+    }
+
+    /// How long it lasts. None if it waits for a repair.
+    #[must_use]
+    pub fn bound(self) -> Option<Span> {
+        match self {
+            Self::NotFound => Some(Span::ZERO),
+            Self::For(span) => Some(span),
+            _ => None,
         }
     }
 

@@ -60,6 +60,13 @@ impl DatabaseSearch {
         Ok(search)
     }
 
+    /// Sets what its answer says that it assumes, as `Reading::assumptions` words it.
+    #[must_use]
+    pub fn with_assumptions(mut self, assumptions: Vec<String>) -> Self {
+        self.answer.assumptions = assumptions;
+        self
+    }
+
     /// Sets whether it looks for remedies, which takes most of the time. It does by default.
     #[must_use]
     pub fn with_remedies(self, finds_remedies: bool) -> Self {

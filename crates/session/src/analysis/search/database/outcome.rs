@@ -40,9 +40,13 @@ pub(super) fn loss(deployment: &Deployment, trial: &Trial) -> (DataLoss, Vec<usi
         && last.started.since(first.started).as_micros() > deployment.hold().as_micros() / 4 * 3;
     // The writes before the fault could not fill the interval between two syncs, and all of them are lost.
     let unsynced = Span::from_micros(deployment.preset.unsynced_micros);
-    let is_since_sync = first.action == 0 && unsynced > LONGEST_WARM_UP && unsynced.as_micros() < u64::MAX;
+    let is_since_sync =
+        first.action == trial.writes[0].action && unsynced > LONGEST_WARM_UP && unsynced.as_micros() < u64::MAX;
     match deployment.backup_interval().filter(|_| has_restored(trial)) {
         Some(interval) => (DataLoss::SinceBackup(interval), vec![last.action]),
+        None if is_since_sync && deployment.preset.has_unbounded_sync => {
+            (DataLoss::SinceSnapshot, vec![first.action, last.action])
+        }
         None if is_since_sync => (DataLoss::SinceSync(unsynced), vec![first.action, last.action]),
         None if is_unbounded => (DataLoss::WhileCutOff, vec![first.action, last.action]),
         None => (DataLoss::Writes(last.started.since(first.started)), vec![first.action, last.action]),
@@ -55,7 +59,7 @@ pub(super) fn outage(trial: &Trial, is_measured: bool) -> (WriteOutage, Vec<usiz
     let repair = |command: &Command| match command {
         Command::Promote { .. } => Some(WriteOutage::UntilPromotion),
         Command::HealAll => Some(WriteOutage::UntilHealed),
-        Command::Restart { .. } => Some(WriteOutage::UntilRestart),
+        Command::Restart { .. } | Command::RestartCoordinator { .. } => Some(WriteOutage::UntilRestart),
         _ => None,
     };
     let repairs = trial.applied.iter().filter_map(|applied| Some((applied.at, repair(applied.commands.first()?)?)));

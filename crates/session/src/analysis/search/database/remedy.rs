@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use replicarium_engine::text::listed;
 use replicarium_systems::{Configuration, Safeguard};
 
 use super::deployment::{Deployment, HOLD_LIMIT};
@@ -24,6 +25,10 @@ pub struct DatabaseRemedy {
     pub outage: WriteOutage,
     /// Both of those in a sentence.
     pub effect: String,
+    /// What the changes cost in latency or availability, in sentences. Empty if they cost neither.
+    pub cost: String,
+    /// The names of the changed settings.
+    names: Vec<&'static str>,
 }
 
 pub(super) struct RemedyTrials {
@@ -80,7 +85,7 @@ impl DatabaseRemedy {
     fn new(original: &Configuration, search: &RowSearch) -> Self {
         let (configuration, words) = (search.deployment.configuration.clone(), &search.deployment.preset.words);
         let names = original.system().settings().iter().map(|setting| setting.name);
-        let changed = names.filter(|name| configuration.text(name) != original.text(name));
+        let names: Vec<&str> = names.filter(|name| configuration.text(name) != original.text(name)).collect();
         let loss = match search.loss {
             DataLoss::NotFound => "no loss is found".to_owned(),
             loss => format!("it loses {}", loss.text(words.write).to_lowercase()),
@@ -89,7 +94,30 @@ impl DatabaseRemedy {
             WriteOutage::NotFound => format!("Then {loss}."),
             outage => format!("Then {loss}, and writes stop {}.", outage.text(words.follower).to_lowercase()),
         };
-        let lines = changed.map(|name| configuration.instruction(name)).collect();
-        Self { configuration, lines, loss: search.loss, outage: search.outage, effect }
+        let lines = names.iter().map(|name| configuration.instruction(name)).collect();
+        let cost = distinct(names.iter().map(|name| configuration.price(name))).join(" ");
+        Self { configuration, lines, loss: search.loss, outage: search.outage, effect, cost, names }
     }
+
+    /// Where the changes must be made, in sentences. `manager` is what writes the servers' files, as a `Reading` names it.
+    #[must_use]
+    pub fn place(&self, manager: Option<&str>) -> String {
+        let places = self.names.iter().map(|name| self.configuration.place(name, manager));
+        let sentence = |place: &String| {
+            let names = self.names.iter().filter(|name| self.configuration.place(name, manager) == *place);
+            format!("Change {} {place}.", listed(&names.map(|name| format!("`{name}`")).collect::<Vec<_>>()))
+        };
+        distinct(places).iter().map(sentence).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// The texts that are not empty, each once.
+fn distinct<T: AsRef<str> + PartialEq>(texts: impl Iterator<Item = T>) -> Vec<T> {
+    let mut all = Vec::new();
+    for text in texts {
+        if !text.as_ref().is_empty() && !all.contains(&text) {
+            all.push(text);
+        }
+    }
+    all
 }

@@ -1,0 +1,128 @@
+//! Manifests of Kubernetes: `ConfigMap`s, the containers of workloads, and operators' resources.
+
+use super::container::Container;
+use super::servers;
+use super::unit::{Unit, unit_of};
+use super::{environment, operators};
+use crate::files::detect;
+use crate::files::file::File;
+use crate::files::ignored::among;
+use crate::files::reading::FileError;
+use crate::files::syntax::yaml::Item;
+use crate::system::System;
+
+const MANAGER: &str = "the manifest";
+/// The resources of other operators and tools.
+const UNREAD: &str = "PostgresCluster PerconaPGCluster SGCluster InnoDBCluster PerconaXtraDBCluster MysqlCluster MariaDB MongoDB \
+                      MongoDBCommunity PerconaServerMongoDB Redis RedisFailover RedisReplication RedisCluster CassandraDatacenter \
+                      K8ssandraCluster EtcdCluster KafkaCluster HelmRelease HelmChart Application Kustomization";
+
+pub(super) fn units<'a>(file: &'a File<'a>, documents: &[Item], given: &[File]) -> Result<Vec<Unit<'a>>, FileError> {
+    let resources: Vec<Item> =
+        documents.iter().flat_map(|document| document.get("items").items().chain([*document])).collect();
+    let of_kind =
+        |kinds| resources.iter().copied().filter(move |resource| among(kinds, resource.get("kind").text()).is_some());
+    let (mut units, mut containers) = (Vec::new(), Vec::new());
+    let maps: Vec<Item> = of_kind("ConfigMap").collect();
+    for workload in of_kind("StatefulSet Deployment Pod") {
+        let pod = workload.any("spec/template/spec").unwrap_or(workload.get("spec"));
+        containers.extend(pod.get("containers").items().map(|item| container_of(workload, pod, item, &maps, given)));
+    }
+    servers::read(file, &containers, MANAGER, &mut units);
+    let has_containers = !units.is_empty();
+    for (key, value) in maps.iter().flat_map(|map| map.get("data").members()) {
+        entry(file, key, value, has_containers, &mut units);
+    }
+    operators::read(file, &resources, &mut units);
+    if !units.is_empty() {
+        return Ok(units);
+    }
+    let cure = "give the file that the server reads, or its live settings";
+    let kind = resources
+        .iter()
+        .map(|resource| resource.get("kind"))
+        .find_map(|kind| Some((kind.line, among(UNREAD, kind.text())?)));
+    Err(match kind {
+        Some((line, kind)) => {
+            file.at(line).error(format!("this is a Kubernetes resource of the kind {kind}, which is not read; {cure}"))
+        }
+        None => file
+            .error(format!("this is a file for Kubernetes, but no container in it has the image of a system with a model, and no ConfigMap has a server's file; {cure}")),
+    })
+}
+
+fn container_of<'n>(
+    workload: Item<'n>,
+    pod: Item<'n>,
+    item: Item<'n>,
+    maps: &[Item<'n>],
+    given: &[File],
+) -> Container<'n> {
+    let mut container = Container::new(workload.get("metadata/name").text(), item, ["command", "args"]);
+    container.alias = item.get("name").text();
+    container.copies = workload.any("spec/replicas");
+    let map = |name: Item| maps.iter().find(|map| map.get("metadata/name").text() == name.text());
+    for source in item.get("envFrom").items() {
+        match map(source.get("configMapRef/name")) {
+            Some(map) => container
+                .variables
+                .extend(map.get("data").members().map(|(name, value)| (value.line, name, Some(value.text())))),
+            None => container.more_variables = Some(source.line),
+        }
+    }
+    let variables = item.get("env").items();
+    container
+        .variables
+        .extend(variables.map(|one| (one.line, one.get("name").text(), one.any("value").map(Item::text))));
+    let is_given = |name: Item| {
+        given
+            .iter()
+            .any(|file| file.text.contains("kind: ConfigMap") && file.text.contains(name.text()) && given.len() > 1)
+    };
+    for name in pod.get("volumes").items().filter_map(|volume| volume.any("configMap/name")) {
+        if map(name).is_none() && !is_given(name) {
+            container.gaps.push((name.line, "This ConfigMap may change any setting. Give it too."));
+        }
+    }
+    let holds_data = |mount: &Item| {
+        ["data", "/var/lib", "/bitnami"]
+            .iter()
+            .any(|word| [mount.get("name"), mount.get("mountPath")].iter().any(|path| path.text().contains(word)))
+    };
+    let is_kept = |mount: Item| {
+        let volume = pod.get("volumes").items().find(|volume| volume.get("name").text() == mount.get("name").text());
+        volume.is_none_or(|volume| volume.members().all(|(key, _)| key != "emptyDir"))
+    };
+    if !item.get("volumeMounts").items().filter(holds_data).any(is_kept) {
+        container.without_volume = Some(item.line);
+    }
+    container
+}
+
+/// Reads an entry of a `ConfigMap` that is a server's file, or a variable that no container of the file takes.
+fn entry<'a>(file: &'a File<'a>, key: &str, value: Item, has_containers: bool, units: &mut Vec<Unit<'a>>) {
+    let name = key.to_ascii_lowercase();
+    let is_file =
+        [".conf", ".cnf", ".properties", ".yml", ".yaml"].iter().any(|end| name.contains(end)) && !name.contains("hba");
+    if let Some(system) =
+        detect::format_of(&File { base_name: name.clone(), text: value.text(), ..file.clone() }).filter(|_| is_file)
+    {
+        let unit = unit_of(units, file, system, MANAGER);
+        let counted = match system {
+            System::PostgreSql => "standbys",
+            System::Redis | System::MySql | System::MariaDb => "replicas",
+            _ => "",
+        };
+        if !counted.is_empty() && ["replica", "slave", "standby", "secondary"].iter().any(|word| name.contains(word)) {
+            unit.suggest(value.line, counted, 1);
+        } else {
+            unit.embed(&name, value);
+        }
+    } else if let Some(system) = [("KAFKA_", System::Kafka), ("ETCD_", System::Etcd)]
+        .iter()
+        .find(|(start, _)| key.starts_with(start))
+        .filter(|_| !has_containers)
+    {
+        environment::variable(value.line, key, value.text(), 0, unit_of(units, file, system.1, MANAGER));
+    }
+}

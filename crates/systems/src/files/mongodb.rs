@@ -1,0 +1,38 @@
+//! `mongod.conf`. The members and the write concern are not in it.
+
+use super::collector::{Collector, Layer};
+use super::file::File;
+use super::reading::FileError;
+use super::syntax::yaml;
+
+pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
+    for file in files {
+        for pair in yaml::pairs(file)? {
+            let (place, text) = (pair.place, pair.text().unwrap_or_default());
+            // `storage.journal.enabled: false` is the same as the nested keys.
+            match (format!("{}{}", pair.section, pair.key).replace('/', ".").as_str(), text) {
+                ("storage.journal.commitIntervalMs", _) => {
+                    collector.add(place, Layer::of(file, 0), "commitIntervalMs", text)?;
+                }
+                ("storage.journal.enabled", "false") | ("storage.engine", "inMemory") => {
+                    return Err(
+                        place.error("a server without a journal has no model; it loses more than one with a journal")
+                    );
+                }
+                ("sharding.clusterRole", _) => {
+                    collector.warn(place, "Sharding is not simulated. The answer is for this replica set.");
+                }
+                ("replication.replSetName" | "replication.replSet", _) if !collector.is_given("members") => {
+                    collector.estimate("members", 3)?;
+                    collector.ignore(place, "replSetName", "It doesn't tell the members of the replica set.");
+                    let warning = "An arbiter would change the default write concern to w: 1. Add the output of rs.conf(), or set `members` and `arbiters`.";
+                    collector.gap(place, warning, Some("members"));
+                }
+                _ => {}
+            }
+        }
+    }
+    collector.warn_if_merged(files);
+    collector.estimate("members", 1)?;
+    collector.apply()
+}

@@ -1,0 +1,26 @@
+//! The words of a shell's command line.
+
+/// The words without their quotes. A line break, `;`, `&` and `|` each become the word `;`.
+pub(in crate::files) fn words(text: &str) -> Vec<String> {
+    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
+    let mut letters = text.chars();
+    while let Some(letter) = letters.next() {
+        match (letter, quote) {
+            ('\\', None | Some('"')) => match letters.next() {
+                Some('\n' | ' ') | None => words.extend(word.take_if(|_| quote.is_none())),
+                Some(next) => word.get_or_insert_default().push(next),
+            },
+            ('"' | '\'', None) => (quote, _) = (Some(letter), word.get_or_insert_default()),
+            (_, Some(open)) if letter == open => quote = None,
+            ('#', None) if word.is_none() => {
+                letters.find(|letter| *letter == '\n');
+                words.push(";".to_owned());
+            }
+            (' ' | '\t' | '\r', None) => words.extend(word.take()),
+            ('\n' | ';' | '&' | '|', None) => words.extend(word.take().into_iter().chain([";".to_owned()])),
+            _ => word.get_or_insert_default().push(letter),
+        }
+    }
+    words.extend(word);
+    words
+}
