@@ -20,7 +20,7 @@ struct Download {
 }
 
 const DOWNLOADS: [Download; 5] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_190_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_166_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &["figure/figure.js", "figure/program-", "figure/wasm_split-", "figure/split_stories-"],
@@ -29,9 +29,9 @@ const DOWNLOADS: [Download; 5] = [
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 445_000,
+        budget: 500_000,
     },
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_410_000 },
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_430_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 130_000 },
 ];
 

@@ -59,6 +59,7 @@ impl Criterion {
         let words = |Override { key, value }: &Override| {
             let name = key.rsplit('.').next().unwrap_or(key).replace('_', " ");
             match value.contains(['{', '[']) {
+                _ if name == "copies" => format!("the other file on {value}"),
                 _ if key.starts_with("network.") => "other network delays".to_owned(),
                 true => format!("another setting for {name}"),
                 false => format!("{name} = {value}"),

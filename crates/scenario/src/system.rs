@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
+use replicarium_engine::sort::InsertAll as _;
 use replicarium_systems::{Configuration, SettingError, System, Words};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -127,7 +128,10 @@ fn fill<'a>(own: &mut DeValue<'a>, defaults: &DeValue<'a>) {
 }
 
 fn moved_table<'a>(table: DeTable<'a>, span: &Range<usize>) -> DeTable<'a> {
-    table.into_iter().map(|(key, value)| (Spanned::new(span.clone(), key.into_inner()), moved(value, span))).collect()
+    table
+        .into_iter()
+        .map(|(key, value)| (Spanned::new(span.clone(), key.into_inner()), moved(value, span)))
+        .insert_all()
 }
 
 fn moved<'a>(value: Spanned<DeValue<'a>>, span: &Range<usize>) -> Spanned<DeValue<'a>> {

@@ -200,7 +200,7 @@ part!(pub(crate) STORIES: Stories in stories = Stories {
     built_in,
     of_link: |link| Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
     after: |slug| Scenario::by_slug(GALLERY.after(slug)?),
-    diagrams: diagrams::draw,
+    diagrams: diagrams::ALL,
 });
 
 /// Whoever opens a link or names a built-in scenario loads this part first.

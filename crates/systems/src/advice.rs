@@ -54,6 +54,8 @@ impl Configuration {
     pub fn place(&self, name: &str, manager: Option<&str>) -> String {
         let is_managed = |setting: &Setting| match setting.source {
             Source::Deployment | Source::Producer | Source::ReplicaSet => false,
+            // It needs a plugin first.
+            _ if setting.name == "rpl_semi_sync_source_enabled" => false,
             // Only an operator's resource changes these in a running cluster.
             _ if matches!(self.system(), System::Kafka | System::Patroni) => {
                 manager.is_some_and(|manager| manager.contains("resource"))

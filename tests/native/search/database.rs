@@ -32,6 +32,7 @@ fn row(answer: &DatabaseAnswer, failure: DatabaseFailure) -> &DatabaseRow {
 fn client_misses_a_write(row: &DatabaseRow) -> Option<bool> {
     let mut session = Session::new(&row.scenario, row.scenario.seed);
     assert!(session.check_steps().iter().all(|step| step.fulfilment == Fulfilment::Met));
+    assert!(row.scenario.source.contains("\"**"), "the conclusion is not emphasized: {}", row.scenario.source);
     session.advance(session.start() + row.scenario.until);
     assert_eq!((session.refused(), session.violations()), (0, &[][..]), "{}", row.scenario.source);
     let mut world = session.copy_of_world();

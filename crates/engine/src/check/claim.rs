@@ -7,6 +7,7 @@ use super::{CopyHealth, Obstacle};
 use crate::notation::exact;
 use crate::replication::{Version, Wait, counted};
 use crate::sim::{EventId, NodeId, ServerId, Span};
+use crate::sort::InsertAll as _;
 use crate::text::listed;
 
 /// One fact about a file, its servers or an operation on it. "The data" is what was acknowledged last.
@@ -244,7 +245,11 @@ fn write_wait(formatter: &mut fmt::Formatter<'_>, server: ServerId, wait: &Wait)
             if missing.is_empty() {
                 return Ok(());
             }
-            write!(formatter, ", waiting for {}", listed(&Vec::from_iter(BTreeSet::from_iter(missing))))
+            write!(
+                formatter,
+                ", waiting for {}",
+                listed(&Vec::from_iter(missing.into_iter().insert_all::<BTreeSet<&ServerId>>()))
+            )
         }
     }
 }

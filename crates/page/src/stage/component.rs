@@ -148,7 +148,7 @@ impl Component for LabStage {
             has_menus: *has_menus,
             open: open.as_ref().map(Target::part),
             overlay: overlay.unwrap_or_default(),
-            diagrams: Some(replicarium_stage::view::diagrams::draw),
+            diagrams: Some(replicarium_stage::view::diagrams::ALL),
             ..Controls::default()
         };
         let onkeydown = link.batch_callback(|key: KeyboardEvent| {

@@ -48,6 +48,7 @@ pub use recording::ENGINE_VERSION;
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::sort;
+use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, CommandError, World, WorldSettings};
 use replicarium_scenario::{Expectation, Presentation, Scenario, TimedCommand};
 pub use run::{Run, StoredError};
@@ -256,7 +257,7 @@ impl Session {
         let before = |expectation: &Expectation| {
             next_multiple(self.start, self.start + expectation.at, SAVE_INTERVAL) - SAVE_INTERVAL
         };
-        let times = self.scenario.expectations.iter().map(before).collect();
+        let times = self.scenario.expectations.iter().map(before).insert_all();
         self.saved.save_only_at(times);
     }
 

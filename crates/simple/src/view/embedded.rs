@@ -60,7 +60,7 @@ impl EmbeddedStage {
         let Some((host, root)) = self.elements.clone() else { return Html::default() };
         let stage = self.stage.draw(
             run.scene(),
-            &Controls { button: Some(button), next, diagrams: Some(diagrams::draw), ..Controls::default() },
+            &Controls { button: Some(button), next, diagrams: Some(diagrams::ALL), ..Controls::default() },
         );
         html! { <>{ Html::VRef(host.into()) }{ create_portal(html! { <>{ stage }{ history::draw(run, seek) }</> }, root) }</> }
     }

@@ -25,7 +25,7 @@ impl Layout {
     /// A place beside each client that has a result. It covers nothing, and as little of the walls and links as possible. A
     /// client without such a place is left out.
     #[must_use]
-    pub fn callouts(&self, scene: &Scene, reserved: Option<Rect>) -> Vec<Callout> {
+    pub fn callouts(&self, scene: &Scene, reserved: Option<Rect>, walls: &[Vec<Point>]) -> Vec<Callout> {
         let mut callouts = Vec::new();
         if self.file_text.is_some() || scene.clients.iter().all(|client| client.outcome.is_none()) {
             return callouts;
@@ -40,7 +40,6 @@ impl Layout {
         {
             points.extend(way.samples().map(|(_, at)| at));
         }
-        let walls: Vec<Vec<Point>> = scene.partitions.iter().flat_map(|partition| self.wall(partition)).collect();
         let hides_wall =
             |rect: &Rect| walls.iter().flat_map(|wall| wall.windows(2)).any(|two| rect.is_crossed_by(two[0], two[1]));
         for (client, outcome) in scene.clients.iter().filter_map(|client| Some((client.id, client.outcome.as_ref()?))) {

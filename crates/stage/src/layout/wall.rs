@@ -4,9 +4,16 @@ use replicarium_engine::sim::NodeId;
 
 use super::{Layout, Style, boundary, number};
 use crate::geometry::{Point, Rect};
+use crate::scene::Scene;
 use crate::scene::partition::Partition;
 
 impl Layout {
+    /// The polylines of all walls.
+    #[must_use]
+    pub fn walls(&self, scene: &Scene) -> Vec<Vec<Point>> {
+        scene.partitions.iter().flat_map(|partition| self.wall(partition)).collect()
+    }
+
     /// The polylines of a wall: a straight line in the widest gap between the two sides, or else winding ones. A crowd
     /// has no room for any.
     #[must_use]

@@ -84,7 +84,7 @@ pub fn shards_online(file: &FileDescription, view: &View) -> usize {
     let is_up = |id: ServerId| view.servers.iter().any(|server| server.id == id && server.status == ServerStatus::Up);
     let usable = file.holders.iter().filter(|holder| holder.health == CopyHealth::Fresh && is_up(holder.server));
     let mut shards: Vec<u8> = usable.filter_map(|holder| holder.shard).collect();
-    shards.sort_unstable();
+    replicarium_engine::sort::by_key(&mut shards, |shard| *shard);
     shards.dedup();
     shards.len()
 }

@@ -79,7 +79,7 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
         faults.extend(drawn_as_good(session, scene).map(|fault| format!("{place}: {fault}")));
         for stage in STAGES {
             let layout = Layout::new(&Input::of(scene, stage, &Adjustments::default()));
-            let callouts = layout.callouts(scene, None);
+            let callouts = layout.callouts(scene, None, &layout.walls(scene));
             let told = scene.clients.iter().filter(|client| client.outcome.is_some() && scene.rebuilt.is_none());
             if told.count() > callouts.len() && scene.topology != Topology::Crowd {
                 faults.push(format!("{place} has no room for a result on {stage:?}"));

@@ -6,15 +6,22 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::{brackets, panels, rebuilt, ring};
-use crate::geometry::px;
+use crate::geometry::{Point, px};
 use crate::layout::Layout;
 use crate::scene::Scene;
 use crate::scene::partition::Partition;
 
-/// The type of [`draw`].
-pub type Diagrams = fn(&Scene, &Rc<Layout>) -> Html;
+/// The functions that a view downloads.
+#[derive(Clone, Copy)]
+pub struct Diagrams {
+    pub(super) draw: fn(&Scene, &Rc<Layout>) -> Html,
+    pub(super) walls: fn(&Layout, &Scene) -> Vec<Vec<Point>>,
+}
 
-/// Whether [`draw`] has anything to draw.
+/// All of them.
+pub const ALL: Diagrams = Diagrams { draw, walls: Layout::walls };
+
+/// Whether there is anything to draw.
 #[must_use]
 pub fn are_needed(scene: &Scene) -> bool {
     let has_own = scene.sets.is_some() || scene.logs.is_some() || scene.rebuilt.is_some();
@@ -22,7 +29,7 @@ pub fn are_needed(scene: &Scene) -> bool {
 }
 
 /// The walls, the brackets of quorums, the logs, the rebuilt file and the panels.
-pub fn draw(scene: &Scene, layout: &Rc<Layout>) -> Html {
+fn draw(scene: &Scene, layout: &Rc<Layout>) -> Html {
     let client =
         scene.clients.first().and_then(|client| layout.node(replicarium_engine::sim::NodeId::Client(client.id)));
     let file = scene.rebuilt.as_ref().zip(client).zip(layout.file_text);

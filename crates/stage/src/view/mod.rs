@@ -105,7 +105,8 @@ impl Stage {
         let drawing = self.layout().map(|layout| {
             let waiting = scene.waiting.as_ref();
             let waiting = waiting.and_then(|(server, text)| Some((text, layout.beside(*server, text_width(text) * 1.05)?)));
-            let callouts = layout.callouts(scene, waiting.map(|(_, place)| place));
+            let walls = controls.diagrams.map(|diagrams| (diagrams.walls)(layout, scene)).unwrap_or_default();
+            let callouts = layout.callouts(scene, waiting.map(|(_, place)| place), &walls);
             let waiting = waiting.map(|(text, place)| {
                 html! { <div class="wait" data-testid="waiting" data-box={data_box(place)}><span>{ text.clone() }</span></div> }
             });
@@ -119,7 +120,7 @@ impl Stage {
                     { parts::links(scene, layout, controls) }
                     <div>{ parts::zones(scene, layout, controls) }</div>
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
-                    <div>{ controls.diagrams.map(|draw| draw(scene, layout)) }</div>
+                    <div>{ controls.diagrams.map(|diagrams| (diagrams.draw)(scene, layout)) }</div>
                     <div>{ outcomes::draw(scene, &callouts) }</div>
                     { waiting.unwrap_or_default() }
                     { controls.overlay.clone() }

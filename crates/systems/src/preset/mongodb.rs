@@ -53,6 +53,9 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
         &mut preset.protocol
     } else {
         preset.fail_over_automatically(HEARTBEAT.min(timeout / 5), timeout);
+        if arbiters > 0 {
+            preset.words.coordinator = "arbiter";
+        }
         preset.voters = Some(members + arbiters);
         preset.zone_takes_coordinator &= arbiters > 0;
         preset.policy.time("step_down_after", timeout);

@@ -104,14 +104,24 @@ pub(super) fn add(steps: &mut Vec<CounterexampleStep>, at: Span, sentence: &str,
     }
 }
 
-/// The `[[step]]` tables, followed by one with the conclusion.
+/// The `[[step]]` tables of plain texts, followed by one with the conclusion.
 pub(super) fn tables(session: &Session, steps: &[CounterexampleStep], end: Time, conclusion: &str) -> String {
+    // The stars in a name are no markup. Twice, because the matches in a longer row overlap.
+    marked_tables(session, steps, (end, conclusion), |text| text.replace("**", "*\\*").replace("**", "*\\*"))
+}
+
+/// The same for the markup that `mark` makes of each text.
+pub(super) fn marked_tables(
+    session: &Session,
+    steps: &[CounterexampleStep],
+    (end, conclusion): (Time, &str),
+    mark: fn(&str) -> String,
+) -> String {
     let is_initial = |node: &&NodeId| matches!(node, NodeId::Server(server) if usize::from(server.0) <= session.scenario().settings.servers.len());
     let last = CounterexampleStep { at: end.since(session.start()), text: conclusion.to_owned(), nodes: Vec::new() };
     let mut text = String::new();
     for step in steps.iter().chain([&last]) {
-        // The stars in a name are no markup. Twice, because the matches in a longer row overlap.
-        text.push_str(&table(step.at, &step.text.replace("**", "*\\*").replace("**", "*\\*")));
+        text.push_str(&table(step.at, &mark(&step.text)));
         let nodes: Vec<String> = step.nodes.iter().filter(is_initial).map(|node| format!("\"{node}\"")).collect();
         if !nodes.is_empty() {
             let _ = writeln!(text, "highlight = [{}]", nodes.join(", "));

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, World};
 use replicarium_scenario::{RUN_LIMIT, Scenario};
 
@@ -165,7 +166,7 @@ impl Entry {
     /// Whether all submitted writes are acknowledged.
     fn is_acknowledged(&self) -> bool {
         let names: BTreeSet<&str> =
-            self.scenario.files.iter().take(self.written).map(|(name, ..)| name.as_str()).collect();
+            self.scenario.files.iter().take(self.written).map(|(name, ..)| name.as_str()).insert_all();
         let world = &self.world;
         let done = world.files().filter(|file| names.contains(world.file_name(*file)));
         done.filter(|file| world.acknowledged(*file).is_some()).count() == self.written

@@ -2,6 +2,7 @@
 //!
 //! `REPLICARIUM_SEEDS` sets the number of runs, and `REPLICARIUM_SEED` chooses a single one.
 
+#[cfg(not(target_arch = "wasm32"))]
 mod challenges;
 mod evidence;
 mod files;

@@ -44,7 +44,7 @@ pub(super) fn draw(
             <div class="remedy" data-testid="remedy">
                 { selected.map(|index| remedy(&answer.rows[index], index < search.finished_rows(), manager, tried)) }
             </div>
-            <ul class="warnings" data-testid="caveats">{ for caveats.into_iter().map(|text| html! { <li>{ format!("* {text}") }</li> }) }</ul>
+            <ul class="warnings caveats">{ for caveats.into_iter().map(|text| html! { <li>{ format!("* {text}") }</li> }) }</ul>
             <ul class="warnings">{ for answer.warnings.iter().map(|text| html! { <li>{ text.clone() }</li> }) }</ul>
         </>
     }

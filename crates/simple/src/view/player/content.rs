@@ -21,7 +21,7 @@ use crate::suggestion::{OPENING, Step, Suggestion};
 use crate::view::dialog::Dialog;
 use crate::view::{caption, file, history, loading};
 
-part!(DIAGRAMS: Diagrams in diagrams = diagrams::draw);
+part!(DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
 
 impl Player {
     pub(super) fn content(&self, ctx: &Context<Self>, run: &Run) -> Html {

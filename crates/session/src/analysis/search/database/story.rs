@@ -122,7 +122,8 @@ pub(super) fn scenario(
         story::add(&mut steps, at.since(session.start()), &text, server.map(NodeId::Server));
     }
     let names: Vec<&str> = lost.iter().map(|file| session.file_name(*file)).collect();
-    let tables = story::tables(session, &steps, session.now(), &conclusion(deployment, trial, &names));
+    let tables =
+        story::marked_tables(session, &steps, (session.now(), &conclusion(deployment, trial, &names)), str::to_owned);
     let head = format!("title = {}\n", toml_string(title));
     script::of_run(session, session.now().since(session.start()), &head, &tables)
         .map_err(|error| DatabaseError(error.to_string()))
