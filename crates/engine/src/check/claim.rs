@@ -248,7 +248,7 @@ fn write_wait(formatter: &mut fmt::Formatter<'_>, server: ServerId, wait: &Wait)
             write!(
                 formatter,
                 ", waiting for {}",
-                listed(&Vec::from_iter(missing.into_iter().insert_all::<BTreeSet<&ServerId>>()))
+                listed(&Vec::from_iter(missing.iter().insert_all::<BTreeSet<&ServerId>>()))
             )
         }
     }
