@@ -52,7 +52,7 @@ impl Configuration {
     /// `manager` is what writes the servers' files, if anything does.
     #[must_use]
     pub fn place(&self, name: &str, manager: Option<&str>) -> String {
-        let is_managed = |setting: &Setting| match setting.source {
+        let is_written_by_it = |setting: &Setting| match setting.source {
             Source::Deployment | Source::Producer | Source::ReplicaSet => false,
             // It needs a plugin first.
             _ if setting.name == "rpl_semi_sync_source_enabled" => false,
@@ -62,7 +62,7 @@ impl Configuration {
             }
             _ => true,
         };
-        match manager.filter(|_| self.system().find(name).is_some_and(is_managed)) {
+        match manager.filter(|_| self.system().find(name).is_some_and(is_written_by_it)) {
             Some(manager) => format!("in {manager}"),
             None => self.own_place(name).to_owned(),
         }

@@ -17,6 +17,11 @@ pub(crate) fn set_if_it_fits(scenario: &Scenario, key: &str, value: &str) -> Opt
     set.ok()
 }
 
+/// A real system decides its protocol, so the panel offers no other.
+pub(crate) fn switchable() -> impl Iterator<Item = &'static std::sync::Arc<Scenario>> {
+    Scenario::all().iter().filter(|scenario| scenario.system().is_none())
+}
+
 fn refusal(error: &ScenarioError) -> Refusal {
     (error.field.clone(), error.message.clone())
 }
@@ -42,6 +47,10 @@ fn copies(scenario: &Scenario, key: &str, value: &str) -> Vec<(String, usize)> {
 }
 
 fn expected_refusal(scenario: &Scenario, key: &str, value: &str) -> Option<Refusal> {
+    if let Some((mut system, name)) = scenario.system().zip(key.strip_prefix("system.")) {
+        system.set(name, value.trim_matches('"')).unwrap();
+        return system.preset().err().map(|error| (format!("system.{}", error.name), error.message));
+    }
     let mut settings = scenario.settings.clone();
     if key == protocol::KEY {
         settings.policy.files = ProtocolKind::for_files(value).unwrap();
@@ -122,7 +131,7 @@ fn assert_switches_back(scenario: &Scenario, switched: &Scenario, word: &str) ->
 
 #[test]
 fn every_scenario_switches_to_every_protocol_that_fits_and_back_without_losing_a_rule() {
-    for scenario in Scenario::all() {
+    for scenario in switchable() {
         for word in ProtocolKind::file_words() {
             if let Some(switched) = set_if_it_fits(scenario, protocol::KEY, word) {
                 let back = assert_switches_back(scenario, &switched, word);
@@ -134,7 +143,7 @@ fn every_scenario_switches_to_every_protocol_that_fits_and_back_without_losing_a
 
 #[test]
 fn every_scenario_with_two_servers_switches_to_shards_that_are_chosen_to_fit_and_back() {
-    for scenario in Scenario::all().iter().filter(|scenario| scenario.settings.servers.len() > 1) {
+    for scenario in switchable().filter(|scenario| scenario.settings.servers.len() > 1) {
         let asked = copies(scenario, "", "");
         let shards = asked.first().map_or(scenario.settings.servers.len().min(6), |(_, count)| *count);
         let mut changes = vec![(protocol::KEY.to_owned(), "erasure".to_owned())];

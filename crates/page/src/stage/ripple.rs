@@ -277,7 +277,7 @@ mod tests {
 
     #[test]
     fn a_few_replicas_are_named_and_many_are_counted() {
-        let named = |count: usize| names(&(2..2 + count).map(|at| format!("S{at}")).collect::<Vec<_>>(), "replica");
+        let named = |count: usize| names(&(2..2 + count).map(|at| format!("S{at}")).collect::<Vec<_>>(), "replicas");
         assert_eq!(named(1), "S2");
         assert_eq!(named(3), "S2, S3 and S4");
         assert_eq!(named(4), "its 4 replicas");

@@ -6,6 +6,7 @@ use replicarium_engine::sim::Span;
 use replicarium_session::Session;
 
 use super::*;
+use crate::policy::fit_tests::switchable;
 
 fn switch(scenario: &Scenario, word: &str) -> Fitted {
     let fitted = fit(scenario, &[(protocol::KEY.to_owned(), word.to_owned())], &|_| true);
@@ -21,7 +22,7 @@ fn every_scenario_runs_with_every_protocol() {
     // Tests are also built with the students' unfinished protocols, which no scenario uses.
     let words: BTreeSet<&str> = Scenario::all().iter().map(|one| protocol::name(one.settings.policy.files)).collect();
     assert!(words.len() >= 5, "{words:?}");
-    for scenario in Scenario::all() {
+    for scenario in switchable() {
         for &word in &words {
             let switched = Arc::new(switch(scenario, word).scenario);
             assert_eq!(protocol::name(switched.settings.policy.files), word);
@@ -35,7 +36,7 @@ fn every_scenario_runs_with_every_protocol() {
 
 #[test]
 fn every_variation_switches_to_every_protocol() {
-    for scenario in Scenario::all() {
+    for scenario in switchable() {
         for number in 1..=scenario.tries.len() {
             let varied = scenario.varied(Some(number)).expect("it has this variation");
             for word in ProtocolKind::file_words() {

@@ -1,7 +1,7 @@
 //! The environment variables that the usual images turn into settings.
 
+use super::command_line::flags;
 use super::container::Container;
-use super::servers::flags;
 use super::unit::Unit;
 use crate::files::file::Priority;
 use crate::files::syntax::shell;

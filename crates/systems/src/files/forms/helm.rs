@@ -1,6 +1,7 @@
 //! The values of Bitnami's Helm charts, alone or under the chart's name in those of an application.
 
-use super::servers::{flags, version};
+use super::command_line::flags;
+use super::servers::version;
 use super::unit::Unit;
 use super::{environment, replica_set};
 use crate::files::file::File;

@@ -1,5 +1,6 @@
 //! Recognizes a file's form. From a form that is not a server's own, it takes what such a server would read.
 
+mod command_line;
 mod compose;
 mod container;
 mod environment;
