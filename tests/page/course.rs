@@ -107,7 +107,7 @@ fn an_attempt_that_is_submitted_in_the_lab_is_shown_the_run_that_fails_it() {
         page.expect("grade", "data-passed", "false").await;
         page.click("show-data").await;
         page.find("aside").await;
-        page.expect_text("caption", "Killing S1 loses draft.txt").await;
+        page.expect_text("caption", "With S1 destroyed, the cluster loses draft.txt").await;
         page.click("open-lab").await;
         // The student's own run is unchanged: no server was killed in it.
         assert!(!page.text("ledger-row-draft.txt").await.contains("lost"));

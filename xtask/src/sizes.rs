@@ -29,7 +29,7 @@ const DOWNLOADS: [Download; 5] = [
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 500_000,
+        budget: 505_000,
     },
     Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_430_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 130_000 },

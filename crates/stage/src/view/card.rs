@@ -33,6 +33,8 @@ pub(super) struct Member {
     pub(super) votes: Option<(usize, usize)>,
     pub(super) time_out: Option<Callback<ServerId>>,
     pub(super) button_side: Side,
+    /// The class for the edge of the stage that it is close to.
+    pub(super) edge: Option<&'static str>,
 }
 
 #[derive(PartialEq, Properties)]
@@ -66,6 +68,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         "server",
         size,
         member.as_ref().map(|_| "round"),
+        member.as_ref().and_then(|member| member.edge),
         member.as_ref().filter(|_| props.button.is_some()).and_then(|member| match member.button_side {
             Side::Below => None,
             Side::Above => Some("button-above"),

@@ -209,7 +209,12 @@ fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) ->
     let (id, node) = (card.id, *layout.node(card.id.into())?);
     let member = layout.logs.map(|_| {
         let row = scene.logs.iter().flat_map(|logs| &logs.rows).find(|row| row.server == id);
+        // Its value can be almost twice as wide as its circle.
+        let overhang = node.rect.width / 2.0;
+        let edges =
+            [(node.rect.x - layout.bounds.x, "at-left"), (layout.bounds.right() - node.rect.right(), "at-right")];
         Member {
+            edge: edges.into_iter().find(|(room, _)| *room < overhang).map(|(_, class)| class),
             state: row.map_or_else(|| card.role.to_owned(), |row| row.state.clone()),
             votes: row.and_then(|row| row.votes),
             time_out: controls.time_out.clone().filter(|_| row.is_some_and(|row| row.can_time_out)),

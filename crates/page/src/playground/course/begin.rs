@@ -60,7 +60,8 @@ impl Playground {
     fn show_exercise(&mut self, opened: Opened, session: Session, last: Option<Command>) {
         let Some(course) = &mut self.course else { return };
         let (id, title) = (opened.exercise.id.clone(), opened.exercise.title.clone());
-        course.progress.last = Some(id.clone());
+        let is_another =
+            course.progress.last.replace(id.clone()).is_some_and(|last| last != id) && opened.submitted.is_none();
         if opened.exercise.kind == Kind::Lesson {
             course.lesson = Some(id.clone());
         }
@@ -85,6 +86,12 @@ impl Playground {
         self.speed = DEFAULT_SPEED;
         self.play(false);
         self.later(Act::Measure);
+        if is_another && self.unsaved_attempt().is_none() {
+            // The work is saved already, but not which exercise was opened last.
+            self.with_course(|course| {
+                course.store();
+            });
+        }
         self.save_course();
         self.decide_further();
         self.grade_again();
