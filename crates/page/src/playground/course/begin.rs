@@ -12,7 +12,7 @@ use super::show_from_the_top;
 use crate::act::{Act, Tab};
 use crate::browser::{dom, outlet};
 use crate::course::assignment;
-use crate::course::state::Opened;
+use crate::course::state::{CourseState, Opened};
 use crate::labels::{self, Shared};
 use crate::playground::opening::Trigger;
 use crate::playground::{Playground, history};
@@ -88,9 +88,7 @@ impl Playground {
         self.later(Act::Measure);
         if is_another && self.unsaved_attempt().is_none() {
             // The work is saved already, but not which exercise was opened last.
-            self.with_course(|course| {
-                course.store();
-            });
+            self.with_course(CourseState::store);
         }
         self.save_course();
         self.decide_further();
