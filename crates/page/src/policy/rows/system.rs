@@ -35,7 +35,7 @@ fn is_preset(system: System, key: &str) -> bool {
     PRESET_TABLES.iter().any(|table| key.starts_with(table))
         || PRESET_CLIENT_FIELDS.iter().any(|field| key.ends_with(field))
         || (system == System::Etcd && key.ends_with("].read_from"))
-        || (system == System::MongoDb && (key.ends_with("].acks") || key.ends_with("].ack_when")))
+        || (system == System::MongoDb && key.ends_with("].acks"))
 }
 
 fn control(setting: &replicarium_systems::Setting, configuration: &Configuration) -> Setting {
