@@ -12,7 +12,19 @@ type Refusal = (String, String);
 /// Sets a value, and checks that it is accepted if it fits and gets exactly the right refusal if it doesn't.
 pub(crate) fn set_if_it_fits(scenario: &Scenario, key: &str, value: &str) -> Option<Scenario> {
     let set = protocol::set(scenario, key, value);
-    let expected = expected_refusal(scenario, key, value);
+    let preset = scenario.system().zip(key.strip_prefix("system.")).map(|(mut system, name)| {
+        system.set(name, value.trim_matches('"')).unwrap();
+        system.preset()
+    });
+    let expected = match preset {
+        // The stories of real systems name each of their servers in a command.
+        Some(Ok(preset)) if preset.servers.len() < scenario.settings.servers.len() => {
+            assert!(set.is_err_and(|error| error.field.starts_with("at[")), "{key} = {value} in {}", scenario.slug());
+            return None;
+        }
+        Some(preset) => preset.err().map(|error| (format!("system.{}", error.name), error.message)),
+        None => expected_refusal(scenario, key, value),
+    };
     assert_eq!(set.as_ref().err().map(refusal), expected, "{key} = {value} in {}", scenario.slug());
     set.ok()
 }
@@ -47,10 +59,6 @@ fn copies(scenario: &Scenario, key: &str, value: &str) -> Vec<(String, usize)> {
 }
 
 fn expected_refusal(scenario: &Scenario, key: &str, value: &str) -> Option<Refusal> {
-    if let Some((mut system, name)) = scenario.system().zip(key.strip_prefix("system.")) {
-        system.set(name, value.trim_matches('"')).unwrap();
-        return system.preset().err().map(|error| (format!("system.{}", error.name), error.message));
-    }
     let mut settings = scenario.settings.clone();
     if key == protocol::KEY {
         settings.policy.files = ProtocolKind::for_files(value).unwrap();
