@@ -1,5 +1,7 @@
 // Downloads and starts the program of the view that `route.js` chose, and shows the progress in a card.
 
+import { keepFocus } from "./site/focus.js";
+
 const FAILED = "The simulator could not be loaded. Check your connection, then try again.";
 const COMPILING = "The lab is still being compiled. It opens here when it is ready.";
 const STOPPED = "Replicarium stopped because of a bug in the page. Reload the page to start again.";
@@ -64,7 +66,9 @@ function showFront(bindings) {
   const root = Object.assign(document.createElement("div"), { className: "root" });
   front.dataset.theme = document.documentElement.dataset.theme;
   front.replaceChildren();
-  front.attachShadow({ mode: "open" }).append(root);
+  const shadow = front.attachShadow({ mode: "open" });
+  shadow.append(root);
+  keepFocus(shadow);
   bindings.onPanic(() => {
     const message = Object.assign(document.createElement("p"), { textContent: STOPPED, role: "alert" });
     root.replaceWith(message);
@@ -104,6 +108,8 @@ async function load() {
 
 if (isLab) {
   front.remove();
+  // The lab's own views place the focus themselves.
+  keepFocus(document, ".on-lesson, .on-map");
 } else {
   front.querySelector("main")?.append(/** @type {HTMLElement} */ (statusLine.parentElement));
   document.querySelector("#app")?.remove();

@@ -1,5 +1,6 @@
 // Defines <replicarium-figure>. All figures of a page share one download of the simulator. See docs/figure.md.
 
+import { keepFocus } from "../site/focus.js";
 import { GLOBAL, cssHeight, unknownName } from "./attributes.js";
 import { followTheme } from "./theme.js";
 
@@ -98,6 +99,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
       sheet.replaceSync(STYLES);
     }
     this.#shadow.adoptedStyleSheets = [sheet, this.#heightSheet];
+    keepFocus(this.#shadow);
   }
 
   connectedCallback() {

@@ -4,21 +4,21 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
-import { assertAccessible, says } from "./simple.mjs";
+import { assertAccessible, navigate, says } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 
 test("a loss is shown, and its remedy is tried and kept in the address", async () => {
   const page = await visit(`${site.origin}/`, { width: 1366, height: 768 });
-  await page.getByTestId("examples").click();
-  await page.getByTestId("open-database").click();
+  await navigate(page, "open-database");
   const row = page.getByTestId("row-primary-destroyed");
   await says(row, /The latest commits.*Until you promote a standby/);
   await row.getByRole("button").click();
   await says(page.getByTestId("server-S2"), /pg2/);
   await says(page.getByTestId("remedy"), /synchronous_standby_names = 'ANY 1 \(\*\)'/);
   await page.getByTestId("try-remedy").click();
-  await says(row, /No loss found/);
+  await says(row, /No loss found.*Before: The latest commits/);
+  await says(page.getByTestId("answer"), /^The primary's machine is destroyed: no loss is found now\. Of the same \d+ failures/);
   await says(page.getByTestId("remedy"), /^The primary's machine is destroyed: no loss/);
   await page.reload();
   assert.equal(await page.getByLabel("synchronous_standby_names").inputValue(), "ANY 1 (*)");
@@ -39,6 +39,9 @@ test("a pasted file fills in the form on a phone, and its password is not kept",
   await assertAccessible(page);
   await page.getByTestId("use-pasted").click();
   await says(page.getByTestId("answer"), /This assumes Redis 8 and one server\./);
+  await page.getByRole("button", { name: /^Show me/ }).last().click();
+  const isInSight = (verdict) => verdict.getBoundingClientRect().top >= 0 && verdict.getBoundingClientRect().bottom <= innerHeight / 2;
+  assert.ok(await page.getByTestId("answer").evaluate(isInSight));
   await page.getByLabel("min-replicas-to-write").selectOption("Other…");
   await page.locator("input#setting-min-replicas-to-write").fill("many");
   await page.keyboard.press("Enter");

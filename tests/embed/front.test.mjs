@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
-import { assertAccessible, hasSaid, misplaced, sample, says, tabTo } from "./simple.mjs";
+import { assertAccessible, hasSaid, misplaced, navigate, sample, says, tabTo } from "./simple.mjs";
 
 const files = folder(dist);
 const requested = [];
@@ -60,7 +60,7 @@ test("following the caption by mouse shows update, ack, loss, survival, failover
   await says(suggestion, /^Add a server/);
   await page.locator("button.next").click();
   await says(page.getByTestId("tally-notes.txt"), /3 copies/);
-  await says(suggestion, /Or open Examples\.$/);
+  await says(suggestion, /Or open Examples, under Learn\.$/);
   await page.emulateMedia({ colorScheme: "dark" });
   await assertAccessible(page);
   assert.deepEqual(requested.filter((path) => /playground|offline|exercises/.test(path)), [], "it loads only what it needs");
@@ -72,7 +72,7 @@ test("the gallery and the examples of every protocol need no second program", as
   requested.length = 0;
   const page = await open();
   for (const [slug, part] of [["quorum-overlap", "server-S1"], ["erasure-any-two", "rebuilt-state"], ["raft-election", "log-S5"]]) {
-    await page.getByTestId("examples").click();
+    await navigate(page, "examples");
     await page.getByTestId(`example-${slug}`).locator("svg .server").first().waitFor();
     await page.getByTestId(`example-${slug}`).click();
     await page.getByTestId(part).waitFor();
@@ -94,7 +94,7 @@ test("the gallery and the examples of every protocol need no second program", as
 test("the gallery has an index by topic, and the run waits behind it", async () => {
   const page = await open();
   const position = () => page.getByTestId("timeline").evaluate((input) => globalThis.probe.settled(() => input.valueAsNumber));
-  await page.getByTestId("examples").click();
+  await navigate(page, "examples");
   const topic = page.getByRole("navigation", { name: "Topics" }).getByRole("button").last();
   await topic.waitFor();
   const before = await position();
@@ -108,7 +108,7 @@ test("the gallery has an index by topic, and the run waits behind it", async () 
     }
   });
   assert.equal(await position(), before);
-  await page.keyboard.press("Escape");
+  await page.goBack();
   await until(async () => (await position()) > before, "the run continues");
   await close(page);
 });
@@ -117,9 +117,10 @@ test("a run is kept behind the gallery", async () => {
   const page = await open();
   await page.getByTestId("button-S3").click();
   await says(page.getByTestId("server-S3"), /killed/);
-  await page.getByTestId("examples").click();
+  await navigate(page, "examples");
   await page.getByTestId("example-raft-election").locator("svg .server").first().waitFor();
-  assert.match(await page.getByTestId("server-S3").textContent(), /killed/);
+  await page.goBack();
+  await says(page.getByTestId("server-S3"), /killed/);
   await close(page);
 });
 
@@ -197,7 +198,7 @@ test("a file that is too big is refused with the limit", async () => {
 
 test("the gallery has a thumbnail for each example, and incidents name their sources", async () => {
   const page = await open();
-  await page.getByTestId("examples").click();
+  await navigate(page, "examples");
   const examples = page.locator(".gallery li");
   await until(async () => (await examples.filter({ has: page.locator("svg .server") }).count()) >= Math.max(50, await examples.count()), "the thumbnails are drawn");
   assert.equal(await examples.filter({ hasNot: page.locator("svg .server") }).count(), 0);
@@ -206,8 +207,9 @@ test("the gallery has a thumbnail for each example, and incidents name their sou
   await page.getByTestId("example-github-2018").click();
   await hasSaid(page.getByTestId("caption"), /GitHub/);
   await page.getByTestId("about").click();
-  assert.match(await page.getByRole("dialog").getByRole("link").getAttribute("href"), /^https:\/\/github.blog/);
-  await page.keyboard.press("Escape");
+  assert.match(await page.getByRole("dialog").getByRole("link").first().getAttribute("href"), /^https:\/\/github.blog/);
+  await page.goBack();
+  await page.locator("[data-testid=example-github-2018]:focus").waitFor();
   await page.goBack();
   await says(page.getByTestId("suggestion"), /^Kill S1: which files/);
   await page.goto(`${address}#/example/chian`);
@@ -234,7 +236,7 @@ test("a shared link replays the run, and both snippets show it in another page",
 
 test("older addresses open the lab, a reload stays there, and Back returns to the front page", async () => {
   const page = await open();
-  const isLab = () => page.getByTestId("front-page").waitFor();
+  const isLab = () => page.getByTestId("scenario").waitFor();
   await page.evaluate(() => void (location.hash = "#/course"));
   await page.getByTestId("course").and(page.locator("#app *")).waitFor();
   await page.goBack();

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
-import { assertAccessible } from "./simple.mjs";
+import { assertAccessible, navigate } from "./simple.mjs";
 
 const files = folder(dist);
 const isSplit = readdirSync(join(dist, "figure")).some((name) => name.startsWith("split_"));
@@ -55,13 +55,13 @@ test("the front page plays without any part, and a click waits visibly for its o
   await page.getByTestId("close").click();
   assert.deepEqual(site.named(), []);
 
-  await page.getByTestId("examples").click();
+  await navigate(page, "examples");
   await page.getByTestId("loading").getByRole("progressbar").waitFor();
   await assertAccessible(page);
   await failAndRetry(site, page);
   await page.getByTestId("example-chain").waitFor();
   assert.deepEqual([...new Set(site.named())], ["stories"]);
-  await page.getByTestId("open-database").click();
+  await navigate(page, "open-database");
   await page.getByLabel("synchronous_commit").waitFor();
   assert.deepEqual([...new Set(site.named())], ["stories", "databases"]);
   await page.context().close();

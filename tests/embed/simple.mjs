@@ -39,7 +39,7 @@ export function misplaced(host) {
   return host.evaluate(async (element) => {
     await globalThis.probe.settled();
     const frame = element.getBoundingClientRect();
-    const selector = ".server, .client, .caption [data-testid], .controls :is(button, select, .button, .timeline), header :is(button, a)";
+    const selector = ".server, .client, .caption [data-testid], .controls :is(button, select, .button, .timeline), .toolbar :is(h1, button, a)";
     const parts = [...element.shadowRoot.querySelectorAll(selector)].filter((part) => part.getClientRects().length > 0);
     const name = (part) => part.dataset.testid ?? part.className;
     const isInside = (box, outer) =>
@@ -62,6 +62,15 @@ export function misplaced(host) {
     }
     return found;
   });
+}
+
+/** Follows a link of the site's header, in whichever menu it is at this width. */
+export async function navigate(page, id) {
+  const link = page.getByTestId(id);
+  if (!(await link.isVisible())) {
+    await page.locator(".site-header :is(nav, li)").filter({ has: link }).locator("> button:visible").click();
+  }
+  await link.click();
 }
 
 /** Presses Tab until the element with this test id has the focus. */

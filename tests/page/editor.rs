@@ -57,7 +57,8 @@ async fn kill_the_first_server(page: &Page) {
 fn a_teacher_makes_an_exercise_from_a_run_and_a_learner_solves_it() {
     with_page(DESKTOP, "", async |page| {
         kill_the_first_server(&page).await;
-        page.click("course-open").await;
+        page.click("site-learn").await;
+        page.click("open-course").await;
         page.click("write-exercise").await;
         assert!(page.text("at-hand").await.contains("kill S1"));
         wait_for_analysis(&page).await;

@@ -52,7 +52,7 @@ fn a_newcomer_takes_the_first_lesson_by_mouse() {
         let wrong = predict.answers.iter().find(|one| one.id != right).expect("a wrong option");
         page.click(&format!("answer-{}", wrong.id)).await;
         let controls = format!(
-            "return [document, {STAGE}].flatMap(root => [...root.querySelectorAll('a, button, input, select')]).filter(one => one.checkVisibility()).length;"
+            "return [document, {STAGE}].flatMap(root => [...root.querySelectorAll('a, button, input, select')]).filter(one => one.checkVisibility() && !one.closest('.site-header')).length;"
         );
         assert!(page.script(&controls, vec![]).await.as_u64().is_some_and(|count| count <= 12));
         page.script(&format!("{STAGE}.querySelector('.server.next [data-testid=button-S1]').click();"), vec![]).await;
@@ -66,6 +66,7 @@ fn a_newcomer_takes_the_first_lesson_by_mouse() {
         page.expect(&format!("judged-{}", predict.id), "data-right", "false").await;
         let correct = predict.answers.iter().find(|one| one.id == right).expect("an option");
         assert!(page.text(&format!("correct-{}", predict.id)).await.contains(&correct.text));
+        page.expect("to-story", "href", "#/example/one-copy").await;
         page.click(&format!("see-{}", predict.id)).await;
         page.check_accessibility().await;
         page.click("go-on").await;

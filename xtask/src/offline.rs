@@ -7,6 +7,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::files;
 use crate::project::Project;
+use crate::site::stories;
 
 /// What stands in the page where its version is to be.
 const PLACE: &str = "no-version";
@@ -16,8 +17,11 @@ pub fn add(project: &Project) -> Result<()> {
     let site = project.dist();
     let index = site.join("index.html");
     let mut listed = Vec::new();
-    // What only embedding pages load needs them, and so a network.
-    for address in files::below(&site)?.into_iter().filter(|name| name != "index.html" && !name.starts_with("embed/")) {
+    // Embedding pages and link previews need a network anyway.
+    let online_only = ["index.html", "embed/", "site/preview.png", &format!("{}/", stories::FOLDER)];
+    for address in
+        files::below(&site)?.into_iter().filter(|name| !online_only.iter().any(|start| name.starts_with(start)))
+    {
         let checksum = STANDARD.encode(Sha256::digest(files::read(&site.join(&address))?));
         listed.push((address, format!("sha256-{checksum}")));
     }

@@ -1,23 +1,28 @@
 //! Puts the programs and the static files together as the site.
 
+mod header;
+pub mod stories;
+
 use std::path::Path;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use sha2::{Digest as _, Sha256};
 
-use crate::programs::{self, LAB, Program, SIMPLE_VIEW};
+use crate::programs::{self, LAB, NINES, Program, SIMPLE_VIEW};
 use crate::project::Project;
 use crate::{files, offline, student_copies};
 
 /// The files of `static/` that are published as they are.
-const COPIES: [&str; 5] = ["article.html", "article-2.html", "article.css", "article.js", "favicon.svg"];
+const COPIES: [&str; 6] =
+    ["article.css", "article.js", "favicon.svg", "site/header.css", "site/header.js", "site/preview.png"];
+const ARTICLES: [&str; 2] = ["article.html", "article-2.html"];
 
 /// Writes a site whose front page works. Its lab says that it is still being compiled.
 pub fn begin(project: &Project) -> Result<()> {
     let (site, sources) = (project.dist(), project.root().join("static"));
     files::empty(&site)?;
-    for name in COPIES {
-        files::copy(&sources.join(name), &site.join(name))?;
+    for name in COPIES.iter().chain(&ARTICLES) {
+        files::write(&site.join(name), files::read(&sources.join(name))?)?;
     }
     files::copy_folder(&sources.join("embed"), &site.join("embed"))?;
     files::copy_folder(&project.root().join("exercises"), &site.join("exercises"))?;
@@ -27,7 +32,20 @@ pub fn begin(project: &Project) -> Result<()> {
     files::write(&site.join(&styles_name), styles)?;
     let page = inline(&sources, &files::read_text(&project.root().join("index.html"))?, &mut Vec::new())?;
     files::write(&site.join("index.html"), page.replace("./lab.css", &format!("./{styles_name}")))?;
+    stories::write_previews(project.root(), &site)?;
+    for path in ARTICLES.into_iter().chain(["index.html"]) {
+        add_header(project, path)?;
+    }
     add_to_page(project, &SIMPLE_VIEW)
+}
+
+/// Gives the page at this path of the built site the header, the tags for a link preview, and links to its stories.
+pub fn add_header(project: &Project, path: &str) -> Result<()> {
+    let (file, template) = (project.dist().join(path), project.root().join("static/site/header.html"));
+    let links = stories::links_back(project.root(), path)?;
+    let page = files::read_text(&file)?.replacen("</main>", &format!("{links}</main>"), 1);
+    let page = header::add(&page, path, &files::read_text(&template)?);
+    files::write(&file, page.with_context(|| format!("{path} can't get the site's header"))?)
 }
 
 /// Adds the lab, and then the list of files for use without a network. Nothing may change the files after that.
@@ -66,6 +84,9 @@ pub fn add(project: &Project, program: &Program) -> Result<Vec<(String, String)>
         let mut known = Vec::new();
         let text = files::read_text(&sources.join(name))?;
         files::write(&folder.join(name), renamed(&inline(&sources, &text, &mut known)?, &names))?;
+    }
+    if program.folder == NINES.folder {
+        add_header(project, "nines/index.html")?;
     }
     Ok(names)
 }

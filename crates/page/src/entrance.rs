@@ -106,7 +106,7 @@ impl Component for Entrance {
         let announced = self.pending.as_ref().filter(|pending| pending.shows_card());
         html! {
             <div key="shell" class="page shell">
-                <div key="brand" class="brand-shell">{ "Replicarium" }</div>
+                <div key="bar" class="bar"></div>
                 <main key="main">
                     <section key="story" class="story">
                         <h1>{ "The lab" }</h1>

@@ -1,4 +1,4 @@
-//! The bar at the top: the brand, the scenario, the seed and the page's own settings.
+//! The lab's toolbar: the scenario, the seed and the page's own settings.
 
 use std::sync::Arc;
 
@@ -112,14 +112,7 @@ impl Component for Header {
         let close = ctx.link().callback(|_: MouseEvent| Msg::More(false));
         let theme_label = format!("Theme: {}. Switch theme.", theme.slug());
         names::shown(html! {
-            <header class="bar">
-                <a key="brand" class="brand" href={front_page()} aria-label={front_page().map(|_| "Replicarium front page")} data-testid="front-page">
-                    <svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">
-                        <path class="jar" d="M7 3h10M8 3v3c0 1-2 2-2 5v7a3 3 0 0 0 3 3h6a3 3 0 0 0 3-3v-7c0-3-2-4-2-5V3" />
-                        <circle cx="10" cy="15" r="1.7" /><circle cx="14" cy="13" r="1.7" /><circle cx="13.6" cy="17.4" r="1.7" />
-                    </svg>
-                    <span>{ "Replicarium" }</span>
-                </a>
+            <section class="bar" aria-label="Toolbar">
                 <select key="pick" class="pick" aria-label="Scenario" data-testid="scenario" onchange={on_scenario} ref={self.pick.clone()}>
                     { for (listed == FROM_FILE).then(|| html! {
                         <option key={FROM_FILE} value={FROM_FILE} selected=true>{ unlisted(running) }</option>
@@ -165,7 +158,7 @@ impl Component for Header {
                     <button key="help" class="icon" aria-label="Help and shortcuts" title="Help and shortcuts (?)" data-testid="help"
                         onclick={emit(|| Act::Open(Dialog::Help))}><span aria-hidden="true">{ "?" }</span><span class="word">{ "Help and shortcuts" }</span></button>
                 </div>
-            </header>
+            </section>
         })
     }
 }
@@ -202,12 +195,6 @@ fn unlisted(running: &Scenario) -> String {
 /// A scenario's value in the list, which is its slug if it is built in.
 fn listed_as(scenario: &Scenario) -> &str {
     if scenario.is_built_in() { scenario.slug() } else { FROM_FILE }
-}
-
-/// The address of the front page; none in a frame, which always shows the lab.
-fn front_page() -> Option<String> {
-    let window = dom::window()?;
-    window.location().pathname().ok().filter(|_| window.parent().ok().flatten().as_ref() == Some(&window))
 }
 
 fn theme_icon(theme: Theme) -> Html {

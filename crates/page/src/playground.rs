@@ -330,6 +330,7 @@ impl Component for Playground {
         if first_render {
             self.act.emit(Act::Measure);
         }
+        crate::browser::dom::set_title(&self.title());
         self.watch_room();
         self.paint();
     }

@@ -14,6 +14,7 @@ mod pace;
 mod parts;
 #[cfg(feature = "program")]
 pub mod program;
+pub mod related;
 pub mod run;
 mod settings;
 pub mod story;

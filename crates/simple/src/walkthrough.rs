@@ -104,6 +104,11 @@ impl Walkthrough {
         &self.steps
     }
 
+    /// Whether some steps show another variation than the rest.
+    pub(crate) fn has_several_runs(&self) -> bool {
+        self.steps.windows(2).any(|pair| pair[0].variation != pair[1].variation)
+    }
+
     /// A variation to offer at the end, preferably a new one: its number, its title, and whether a step has shown it.
     pub(crate) fn variation(&self) -> Option<(usize, &str, bool)> {
         let is_told = |number: usize| self.steps().iter().any(|step| step.variation == Some(number));

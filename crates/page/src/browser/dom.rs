@@ -13,6 +13,14 @@ pub(crate) fn document() -> Option<Document> {
     window().and_then(|window| window.document())
 }
 
+/// Sets the title, followed by the site's name.
+pub(crate) fn set_title(title: &str) {
+    let title = format!("{title} · Replicarium");
+    if let Some(document) = document().filter(|document| document.title() != title) {
+        document.set_title(&title);
+    }
+}
+
 /// The page's address without its fragment.
 pub(crate) fn page_address() -> String {
     let Some(window) = window() else { return String::new() };

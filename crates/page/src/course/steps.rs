@@ -25,17 +25,16 @@ pub(crate) fn draw(
                 Some((course.lessons().position(|entry| entry.id == exercise.id)?, course.lessons().count()))
             });
             return html! {
-                <header key="lesson" class="lesson-head" data-testid="steps">
-                    <b>{ "Replicarium" }</b>
+                <section key="lesson" class="lesson-head" aria-label="Toolbar" data-testid="steps">
                     <span>{ number.map_or_else(|| "Lesson".to_owned(), |(index, count)| format!("Lesson {} of {count}", index + 1)) }</span>
                     if opened.step != Step::Predict {
-                        <button data-testid="again" onclick={emit(|| CourseAct::Again)}>{ "Restart the lesson" }</button>
+                        <button data-testid="again" onclick={emit(|| CourseAct::Again)}>{ "Restart" }<span>{ " the lesson" }</span></button>
                     }
                     if opened.step >= Step::Why && exercise.another(0).is_some() {
                         <button data-testid="variant" onclick={emit(|| CourseAct::Variant)}>{ "Another variant" }</button>
                     }
                     <button data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back("All lessons") }</button>
-                </header>
+                </section>
             };
         }
         Kind::Build => "Build it",
@@ -45,12 +44,11 @@ pub(crate) fn draw(
     };
     if !is_in_lab {
         return html! {
-            <header key="simple" class="lesson-head" data-testid="steps">
-                <b>{ "Replicarium" }</b>
+            <section key="simple" class="lesson-head" aria-label="Toolbar" data-testid="steps">
                 <span>{ format!("Challenge · {place}") }</span>
                 <button data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back("All challenges") }</button>
                 <button class="outlined" data-testid="open-lab" onclick={emit(|| CourseAct::InLab(true))}>{ "Open the lab" }</button>
-            </header>
+            </section>
         };
     }
     html! {

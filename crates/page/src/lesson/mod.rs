@@ -7,6 +7,7 @@ use replicarium_course::{Entry, Pause};
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::{Command, ServerStatus};
 use replicarium_scenario::exact_span;
+use replicarium_simple::related::Related;
 use replicarium_simple::view::caption;
 use replicarium_simple::view::embedded::EmbeddedStage;
 use yew::prelude::*;
@@ -24,6 +25,8 @@ pub(crate) struct Props {
     pub(crate) opened: Opened,
     /// The lesson that comes next.
     pub(crate) onward: Option<Entry>,
+    /// Its story and its page of the manual, if it belongs to the built-in course.
+    pub(crate) related: Option<Related>,
     /// Changes whenever the page's size or colours may have.
     pub(crate) measurements: u32,
     pub(crate) act: Callback<Act>,

@@ -11,6 +11,9 @@ use crate::course::state::Step;
 use crate::course::{CourseAct, address, ask};
 use crate::markdown::{markdown, with_non_breaking_units};
 
+/// The ID of a step's main text, which a screen reader reads when the step gets the focus.
+const LEAD: &str = "lesson-lead";
+
 pub(super) struct Panel<'a> {
     pub(super) props: &'a Props,
     pub(super) playback: &'a Playback,
@@ -39,15 +42,23 @@ impl Panel<'_> {
         html! {
             <section class="lesson-panel" aria-label="Lesson">
                 <p class="lesson-step">{ format!("Step {} of {steps} · {}", number.min(steps), opened.step.title()) }</p>
-                <h1 tabindex="-1">{ &opened.exercise.title }</h1>
+                <h1 tabindex="-1" aria-describedby={LEAD}>{ &opened.exercise.title }</h1>
                 if let Some(submission) = &opened.submitted {
                     <p class="quiet-note" data-testid="submitted">
                         { format!("These are the answers of {}. Your own progress is not affected.", submission.name.as_deref().unwrap_or("a submission")) }
                     </p>
                 }
                 <>
-                    <div key={opened.step.word()} class="lesson-body" role="group" tabindex="-1" aria-label={opened.step.title()} data-testid="step-body">{ body }</div>
+                    <div key={opened.step.word()} class="lesson-body" role="group" tabindex="-1" aria-label={opened.step.title()}
+                        aria-describedby={(opened.step != Step::Predict).then_some(LEAD)} data-testid="step-body">{ body }</div>
                 </>
+                // Any earlier, they would give the prediction away.
+                if let Some(related) = self.props.related.filter(|_| matches!(opened.step, Step::Why | Step::Challenge)) {
+                    <nav class="lesson-related" aria-label="More on this subject">
+                        <a href={format!("#/example/{}", related.story())} data-testid="to-story">{ "Watch an example" }</a>
+                        <a href={related.manual_address()} data-testid="to-manual">{ "Read more in the manual" }</a>
+                    </nav>
+                }
             </section>
         }
     }
@@ -76,7 +87,7 @@ impl Panel<'_> {
         let exercise = &self.props.opened.exercise;
         let action = self.playback.plan.opening_action().and_then(|pause| pause.action.as_deref());
         let submit = action.map_or_else(|| "Find out".to_owned(), |action| format!("Find out: {action}"));
-        html! { <>{ markdown(&exercise.text) }{ for exercise.predict.iter().map(|question| self.ask(question, &submit)) }</> }
+        html! { <><div id={LEAD}>{ markdown(&exercise.text) }</div>{ for exercise.predict.iter().map(|question| self.ask(question, &submit)) }</> }
     }
 
     fn observe(&self) -> Html {
@@ -121,7 +132,7 @@ impl Panel<'_> {
         };
         html! {
             <>
-                <div class="lesson-verdicts">{ for opened.exercise.predict.iter().chain(&opened.exercise.happened).map(verdict) }</div>
+                <div id={LEAD} class="lesson-verdicts">{ for opened.exercise.predict.iter().chain(&opened.exercise.happened).map(verdict) }</div>
                 <div class="explain" data-testid="explain">{ for opened.exercise.explain.as_deref().map(markdown) }</div>
                 <div class="lesson-way">
                     if self.has_task() {
@@ -142,7 +153,7 @@ impl Panel<'_> {
         });
         html! {
             <>
-                { markdown(&task.text) }
+                <div id={LEAD}>{ markdown(&task.text) }</div>
                 <div aria-live="polite" data-testid="measured">{ for playback.measurements().iter().map(measured) }</div>
                 <div class="lesson-moves" data-testid="moves" data-solved={is_solved.to_string()}>{ for moves }</div>
                 <div class="lesson-extras">

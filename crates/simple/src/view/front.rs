@@ -1,14 +1,16 @@
-//! The front page: a bar, and the simple view of the run that the address names.
+//! The front page: a toolbar, and the run, the examples or the database page that the address names.
 
 use std::sync::Arc;
 
 use gloo::events::EventListener;
 use replicarium_scenario::Scenario;
+use wasm_bindgen::JsCast as _;
+use web_sys::{Element, HtmlDialogElement, HtmlElement};
 use yew::prelude::*;
 
 use super::database::{self, address};
 use super::dialog::Dialog;
-use super::examples::EXAMPLES;
+use super::examples::{self, EXAMPLES};
 use super::lab_link::LabLink;
 use super::player::{Notice, Player};
 use super::save::Save;
@@ -44,15 +46,22 @@ pub(crate) enum Message {
 /// What a dialog shows.
 #[derive(Clone)]
 pub(crate) enum Sheet {
-    Examples,
     About(Arc<Scenario>),
     Share,
     Warning(String),
 }
 
 pub(crate) struct Front {
+    /// The fragment of the run or the database page.
     fragment: String,
-    /// Counts the changes of the address, each of which makes the content anew.
+    /// The fragment of the examples, while they are shown. The run waits behind them, so that Back returns to it.
+    examples: Option<String>,
+    /// Whether the content of `fragment` exists.
+    has_content: bool,
+    /// Whether the address has changed since the last render.
+    has_moved: bool,
+    root: NodeRef,
+    /// Counts the changes of the address that make the content anew.
     visits: usize,
     /// None until the stories have arrived, if the address needs them.
     source: Option<Result<Source, String>>,
@@ -65,13 +74,17 @@ fn location() -> Option<web_sys::Location> {
     Some(web_sys::window()?.location())
 }
 
+fn fragment() -> String {
+    location().and_then(|location| location.hash().ok()).unwrap_or_default()
+}
+
 /// The run of a fragment; `static/route.js` sends all other fragments to the lab.
 fn source(fragment: &str) -> Option<Result<Source, String>> {
     if let Some(link) = fragment.strip_prefix("#/view/") {
         return STORIES.get().map(|_| Ok(Source::Link(link.to_owned())));
     }
     let scenario = match fragment.strip_prefix("#/example/") {
-        Some(slug) => (STORIES.get()?.built_in)(slug),
+        Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
         None => Scenario::parse(OPENING, Scenario::FIRST_LOOK).map(Arc::new).map_err(|error| error.to_string()),
     };
     Some(scenario.map(|scenario| Source::Scenario(Arc::clone(&scenario), scenario.seed)))
@@ -85,14 +98,28 @@ impl Component for Front {
         let link = ctx.link().clone();
         let route = web_sys::window()
             .map(|window| EventListener::new(&window, "hashchange", move |_| link.send_message(Message::Routed)));
-        let fragment = location().and_then(|location| location.hash().ok()).unwrap_or_default();
-        let sheet = (fragment == "#/examples").then_some(Sheet::Examples);
-        Self { source: source(&fragment), fragment, visits: 0, run: SharedRun::default(), sheet, _route: route }
+        let mut front = Self {
+            fragment: String::new(),
+            examples: None,
+            has_content: false,
+            has_moved: false,
+            root: NodeRef::default(),
+            visits: 0,
+            source: None,
+            run: SharedRun::default(),
+            sheet: None,
+            _route: route,
+        };
+        front.route();
+        front
     }
 
-    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+    fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
         match message {
-            Message::Routed => *self = Self { visits: self.visits + 1, ..<Self as Component>::create(ctx) },
+            Message::Routed => {
+                self.route();
+                self.has_moved = true;
+            }
             Message::Loaded => self.source = self.source.take().or_else(|| source(&self.fragment)),
             Message::Open(sheet) => self.sheet = sheet,
             Message::Failed(error) => self.source = Some(Err(error)),
@@ -105,31 +132,81 @@ impl Component for Front {
         let warn = ctx.link().callback(|text| Message::Open(Some(Sheet::Warning(text))));
         // Without the keys, Yew makes the player anew when a dialog opens, and the run is lost.
         html! {
-            <div class="front">
-                <header key="header">
-                    <h1>{ "Replicarium" }</h1>
-                    if let Some(scenario) = self.example() {
-                        <button type="button" class="about" data-testid="about" onclick={open(Sheet::About(Arc::clone(scenario)))}>
-                            { scenario.title.clone() }<span>{ " · About" }</span>
-                        </button>
-                    } else {
-                        <p>{ if address::is_route(&self.fragment) { database::TITLE } else { TAGLINE } }</p>
-                    }
-                    <nav aria-label="Site">
-                        <button type="button" data-testid="examples" onclick={open(Sheet::Examples)}>{ "Examples" }</button>
-                        <a class="button" href="?lab#/course" data-testid="course">{ "Course" }</a>
-                        <button type="button" data-testid="share" onclick={open(Sheet::Share)}>{ "Share" }</button>
+            <div class="front" ref={self.root.clone()}>
+                <section key="toolbar" class="toolbar" aria-label="Toolbar">
+                    <h1 tabindex="-1">{ self.title().to_owned() }</h1>
+                    if self.examples.is_none() {
+                        if let Some(scenario) = self.example() {
+                            <button type="button" class="about" data-testid="about" onclick={open(Sheet::About(Arc::clone(scenario)))}>{ "About" }</button>
+                            { EXAMPLES.get().map(|examples| (examples.links)(&scenario.slug)) }
+                        }
+                        <button type="button" class="share" data-testid="share" onclick={open(Sheet::Share)}>{ "Share" }</button>
                         <LabLink run={self.run.clone()} site={None::<String>} {warn}>{ "Open the lab" }</LabLink>
-                    </nav>
-                </header>
-                <main key="main">{ for [self.content(ctx)] }</main>
+                    }
+                </section>
+                <main key="main">
+                    <div key="run" class="run" hidden={self.examples.is_some()}>{ for self.has_content.then(|| self.content(ctx)) }</div>
+                    <key="examples">{ for self.examples_page(ctx) }</>
+                </main>
                 { self.sheet.as_ref().map(|sheet| self.dialog(ctx, sheet)) }
             </div>
+        }
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+        if let Some(document) = web_sys::window().and_then(|window| window.document()) {
+            document.set_title(&format!("{} · Replicarium", self.title().trim_end_matches('.')));
+        }
+        // A screen reader then reads where the link has led, unless the new page has placed the focus itself.
+        if std::mem::take(&mut self.has_moved)
+            && self.find(".gallery :focus").is_none()
+            && let Some(heading) = self.find("h1")
+        {
+            heading.unchecked_into::<HtmlElement>().focus().ok();
         }
     }
 }
 
 impl Front {
+    fn route(&mut self) {
+        // A modal dialog of the hidden run would block the page.
+        if let Some(dialog) = self.find("dialog") {
+            dialog.unchecked_into::<HtmlDialogElement>().close();
+        }
+        let fragment = fragment();
+        let is_back = self.examples.take().is_some() && self.has_content && fragment == self.fragment;
+        self.sheet = None;
+        if examples::is_route(&fragment) {
+            // The database page keeps its state in the address.
+            self.has_content &= !address::is_route(&self.fragment);
+            self.examples = Some(fragment);
+        } else if !is_back {
+            (self.source, self.run) = (source(&fragment), SharedRun::default());
+            (self.fragment, self.has_content) = (fragment, true);
+            self.visits += 1;
+        }
+    }
+
+    fn find(&self, selector: &str) -> Option<Element> {
+        self.root.cast::<Element>()?.query_selector(selector).ok()?
+    }
+
+    fn title(&self) -> &str {
+        match self.example() {
+            _ if self.examples.is_some() => "Examples",
+            Some(scenario) => &scenario.title,
+            None if address::is_route(&self.fragment) => database::TITLE,
+            None => TAGLINE,
+        }
+    }
+
+    fn examples_page(&self, ctx: &Context<Self>) -> Option<Html> {
+        let fragment = self.examples.as_deref()?;
+        let wait = || loading::wait_for(&EXAMPLES, ctx.link().callback(|()| Message::Loaded));
+        let page = EXAMPLES.get().map_or_else(wait, |examples| (examples.page)(fragment));
+        Some(html! { <key={fragment}>{ page }</> })
+    }
+
     /// The scenario that was chosen from the gallery.
     fn example(&self) -> Option<&Arc<Scenario>> {
         match &self.source {
@@ -150,6 +227,7 @@ impl Front {
         let source = match self.source.clone() {
             Some(Ok(source)) => source,
             Some(Err(error)) => return failure(error),
+            None if STORIES.get().is_some() => return keyed("links", loading::wait_for(&EXAMPLES, loaded)),
             None => return keyed("loading", loading::wait_for(&STORIES, loaded)),
         };
         let mut buttons = BUTTONS.to_vec();
@@ -164,20 +242,16 @@ impl Front {
             Notice::Error(error) => Some(Message::Failed(error)),
             _ => None,
         });
-        html! { <Player key={self.visits} {options} run={self.run.clone()} is_front=true is_covered={self.sheet.is_some()} {notify} /> }
+        html! { <Player key={self.visits} {options} run={self.run.clone()} is_front=true is_covered={self.sheet.is_some() || self.examples.is_some()} {notify} /> }
     }
 
     fn dialog(&self, ctx: &Context<Self>, sheet: &Sheet) -> Html {
         let closed = ctx.link().callback(|()| Message::Open(None));
         let examples = EXAMPLES.get();
         let wait = || loading::wait_for(&EXAMPLES, ctx.link().callback(|()| Message::Loaded));
-        let (title, class, content) = match sheet {
-            Sheet::Examples => {
-                let gallery = examples.map_or_else(wait, |examples| (examples.gallery)(&closed.reform(|_| ())));
-                ("Examples".to_owned(), "gallery", gallery)
-            }
+        let (title, content) = match sheet {
             Sheet::About(scenario) => {
-                (scenario.title.clone(), "", examples.map_or_else(wait, |examples| (examples.about)(scenario)))
+                (scenario.title.clone(), examples.map_or_else(wait, |examples| (examples.about)(scenario)))
             }
             Sheet::Share => {
                 let address = location().and_then(|location| location.href().ok()).unwrap_or_default();
@@ -186,11 +260,11 @@ impl Front {
                 let content = self.run.read(|run| share::draw(run.session(), address));
                 let content = content.map(|content| html! { <>{ content }<Save run={self.run.clone()} /></> });
                 let content = content.unwrap_or_else(|| html! { <p>{ "There is no run to share." }</p> });
-                ("Share".to_owned(), "", html! { <>{ settings }{ content }</> })
+                ("Share".to_owned(), html! { <>{ settings }{ content }</> })
             }
-            Sheet::Warning(text) => ("Open the lab".to_owned(), "", html! { <p>{ text.clone() }</p> }),
+            Sheet::Warning(text) => ("Open the lab".to_owned(), html! { <p>{ text.clone() }</p> }),
         };
-        html! { <Dialog key="dialog" {title} {class} {closed}>{ content }</Dialog> }
+        html! { <Dialog key="dialog" {title} {closed}>{ content }</Dialog> }
     }
 }
 

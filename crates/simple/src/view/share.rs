@@ -15,16 +15,18 @@ pub(super) fn draw(session: &Session, address: &str) -> Html {
         Err(error) => return html! { <p>{ format!("This run can't be shared: {error}.") }</p> },
     };
     let scenario = session.scenario();
-    let (route, snippets) =
-        if scenario.is_built_in() && session.commands().is_empty() && session.seed() == scenario.seed {
-            (format!("example/{}", scenario.slug), Snippets::new(address, "scenario", &scenario.slug))
-        } else {
-            (format!("view/{link}"), Snippets::new(address, "link", &link))
-        };
+    let folder = address.rsplit_once('/').map_or(address, |(folder, _)| folder);
+    let (link, snippets) = if scenario.is_built_in() && session.commands().is_empty() && session.seed() == scenario.seed
+    {
+        // This page has the story's link preview, and forwards to it.
+        (format!("{folder}/example/{}.html", scenario.slug), Snippets::new(address, "scenario", &scenario.slug))
+    } else {
+        (format!("{address}#/view/{link}"), Snippets::new(address, "link", &link))
+    };
     let big: Vec<String> = session.stand_ins().iter().map(|name| short_name(name)).collect();
     html! {
         <>
-            <Field id="link" label="A link that replays this run" text={format!("{address}#/{route}")} />
+            <Field id="link" label="A link that replays this run" text={link} />
             <Field id="element" label="A live figure for your own page" text={snippets.element} />
             <Field id="iframe" label="The same figure as an iframe" text={snippets.iframe} />
             if !big.is_empty() {

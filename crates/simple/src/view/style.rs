@@ -4,7 +4,7 @@ use replicarium_stage::{history, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
-const STYLES: [&str; 11] = [
+const STYLES: [&str; 10] = [
     include_str!("player.css"),
     view::STYLES[0],
     view::STYLES[1],
@@ -14,7 +14,6 @@ const STYLES: [&str; 11] = [
     history::STYLES,
     include_str!("save.css"),
     include_str!("search/search.css"),
-    include_str!("database/database.css"),
     include_str!("variables.css"),
 ];
 

@@ -96,7 +96,7 @@ pub(super) fn ServerCard(props: &Props) -> Html {
     let title = is_cell.then(|| format!("{}, {}", card.name, state(card)));
     html! {
         <div {class} role={if menu.is_some() { "button" } else { "group" }} {title}
-            aria-label={menu.is_none().then(|| format!("Server {}", card.name))}
+            aria-label={menu.is_none().then(|| format!("Server {} {}", card.name, card.role))}
             aria-description={menu.map(|_| format!("{}. Opens a menu.", card.zone_name))}
             aria-haspopup={menu.map(|_| "dialog")} aria-expanded={menu.map(|is_open| is_open.to_string())}
             tabindex={menu.map(|_| if is_cell { "-1" } else { "0" })} data-target={menu.map(|_| slug.clone())}
@@ -306,7 +306,8 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
     html! {
         <div {class} role={if open.is_some() { "button" } else { "img" }} tabindex={open.as_ref().map(|_| "0")}
             onclick={open.as_ref().map(|open| open.reform(|_| ()))} {onkeydown}
-            aria-label={(open.is_none() || width.is_none()).then(|| label.clone())} title={label} data-testid={format!("copy-{server}-{}", chip.name)}
+            aria-label={(open.is_none() || width.is_none()).then(|| label.clone())} title={label}
+            aria-description={open.as_ref().map(|_| "Opens this copy")} data-testid={format!("copy-{server}-{}", chip.name)}
             data-file={(chip.kind != "instance").then(|| chip.file.0.to_string())} data-health={if state.is_empty() { "fresh" } else { state }}>
             if let Some(content) = chip.picture.clone().filter(|_| member.is_none()) { <Thumbnail {content} /> }
             { inside }

@@ -2,6 +2,7 @@
 
 use replicarium_engine::sim::Time;
 use replicarium_scenario::TimedCommand;
+use replicarium_simple::related::Related;
 use replicarium_stage::history;
 use yew::prelude::*;
 
@@ -20,6 +21,15 @@ use crate::names;
 use crate::playground::Playground;
 
 impl Playground {
+    /// The name of the current page, for its tab and the browser's history.
+    pub(in crate::playground) fn title(&self) -> String {
+        match (&self.course, self.opened()) {
+            (_, Some(opened)) => format!("{} · Course", opened.exercise.title),
+            (Some(course), None) => if course.is_writing { "Exercise editor" } else { "Course" }.to_owned(),
+            (None, None) => format!("{} · Lab", self.session().scenario().title()),
+        }
+    }
+
     /// The map, if it is the current page.
     pub(in crate::playground) fn view_map(&self) -> Option<Html> {
         let course = self.course.as_ref().filter(|course| course.opened.is_none())?;
@@ -74,7 +84,8 @@ impl Playground {
                     history={self.view_asked_history()} {measurements} {act} />
             }
         } else {
-            html! { <Lesson key="lesson" opened={opened.clone()} {onward} {measurements} {act} /> }
+            let related = Related::of_lesson(&opened.exercise.id).filter(|_| course.source == Source::BuiltIn);
+            html! { <Lesson key="lesson" opened={opened.clone()} {onward} {related} {measurements} {act} /> }
         };
         Some(html! {
             <div class="page on-lesson">

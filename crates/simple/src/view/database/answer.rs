@@ -1,25 +1,51 @@
-//! The answer: one sentence, a row for each kind of failure, and the remedy for the selected row.
+//! The answer: the verdict, a row for each kind of failure, and the remedy for the selected row.
 
+use replicarium_engine::text::listed;
 use replicarium_session::analysis::{DatabaseAnswer, DatabaseRow, DatabaseSearch};
-use replicarium_systems::Configuration;
 use yew::prelude::*;
 
+use super::changes::Before;
 use super::text::with_code;
+
+/// The answer in a sentence or two. After *Try it*, it says what has changed.
+pub(super) fn verdict(answer: &DatabaseAnswer, before: Option<&Before>) -> Html {
+    let Some(rest) = answer.sentence.strip_prefix(&answer.headline).filter(|rest| !rest.is_empty()) else {
+        return "Trying each failure while a client writes…".into();
+    };
+    let Some((before, headline)) = before.and_then(|before| Some((before, before.headline(answer)?))) else {
+        return html! { <><b>{ answer.headline.clone() }</b>{ rest }</> };
+    };
+    let assumed = if answer.assumptions.is_empty() {
+        String::new()
+    } else {
+        format!(" This assumes {}.", listed(&answer.assumptions))
+    };
+    html! { <><b>{ headline }</b>{ format!(" {}{assumed}", before.summary(answer)) }</> }
+}
 
 pub(super) fn draw(
     search: &DatabaseSearch,
     selected: Option<usize>,
+    before: Option<&Before>,
     manager: Option<&str>,
     show: &Callback<usize>,
-    tried: &Callback<Configuration>,
+    tried: &Callback<MouseEvent>,
 ) -> Html {
     let answer = search.answer();
     let row = |(index, row): (usize, &DatabaseRow)| {
+        let old = before.and_then(|before| before.row(row.failure));
+        let was = |text: fn(&DatabaseRow) -> &String| {
+            old.map(text)
+                .filter(|old| *old != text(row))
+                .map(|old| html! { <small class="was">{ format!(" Before: {old}") }</small> })
+        };
         html! {
             <tr key={row.title.clone()} class={(selected == Some(index)).then_some("selected")} data-testid={format!("row-{}", row.failure.name())}>
-                <th scope="row">{ row.title.clone() }{ row.caveat.as_ref().map(|_| " *") }</th>
-                <td class={if row.has_loss() { "loss bad" } else { "loss good" }}>{ row.loss_text.clone() }</td>
-                <td class="outage">{ row.outage_text.clone() }</td>
+                <th scope="row">{ row.title.clone() }{ row.caveat.as_ref().map(|_| " *") }
+                    if before.is_some() && old.is_none() { { " " }<small class="new">{ "new" }</small> }
+                </th>
+                <td class={if row.has_loss() { "loss bad" } else { "loss good" }}>{ row.loss_text.clone() }{ was(|row| &row.loss_text) }</td>
+                <td class="outage">{ row.outage_text.clone() }{ was(|row| &row.outage_text) }</td>
                 <td><button type="button" aria-label={format!("Show me: {}", row.title)} onclick={show.reform(move |_| index)}>{ "Show me" }</button></td>
             </tr>
         }
@@ -28,12 +54,11 @@ pub(super) fn draw(
     let rows = answer.rows.iter().enumerate().map(row).chain(search.pending_rows().into_iter().map(pending));
     let mut caveats: Vec<&String> = answer.rows.iter().filter_map(|row| row.caveat.as_ref()).collect();
     caveats.dedup();
-    let rest = answer.sentence.strip_prefix(&answer.headline).filter(|rest| !rest.is_empty());
     html! {
         <>
-            <p class="verdict" role="status" data-testid="answer">
-                <b>{ answer.headline.clone() }</b>{ rest.unwrap_or("Trying each failure while a client writes…") }
-            </p>
+            if let Some(before) = before {
+                <p class="tried" data-testid="tried">{ with_code(&format!("You changed `{}`.", before.lines.join("`, `"))) }</p>
+            }
             <table hidden={!answer.is_writable}>
                 <thead><tr>
                     <th scope="col">{ "If" }</th><th scope="col">{ "What is lost" }</th><th scope="col">{ "Writes stop" }</th>
@@ -50,7 +75,7 @@ pub(super) fn draw(
     }
 }
 
-fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Callback<Configuration>) -> Html {
+fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Callback<MouseEvent>) -> Html {
     let title = html! { <b>{ row.title.clone() }{ ": " }</b> };
     let Some(remedy) = &row.remedy else {
         let text = match (row.has_loss(), is_final) {
@@ -60,7 +85,6 @@ fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Call
         };
         return html! { <p>{ title }{ text }</p> };
     };
-    let configuration = remedy.configuration.clone();
     let lines = (1..).zip(&remedy.lines).map(|(number, line)| {
         html! { <><code>{ line.clone() }</code>{ if number == remedy.lines.len() { ". " } else { ", " } }</> }
     });
@@ -69,7 +93,7 @@ fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Call
             <p>{ title }{ "use " }{ for lines }{ remedy.effect.clone() }
                 <small>{ with_code(&format!("{} {}", remedy.cost, remedy.place(manager))) }</small>
             </p>
-            <button type="button" class="next" data-testid="try-remedy" onclick={tried.reform(move |_| configuration.clone())}>{ "Try it" }</button>
+            <button type="button" class="next" data-testid="try-remedy" onclick={tried}>{ "Try it" }</button>
         </>
     }
 }

@@ -2,6 +2,7 @@
 
 pub(super) mod address;
 mod answer;
+mod changes;
 mod form;
 mod paste;
 mod text;
@@ -14,6 +15,7 @@ use wasm_bindgen::JsValue;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use self::changes::Before;
 use self::paste::Paste;
 use self::text::with_code;
 use super::dialog::Dialog;
@@ -30,7 +32,7 @@ pub(super) const TITLE: &str = "What would my database lose?";
 type Page = fn(&str, SharedRun) -> Result<Html, String>;
 
 part!(pub(super) PAGE: Page in databases = |fragment, run| {
-    address::read(fragment).map(|initial| html! { <Database {initial} {run} /> })
+    address::read(fragment).map(|initial| html! { <><style>{ include_str!("database.css") }</style><Database {initial} {run} /></> })
 });
 
 #[derive(PartialEq, Properties)]
@@ -43,7 +45,9 @@ pub(super) enum Message {
     Slice,
     Choose(System),
     Set(form::Change),
-    Configure(Configuration),
+    /// Applies the remedy of the selected row.
+    Try,
+    Undo,
     Import(Reading),
     Show(usize),
     Open(Option<Sheet>),
@@ -64,9 +68,11 @@ pub(super) struct Database {
     selected: Option<usize>,
     /// The row that was selected before the settings changed.
     followed: Option<DatabaseFailure>,
+    before: Option<Before>,
     /// Counts the clicks on *Show me*, each of which starts the story anew.
     showings: usize,
     sheet: Option<Sheet>,
+    verdict: NodeRef,
     stage: NodeRef,
     settings: NodeRef,
 }
@@ -100,6 +106,8 @@ impl Component for Database {
             others: Vec::new(),
             selected: None,
             followed: None,
+            before: None,
+            verdict: NodeRef::default(),
             showings: 0,
             sheet: None,
             stage: NodeRef::default(),
@@ -116,10 +124,12 @@ impl Component for Database {
                 self.configure(ctx, known.cloned().unwrap_or_else(|| Configuration::new(system).into()));
             }
             Message::Set((name, value)) => self.change(ctx, [(name, value.as_str())]),
-            Message::Configure(new) => {
-                let names = new.system().settings().iter().map(|setting| setting.name);
-                let changed = names.filter(|name| new.text(name) != self.reading.configuration.text(name));
-                self.change(ctx, changed.map(|name| (name, new.text(name))).collect::<Vec<_>>());
+            Message::Try => drop(self.try_remedy(ctx)),
+            Message::Undo => {
+                if let Some(before) = self.before.take() {
+                    self.configure(ctx, before.reading);
+                    reveal(&self.verdict);
+                }
             }
             Message::Import(reading) => {
                 self.configure(ctx, reading);
@@ -137,43 +147,54 @@ impl Component for Database {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let (link, system) = (ctx.link(), self.reading.configuration.system());
         let open = |sheet| link.callback(move |_| Message::Open(Some(sheet)));
-        let configure = link.callback(Message::Configure);
         let settings = self.settings.clone();
         let to_settings = move |_| reveal(&settings);
         let settings_label =
             if self.reading.configuration.changed().is_empty() { "Default settings ↓" } else { "Your settings ↓" };
-        let answer = match &self.search {
+        let before = self.before.as_ref();
+        let (verdict, answer) = match &self.search {
             Ok(search) => {
-                answer::draw(search, self.selected, self.reading.manager, &link.callback(Message::Show), &configure)
+                let (show, tried) = (link.callback(Message::Show), link.callback(|_| Message::Try));
+                let answer = answer::draw(search, self.selected, before, self.reading.manager, &show, &tried);
+                (answer::verdict(search.answer(), before), answer)
             }
-            Err(error) => {
-                html! { <p class="verdict" role="alert" data-testid="answer"><b>{ "These settings can't be used: " }</b>{ with_code(&error.to_string()) }</p> }
-            }
+            Err(error) => (
+                html! { <><b>{ "These settings can't be used: " }</b>{ with_code(&error.to_string()) }</> },
+                Html::default(),
+            ),
         };
         html! {
             <div class="database" data-testid="database" data-busy={self.slice.is_some().to_string()}>
-                <div key="side" class="side">
-                    { form::systems(system, &link.callback(Message::Choose)) }
-                    <div class="systems">
-                        <button type="button" data-testid="paste" onclick={open(Sheet::Paste)}>{ "Paste a configuration…" }</button>
-                        <button type="button" class="to-settings" onclick={to_settings}>{ settings_label }</button>
+                <section key="verdict" class="verdict" aria-label="Verdict" tabindex="-1" ref={self.verdict.clone()}>
+                    <p role="status" data-testid="answer">{ verdict }</p>
+                    if before.is_some() {
+                        <button type="button" data-testid="undo-remedy" onclick={link.callback(|_| Message::Undo)}>{ "Undo" }</button>
+                    }
+                </section>
+                <div key="body" class="body">
+                    <div key="side" class="side">
+                        { form::systems(system, &link.callback(Message::Choose)) }
+                        <div class="systems">
+                            <button type="button" data-testid="paste" onclick={open(Sheet::Paste)}>{ "Paste a configuration…" }</button>
+                            <button type="button" class="to-settings" onclick={to_settings}>{ settings_label }</button>
+                        </div>
+                        <section class="fields" aria-label="Settings" tabindex="-1" ref={self.settings.clone()}>
+                            { form::settings(&self.reading.configuration, &link.callback(Message::Set)) }
+                        </section>
                     </div>
-                    <section class="fields" aria-label="Settings" tabindex="-1" ref={self.settings.clone()}>
-                        { form::settings(&self.reading.configuration, &link.callback(Message::Set)) }
-                    </section>
-                </div>
-                <div key="results" class="results">
-                    <section class="database-answer" aria-label="Answer">
-                        <div>{ answer }</div>
-                        <ul class="warnings">{ for self.reading.notes.iter().map(|note| html! { <li>{ with_code(note) }</li> }) }</ul>
-                        if let Ok(search) = &self.search {
-                            <small>
-                                { format!("A model of {} {}. {} ", system.title(), self.reading.configuration.version(), search.answer().checked) }
-                                <button type="button" data-testid="limits" onclick={open(Sheet::Limits)}>{ "What it leaves out" }</button>
-                            </small>
-                        }
-                    </section>
-                    <section class="watched" aria-label="The selected run" tabindex="-1" ref={self.stage.clone()}>{ for self.player(ctx) }</section>
+                    <div key="results" class="results">
+                        <section class="database-answer" aria-label="Answer">
+                            <div>{ answer }</div>
+                            <ul class="warnings">{ for self.reading.notes.iter().map(|note| html! { <li>{ with_code(note) }</li> }) }</ul>
+                            if let Ok(search) = &self.search {
+                                <small>
+                                    { format!("A model of {} {}. {} ", system.title(), self.reading.configuration.version(), search.answer().checked) }
+                                    <button type="button" data-testid="limits" onclick={open(Sheet::Limits)}>{ "What it leaves out" }</button>
+                                </small>
+                            }
+                        </section>
+                        <section class="watched" aria-label="The selected run" tabindex="-1" ref={self.stage.clone()}>{ for self.player(ctx) }</section>
+                    </div>
                 </div>
                 { self.sheet.map(|sheet| self.dialog(ctx, sheet)) }
             </div>
@@ -182,6 +203,22 @@ impl Component for Database {
 }
 
 impl Database {
+    fn try_remedy(&mut self, ctx: &Context<Self>) -> Option<()> {
+        let (row, answer) = (self.selected_row()?, self.search.as_ref().ok()?.answer());
+        let remedy = row.remedy.clone()?;
+        let before = Before {
+            reading: self.reading.clone(),
+            rows: answer.rows.clone(),
+            failure: row.failure,
+            lines: remedy.lines,
+        };
+        let (new, old) = (&remedy.configuration, &before.reading.configuration);
+        let names = new.system().settings().iter().map(|setting| setting.name);
+        self.change(ctx, names.filter(|name| new.text(name) != old.text(name)).map(|name| (name, new.text(name))));
+        self.before = Some(before);
+        self.verdict.cast::<HtmlElement>()?.focus().ok()
+    }
+
     fn change<'a>(&mut self, ctx: &Context<Self>, settings: impl IntoIterator<Item = (&'a str, &'a str)>) {
         let mut reading = self.reading.clone();
         if settings.into_iter().all(|(name, value)| reading.set(name, value).is_ok()) {
@@ -191,6 +228,7 @@ impl Database {
 
     fn configure(&mut self, ctx: &Context<Self>, reading: Reading) {
         let before = core::mem::replace(&mut self.reading, reading);
+        self.before = None;
         self.followed = self.selected_row().map(|row| row.failure).or(self.followed);
         let system = before.configuration.system();
         if system != self.reading.configuration.system() {

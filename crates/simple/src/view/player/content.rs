@@ -20,6 +20,7 @@ use crate::story::Tone;
 use crate::suggestion::{OPENING, Step, Suggestion};
 use crate::view::dialog::Dialog;
 use crate::view::{caption, file, history, loading};
+use crate::walkthrough::Walkthrough;
 
 part!(DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
 
@@ -96,7 +97,8 @@ impl Player {
         };
         // A step can replay the story with other settings, and the picture alone wouldn't show that.
         let scenario = run.session().scenario();
-        let variation = scenario.variation.filter(|_| story.is_some() && self.notice.is_none());
+        let variation =
+            scenario.variation.filter(|_| story.is_some_and(Walkthrough::has_several_runs) && self.notice.is_none());
         let rerun = variation.and_then(|number| scenario.tries.get(number.checked_sub(1)?)).map(|one| &one.title);
         html! {
             <>
@@ -152,11 +154,13 @@ impl Player {
             html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }
         });
         let is_last = matches!(next, Some(Step::Press(Button::Picture | Button::Replay)));
-        let way_on = if props.is_front && is_last { " Or open Examples." } else { "" };
+        let way_on = if props.is_front && is_last { " Or open Examples, under Learn." } else { "" };
+        let live = if self.is_announced { "polite" } else { "off" };
+        // Two live regions, so that a screen reader doesn't repeat the suggestion after every caption.
         html! {
-            <p {class} aria-live={if self.is_announced { "polite" } else { "off" }} aria-atomic="true">
-                <span data-testid="caption">{ text }</span>{ " " }{ why }
-                <strong data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()).unwrap_or_default() }{ way_on }</strong>
+            <p {class}>
+                <span aria-live={live} aria-atomic="true" data-testid="caption">{ text }</span>{ " " }{ why }
+                <strong aria-live={live} aria-atomic="true" data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()).unwrap_or_default() }{ way_on }</strong>
             </p>
         }
     }

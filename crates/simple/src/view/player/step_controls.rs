@@ -17,10 +17,13 @@ const MOST_DOTS: usize = 8;
 /// The step's text, on top of unseen copies of all texts, so that the stage keeps its size from step to step.
 pub(super) fn caption(story: &Walkthrough, is_announced: bool) -> Html {
     let spacer = |step: &Step| html! { <span class="spacer">{ step.caption.as_ref().map(caption::parts) }</span> };
+    let caption = story.caption();
+    let place = caption.as_ref().map(|_| format!("Step {} of {}. ", story.index() + 1, story.steps().len()));
     html! {
         <div class="caption story">
-            <p aria-live={if is_announced { "polite" } else { "off" }} aria-atomic="true" data-testid="caption">
-                { story.caption().as_ref().map(caption::parts) }
+            <p aria-live={if is_announced { "polite" } else { "off" }} aria-atomic="true">
+                <span class="unseen">{ place }</span>
+                <span data-testid="caption">{ caption.as_ref().map(caption::parts) }</span>
             </p>
             { for story.steps().iter().map(spacer) }
         </div>

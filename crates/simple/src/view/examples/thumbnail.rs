@@ -1,4 +1,4 @@
-//! The gallery of examples, and the text about one of them.
+//! A small picture of an example's stage.
 
 use std::sync::Arc;
 
@@ -11,95 +11,20 @@ use replicarium_stage::geometry::{Point, px};
 use replicarium_stage::hue::hue_index;
 use replicarium_stage::layout::{Adjustments, Input, Layout, Node};
 use replicarium_stage::logs::Cell;
-use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::gallery::GALLERY;
-use crate::parts::part;
 use crate::run::Run;
 
 const THUMBNAIL: (f64, f64) = (640.0, 320.0);
 
-#[derive(Clone, Copy)]
-pub(super) struct Examples {
-    pub(super) gallery: fn(&Callback<MouseEvent>) -> Html,
-    pub(super) about: fn(&Scenario) -> Html,
-}
-
-part!(pub(super) EXAMPLES: Examples in stories = Examples { gallery, about });
-
-fn gallery(chosen: &Callback<MouseEvent>) -> Html {
-    let example = |slug: &String| {
-        let scenario = Scenario::by_slug(slug)?;
-        Some(html! {
-            <li>
-                <a href={format!("#/example/{slug}")} data-testid={format!("example-{slug}")} onclick={chosen.clone()}>
-                    <Thumbnail scenario={Arc::clone(scenario)} />
-                    <b>{ scenario.title.clone() }</b><span>{ scenario.teaches.clone() }</span>
-                </a>
-                { source(slug) }
-            </li>
-        })
-    };
-    let topics = GALLERY.topics.iter().map(|topic| {
-        let heading = NodeRef::default();
-        let section = html! {
-            <section>
-                <h3 ref={heading.clone()} tabindex="-1">{ topic.title.clone() }</h3>
-                <ul>{ for topic.scenarios.iter().filter_map(example) }</ul>
-            </section>
-        };
-        // Not a link: the address belongs to the run, and a fragment can't name an element of a shadow tree.
-        let onclick = move |_| {
-            if let Some(heading) = heading.cast::<HtmlElement>() {
-                heading.focus().ok();
-                heading.scroll_into_view();
-            }
-        };
-        (html! { <button type="button" {onclick}>{ topic.title.clone() }</button> }, section)
-    });
-    let (index, sections): (Vec<Html>, Vec<Html>) = topics.unzip();
-    html! {
-        <>
-            <div class="tools">
-                <a class="button next" href="#/database" data-testid="open-database" onclick={chosen.clone()}>{ super::database::TITLE }</a>
-                <a class="button next" href="nines/index.html" data-testid="open-nines">{ "How many nines?" }</a>
-            </div>
-            <p>{ "For an introduction, read the " }<a href="article.html" data-testid="article">{ "article with live figures" }</a>{ "." }</p>
-            <div class="topics" role="navigation" aria-label="Topics">{ for index }</div>
-            { for sections }
-        </>
-    }
-}
-
-fn about(scenario: &Scenario) -> Html {
-    html! {
-        <>
-            <p>{ scenario.story.clone() }</p>
-            <p><b>{ scenario.invitation.clone() }</b></p>
-            { source(&scenario.slug) }
-        </>
-    }
-}
-
-fn source(slug: &str) -> Option<Html> {
-    let incident = GALLERY.incident(slug)?;
-    Some(html! {
-        <p class="source">
-            { "Source: " }<a href={incident.url.clone()} target="_blank" rel="noopener">{ incident.source.clone() }</a>
-            { ". Simplified: " }{ incident.simplified.clone() }
-        </p>
-    })
-}
-
 #[derive(PartialEq, Properties)]
-struct Props {
-    scenario: Arc<Scenario>,
+pub(super) struct Props {
+    pub(super) scenario: Arc<Scenario>,
 }
 
 /// Each is drawn in a task of its own, so that the gallery opens at once.
 #[function_component]
-fn Thumbnail(Props { scenario }: &Props) -> Html {
+pub(super) fn Thumbnail(Props { scenario }: &Props) -> Html {
     let picture = use_state(Html::default);
     let set = picture.setter();
     use_effect_with(Arc::clone(scenario), |scenario| {

@@ -1,0 +1,55 @@
+//! Finds examples by the words of their texts, and keeps the search in the address.
+
+use replicarium_scenario::Scenario;
+
+use super::ROUTE;
+use crate::gallery::GALLERY;
+
+/// Whether each word of the query starts a word about this example.
+pub(super) fn matches(query: &str, topic: &str, scenario: &Scenario) -> bool {
+    let source = GALLERY.incident(&scenario.slug).map_or("", |incident| &incident.source);
+    let texts = [topic, source, &scenario.slug, &scenario.title, &scenario.teaches, &scenario.story];
+    let starts =
+        |word: &str, wanted: &str| word.get(..wanted.len()).is_some_and(|start| start.eq_ignore_ascii_case(wanted));
+    words(query).all(|wanted| {
+        let singular = wanted.strip_suffix('s').filter(|rest| rest.len() > 2).unwrap_or(wanted);
+        texts.iter().flat_map(|text| words(text)).any(|word| starts(word, singular))
+    })
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty())
+}
+
+pub(super) fn read(fragment: &str) -> String {
+    let pairs = form_urlencoded::parse(fragment.split_once('?').map_or("", |(_, query)| query).as_bytes());
+    pairs.filter(|(name, _)| name == "q").map(|(_, value)| value).collect()
+}
+
+pub(super) fn write(query: &str) -> String {
+    let separator = if query.is_empty() { "" } else { "?q=" };
+    [ROUTE, separator].into_iter().chain(form_urlencoded::byte_serialize(query.as_bytes())).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_word_must_start_a_word_in_any_case_and_order() {
+        let finds = |query| matches(query, "Consensus", Scenario::by_slug("raft-election").unwrap());
+        for query in ["", " ", "LEADER raft", "elect", "elections", "consensus", "raft-election"] {
+            assert!(finds(query), "{query}");
+        }
+        for query in ["raft shard", "aft", "é"] {
+            assert!(!finds(query), "{query}");
+        }
+    }
+
+    #[test]
+    fn a_search_survives_the_address() {
+        for query in ["", "R + W > N & 100%?"] {
+            assert_eq!(read(&write(query)), query);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! The static pages that lead to a story: one with its link preview, and the manual's page on its subject.
+
+use std::fmt::Write as _;
+use std::path::Path;
+
+use anyhow::{Context as _, Result};
+
+use super::header;
+use crate::files;
+
+/// The folder of the site with a page for each story.
+pub const FOLDER: &str = "example";
+
+/// A server never sees the `#` part of an address, so each story needs a file of its own for a preview.
+pub fn write_previews(root: &Path, site: &Path) -> Result<()> {
+    let scenarios = root.join("scenarios");
+    for name in files::below(&scenarios)? {
+        let Some(slug) = name.strip_suffix(".toml").filter(|slug| !slug.contains('/')) else { continue };
+        let file = scenarios.join(&name);
+        let (title, address) = (value(&file, "title")? + " · Replicarium", format!("../index.html#/example/{slug}"));
+        let preview = header::preview(&title, &value(&file, "teaches")?, "../");
+        let page = format!(
+            "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\" />\n<title>{title}</title>\n{preview}\
+             <link rel=\"icon\" href=\"data:,\" />\n<meta http-equiv=\"refresh\" content=\"0; url={address}\" />\n\
+             <a href=\"{address}\">{title}</a>\n</html>\n"
+        );
+        files::write(&site.join(FOLDER).join(format!("{slug}.html")), page)?;
+    }
+    Ok(())
+}
+
+/// The section with the lessons and stories that link to the page at this path; empty if there are none.
+pub fn links_back(root: &Path, path: &str) -> Result<String> {
+    let mut items = String::new();
+    for line in files::read_text(&root.join("crates/simple/src/related.txt"))?.lines() {
+        let [manual, lesson, stories @ ..] = &line.split_whitespace().collect::<Vec<_>>()[..] else { continue };
+        if path != format!("manual/{manual}.html") {
+            continue;
+        }
+        let link = |folder: &str, route: &str, name: &str| -> Result<String> {
+            let title = value(&root.join(folder).join(format!("{name}.toml")), "title")?;
+            Ok(format!("<a href=\"../index.html{route}/{name}\">{title}</a>"))
+        };
+        items.push_str("<li>");
+        if *lesson != "-" {
+            write!(items, "Lesson: {}<br />", link("exercises", "?lab#/course", lesson)?)?;
+        }
+        let stories = stories.iter().map(|slug| link("scenarios", "#/example", slug)).collect::<Result<Vec<_>>>()?;
+        writeln!(items, "Watch: {}</li>", stories.join(" · "))?;
+    }
+    if items.is_empty() {
+        return Ok(items);
+    }
+    Ok(format!("<h2 id=\"examples-and-lessons\">Examples and lessons</h2>\n<ul>\n{items}</ul>\n"))
+}
+
+/// The first string with this key in a built-in file, escaped for HTML. A TOML parser would slow down the first build.
+fn value(file: &Path, key: &str) -> Result<String> {
+    let (text, start) = (files::read_text(file)?, format!("{key} = \""));
+    let value = text.lines().find_map(|line| line.strip_prefix(&start)?.strip_suffix('"'));
+    let value = value.with_context(|| format!("{} has no line {start}…\"", file.display()))?;
+    Ok(value.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace("\\\"", "&quot;"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_page_of_the_manual_links_back_to_its_own_lessons_and_stories() {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        let links = links_back(&root, "manual/raft.html").unwrap();
+        assert!(links.contains("index.html#/example/raft-election\">Electing a leader<"), "{links}");
+        assert!(links.contains("?lab#/course/raft-commit") && !links.contains("quorum"), "{links}");
+        assert_eq!(links_back(&root, "manual/index.html").unwrap(), "");
+    }
+}
