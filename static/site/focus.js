@@ -5,7 +5,7 @@ const CONTROLS = ":is(a[href], button, input, select, summary, [tabindex]):not(:
 const GRACE_MS = 50;
 
 /**
- * Moves a dropped focus to the control that took its element's place, or else to the nearest one.
+ * Moves a dropped focus to a control nearby: the same one drawn anew, the suggested one, or the first.
  *
  * @param {Document | ShadowRoot} root
  * @param {string} [within] Only the focus inside an element that matches this selector is kept.
@@ -14,42 +14,39 @@ const GRACE_MS = 50;
 export function keepFocus(root, within = "*") {
   /** The focused element and its ancestors, innermost first. @type {HTMLElement[]} */
   let path = [];
-  /** @type {Node[]} */
-  let added = [];
   const isDropped = () => path.length > 0 && (!path[0].isConnected || path[0].matches(":disabled"));
   const restore = () => {
-    const scopes = [...added.splice(0), ...path.slice(1)].filter((node) => node instanceof HTMLElement && node.isConnected);
-    if (!isDropped() || !document.hasFocus() || (document.activeElement !== document.body && root.activeElement !== path[0])) {
+    const isElsewhere = document.activeElement !== document.body && !path[0]?.matches(":focus");
+    if (!isDropped() || isElsewhere || !document.hasFocus()) {
       return;
     }
-    for (const scope of /** @type {HTMLElement[]} */ (scopes)) {
-      const all = /** @type {HTMLElement[]} */ ([scope, ...scope.querySelectorAll("*")]);
-      const controls = all.filter((one) => one.matches(CONTROLS) && one.getClientRects().length > 0);
+    for (const scope of path.filter((element) => element.isConnected)) {
+      const controls = /** @type {HTMLElement[]} */ ([...scope.querySelectorAll(CONTROLS)]).filter((one) => one.getClientRects().length > 0);
       const twin = controls.find((one) => one.dataset.testid && one.dataset.testid === path[0].dataset.testid);
-      const next = twin ?? controls.find((one) => one.matches("button.next, a.next, .primary")) ?? controls[0];
+      // A second press of Enter must not kill a server.
+      const safe = controls.filter((one) => !one.closest(".server"));
+      const next = twin ?? safe.find((one) => one.matches(".next, .primary")) ?? safe[0];
       if (next) {
         return next.focus({ preventScroll: true });
       }
     }
   };
-  const observer = new MutationObserver((records) => {
-    if (isDropped()) {
-      added = [...added, ...records.flatMap((record) => [...record.addedNodes])].slice(-20);
-      setTimeout(restore, GRACE_MS);
-    }
-  });
-  root.addEventListener("focusin", ({ target }) => {
+  const observer = new MutationObserver(() => isDropped() && setTimeout(restore, GRACE_MS));
+  /** @param {Event} event */
+  const follow = (event) => {
+    const elements = event.composedPath().filter((one) => one instanceof HTMLElement);
+    const inside = /** @type {HTMLElement[]} */ (elements).filter((one) => !(root instanceof ShadowRoot && one.getRootNode() !== root));
+    path = inside.some((one) => one.matches(within)) ? inside : [];
     observer.disconnect();
-    path = [];
-    for (let element = target instanceof HTMLElement && target.closest(within) ? target : null; element; element = element.parentElement) {
-      path.push(element);
-      observer.observe(element, { childList: true, attributeFilter: ["disabled"] });
-    }
-  });
+    path.forEach((one) => observer.observe(one, { childList: true, attributeFilter: ["disabled"] }));
+    // A move within a shadow tree is not reported outside of it.
+    path[0]?.getRootNode().addEventListener("focusin", follow);
+  };
+  root.addEventListener("focusin", follow);
   root.addEventListener("focusout", () => {
     // The visitor has left on purpose if the element is still usable afterwards.
     setTimeout(() => {
-      if (!isDropped() && root.activeElement !== path[0]) {
+      if (!isDropped() && !path[0]?.matches(":focus")) {
         path = [];
       }
     });

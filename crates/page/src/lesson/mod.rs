@@ -254,7 +254,10 @@ impl Lesson {
             _ if playback.is_supposed => text("This is the run that the question supposes."),
             _ if !playback.plan.has_captions => caption::parts(playback.run.caption()),
             Step::Observe => match (playback.pause(), &opened.exercise.observation) {
-                (Some(pause), _) => text(&pause.text),
+                // The focus rests on the panel's button, whose new label a screen reader would not read.
+                (Some(pause), _) => html! {
+                    <>{ text(&pause.text) }<span class="visually-hidden">{ format!("\u{a0}Next: {}.", pause.action.as_deref().unwrap_or("Continue")) }</span></>
+                },
                 (None, Some(observation)) => html! { <div class="moving">{ markdown(&observation.text) }</div> },
                 (None, None) => Html::default(),
             },

@@ -121,7 +121,7 @@ impl Panel<'_> {
     fn question(&self) -> Html {
         let opened = &self.props.opened;
         let open = opened.exercise.happened.iter().find(|question| !opened.answers.contains_key(&question.id));
-        open.into_iter().map(|question| self.ask(question, "Check my answer")).collect()
+        html! { <div id={LEAD}>{ for open.map(|question| self.ask(question, "Check my answer")) }</div> }
     }
 
     fn explanation(&self) -> Html {

@@ -18,7 +18,7 @@ const MOST_DOTS: usize = 8;
 pub(super) fn caption(story: &Walkthrough, is_announced: bool) -> Html {
     let spacer = |step: &Step| html! { <span class="spacer">{ step.caption.as_ref().map(caption::parts) }</span> };
     let caption = story.caption();
-    let place = caption.as_ref().map(|_| format!("Step {} of {}. ", story.index() + 1, story.steps().len()));
+    let place = caption.as_ref().map(|_| format!("Step {} of {}.\u{a0}", story.index() + 1, story.steps().len()));
     html! {
         <div class="caption story">
             <p aria-live={if is_announced { "polite" } else { "off" }} aria-atomic="true">
