@@ -29,8 +29,8 @@ test("every command in the teaching docs works with the package", (t) => {
   const commands = PAGES.flatMap(([, page]) => page.match(/(?<=^ {4,})(npx|replicarium|cargo) [^#\n]*/gm) ?? []);
   assert.ok(commands.length >= 10, commands.join("\n"));
   for (const command of new Set(commands)) {
-    assert.match(command, /^npx replicarium /);
-    const args = command.match(/"[^"]*"|\S+/g).slice(2).map((word) => word.replaceAll('"', ""));
+    assert.match(command, /^replicarium /);
+    const args = command.match(/"[^"]*"|\S+/g).slice(1).map((word) => word.replaceAll('"', ""));
     // It runs until it is stopped, and has tests of its own.
     if (args.join(" ") === "serve") {
       continue;
@@ -49,4 +49,10 @@ test("every link in the teaching docs leads to a file of the package", () => {
       assert.ok(existsSync(join(TEACHING, dirname(name), target)), `${name} leads to ${target}`);
     }
   }
+});
+
+test("the JavaScript tutorial prints what it shows", () => {
+  const page = readFileSync(join(INSTALLED, "docs", "programming.md"), "utf8").replaceAll("\r\n", "\n");
+  const [, code, shown] = /```js\n(.*?)```.*?```text\n(.*?)```/s.exec(page);
+  assert.equal(execFileSync(process.execPath, ["--input-type=module", "--eval", code], { encoding: "utf8" }), shown);
 });

@@ -21,6 +21,7 @@ mod interrupted;
 mod links;
 #[cfg(unix)]
 mod lost;
+mod manual;
 mod names;
 #[cfg(unix)]
 mod outside;

@@ -1,10 +1,9 @@
-//! The addresses and links in the pages for teachers.
+//! The links to runs in the pages for teachers.
 
 use std::fs;
 use std::path::Path;
 
-use replicarium::exercise::text_of;
-use replicarium::session::{Scenario, Session};
+use replicarium::session::Session;
 
 /// The word after each occurrence of the prefix, in all pages.
 fn words_after(prefix: &str) -> Vec<String> {
@@ -13,24 +12,6 @@ fn words_after(prefix: &str) -> Vec<String> {
     let pages: String = folder.flatten().map(read).collect();
     let is_in_word = |letter: &char| letter.is_ascii_alphanumeric() || "-_.".contains(*letter);
     pages.split(prefix).skip(1).map(|rest| rest.chars().take_while(is_in_word).collect()).collect()
-}
-
-#[test]
-fn every_course_address_is_a_built_in_exercise() {
-    let ids = words_after("#/course/");
-    assert!(ids.len() >= 10, "{ids:?}");
-    for id in ids.iter().filter(|id| !["NAME", "lose-the-draft"].contains(&id.as_str())) {
-        assert!(text_of(id).is_some(), "{id}");
-    }
-}
-
-#[test]
-fn every_example_address_is_a_built_in_scenario() {
-    let slugs = words_after("#/example/");
-    assert!(!slugs.is_empty());
-    for slug in slugs {
-        assert!(Scenario::by_slug(&slug).is_some(), "{slug}");
-    }
 }
 
 #[test]

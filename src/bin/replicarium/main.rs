@@ -19,6 +19,8 @@ mod orders;
 mod output;
 mod part;
 mod progress;
+#[cfg(test)]
+mod reference;
 mod run;
 mod scenarios;
 mod schema;
@@ -71,7 +73,7 @@ enum Task {
     Audit(audit::Arguments),
     /// Search for a schedule of faults and requests that breaks the design, and explain it.
     Search(search::Arguments),
-    /// Report what PostgreSQL, Patroni, Kafka, Redis, etcd or Cassandra would lose with the settings in your files.
+    /// Report what a database, such as PostgreSQL, MySQL, Redis or Kafka, would lose with the settings in your files.
     Database(database::Arguments),
     /// Explain what is wrong with a file at the end of a run, and what would have saved it.
     Why(why::Arguments),
