@@ -6,7 +6,7 @@ module.exports = [
   js.configs.recommended,
   { linterOptions: { reportUnusedDisableDirectives: "error" } },
   // The tests in `tests/` run in Node and pass functions to a browser.
-  { files: ["static/**", "tests/**"], languageOptions: { globals: globals.browser } },
+  { files: ["static/**", "docs/**", "tests/**"], languageOptions: { globals: globals.browser } },
   { ignores: ["static/**"], languageOptions: { globals: globals.nodeBuiltin } },
   { files: ["**/*.cjs"], languageOptions: { globals: globals.node } },
 ];

@@ -1,4 +1,4 @@
-//! The project's own tool: `cargo xtask setup | serve | build | npm | scorm | test | student | bench | check | shots`.
+//! The project's own tool: `cargo xtask setup | serve | build | manual | npm | scorm | test | student | bench | check | shots`.
 //!
 //! It installs only the tools that are missing, and runs every build and test in the same way on a laptop, on a build
 //! server and on a machine that reaches only package registries.
@@ -20,6 +20,7 @@ mod fuzz;
 mod headings;
 mod install;
 mod javascript;
+mod manual;
 mod native;
 mod node;
 mod npm;
@@ -93,6 +94,8 @@ enum Task {
         #[arg(long, conflicts_with = "smallest")]
         quick: bool,
     },
+    /// Build only the manual, into the site that `serve` has built. A running `serve` shows it after a reload.
+    Manual,
     /// Build the site, and the npm package with it into `dist-npm/` and print its sizes.
     Npm {
         /// Test it too, packed and installed.
@@ -191,7 +194,7 @@ fn main() -> ExitCode {
 fn run(task: Task) -> Result<ExitCode> {
     let project = Project::find()?;
     let clean = match task {
-        Task::Setup => setup::setup(&project, Scope::Everything).map(|_| true)?,
+        Task::Setup => setup::setup(&project, Scope::Everything).and_then(|_| setup::mdbook())?,
         Task::Serve { port, open, student, quick: _ } => {
             let how = if student { How::Student } else { How::Quick };
             serve::build_and_serve(&project.with_quick_site(), how, port, open).map(|()| true)?
@@ -208,6 +211,7 @@ fn run(task: Task) -> Result<ExitCode> {
             }
             true
         }
+        Task::Manual => manual::add(&project.with_quick_site()).map(|()| true)?,
         Task::Npm { test } => {
             let ready = How::Small.set_up(&project, if test { Scope::Everything } else { Scope::Build })?;
             build::build(&project, ready.toolchain, How::Small)?;

@@ -17,7 +17,7 @@ use crate::headings::{flush, human};
 use crate::programs::{LAB, NINES, SIMPLE_VIEW};
 use crate::project::Project;
 use crate::setup::Scope;
-use crate::{content_type, open, request_path, site};
+use crate::{content_type, manual, open, request_path, site};
 
 /// How often a request that waits for the build looks for its file.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -98,7 +98,7 @@ pub fn build_and_serve(project: &Project, how: How, port: u16, open: bool) -> Re
     served.while_building(|| {
         println!("\nReplicarium is at {} (Ctrl+C stops it)\n", served.url());
         println!(
-            "The front page took {}. Compiling the lab and the course; links to them wait.",
+            "The front page took {}. Compiling the lab, the course and the manual; links to them wait.",
             human(start.elapsed())
         );
         flush();
@@ -108,7 +108,13 @@ pub fn build_and_serve(project: &Project, how: How, port: u16, open: bool) -> Re
         build.program(&NINES)?;
         site::add(project, &NINES)?;
         build.program(&LAB)?;
-        site::finish(project)
+        site::finish(project)?;
+        println!("The lab and the course are ready after {}.", human(start.elapsed()));
+        // A mistake in the docs is no reason to stop serving the rest.
+        if let Err(error) = manual::add(project) {
+            eprintln!("error: {error:#}");
+        }
+        anyhow::Ok(())
     })?;
     println!("The whole site is ready after {}.", human(start.elapsed()));
     flush();

@@ -22,7 +22,8 @@ pub fn lint(project: &Project, modules: &Path) -> Result<()> {
 /// Runs `tsc` from `modules` on every source file that is not exempt.
 pub fn check_types(project: &Project, modules: &Path) -> Result<()> {
     let sources = files::checked(project.root())?.into_iter().filter(|file| !files::is_test(file));
-    let (for_browsers, for_node): (Vec<_>, Vec<_>) = sources.partition(|file| file.starts_with("static/"));
+    let (for_browsers, for_node): (Vec<_>, Vec<_>) =
+        sources.partition(|file| file.starts_with("static/") || file.starts_with("docs/"));
     println!("{} files for browsers, {} for Node", for_browsers.len(), for_node.len());
     let in_browsers = types::check(project, modules, types::BROWSER, &for_browsers);
     let in_node = types::check(project, modules, types::NODE, &for_node);

@@ -5,6 +5,8 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
+use crate::manual::links;
+
 /// The folders of the checkout that the package has too, as links from `docs/teaching/`.
 const MOVED: [(&str, &str); 2] =
     [("](../../npm/autograders", "](../../autograders"), ("](../../exercises", "](../../site/exercises")];
@@ -33,16 +35,7 @@ pub fn copy(from: &Path, to: &Path) -> Result<()> {
 /// The page with its links adapted to the package. A link to a file that is left out becomes plain text.
 fn relink(page: &str, is_left_out: impl Fn(&str) -> bool) -> String {
     let page = MOVED.iter().fold(page.to_owned(), |page, (old, new)| page.replace(old, new));
-    let mut pieces = page.split('[');
-    let mut result = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
-        let link = piece.split_once("](").and_then(|(text, rest)| Some((text, rest.split_once(')')?)));
-        match link {
-            Some((text, (target, rest))) if is_left_out(target) => result.extend([text, rest]),
-            _ => result.extend(["[", piece]),
-        }
-    }
-    result
+    links::retarget(&page, |target| (!is_left_out(target)).then(|| target.to_owned()))
 }
 
 #[cfg(test)]

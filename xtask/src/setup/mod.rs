@@ -5,6 +5,7 @@ mod cargo_install;
 mod chrome;
 mod conda;
 mod javascript_tools;
+mod mdbook;
 mod node_step;
 mod other_browsers;
 mod platforms;
@@ -49,6 +50,13 @@ pub fn has_splitter() -> bool {
 pub fn optimizers() -> Result<()> {
     let steps: [Box<dyn Step>; 2] = [Box::new(wasm_opt::WasmOpt), Box::new(splitter::Splitter)];
     step::run_range(&steps, 0..steps.len())
+}
+
+/// Gets mdBook, and returns whether it is installed. It is in no [`Scope`], so that the front page never waits for it.
+pub fn mdbook() -> Result<bool> {
+    let steps: [Box<dyn Step>; 1] = [Box::new(mdbook::MdBook)];
+    step::run_range(&steps, 0..steps.len())?;
+    Ok(mdbook::MdBook.detect().is_ok())
 }
 
 /// Gets Node and the tools that check JavaScript, and returns the folder with their packages.

@@ -23,10 +23,19 @@ const DOWNLOAD_LIMIT: Duration = Duration::from_secs(120);
 pub struct Release {
     /// The archive's address, for tar to unpack.
     pub archive: String,
-    /// Appended to the archive's address, this gives the address of its SHA-256 file.
-    pub checksum_suffix: &'static str,
+    /// The archive's SHA-256.
+    pub checksum: Checksum,
     /// The programs to extract.
     pub programs: &'static [&'static str],
+}
+
+/// Where the expected SHA-256 of an archive comes from.
+#[derive(Clone, Copy)]
+pub enum Checksum {
+    /// A file whose address is the archive's with this suffix.
+    Published(&'static str),
+    /// This value.
+    Pinned(&'static str),
 }
 
 /// This machine's target triple as releases name it; `None` for platforms that rarely have prebuilt files.
@@ -42,7 +51,7 @@ pub fn platform(linux: &str) -> Option<String> {
 }
 
 impl Release {
-    /// Downloads the archive, verifies its published checksum, and installs its programs into cargo's `bin` folder.
+    /// Downloads the archive, verifies its checksum, and installs its programs into cargo's `bin` folder.
     ///
     /// Nothing is installed unless every program starts.
     pub fn install(&self) -> Result<()> {
@@ -68,17 +77,22 @@ impl Release {
     fn unpack(&self, work: &Path, silence_seconds_max: u32) -> Result<Vec<PathBuf>> {
         let name = self.file_name();
         fs::create_dir_all(work).with_context(|| format!("{} can't be created", work.display()))?;
-        // Download the small file first, since it fails soonest if the release is unreachable.
-        let checksum_file = work.join("checksum");
-        download(&format!("{}{}", self.archive, self.checksum_suffix), &checksum_file, silence_seconds_max)?;
-        let text = fs::read_to_string(&checksum_file).context("the checksum can't be read")?;
-        let expected = checksum(&text).context("the file with the checksum holds no SHA-256")?;
+        let expected = match self.checksum {
+            Checksum::Pinned(value) => value.to_owned(),
+            // Download the small file first, since it fails soonest if the release is unreachable.
+            Checksum::Published(suffix) => {
+                let checksum_file = work.join("checksum");
+                download(&format!("{}{suffix}", self.archive), &checksum_file, silence_seconds_max)?;
+                let text = fs::read_to_string(&checksum_file).context("the checksum can't be read")?;
+                checksum(&text).context("the file with the checksum holds no SHA-256")?
+            }
+        };
         let archive = work.join(name);
         download(&self.archive, &archive, silence_seconds_max)?;
         let bytes = fs::read(&archive).with_context(|| format!("{} can't be read", archive.display()))?;
         let found = sha256(&bytes);
         if found != expected {
-            bail!("{name} has the checksum {found}, but {expected} is published: it is not used");
+            bail!("{name} has the checksum {found}, but {expected} is expected: it is not used");
         }
         let unpacked = work.join("unpacked");
         fs::create_dir_all(&unpacked).with_context(|| format!("{} can't be created", unpacked.display()))?;
@@ -187,7 +201,7 @@ mod tests {
         let folder = folder(name);
         let bin = folder.join("bin");
         let archive = format!("{address}/{file}");
-        let release = Release { archive, checksum_suffix: ".sha256", programs: PROGRAMS };
+        let release = Release { archive, checksum: Checksum::Published(".sha256"), programs: PROGRAMS };
         let result = release.install_into(&bin, &folder.join("work"), 1);
         (result, bin.join(PROGRAMS[0]).exists())
     }
@@ -217,6 +231,19 @@ mod tests {
         let address = serve(bytes, sha256(b"another file"));
         let error = error_of(install(&address, "tool.tar.gz", "changed"));
         assert!(error.contains("is not used"), "{error}");
+    }
+
+    #[test]
+    fn a_pinned_checksum_decides_instead_of_a_published_one() {
+        let folder = folder("pinned");
+        let bytes = archive(&folder, PROGRAMS[0], WORKS);
+        let right = sha256(&bytes);
+        let archive = format!("{}/tool.tar.gz", serve(bytes, right.clone()));
+        for (pinned, is_installed) in [(sha256(b"another file"), false), (right, true)] {
+            let release =
+                Release { archive: archive.clone(), checksum: Checksum::Pinned(pinned.leak()), programs: PROGRAMS };
+            assert_eq!(release.install_into(&folder.join("bin"), &folder.join("work"), 1).is_ok(), is_installed);
+        }
     }
 
     #[test]

@@ -45,7 +45,7 @@ fn tool(version: &str) -> Tool {
         options: &["--no-default-features", "--bin", TEST_RUNNER],
         release: release::platform("musl").map(|platform| Release {
             archive: format!("{RELEASES}/{version}/wasm-bindgen-{version}-{platform}.tar.gz"),
-            checksum_suffix: ".sha256sum",
+            checksum: release::Checksum::Published(".sha256sum"),
             programs: &[BINDGEN, TEST_RUNNER],
         }),
     }

@@ -1,0 +1,68 @@
+//! Step: mdBook, which builds the manual.
+
+use anyhow::{Context as _, Result, ensure};
+
+use crate::process::{command, output};
+use crate::setup::cargo_install::{self, Tool};
+use crate::setup::conda;
+use crate::setup::release::{self, Checksum, Release};
+use crate::setup::step::{Step, Way};
+
+const VERSION: &str = "0.5.2";
+
+/// The theme relies on the markup of this series.
+const SERIES: &str = "mdbook v0.5.";
+
+/// mdBook's releases have no checksum files, so the SHA-256 of each archive is pinned here.
+const ARCHIVES: [(&str, &str); 4] = [
+    ("x86_64-unknown-linux-musl", "8e9d802bbecea34380aabfc65bec4fdba23c07453ef2c7e06fa34c282082e2c4"),
+    ("aarch64-unknown-linux-musl", "fb229bfdc68dd6c93692e64c502a67a8d3d2fc35c37c61fc72768843e6476add"),
+    ("x86_64-apple-darwin", "17cc64478ec279a73881420e850bd8f9d460552e56b50159ff465bc97eb90d6c"),
+    ("aarch64-apple-darwin", "da2f55653e96e3f6e1c53e2e13e91cc0cfbce8ab971c2e0de792c0f1f8d24222"),
+];
+
+pub struct MdBook;
+
+impl Step for MdBook {
+    fn name(&self) -> String {
+        "mdBook".into()
+    }
+
+    fn usual_duration(&self) -> &'static str {
+        "10 s, or a few minutes from source"
+    }
+
+    fn detect(&self) -> Result<String> {
+        let version = output(command("mdbook").arg("--version")).context("mdbook is not installed")?;
+        ensure!(version.starts_with(SERIES), "the manual needs {SERIES}x, but this is {version}");
+        Ok(version)
+    }
+
+    fn ways(&self) -> Vec<Way> {
+        let options = &["--locked", "--no-default-features", "--features", "search"];
+        let mut ways =
+            cargo_install::ways(&Tool { package: "mdbook", version: VERSION.into(), options, release: release() });
+        // The last way compiles it.
+        let from_source = ways.pop();
+        ways.into_iter().chain(conda::way("mdbook", VERSION)).chain(from_source).collect()
+    }
+
+    fn without(&self) -> Option<&'static str> {
+        Some("the site is built without the manual, whose pages are also in docs/")
+    }
+
+    fn manual_instructions(&self) -> String {
+        format!("run `cargo install mdbook@{VERSION} --locked`")
+    }
+}
+
+fn release() -> Option<Release> {
+    let platform = release::platform("musl")?;
+    let (_, checksum) = ARCHIVES.into_iter().find(|(name, _)| *name == platform)?;
+    let folder = format!("https://github.com/rust-lang/mdBook/releases/download/v{VERSION}");
+    Some(Release {
+        archive: format!("{folder}/mdbook-v{VERSION}-{platform}.tar.gz"),
+        checksum: Checksum::Pinned(checksum),
+        programs: &["mdbook"],
+    })
+}
