@@ -1,5 +1,4 @@
-# Tests every push and pull request, and publishes the default branch on GitHub Pages.
-# To enable publishing, choose "GitHub Actions" as the source under Settings > Pages.
+# Tests every push and pull request. Once the tests pass, release.yml publishes what they have built.
 name: ci
 
 on:
@@ -50,30 +49,41 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: |
+            ~/.cargo/bin/mdbook
             ~/.cargo/bin/wasm*
             ~/.cargo/registry
             ~/.cache/replicarium
             target
           key: ${{ matrix.name }}-${{ runner.os }}-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'xtask/src/setup/**') }}
       - run: cargo xtask ${{ matrix.task }}
+        env:
+          # The published site's address, for the pictures of link previews. Set it under Settings > Variables for a custom domain.
+          REPLICARIUM_SITE_URL: ${{ vars.SITE_URL || format('https://{0}.github.io/{1}', github.repository_owner, github.event.repository.name) }}
       # The tests have built the site, so what is published is what was tested.
       - if: matrix.name == 'site' && github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
         uses: actions/upload-pages-artifact@v4
         with:
           path: dist
+      - if: matrix.name == 'site' && github.ref_type == 'tag'
+        name: Make the npm tarball and the SCORM packages
+        run: |
+          mkdir packages
+          npm pack ./dist-npm --pack-destination packages
+          for version in 1.2 2004; do
+            node dist-npm/cli/main.js package --scorm "$version" --to "packages/replicarium-scorm-$version.zip"
+          done
+      - if: matrix.name == 'site' && github.ref_type == 'tag'
+        uses: actions/upload-artifact@v4
+        with:
+          name: release-packages
+          path: packages
+          if-no-files-found: error
 
-  publish:
-    # By default, the github-pages environment accepts only the default branch, and no tags.
-    if: github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
+  release:
+    if: github.event_name != 'pull_request'
     needs: test
-    runs-on: ubuntu-24.04
-    timeout-minutes: 15
     permissions:
+      contents: write
       pages: write
       id-token: write
-    environment:
-      name: github-pages
-      url: ${{ steps.deployment.outputs.page_url }}
-    steps:
-      - id: deployment
-        uses: actions/deploy-pages@v4
+    uses: ./.github/workflows/release.yml
