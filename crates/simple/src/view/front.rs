@@ -58,6 +58,8 @@ pub(crate) struct Front {
     examples: Option<String>,
     /// Whether the content of `fragment` exists.
     has_content: bool,
+    /// Counts all changes of the address. The examples keep their search in it, and must read it again.
+    moves: usize,
     /// Whether the address has changed since the last render.
     has_moved: bool,
     root: NodeRef,
@@ -102,6 +104,7 @@ impl Component for Front {
             fragment: String::new(),
             examples: None,
             has_content: false,
+            moves: 0,
             has_moved: false,
             root: NodeRef::default(),
             visits: 0,
@@ -118,7 +121,7 @@ impl Component for Front {
         match message {
             Message::Routed => {
                 self.route();
-                self.has_moved = true;
+                (self.moves, self.has_moved) = (self.moves + 1, true);
             }
             Message::Loaded => self.source = self.source.take().or_else(|| source(&self.fragment)),
             Message::Open(sheet) => self.sheet = sheet,
@@ -204,7 +207,7 @@ impl Front {
         let fragment = self.examples.as_deref()?;
         let wait = || loading::wait_for(&EXAMPLES, ctx.link().callback(|()| Message::Loaded));
         let page = EXAMPLES.get().map_or_else(wait, |examples| (examples.page)(fragment));
-        Some(html! { <key={fragment}>{ page }</> })
+        Some(html! { <key={self.moves}>{ page }</> })
     }
 
     /// The scenario that was chosen from the gallery.
