@@ -37,6 +37,7 @@ export interface Commands {
     /** A client deletes the file with this name. */
     delete: string | { file: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
     /** A client writes the union of the lines that it last read or wrote, siblings included, and of `add`. */
+    edit: { file: string; increment?: number; add?: string; remove?: string; insert?: string; erase?: number; at?: number; client?: NodeName; via?: ServerName };
     merge: string | { file: string; add?: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
     /** A client calls the service with this name. */
     call: string;

@@ -45,6 +45,7 @@ mod tests {
             "Write",
             "Read",
             "Merge",
+            "Edit",
             "Rot",
             "DiskCondition",
             "ClockSkew",

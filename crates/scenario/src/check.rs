@@ -32,6 +32,7 @@ pub(super) fn check(
     expect: &str,
     steps: &[(usize, &StoryStep)],
 ) -> Result<(), Problem> {
+    check_interpreter(scenario)?;
     spread::check(scenario, plan)?;
     check_opening(scenario)?;
     acks::check(scenario, plan)?;
@@ -67,6 +68,15 @@ pub(super) fn check(
             .map_err(|(name, message)| Problem::new(format!("{expect}[{number}].{name}"), message))?;
     }
     steps.iter().try_for_each(|(number, step)| known.check_step(step, &format!("step[{number}]")))
+}
+
+fn check_interpreter(scenario: &Scenario) -> Result<(), Problem> {
+    if !scenario.settings.runs_user_code() || replicarium_engine::replication::has_interpreter() {
+        return Ok(());
+    }
+    let message = "a protocol in JavaScript needs the interpreter of the npm package; after `cargo xtask npm`, give the \
+                   same arguments to `node dist-npm/cli/main.js`, or call `await loadInterpreter()` in a program";
+    Err(Problem::new("protocol.name", message))
 }
 
 /// Checks the services, and writes the initial files to a scratch world to see whether it accepts them.
@@ -263,6 +273,20 @@ impl<'a> Known<'a> {
             FileRequest::Write { .. } => ("write.client", "write.via"),
             FileRequest::Read { .. } => ("read.client", "read.via"),
             FileRequest::Delete { .. } => ("delete.client", "delete.via"),
+            FileRequest::Edit { file, edit } => {
+                self.file(file).map_err(|message| ("edit", message))?;
+                let settings = &self.scenario.settings;
+                let protocol = settings.group_of_file(file, Placement::EveryServer).protocol;
+                let data_type = protocol.description(&settings.policy).sites().and_then(|sites| sites.data_type);
+                if let Some(data_type) = data_type.filter(|data_type| *data_type != edit.data_type()) {
+                    let (is, needed) = (data_type.noun(), edit.data_type().noun());
+                    return Err((
+                        "edit",
+                        format!("expected an edit for a {is}, which this file is, not for a {needed}"),
+                    ));
+                }
+                ("edit.client", "edit.via")
+            }
             FileRequest::Merge { file, .. } => {
                 self.file(file).map_err(|message| ("merge", message))?;
                 ("merge.client", "merge.via")

@@ -66,6 +66,8 @@ pub enum Counted {
     BackupBytes,
     /// Acknowledged writes that the last restore lost. A condition on them fails unless that restore has finished.
     LostByRestore,
+    /// Files of which two running sites have different contents.
+    DifferingFiles,
 }
 
 /// A time that describes a restore.

@@ -110,6 +110,7 @@ fn counted_things(counted: Counted) -> &'static str {
         Counted::Refused => "refused operations",
         Counted::Unknown => "operations with an unknown outcome",
         Counted::Retried => "retries",
+        Counted::DifferingFiles => "files that differ between sites",
         Counted::LostFiles => "acknowledged files lost",
         Counted::CutOff => "discarded updates",
         Counted::Repeated => "deduplicated requests",

@@ -144,6 +144,7 @@ words!(
     "corrupt reads" | "damaged reads" => Counted::CorruptReads,
     "stale reads" => Counted::StaleReads,
     "files lost after they were acknowledged" => Counted::LostFiles,
+    "files that differ between sites" => Counted::DifferingFiles,
     "updates logged" => Counted::Logged,
     "updates cut off" => Counted::CutOff,
     "requests answered again" => Counted::Repeated,

@@ -64,6 +64,7 @@ pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
             FileRequest::Read { .. } => "read",
             FileRequest::Delete { .. } => "delete",
             FileRequest::Merge { .. } => "merge",
+            FileRequest::Edit { .. } => "edit",
         };
         let protocol = settings.protocols.get(request.file()).copied().unwrap_or(policy.files);
         check(format!("{field}.{command}"), protocol, *options, copies(scenario, request.file()))?;

@@ -11,7 +11,7 @@ use replicarium_engine::sim::{DRIFT_LIMIT_PPM, DiskCondition, LinkQuality, Messa
 use replicarium_engine::world::{BackupAction, Command, Direction, SLOW_FACTOR_LIMIT};
 use serde::Deserialize;
 
-use self::requests::{DeleteForm, MergeForm, ReadForm, WriteForm};
+use self::requests::{DeleteForm, EditForm, MergeForm, ReadForm, WriteForm};
 use self::short::Process;
 use super::backup::RestoreForm;
 use super::error::Problem;
@@ -48,6 +48,8 @@ pub struct AtForm {
     delete: Option<Short<DeleteForm>>,
     /// A client writes the union of the lines that it last read or wrote, siblings included.
     merge: Option<Short<MergeForm>>,
+    /// A client changes a counter, a set or a text.
+    edit: Option<EditForm>,
     /// A client calls the service with this name.
     call: Option<Short<CallForm>>,
     /// Crashes a server or a coordinator node, leaving its disk intact. A list crashes several.
@@ -379,6 +381,7 @@ impl AtForm {
         commands.extend(self.read.as_ref().map(|Short(form)| form.command(field)).transpose()?);
         commands.extend(self.delete.as_ref().map(|Short(form)| form.command(field)).transpose()?);
         commands.extend(self.merge.as_ref().map(|Short(form)| form.command(field)).transpose()?);
+        commands.extend(self.edit.as_ref().map(|form| form.command(field)).transpose()?);
         commands.extend(self.call.clone().map(|Short(form)| Command::Call { service: form.service }));
         commands.extend(self.rot.as_ref().map(|form| Command::Rot {
             server: form.server.0,

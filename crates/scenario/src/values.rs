@@ -28,7 +28,7 @@ pub fn of_cluster(settings: &WorldSettings) -> Vec<(String, Value)> {
     ];
     let capacity = disk.capacity_bytes.map(|capacity| ("disk.capacity", bytes(capacity)));
     let mut all: Vec<_> = general.into_iter().chain(capacity).map(|(key, value)| (key.to_owned(), value)).collect();
-    let name = ProtocolKind::file_words().find(|word| ProtocolKind::for_files(word) == Some(policy.files));
+    let name = ProtocolKind::all_file_words().find(|word| ProtocolKind::for_files(word) == Some(policy.files));
     all.extend(name.map(|name| ("protocol.name".to_owned(), Value::Word(name))));
     let others = ProtocolKind::with_rules().filter(|(_, other)| *other != policy.files);
     let tables = others.map(|(word, protocol)| (format!("protocol.{word}"), protocol));

@@ -3,7 +3,7 @@
 use core::fmt::Write as _;
 
 use replicarium_engine::notation::exact;
-use replicarium_engine::replication::{Policy, PolicyChange};
+use replicarium_engine::replication::{Edit, Policy, PolicyChange};
 use replicarium_engine::sim::{ClientId, DiskCondition, LinkQuality, NodeId, ServerId, Span, ZoneId};
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 
@@ -43,6 +43,9 @@ pub fn command_text(command: &Command) -> Option<String> {
                 FileRequest::Delete { file } => format!("delete = {{ file = {} }}", toml_string(file)),
                 FileRequest::Merge { file, add } => {
                     format!("merge = {{ file = {}, add = {} }}", toml_string(file), toml_string(add))
+                }
+                FileRequest::Edit { file, edit } => {
+                    format!("edit = {{ file = {}, {} }}", toml_string(file), edit_text(edit)?)
                 }
                 FileRequest::Write { .. } | FileRequest::Read { .. } => command_text(&command.plain())?,
             };
@@ -115,6 +118,18 @@ pub fn command_text(command: &Command) -> Option<String> {
         Command::BeginChaos { .. } | Command::EndChaos => return None,
     };
     Some(text)
+}
+
+fn edit_text(edit: &Edit) -> Option<String> {
+    Some(match edit {
+        Edit::Increment(by) => format!("increment = {by}"),
+        Edit::Add(item) => format!("add = {}", toml_string(item)),
+        Edit::Remove(item) => format!("remove = {}", toml_string(item)),
+        Edit::Insert { at: u32::MAX, text } => format!("insert = {}", toml_string(text)),
+        Edit::Insert { at, text } => format!("insert = {}, at = {at}", toml_string(text)),
+        Edit::Erase { at, count } => format!("erase = {count}, at = {at}"),
+        _ => return None,
+    })
 }
 
 fn restore_text(backup: Option<&str>, to: Option<Span>) -> String {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use super::{CopyHealth, Obstacle};
+use super::{CopyHealth, Obstacle, SiteDifference};
 use crate::notation::exact;
 use crate::replication::{Version, Wait, counted};
 use crate::sim::{EventId, NodeId, ServerId, Span};
@@ -133,6 +133,8 @@ pub enum Claim {
     NotLost,
     /// No client can read the data.
     Unreadable,
+    /// The disks of these two sites have different contents.
+    Differ(SiteDifference),
 }
 
 impl fmt::Display for Claim {
@@ -176,6 +178,7 @@ impl fmt::Display for Claim {
             Self::Lacks(server) | Self::OnlyInReach(server) | Self::Received(server) | Self::Answered(server) => {
                 write!(formatter, "{server}")
             }
+            Self::Differ(difference) => formatter.write_str(&named(&difference.sites)),
             Self::Has { server, version } => write!(formatter, "{server} has {version}"),
             Self::Shards { left: 0, all } => write!(formatter, "none of its {all} shards"),
             Self::Shards { left, all } => write!(formatter, "{left} of its {all} shards"),

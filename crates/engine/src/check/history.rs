@@ -69,6 +69,9 @@ struct FileHistory {
     losses: Vec<LostWrite>,
     /// Whether any tombstone was ever dropped. If not, reads skip the search for one.
     has_forgotten: bool,
+    /// If the order of its writes is unknown: the acknowledged ones that no acknowledged write is known to replace.
+    /// Any write that is not pruned may then be the last.
+    unordered: Vec<Revision>,
 }
 
 /// An acknowledged write.
@@ -120,6 +123,20 @@ impl WriteHistory {
                 [&written.replaces, &update.replaces].into_iter().flat_map(Revisions::as_slice).copied().insert_all();
             written.replaces = all.into_iter().collect();
         }
+    }
+
+    /// A server accepted a write that no client has recorded. A retry through another server is the same write.
+    pub(crate) fn on_accepted(&mut self, update: &Update) {
+        if self.files.get(&update.file).is_some_and(|history| history.written.contains_key(&update.revision())) {
+            self.on_coordinated(update);
+        } else {
+            self.on_logged(update);
+        }
+    }
+
+    /// The writes that a write which begins now is certain to replace, if their order is unknown.
+    pub(crate) fn completed(&self, file: FileId) -> Revisions {
+        self.files.get(&file).into_iter().flat_map(|history| history.unordered.iter().copied()).collect()
     }
 
     /// Marks exactly these writes of a file's frontier as missing from every server.
@@ -293,6 +310,12 @@ impl FileHistory {
         if order == WriteOrder::LastWriterWins {
             return self.acknowledge_by_timestamp(revision);
         }
+        if order == WriteOrder::Unknown {
+            self.frontier = Revisions::One(revision);
+            self.forget_ancestors(revision);
+            self.unordered.retain(|earlier| self.written.contains_key(earlier));
+            return self.unordered.push(revision);
+        }
         let mut concurrent = Vec::new();
         for last in self.frontier.clone().as_slice() {
             if self.descends_from(*last, revision) {
@@ -382,6 +405,9 @@ impl FileHistory {
     }
 
     fn descends_from(&self, revision: Revision, ancestor: Revision) -> bool {
+        if !self.unordered.is_empty() {
+            return self.written.contains_key(&revision);
+        }
         // If two primaries log a retried write under the same version, it is the same write.
         let matches = |member: Revision| (member.version, member.write) == (ancestor.version, ancestor.write);
         matches(revision) || self.lineage(revision).any(matches)

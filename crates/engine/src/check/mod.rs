@@ -12,6 +12,7 @@ mod metrics;
 mod oracle;
 mod quorums;
 mod reach;
+mod sites;
 mod statement;
 mod verdict;
 
@@ -26,4 +27,6 @@ pub use metrics::{
 pub use oracle::{ByteCounts, Oracle};
 pub use quorums::QuorumEvidence;
 pub use reach::{Obstacle, Reach, Votes};
+pub use sites::SiteDifference;
+pub(crate) use sites::SiteEvidence;
 pub use statement::{Phrase, Statement};

@@ -143,7 +143,7 @@ impl FileEvidence {
     }
 
     /// The verdict if the running servers don't have all the data.
-    fn assess_running(&self) -> Option<Judgement> {
+    pub(super) fn assess_running(&self) -> Option<Judgement> {
         if self.suffices_without(None) {
             return None;
         }

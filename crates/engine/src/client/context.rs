@@ -86,6 +86,25 @@ impl Contexts {
         }
     }
 
+    /// A client has read what a site has, and forgets what it knew before.
+    pub fn on_site_read(&mut self, client: ClientId, file: FileId, siblings: &[Sibling]) {
+        let seen = self.file(file).clients.entry(client).or_default();
+        seen.vector = siblings.iter().fold(seen.vector.clone(), |all, sibling| all.merged(&sibling.vector));
+        seen.values = siblings.iter().map(|sibling| (sibling.vector.clone(), sibling.copy.content.clone())).collect();
+    }
+
+    /// A site has given a write this version, which no later write may get.
+    pub fn on_labelled(&mut self, file: FileId, version: Version) {
+        let contexts = self.file(file);
+        contexts.writes = contexts.writes.max(version.0);
+    }
+
+    /// The last value that a client has read or written.
+    pub fn last(&self, client: ClientId, file: FileId) -> &[u8] {
+        let seen = self.0.get(&file).and_then(|contexts| contexts.clients.get(&client));
+        seen.and_then(|seen| seen.values.iter().rev().find_map(|(_, value)| value.as_ref())).map_or(&[], Content::bytes)
+    }
+
     /// The union of the lines in the values that a client knows, followed by `new_lines`, without duplicates.
     pub fn merged(&self, client: ClientId, file: FileId, new_lines: &str) -> Vec<u8> {
         let seen = self.0.get(&file).and_then(|contexts| contexts.clients.get(&client));

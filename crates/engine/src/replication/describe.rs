@@ -80,6 +80,11 @@ pub trait Describe {
         false
     }
 
+    /// Whether the user's own code has failed.
+    fn is_error(&self) -> bool {
+        false
+    }
+
     /// Whether the server has delivered its file to the member that it kept it for.
     fn hands_over(&self) -> bool {
         false

@@ -1,7 +1,7 @@
 //! How a protocol describes itself. The ledger, the analyses and the views read this, and never ask which protocol it
 //! is.
 
-use super::Redundancy;
+use super::{Redundancy, Sites};
 use crate::sim::{FileId, OperationId, ServerId};
 
 /// How a protocol keeps a file, what an operation needs, and what it calls things.
@@ -12,6 +12,8 @@ pub struct Description {
     quorums: Option<Quorums>,
     servers: Option<usize>,
     shards_needed: Option<usize>,
+    sites: Option<Sites>,
+    runs_user_code: bool,
 }
 
 /// How a picture should arrange the servers.
@@ -28,6 +30,8 @@ pub enum Layout {
     Column,
     /// A row, in the order of the shards.
     Row,
+    /// Peers that each have their own clients beside them.
+    Sites,
 }
 
 /// The roles in a group that has a leader, in the protocol's own words.
@@ -115,7 +119,15 @@ impl Description {
     /// Whole copies, on the servers that the file's placement names, and no leader.
     #[must_use]
     pub const fn new(layout: Layout) -> Self {
-        Self { layout, roles: None, quorums: None, servers: None, shards_needed: None }
+        Self {
+            layout,
+            roles: None,
+            quorums: None,
+            servers: None,
+            shards_needed: None,
+            sites: None,
+            runs_user_code: false,
+        }
     }
 
     /// The same with a leader.
@@ -134,6 +146,35 @@ impl Description {
     #[must_use]
     pub const fn with_shards(self, needed: usize) -> Self {
         Self { shards_needed: Some(needed), ..self }
+    }
+
+    /// The same with servers that each accept writes by themselves.
+    #[must_use]
+    pub const fn with_sites(self, sites: Sites) -> Self {
+        Self { sites: Some(sites), ..self }
+    }
+
+    /// The same for code that the user has written, of which nothing else is known.
+    pub(crate) const fn with_user_code(self) -> Self {
+        Self { runs_user_code: true, ..self }
+    }
+
+    /// How the servers exchange and merge updates, if each of them accepts writes by itself.
+    #[must_use]
+    pub const fn sites(self) -> Option<Sites> {
+        self.sites
+    }
+
+    /// Whether the handlers are the user's own.
+    #[must_use]
+    pub const fn runs_user_code(self) -> bool {
+        self.runs_user_code
+    }
+
+    /// Whether every member takes requests, and the disks alone say what the group has of a file.
+    #[must_use]
+    pub const fn has_peers(self) -> bool {
+        self.waits_for_quorums() || self.sites.is_some() || self.runs_user_code
     }
 
     /// The same for a file that asks for its own number of copies.

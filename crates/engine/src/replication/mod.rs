@@ -15,13 +15,16 @@ mod decisions;
 mod describe;
 mod description;
 mod detector;
+pub(crate) mod edit;
 pub mod erasure;
 mod file_map;
 mod group;
 mod hand_over;
 mod held;
+pub(crate) mod interpreter;
 pub mod log_disk;
 mod membership;
+pub mod multi_primary;
 pub mod mutation;
 mod note;
 mod observed;
@@ -42,9 +45,11 @@ mod request;
 mod request_id;
 mod ring;
 mod rot_repair;
+pub mod script;
 mod scrubber;
 pub mod service;
 mod settings;
+mod sites;
 /// A solution to the protocol exercise for students.
 #[cfg(feature = "solution")]
 #[path = "../../../../examples/solution/mod.rs"]
@@ -78,10 +83,12 @@ pub use decisions::{ConsensusMessage, Decisions};
 pub use describe::{Describe, FileNames, Importance, MAIN_GROUP, NoFact, Topic, counted, in_group, of_group};
 pub use description::{Description, Inquiry, Layout, Quorums, Roles, Wait};
 pub use detector::{Detector, HeartbeatHistory};
+pub use edit::Edit;
 pub use file_map::FileMap;
 pub(crate) use file_map::FilesRef;
 pub use group::GroupSpec;
 pub use held::{Held, intact_shards};
+pub use interpreter::{Interpreter, has_interpreter, set_interpreter};
 pub use membership::{Appointment, Incarnation, Membership, share_of_sum};
 pub use note::Note;
 pub use observed::{Observed, Rank, Station, Waiting};
@@ -97,6 +104,8 @@ pub use policy::{
 pub use promises::{Consistency, Contract, DecidedBy, Keeps, Promises, ReadsAnywhere, ReadsForward, WriteOrder};
 pub use protocol::{Effect, Identity, Out, Protocol, RecordOf};
 pub use redundancy::Redundancy;
+#[doc(hidden)]
+pub use registry::load_protocols;
 pub use registry::{
     Input, Instance, InstanceEffect, PeerMessage, Policy, PolicyChange, PolicyForm, PolicyRemedy, ProtocolFact,
     ProtocolForm, ProtocolKind, ProtocolTimer, ProtocolWord,
@@ -106,6 +115,7 @@ pub use request_id::RequestId;
 pub use ring::{Ring, RingSettings};
 pub use scrubber::Scrubber;
 pub use settings::{NoRemedy, NoRule, Price, Rule, SaferSetting, Settings};
+pub use sites::{DataType, SiteTopology, Sites};
 pub use status::GroupStatus;
 pub use store::{Snapshot, Store};
 pub use stored::Stored;

@@ -52,6 +52,10 @@ pub enum ReadsAnywhere {
     AsFromPrimary,
     /// They may get a stale version indefinitely, because no background process repairs stale copies.
     MayStayStale,
+    /// They may get a stale version, but servers that have the same updates have the same contents.
+    Convergent,
+    /// Even servers that have the same updates may have different contents.
+    MayDiverge,
 }
 
 /// How the acknowledged writes of a file are ordered.
@@ -64,6 +68,8 @@ pub enum WriteOrder {
     Concurrent,
     /// Writes may be concurrent. Only the one with the latest timestamp is kept.
     LastWriterWins,
+    /// The user's own code decides. Only a write that begins after another was acknowledged is known to replace it.
+    Unknown,
 }
 
 /// What a protocol promises under its policy. A manual promotion voids it for all earlier writes.
@@ -169,13 +175,16 @@ impl Contract {
                 | ReadsForward::FromTail,
             ) => Consistency::LinearizableUntilFailover,
             (WriteOrder::OneLine, ReadsForward::Never | ReadsForward::AfterRepair)
-            | (WriteOrder::Concurrent | WriteOrder::LastWriterWins, _) => Consistency::Eventual,
+            | (WriteOrder::Concurrent | WriteOrder::LastWriterWins | WriteOrder::Unknown, _) => Consistency::Eventual,
         }
     }
 
     /// The contract as sentences, for display.
     #[must_use]
     pub fn sentences(&self) -> Vec<String> {
+        if self.writes == WriteOrder::Unknown {
+            return vec!["Nothing is promised, because the protocol is your own code.".to_owned()];
+        }
         if self.is_leaderless() {
             return self.leaderless_sentences();
         }
@@ -225,6 +234,12 @@ impl Contract {
         let reads = match (self.consistency(), self.promises.reads_anywhere) {
             (Consistency::Linearizable, _) => {
                 "Reads are linearizable as long as no disk is lost and no write is sent twice."
+            }
+            (_, ReadsAnywhere::Convergent) => {
+                "Reads may be stale. Sites that have the same updates have the same contents."
+            }
+            (_, ReadsAnywhere::MayDiverge) => {
+                "Reads may be stale, and even sites that have the same updates may differ."
             }
             (_, ReadsAnywhere::MayStayStale) => "Reads may be stale, and a copy that nobody reads may stay stale.",
             _ if self.writes == WriteOrder::OneLine => "Reads are eventually consistent.",

@@ -271,6 +271,9 @@ pub trait Protocol: Clone + Debug + Sized {
     /// The servers that stand in for members, in ring order. Called right after [`Protocol::on_members`].
     fn on_fallbacks(&mut self, _fallbacks: &[ServerId]) {}
 
+    /// The name of a file, right before a client's request for it. Only the user's own code gets it.
+    fn on_file_name(&mut self, _file: FileId, _name: &str) {}
+
     /// The unit for timers that have no setting of their own. It is given right after each start.
     fn on_timing(&mut self, _timing: Timing) {}
 

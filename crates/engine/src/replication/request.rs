@@ -143,7 +143,7 @@ impl ClientMessage {
 impl Payload for ClientMessage {
     fn size_bytes(&self) -> u64 {
         match (self, self.request()) {
-            (_, Some((.., Request::Change { change: Change::Put(content), .. }))) => content.size_bytes(),
+            (_, Some((.., Request::Change { change, .. }))) => change.size_bytes(),
             (Self::Answer { answer: Answer::Found(Some(copy)), .. }, _) => copy.size_bytes(),
             (Self::Answer { answer: Answer::Siblings(all), .. }, _) => {
                 all.iter().map(|one| one.copy.size_bytes()).sum()
@@ -168,7 +168,7 @@ impl Payload for ClientMessage {
     }
 
     fn brings_data(&self) -> bool {
-        matches!(self.request(), Some((.., Request::Change { change: Change::Put(_), .. })))
+        matches!(self.request(), Some((.., Request::Change { change: Change::Put(_) | Change::Edit(_), .. })))
     }
 }
 

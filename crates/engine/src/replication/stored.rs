@@ -30,6 +30,11 @@ pub trait Stored: Durable {
         None
     }
 
+    /// A hash of the set of updates of a file that it has applied, if the protocol has sites.
+    fn applied_updates(&self, _file: FileId) -> Option<u64> {
+        None
+    }
+
     /// One bit of a copy flips. Returns whether there was one.
     fn rot(&mut self, _file: FileId, _bit: u64) -> bool {
         false

@@ -64,6 +64,19 @@ pub enum Change {
     Put(Content),
     /// The file is gone.
     Delete,
+    /// A part of the file changes. Only a request to a protocol with sites has this, and never an [`Update`].
+    Edit(super::Edit),
+}
+
+impl Change {
+    /// The bytes that it takes in a message.
+    pub(crate) fn size_bytes(&self) -> u64 {
+        match self {
+            Self::Put(content) => content.size_bytes(),
+            Self::Edit(edit) => edit.size_bytes(),
+            Self::Delete => 0,
+        }
+    }
 }
 
 /// One update in the log.
@@ -107,7 +120,7 @@ impl Update {
     pub fn copy(&self) -> Copy {
         let content = match &self.change {
             Change::Put(content) => Some(content.clone()),
-            Change::Delete => None,
+            Change::Delete | Change::Edit(_) => None,
         };
         Copy { version: self.version, epoch: self.position.epoch, write: self.write, content }
     }
@@ -115,10 +128,7 @@ impl Update {
     /// The update's size on a link, including a header of about 100 bytes.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
-        match &self.change {
-            Change::Put(content) => 100 + content.size_bytes(),
-            Change::Delete => 100,
-        }
+        100 + self.change.size_bytes()
     }
 }
 

@@ -171,7 +171,7 @@ impl World {
         let is_in_memory = |server| self.health(file, self.copy_in_memory(server, group, file)) == CopyHealth::Fresh;
         self.destroyed_writes(file) == self.backups.journal.losses(file)
             && (self.history.frontier(file).iter().all(is_stored)
-                || (!self.has_quorums(group) && running().any(is_in_memory)))
+                || (!self.has_peers(group) && running().any(is_in_memory)))
     }
 
     /// The number of a file's writes that were lost to failures, and then replaced.

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::random_fault::RandomFault;
 use crate::event::{BackupAction, Direction};
-use crate::replication::{OperationOptions, PolicyChange};
+use crate::replication::{Edit, OperationOptions, PolicyChange};
 use crate::sim::{
     ClientId, Content, CoordinatorId, DiskCondition, LinkQuality, MessageId, NodeId, ServerId, Span, ZoneId,
 };
@@ -50,14 +50,20 @@ pub enum FileRequest {
     Delete { file: String },
     /// Writes every line of the values that the client last read or wrote, and then those of `add`, each line once.
     Merge { file: String, add: String },
+    /// Changes a part of a file. A site applies it to what it has; in other protocols the client applies it to what it
+    /// last read or wrote, and writes the result.
+    Edit { file: String, edit: Edit },
 }
 
 impl FileRequest {
     /// The name of the file.
     #[must_use]
     pub fn file(&self) -> &str {
-        let (Self::Write { file, .. } | Self::Read { file, .. } | Self::Delete { file } | Self::Merge { file, .. }) =
-            self;
+        let (Self::Write { file, .. }
+        | Self::Read { file, .. }
+        | Self::Delete { file }
+        | Self::Merge { file, .. }
+        | Self::Edit { file, .. }) = self;
         file
     }
 }
@@ -312,7 +318,7 @@ pub enum Command {
 }
 
 impl Command {
-    /// The command without its client, server and options. A merge becomes a write of the lines that it adds.
+    /// The command without its client, server and options. A merge or an edit becomes a write of what it adds.
     #[must_use]
     pub fn plain(&self) -> Cow<'_, Self> {
         let (Self::ByClient { request, .. } | Self::WithOptions { request, .. }) = self else {
@@ -322,6 +328,9 @@ impl Command {
             FileRequest::Write { file, content, placement } => Self::Write { file, content, placement },
             FileRequest::Read { file, from } => Self::Read { file, from },
             FileRequest::Delete { file } => Self::Delete { file },
+            FileRequest::Edit { file, edit } => {
+                Self::Write { file, content: Content::new(&edit.apply(&[])), placement: Placement::EveryServer }
+            }
             FileRequest::Merge { file, add } => {
                 Self::Write { file, content: Content::new(add.as_bytes()), placement: Placement::EveryServer }
             }

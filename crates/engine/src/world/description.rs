@@ -95,6 +95,12 @@ impl World {
         is_on_ring && self.description(group).waits_for_quorums()
     }
 
+    /// Whether a group has files of which every member takes requests.
+    pub(super) fn has_peers(&self, group: GroupId) -> bool {
+        let description = self.description(group);
+        if description.waits_for_quorums() { self.has_quorums(group) } else { description.has_peers() }
+    }
+
     /// Describes a file; none if there is no such file.
     #[must_use]
     pub fn describe(&self, file: FileId) -> Option<FileDescription> {

@@ -193,6 +193,17 @@ impl World {
             {
                 format!("Epoch {epoch} begins with {server} as primary{}.", of_group(*group))
             }
+            EventKind::UpdateLogged { server, group, file, version, .. }
+                if !self.has_quorums(*group) && self.has_peers(*group) =>
+            {
+                let verb = if self.description(*group).runs_user_code() { "receives the write of" } else { "accepts" };
+                format!("{server} {verb} {} {version}.", self.file_name(*file))
+            }
+            EventKind::UpdateAnswered { server, group, file, version, .. }
+                if !self.has_quorums(*group) && self.has_peers(*group) =>
+            {
+                format!("{server} acknowledges {} {version}.", self.file_name(*file))
+            }
             EventKind::AckCounted { server, group, by, index, .. } if is_chain(group) => {
                 format!("The head, {server}, learns that update {index} has reached the tail, {by}.")
             }
@@ -219,7 +230,7 @@ impl World {
             EventKind::RotFound { server, file } => {
                 format!("{server} found that its shard of {} fails its checksum.", name(file)?)
             }
-            EventKind::PromotionAsked { server } if self.description(MAIN_GROUP).waits_for_quorums() => {
+            EventKind::PromotionAsked { server } if self.description(MAIN_GROUP).has_peers() => {
                 format!("An operator asked {server} to take over. That has no effect, because no server leads.")
             }
             EventKind::RotRepaired { server, file, .. } if name(file).is_none() => {
@@ -318,7 +329,7 @@ impl World {
         } else {
             self.settle_members(id);
             self.found_group(id);
-            if self.has_quorums(id) {
+            if self.has_peers(id) {
                 self.announce_members(id);
             }
         }

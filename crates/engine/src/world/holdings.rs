@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::engine::World;
 use crate::check::{CopyHealth, Holding, Oracle as _, Share};
 use crate::replication::{Copy, Held, Packet, Payload as _, Revision, intact_shards};
-use crate::sim::{Content, FileId, GroupId, NodeId, ServerId};
+use crate::sim::{FileId, GroupId, NodeId, ServerId};
 use crate::sort::InsertAll as _;
 
 impl World {
@@ -111,7 +111,7 @@ impl World {
     #[must_use]
     pub fn fresh_copies(&self, file: FileId) -> usize {
         let Some(group) = self.catalogue.group(file) else { return 0 };
-        if self.has_quorums(group) {
+        if self.has_peers(group) {
             return self.holdings(file, group).iter().filter(|holding| holding.health == CopyHealth::Fresh).count();
         }
         let instances = self.servers.instances_of(group);
@@ -134,19 +134,22 @@ impl World {
                 None => (CopyHealth::Missing, Share::Nothing),
             },
             Held::Siblings(copies) => {
-                let intact = || copies.iter().filter(|copy| !copy.content.as_ref().is_some_and(Content::is_corrupt));
+                // A site rebuilds a corrupt copy from its own log.
+                let has_log = self.catalogue.group(file).is_some_and(|group| self.description(group).sites().is_some());
+                let intact = || copies.iter().filter(|copy| has_log || !copy.is_corrupt());
                 let has =
                     |write: &Revision| intact().any(|copy| self.history.descends_from(file, copy.revision(), *write));
                 let writes = self.history.frontier(file);
                 let places: Vec<usize> =
                     (0..).zip(writes).filter(|(_, write)| has(write)).map(|(place, _)| place).collect();
-                match (intact().count(), copies.len()) {
+                let (health, share) = match (intact().count(), copies.len()) {
                     (_, 0) => (CopyHealth::Missing, Share::Nothing),
                     (0, _) => (CopyHealth::Corrupt, Share::Nothing),
                     _ if places.len() == writes.len() => (CopyHealth::Fresh, Share::All),
                     _ if places.is_empty() => (CopyHealth::Stale, Share::Nothing),
                     _ => (CopyHealth::Stale, Share::Siblings(places)),
-                }
+                };
+                (if has_log && copies.iter().any(Copy::is_corrupt) { CopyHealth::Corrupt } else { health }, share)
             }
         }
     }

@@ -162,6 +162,13 @@ impl World {
             let is_reachable = verdict != Verdict::Unavailable && quorums.is_reachable(&evidence);
             return Assessment { evidence, verdict, reason, is_reachable, obstacle: None };
         }
+        if self.has_peers(group) {
+            let (evidence, sites) = self.site_evidence(file, group, under_way);
+            let evidence = FileEvidence { lost_before, ..evidence };
+            let (verdict, reason) = sites.assess(&evidence);
+            let is_reachable = verdict != Verdict::Unavailable && !sites.reachable.is_empty();
+            return Assessment { evidence, verdict, reason, is_reachable, obstacle: None };
+        }
         let roles = self.description(group).roles().unwrap_or(Roles::PRIMARY);
         let reach = self.reach(file, group, self.current_primary(group).map(|(id, _)| id), paths);
         let readers = if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) };

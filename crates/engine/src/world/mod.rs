@@ -59,6 +59,7 @@ mod server_runtime;
 mod server_state;
 mod servers;
 mod settings;
+mod site_ledger;
 mod traffic;
 mod unmanaged;
 mod view;

@@ -13,6 +13,10 @@ impl World {
             Note::Logged(update) => {
                 if self.write_order(update.file) == WriteOrder::OneLine {
                     self.history.on_logged(update);
+                } else if self.description(group).sites().is_some() {
+                    self.history.on_accepted(update);
+                    self.contexts.on_labelled(update.file, update.version);
+                    self.operations.set_content(update.write.operation, update.copy().content);
                 } else {
                     self.history.on_coordinated(update);
                 }

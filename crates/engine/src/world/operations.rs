@@ -58,13 +58,18 @@ impl World {
         let client = by.client;
         let (kind, value) = match &change {
             Change::Put(content) => (OperationKind::Write, Some(content.clone())),
+            Change::Edit(_) => (OperationKind::Write, None),
             Change::Delete => (OperationKind::Delete, None),
         };
         self.mark_missing_writes(file);
         let is_causal = self.write_order(file) != WriteOrder::OneLine;
-        let context = is_causal.then(|| self.contexts.next_write(client, file));
+        let mut context = is_causal.then(|| self.contexts.next_write(client, file));
+        if let Some((_, replaces)) = context.as_mut().filter(|_| self.write_order(file) == WriteOrder::Unknown) {
+            *replaces = self.history.completed(file);
+        }
         // The history learns of such a write from its client, since later ones replace it even if no server ever gets it.
-        let update = context.as_ref().map(|(context, replaces)| {
+        // A site decides by itself what a write replaces.
+        let update = context.as_ref().filter(|_| !self.has_sites(file)).map(|(context, replaces)| {
             context.update(file, change.clone(), self.operations.peek_id(), replaces.clone())
         });
         if let Some(update) = &update {
@@ -80,6 +85,10 @@ impl World {
     /// How the acknowledged writes of a file are ordered.
     pub(super) fn write_order(&self, file: FileId) -> WriteOrder {
         self.protocol_of(file).map_or(WriteOrder::OneLine, |protocol| protocol.write_order_under(&self.settings.policy))
+    }
+
+    pub(super) fn has_sites(&self, file: FileId) -> bool {
+        self.catalogue.group(file).is_some_and(|group| self.description(group).sites().is_some())
     }
 
     pub(super) fn protocol_of(&self, file: FileId) -> Option<ProtocolKind> {
@@ -189,7 +198,9 @@ impl World {
         let description = protocol.description(&self.settings.policy);
         let read_target = match read_target {
             // Coordinating a split file takes work, which clients spread over all members.
-            ReadTarget::Primary if description.compares_copies() => ReadTarget::Nearest,
+            ReadTarget::Primary if description.compares_copies() || description.sites().is_some() => {
+                ReadTarget::Nearest
+            }
             ReadTarget::Primary if protocol.all_answer() => ReadTarget::Any,
             _ => read_target,
         };
@@ -237,8 +248,12 @@ impl World {
 
     fn on_siblings(&mut self, client: ClientId, operation: OperationId, siblings: &[Sibling]) {
         let Some(file) = self.operations.get(operation).map(|found| found.file) else { return };
-        let history = &self.history;
-        self.contexts.on_siblings(client, file, siblings, |revision| history.is_superseded(file, revision));
+        if self.has_sites(file) {
+            self.contexts.on_site_read(client, file, siblings);
+        } else {
+            let history = &self.history;
+            self.contexts.on_siblings(client, file, siblings, |revision| history.is_superseded(file, revision));
+        }
         let copies = siblings.iter().map(|sibling| &sibling.copy);
         self.operations
             .set_tombstones(operation, copies.clone().filter(|copy| copy.content.is_none()).cloned().collect());
@@ -266,7 +281,7 @@ impl World {
         let Some((kind, file, started_event)) = ended else { return };
         if let Outcome::Found(copy) = &outcome
             && self.operations.get(operation).is_some_and(|found| found.is_commanded)
-            && self.write_order(file) == WriteOrder::OneLine
+            && matches!(self.write_order(file), WriteOrder::OneLine | WriteOrder::Unknown)
         {
             self.contexts.on_found(client, file, copy.as_ref());
         }

@@ -61,7 +61,7 @@ impl World {
         let role = match main_role {
             _ if !server.receives() => Role::Down,
             Some(main) => main.role,
-            None if self.description(MAIN_GROUP).waits_for_quorums() => Role::Replica,
+            None if self.description(MAIN_GROUP).has_peers() => Role::Replica,
             None => Role::Joining,
         };
         let epoch_on_disk = main.map_or(Epoch(0), Instance::epoch_on_disk);
@@ -143,7 +143,9 @@ impl World {
                     name: self.file_name(*file).to_owned(),
                     version: copy.version,
                     health: match instance.held_on_disk(*file) {
-                        held @ Held::Siblings([_, _, ..]) => self.share(*file, held).0,
+                        held @ Held::Siblings([_, _, ..]) if !self.description(group).runs_user_code() => {
+                            self.share(*file, held).0
+                        }
                         _ => self.health(*file, Some(copy)),
                     },
                     on_disk: on_disk.is_some_and(|on_disk| on_disk.write == copy.write),

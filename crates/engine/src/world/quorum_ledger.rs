@@ -152,7 +152,7 @@ impl World {
     /// A file without a leader that would be lost if a server left with its disk.
     pub(super) fn file_that_needs(&self, server: ServerId) -> Option<FileId> {
         self.history.files().find(|file| {
-            let Some(group) = self.catalogue.group(*file).filter(|group| self.has_quorums(*group)) else {
+            let Some(group) = self.catalogue.group(*file).filter(|group| self.has_peers(*group)) else {
                 return false;
             };
             let is_intact =

@@ -167,6 +167,13 @@ impl OperationRecords {
         }
     }
 
+    /// A site has worked out what a write leaves in its file.
+    pub fn set_content(&mut self, id: OperationId, content: Option<Content>) {
+        if let Some(operation) = self.all.get_mut(&id) {
+            operation.content = content;
+        }
+    }
+
     pub fn mark_commanded(&mut self, id: OperationId) {
         if let Some(operation) = self.all.get_mut(&id) {
             operation.is_commanded = true;

@@ -33,7 +33,7 @@ impl World {
         let incarnation = server.start();
         let mut groups: Vec<GroupId> = server.instances().map(|(group, _)| group).collect();
         // With an empty disk it has no instance yet, and nobody else would start its timers.
-        let starts_itself = |group: &GroupId| self.elects_leader(*group) || self.has_quorums(*group);
+        let starts_itself = |group: &GroupId| self.elects_leader(*group) || self.has_peers(*group);
         let all = self.catalogue.groups().map(|(group, _)| group);
         groups.extend(all.filter(|group| self.catalogue.members(*group).contains(&id)).filter(starts_itself));
         for group in groups {

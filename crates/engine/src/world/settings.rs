@@ -6,7 +6,9 @@ use serde::{Deserialize, Serialize};
 
 use super::command::Placement;
 use crate::client::ClientSettings;
-use crate::replication::{GroupPlacement, GroupSpec, Policy, PolicyChange, ProtocolKind, RingSettings, Timing};
+use crate::replication::{
+    GroupPlacement, GroupSpec, Policy, PolicyChange, ProtocolKind, RingSettings, Timing, interpreter,
+};
 use crate::sim::{Latency, NetworkSettings, ServerId, Span, ZoneId};
 
 /// A disk's settings.
@@ -102,6 +104,20 @@ impl WorldSettings {
     pub fn conflict(&self, policy: &Policy, servers: usize) -> Option<(ProtocolKind, &'static str, String)> {
         self.protocols_in_use()
             .find_map(|protocol| protocol.conflict(policy, None, servers).map(|(name, why)| (protocol, name, why)))
+    }
+
+    /// Whether any protocol in use is the user's own code.
+    #[must_use]
+    pub fn runs_user_code(&self) -> bool {
+        self.protocols_in_use().any(ProtocolKind::runs_user_code)
+    }
+
+    /// Whether a page is still downloading something that a world with these settings needs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn awaits_download(&self) -> bool {
+        (self.runs_user_code() && interpreter::is_being_downloaded())
+            || !self.protocols_in_use().all(ProtocolKind::is_loaded)
     }
 
     /// Whether any protocol in use depends on the coordinator.

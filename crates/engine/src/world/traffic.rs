@@ -222,6 +222,13 @@ impl World {
     /// The server's instance of the group handles a message.
     fn handle_in_group(&mut self, id: ServerId, from: NodeId, group: GroupId, packet: Packet) {
         let is_managed = self.catalogue.protocol(group).is_some_and(ProtocolKind::is_managed);
+        if let Packet::Client(message) = &packet
+            && let Some((.., Request::Change { file, .. } | Request::Read { file, .. })) = message.request()
+            && self.catalogue.protocol(group).is_some_and(ProtocolKind::runs_user_code)
+        {
+            let name = self.catalogue.name_shared(*file);
+            self.with_instance(id, group, Input::FileName(*file, &name));
+        }
         match (packet, from) {
             // A file with one copy must not get a second one that nobody reads.
             (Packet::Client(ClientMessage::Request { operation, sending, request: Request::Change { .. } }), _)

@@ -96,7 +96,7 @@ impl World {
             let members = self.catalogue.members(group).to_vec();
             let takes_part =
                 |world: &Self, id: ServerId| world.servers.is_up(id) && world.servers.instance(id, group).is_some();
-            if self.elects_leader(group) || self.has_quorums(group) {
+            if self.elects_leader(group) || self.has_peers(group) {
                 self.announce_members(group);
                 continue;
             }

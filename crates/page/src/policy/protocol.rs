@@ -8,7 +8,7 @@ pub(crate) const KEY: &str = "protocol.name";
 
 /// The name that a scenario uses for a protocol of files.
 pub(crate) fn name(protocol: ProtocolKind) -> &'static str {
-    ProtocolKind::file_words().find(|word| ProtocolKind::for_files(word) == Some(protocol)).unwrap_or_default()
+    ProtocolKind::all_file_words().find(|word| ProtocolKind::for_files(word) == Some(protocol)).unwrap_or_default()
 }
 
 /// Like [`Scenario::set`], but the protocol can be switched even if the scenario sets rules that the new one lacks.

@@ -2,8 +2,8 @@
 
 use core::fmt;
 
-use replicarium_engine::notation::{Bytes, Named, Names, NodeName, ServerName, server};
-use replicarium_engine::replication::{AckWhenWord, AcksForm, OperationOptions, QuorumSizeForm};
+use replicarium_engine::notation::{Bytes, Named, Names, Natural, NodeName, ServerName, Whole, server};
+use replicarium_engine::replication::{AckWhenWord, AcksForm, DataType, Edit, OperationOptions, QuorumSizeForm};
 use replicarium_engine::sim::{ClientId, NodeId};
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 use serde::Deserialize;
@@ -97,6 +97,34 @@ pub(super) struct MergeForm {
     write_quorum: Option<QuorumSizeForm>,
 }
 
+/// An edit. Give exactly one of `increment`, `add`, `remove`, `insert` and `erase`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Edit"))]
+pub(super) struct EditForm {
+    /// The name of the file.
+    file: String,
+    /// Adds this number to a counter. It may be negative.
+    increment: Option<Whole<i64, { -INCREMENT_LIMIT }, INCREMENT_LIMIT>>,
+    /// Adds this line to a set.
+    add: Option<String>,
+    /// Removes this line from a set.
+    remove: Option<String>,
+    /// Inserts this into a text.
+    insert: Option<String>,
+    /// Erases so many characters of a text.
+    erase: Option<Natural>,
+    /// How many characters come before those that are inserted or erased. An insertion defaults to the end.
+    at: Option<Natural>,
+    /// The client, such as "client 2". Defaults to the first.
+    client: Option<NodeName>,
+    /// The only server that the client asks. By default the client chooses.
+    via: Option<ServerName>,
+}
+
+/// The largest step of a counter.
+const INCREMENT_LIMIT: i64 = 1_000_000_000;
+
 /// Which server a client reads from.
 #[derive(Clone, Copy, Debug)]
 struct ReadFromForm(ReadFrom);
@@ -109,7 +137,8 @@ fn command(
     options: OperationOptions,
     request: FileRequest,
 ) -> Result<Command, Problem> {
-    let is_plain = client.is_none() && via.is_none() && !matches!(request, FileRequest::Merge { .. });
+    let is_plain =
+        client.is_none() && via.is_none() && !matches!(request, FileRequest::Merge { .. } | FileRequest::Edit { .. });
     let NodeId::Client(client) = client.map_or(NodeId::Client(ClientId(1)), |client| client.0) else {
         return Err(Problem::new(format!("{field}.client"), "expected a client such as \"client 2\""));
     };
@@ -168,6 +197,31 @@ impl MergeForm {
         let request = FileRequest::Merge { file: self.file.clone(), add: self.add.clone() };
         let options = options::of_write(self.acks, self.ack_when, self.write_quorum);
         command(&format!("{field}.merge"), self.client, self.via, options, request)
+    }
+}
+
+impl EditForm {
+    pub fn command(&self, field: &str) -> Result<Command, Problem> {
+        let (field, at) = (format!("{field}.edit"), self.at.map(|at| at.0));
+        let edits = [
+            self.increment.map(|by| Edit::Increment(by.0)),
+            self.add.clone().map(Edit::Add),
+            self.remove.clone().map(Edit::Remove),
+            self.insert.clone().map(|text| Edit::Insert { at: at.unwrap_or(u32::MAX), text }),
+            self.erase.map(|count| Edit::Erase { at: at.unwrap_or(0), count: count.0 }),
+        ];
+        let mut edits = edits.into_iter().flatten();
+        let (Some(edit), None) = (edits.next(), edits.next()) else {
+            return Err(Problem::new(field, "expected exactly one of increment, add, remove, insert and erase"));
+        };
+        if at.is_some() && edit.data_type() != DataType::Text {
+            return Err(Problem::new(format!("{field}.at"), "expected only with insert or erase"));
+        }
+        if at.is_none() && self.erase.is_some() {
+            return Err(Problem::new(field, "expected at, the number of characters before those to erase"));
+        }
+        let request = FileRequest::Edit { file: self.file.clone(), edit };
+        command(&field, self.client, self.via, OperationOptions::default(), request)
     }
 }
 

@@ -1,6 +1,6 @@
 //! What clients wrote and what disks hold, and which results turned out to be wrong.
 
-use replicarium_engine::check::LostWrite;
+use replicarium_engine::check::{LostWrite, SiteDifference};
 use replicarium_engine::replication::{Copy, Version};
 use replicarium_engine::sim::{Content, FileId, OperationId, ServerId};
 use replicarium_engine::world::{EventKind, OperationKind, OperationView, OutcomeView};
@@ -89,6 +89,12 @@ impl Session {
             }
             false
         })
+    }
+
+    /// Two running sites that have different contents of a file, if there are any.
+    #[must_use]
+    pub fn site_difference(&self, file: FileId) -> Option<SiteDifference> {
+        self.world.site_difference(file)
     }
 
     /// Every acknowledged write of a file that is lost.

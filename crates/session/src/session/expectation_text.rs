@@ -195,6 +195,7 @@ pub(super) fn count(what: Counted, found: u64) -> Fact {
         Counted::Retried => ("retry was sent", "retries were sent"),
         Counted::CorruptReads => ("read returned corrupt data", "reads returned corrupt data"),
         Counted::StaleReads => ("read was stale", "reads were stale"),
+        Counted::DifferingFiles => ("file differs between sites", "files differ between sites"),
         Counted::LostFiles => ("acknowledged file was lost", "acknowledged files were lost"),
         Counted::Logged => ("update was logged", "updates were logged"),
         Counted::CutOff => ("update was truncated from a log", "updates were truncated from logs"),

@@ -448,6 +448,9 @@ fn count(session: &Session, view: &View, counted: Counted) -> u64 {
             let is_lost = |verdict| verdict == replicarium_engine::check::Verdict::LostAcknowledged;
             view.ledger.rows.iter().filter(|row| is_lost(row.verdict)).count() as u64
         }
+        Counted::DifferingFiles => {
+            session.world.files().filter_map(|file| session.site_difference(file)).count() as u64
+        }
         Counted::Logged => count(|kind| u64::from(matches!(kind, EventKind::UpdateLogged { .. }))),
         Counted::CutOff => count(|kind| if let EventKind::Truncated { count, .. } = kind { *count } else { 0 }),
         Counted::Repeated => count(|kind| u64::from(matches!(kind, EventKind::RequestRepeated { .. }))),

@@ -54,6 +54,9 @@ impl Session {
     /// The first circumstance that the contract doesn't cover.
     fn exception(&self, file: &str, group: GroupId, contract: &Contract) -> Option<&'static str> {
         let (consistency, promises) = (contract.consistency(), contract.promises);
+        if self.world.description(group).runs_user_code() {
+            return Some("for a protocol that you have written");
+        }
         if consistency == Consistency::Eventual {
             return Some("at all, only eventual consistency");
         }

@@ -70,7 +70,7 @@ impl DataLosses {
             // It was logged under another policy, or under an unknown one.
             return None;
         }
-        if world.description(ack.group).waits_for_quorums() {
+        if world.description(ack.group).has_peers() {
             return self.quorum_violation(world, state, ack);
         }
         let terms = ack.options.ack_terms(state.contract.promises.acks);

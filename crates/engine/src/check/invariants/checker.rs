@@ -14,7 +14,7 @@ use super::logs::Growth;
 use super::{Invariant, Violation, check_converged};
 use crate::check::Oracle;
 use crate::event::{Cargo, Event, EventKind, MessageKind, OperationKind};
-use crate::replication::{AckWhen, ConsensusLog, Epoch, PolicyChange, ReadsForward, Revision, Version};
+use crate::replication::{AckWhen, ConsensusLog, Describe as _, Epoch, PolicyChange, ReadsForward, Revision, Version};
 use crate::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Time};
 
 /// The maximum number of violations recorded. Later ones mostly follow from the first.
@@ -127,7 +127,7 @@ impl Checker {
             EventKind::EntryOnDisk { server, group, index, .. } => self.on_disk(world, event, *server, *group, *index),
             EventKind::UpdateOnDisk { server, group, file, index, .. } => {
                 self.on_disk(world, event, *server, *group, *index);
-                if world.description(*group).waits_for_quorums() {
+                if world.description(*group).has_peers() {
                     // It may have overwritten a write that is still needed.
                     self.check_kept(world, event, *group, *file);
                 }
@@ -224,6 +224,16 @@ impl Checker {
                     state.durability.on_manual_promotion(id, *epoch);
                     state.reads.reset();
                 }
+            }
+            EventKind::Protocol { server, group, fact } if fact.is_error() => {
+                let sentence = fact.sentence(*server, *group, &|file| world.file_name(file));
+                self.report(
+                    world,
+                    *group,
+                    Invariant::HandlersSucceed,
+                    event,
+                    sentence.trim_end_matches('.').to_owned(),
+                );
             }
             EventKind::ConfigurationForced { group, .. } => self.group(world, *group).on_forced(),
             EventKind::InSyncChanged { group, servers } => {

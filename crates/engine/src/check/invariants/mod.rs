@@ -20,7 +20,7 @@ use core::fmt;
 pub use checker::{Checker, VIOLATIONS_LIMIT};
 pub use converged::check_converged;
 
-use crate::replication::{Contract, Keeps, ReadsAnywhere, ReadsForward};
+use crate::replication::{Contract, Keeps, ReadsAnywhere, ReadsForward, WriteOrder};
 use crate::sim::{EventId, Time};
 
 /// A property that must hold.
@@ -59,6 +59,8 @@ pub enum Invariant {
     LeaderCompleteness,
     /// All servers commit the same entry at an index.
     StateMachineSafety,
+    /// The user's own code has no error.
+    HandlersSucceed,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -89,7 +91,7 @@ impl Invariant {
 
     /// All invariants.
     pub fn every() -> impl Iterator<Item = Self> {
-        Self::ALL.into_iter().chain(Self::OF_CONSENSUS)
+        Self::ALL.into_iter().chain(Self::OF_CONSENSUS).chain([Self::HandlersSucceed])
     }
 
     /// Its name, in kebab-case.
@@ -111,6 +113,7 @@ impl Invariant {
             Self::LogMatching => "log-matching",
             Self::LeaderCompleteness => "leader-completeness",
             Self::StateMachineSafety => "state-machine-safety",
+            Self::HandlersSucceed => "handlers-succeed",
         }
     }
 
@@ -136,7 +139,8 @@ impl Invariant {
             | Self::LeaderAppendOnly
             | Self::LogMatching
             | Self::LeaderCompleteness
-            | Self::StateMachineSafety => true,
+            | Self::StateMachineSafety
+            | Self::HandlersSucceed => true,
             Self::ReplicasConverge | Self::SafeCanBeRead => false,
         }
     }
@@ -147,6 +151,8 @@ impl Invariant {
     pub fn is_promised(self, contract: &Contract) -> bool {
         let promises = &contract.promises;
         match self {
+            Self::HandlersSucceed => contract.writes == WriteOrder::Unknown,
+            _ if contract.writes == WriteOrder::Unknown => false,
             Self::AcknowledgedIsKept => promises.keeps != Keeps::Nothing,
             Self::CorruptIsNotServed => promises.corrupt_unserved,
             Self::ReadsNeverGoBack => !matches!(promises.reads, ReadsForward::Never | ReadsForward::AfterRepair),
@@ -160,7 +166,10 @@ impl Invariant {
                 contract.roles().is_some_and(|roles| !roles.is_appointed)
             }
             // Without fencing, two primaries may write to one log, with unpredictable results.
-            Self::ReplicasConverge => promises.acks.is_fenced && promises.reads_anywhere != ReadsAnywhere::MayStayStale,
+            Self::ReplicasConverge => {
+                promises.acks.is_fenced
+                    && !matches!(promises.reads_anywhere, ReadsAnywhere::MayStayStale | ReadsAnywhere::MayDiverge)
+            }
             Self::NoUpdateWithoutPredecessor
             | Self::AckMeansWhatItSays
             | Self::RefusedMeansNotDone
@@ -201,6 +210,7 @@ impl Invariant {
             Self::LogMatching => "If two logs have an entry with the same index and term, they are identical up to it.",
             Self::LeaderCompleteness => "A committed entry is in the log of every leader of a later term.",
             Self::StateMachineSafety => "No two servers apply different entries at the same log index.",
+            Self::HandlersSucceed => "Every handler ends without an error, and within its limits.",
             Self::ReplicasConverge => "Once the faults stop, all replicas converge on the same data.",
             Self::SafeCanBeRead => {
                 "Once the faults stop, clients can read every file that the ledger marks as safe, and no \

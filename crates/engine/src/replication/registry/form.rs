@@ -80,7 +80,7 @@ pub struct ProtocolWord(#[doc = "The protocol."] pub ProtocolKind);
 
 impl<'de> Deserialize<'de> for ProtocolWord {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let words: Vec<&str> = ProtocolKind::file_words().collect();
+        let words: Vec<&str> = ProtocolKind::all_file_words().collect();
         word(deserializer, &words, ProtocolKind::for_files).map(Self)
     }
 }

@@ -4,7 +4,7 @@ use super::{PeerMessage, ProtocolFact, ProtocolTimer};
 use crate::replication::{
     Answer, Directive, MemberReport, Note, OperationOptions, OperatorRequest, Request, Startup, Timing, WriteContext,
 };
-use crate::sim::{NodeId, OperationId, ServerId, Span, Time};
+use crate::sim::{FileId, NodeId, OperationId, ServerId, Span, Time};
 
 /// An input to a protocol.
 #[derive(Clone, Debug)]
@@ -85,6 +85,8 @@ pub enum Input<'a> {
     },
     /// The connection to this server has closed, because its process has crashed.
     Disconnected(ServerId),
+    /// The name of the file that the next request is for.
+    FileName(FileId, &'a str),
 }
 
 /// What a protocol asks of the world.

@@ -3,7 +3,7 @@
 use core::ops::Range;
 
 use super::member::Member;
-use super::{Input, InstanceEffect, PeerMessage, Policy};
+use super::{Input, InstanceEffect, PeerMessage, Policy, Step};
 use crate::replication::{
     ConsensusLog, ConsensusState, Copy, Epoch, Files, FilesRef, Held, Incarnation, Inquiry, Observed, Position,
     Protocol, Rank, Station, Version, VersionVector, Wait, Waiting,
@@ -61,6 +61,16 @@ macro_rules! instances {
 with_protocols!(instances);
 
 impl Instance {
+    #[inline]
+    pub(super) fn step_any(&mut self, step: Step<'_>) {
+        with_member!(self, member => member.step(step));
+    }
+
+    /// A hash of the set of updates of a file that the disk has applied, if the protocol keeps one.
+    pub(crate) fn applied_updates(&self, file: FileId) -> Option<u64> {
+        with_member!(self, member => member.applied_updates(file))
+    }
+
     /// Whether the protocol runs.
     #[must_use]
     pub fn is_started(&self) -> bool {
@@ -76,7 +86,7 @@ impl Instance {
         members: &[ServerId],
         effects: &mut Vec<InstanceEffect>,
     ) {
-        with_member!(self, member => member.start(server, incarnation, policy, members, effects));
+        self.step(Step::Start { server, incarnation, policy, members, effects });
     }
 
     /// Replaces the policy.
@@ -86,17 +96,17 @@ impl Instance {
 
     /// Lets the running protocol handle one input; `now` is what the server's own clock shows.
     pub fn handle(&mut self, now: Time, input: Input<'_>, effects: &mut Vec<InstanceEffect>) {
-        with_member!(self, member => member.handle(now, input, effects));
+        self.step(Step::Handle(now, input, effects));
     }
 
     /// The oldest record that was not synced is now on disk.
     pub fn sync_one(&mut self) {
-        with_member!(self, member => member.sync_one());
+        self.step(Step::Sync { is_cached: false });
     }
 
     /// The oldest record that was not synced counts as on disk, but a power cut can still undo it.
     pub(crate) fn cache_one(&mut self) {
-        with_member!(self, member => member.cache_one());
+        self.step(Step::Sync { is_cached: true });
     }
 
     /// The cached records are flushed to the device, or else undone.

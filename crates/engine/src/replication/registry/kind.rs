@@ -40,8 +40,8 @@ macro_rules! kinds {
                 find.into_iter().flatten().next()
             }
 
-            /// The scenario keywords of the protocols for replicated files.
-            pub fn file_words() -> impl Iterator<Item = &'static str> {
+            /// The same as [`Self::file_words`], with the keyword for a protocol that the user writes.
+            pub fn all_file_words() -> impl Iterator<Item = &'static str> {
                 let words = [$($(#[$on])* $name::FILES.iter().map(|(word, _)| *word).collect::<Vec<_>>()),+];
                 words.into_iter().flatten()
             }
@@ -308,6 +308,17 @@ macro_rules! kinds {
 with_protocols!(kinds);
 
 impl ProtocolKind {
+    /// The scenario keywords of the protocols for replicated files that need no code from the user.
+    pub fn file_words() -> impl Iterator<Item = &'static str> {
+        Self::all_file_words().filter(|word| Self::for_files(word).is_some_and(|kind| !kind.runs_user_code()))
+    }
+
+    /// Whether its handlers are the user's own, so that it needs an [`Interpreter`](crate::replication::Interpreter).
+    #[must_use]
+    pub fn runs_user_code(self) -> bool {
+        self.write_order() == WriteOrder::Unknown
+    }
+
     /// The protocols that have settings, with their keywords.
     pub fn with_rules() -> impl Iterator<Item = (&'static str, Self)> {
         let files = Self::file_words().filter_map(|word| Some((word, Self::for_files(word)?)));
@@ -325,7 +336,7 @@ impl ProtocolKind {
     /// The keywords of the protocols for replicated files that the published schema lists.
     #[cfg(feature = "schema")]
     pub(super) fn published_file_words() -> Vec<&'static str> {
-        Self::file_words().filter(|word| Self::for_files(word).is_some_and(Self::is_published)).collect()
+        Self::all_file_words().filter(|word| Self::for_files(word).is_some_and(Self::is_published)).collect()
     }
 
     /// The protocol that files with this placement actually run. A file on a single server needs no replication.

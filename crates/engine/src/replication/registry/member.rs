@@ -19,7 +19,35 @@ pub struct Member<P: Registered> {
     buffer: Vec<Effect<P>>,
 }
 
+/// Something that runs a protocol's own code.
+pub enum Step<'a> {
+    Start {
+        server: ServerId,
+        incarnation: Incarnation,
+        policy: &'a Policy,
+        members: &'a [ServerId],
+        effects: &'a mut Vec<InstanceEffect>,
+    },
+    Handle(Time, Input<'a>, &'a mut Vec<InstanceEffect>),
+    /// The oldest unsynced record reaches the disk, or the page cache.
+    Sync {
+        is_cached: bool,
+    },
+}
+
 impl<P: Registered> Member<P> {
+    #[inline]
+    pub(super) fn step(&mut self, step: Step<'_>) {
+        match step {
+            Step::Start { server, incarnation, policy, members, effects } => {
+                self.start(server, incarnation, policy, members, effects);
+            }
+            Step::Handle(now, input, effects) => self.handle(now, input, effects),
+            Step::Sync { is_cached: false } => self.sync_one(),
+            Step::Sync { is_cached: true } => self.cache_one(),
+        }
+    }
+
     pub fn new(variant: P::Variant) -> Self {
         Self { variant, volume: Volume::default(), state: None, buffer: Vec::new() }
     }
@@ -69,6 +97,7 @@ impl<P: Registered> Member<P> {
             Input::ClientWith { from, operation, request, context, options } => {
                 state.on_client_with(now, from, operation, request, context, options, &mut out);
             }
+            Input::FileName(file, name) => state.on_file_name(file, name),
             Input::Fallbacks(fallbacks) => state.on_fallbacks(fallbacks),
             Input::Timing(timing) => state.on_timing(timing),
             Input::Started(startup) => state.on_started(now, startup, &mut out),
@@ -162,6 +191,10 @@ impl<P: Registered> Member<P> {
 
     pub fn held_on_disk(&self, file: FileId) -> Held<'_> {
         self.volume.durable().held(file)
+    }
+
+    pub(super) fn applied_updates(&self, file: FileId) -> Option<u64> {
+        self.volume.durable().applied_updates(file)
     }
 
     pub(super) fn logged_copy(&self, file: FileId) -> Option<crate::replication::Copy> {

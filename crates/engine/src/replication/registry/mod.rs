@@ -15,6 +15,8 @@ macro_rules! with_protocols {
             raft: Raft,
             quorum: Quorum,
             erasure: Erasure,
+            multi_primary: MultiPrimary,
+            script: Script,
             #[cfg(test)]
             toy: Toy,
             #[cfg(feature = "student")]
@@ -30,6 +32,7 @@ mod input;
 mod instance;
 mod kind;
 mod member;
+mod on_demand;
 mod policy;
 #[cfg(test)]
 mod tests;
@@ -38,5 +41,7 @@ mod types;
 pub use form::{PolicyForm, ProtocolForm, ProtocolWord};
 pub use input::{Input, InstanceEffect};
 pub use instance::Instance;
+use member::Step;
+pub use on_demand::load_protocols;
 pub use policy::{Policy, PolicyChange, PolicyRemedy, ProtocolKind};
 pub use types::{PeerMessage, ProtocolFact, ProtocolTimer};

@@ -172,6 +172,12 @@ macro_rules! words {
                 }
             }
 
+            fn is_error(&self) -> bool {
+                match self {
+                    $($(#[$on])* Self::$name(own) => own.is_error()),+
+                }
+            }
+
             fn hands_over(&self) -> bool {
                 match self {
                     $($(#[$on])* Self::$name(own) => own.hands_over()),+

@@ -3,7 +3,7 @@
 use super::{CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, NAME_LIMIT};
 use crate::client::{ReadTarget, Target};
 use crate::event::OperationKind;
-use crate::replication::{Change, OperationOptions, Request};
+use crate::replication::{Change, Copy, Edit, OperationOptions, Request};
 use crate::sim::{ClientId, Content, FileId, OperationId, ServerId};
 use crate::world::command::{FileRequest, Placement, ReadFrom};
 use crate::world::engine::World;
@@ -22,6 +22,7 @@ impl World {
             FileRequest::Write { file, content, placement } => self.write(by, via, &file, content, placement),
             FileRequest::Read { file, from } => self.read(by, via, &file, from),
             FileRequest::Delete { file } => self.delete(by, via, &file),
+            FileRequest::Edit { file, edit } => self.edit(by, via, &file, edit),
             FileRequest::Merge { file, add } => {
                 let merged = self.contexts.merged(by.client, self.find_file(&file)?, &add);
                 self.write(by, via, &file, Content::new(&merged), Placement::EveryServer)
@@ -35,7 +36,9 @@ impl World {
         let (placement, usable) = match request {
             FileRequest::Write { placement, .. } => (*placement, options.of_write()),
             FileRequest::Read { .. } => (Placement::EveryServer, options.of_read()),
-            FileRequest::Delete { .. } | FileRequest::Merge { .. } => (Placement::EveryServer, options.of_write()),
+            FileRequest::Delete { .. } | FileRequest::Merge { .. } | FileRequest::Edit { .. } => {
+                (Placement::EveryServer, options.of_write())
+            }
         };
         if usable != options {
             let reason = "a read can only have a read quorum, and a write can't have one";
@@ -77,6 +80,43 @@ impl World {
         let file = known.unwrap_or_else(|| self.add_to_catalogue(name, placement));
         let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
         Ok(self.start_change(by, file, Change::Put(content), target, true))
+    }
+
+    fn edit(
+        &mut self,
+        by: Requester,
+        via: Option<Target>,
+        name: &str,
+        edit: Edit,
+    ) -> Result<OperationId, CommandError> {
+        let file = self.find_file(name)?;
+        let refuse = |reason: String| Err(CommandError::ImpossibleSetting(reason));
+        if matches!(&edit, Edit::Add(item) | Edit::Remove(item) if item.is_empty() || item.contains('\n')) {
+            return refuse("an item of a set is one line that is not empty".to_owned());
+        }
+        let Some(sites) = self.catalogue.group(file).and_then(|group| self.description(group).sites()) else {
+            let content = Content::new(&edit.apply(self.contexts.last(by.client, file)));
+            return self.write(by, via, name, content, Placement::EveryServer);
+        };
+        if let Some(data_type) = sites.data_type.filter(|data_type| *data_type != edit.data_type()) {
+            let (is, needed) = (data_type.noun(), edit.data_type().noun());
+            return refuse(format!(
+                "{name} is a {is}, but this edit is for a {needed}; use another edit or another CRDT"
+            ));
+        }
+        // Every update keeps the whole result.
+        let copies = self
+            .servers
+            .iter()
+            .flat_map(|(_, server)| server.instances())
+            .filter_map(|(_, one)| one.copies()?.get(file));
+        let size_bytes = copies.map(Copy::size_bytes).max().unwrap_or(0) + edit.size_bytes();
+        if size_bytes > FILE_SIZE_LIMIT_BYTES {
+            return Err(CommandError::TooBig { size_bytes });
+        }
+        self.reserve_bytes(size_bytes)?;
+        let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
+        Ok(self.start_change(by, file, Change::Edit(edit), target, true))
     }
 
     /// Checks that there are enough servers for a new file's protocol.

@@ -83,7 +83,7 @@ fn protocols(session: &Session) -> Vec<Description> {
 /// Whether there is a file with a primary, or a service with a single active instance.
 fn needs_primary(session: &Session) -> bool {
     let services = &session.scenario().settings.services;
-    protocols(session).iter().any(|protocol| !protocol.waits_for_quorums())
+    protocols(session).iter().any(|protocol| !protocol.has_peers())
         || services.iter().any(|service| !service.protocol.all_answer())
 }
 

@@ -73,8 +73,7 @@ impl RemedyChange {
         };
         let rules = policy.remedies(servers, copies.promoted_by_hand).into_iter().filter(fits).map(Self::Rule);
         let protocol = policy.description();
-        let mut found: Vec<Self> =
-            rules.chain((!protocol.waits_for_quorums()).then_some(Self::ReadFromPrimary)).collect();
+        let mut found: Vec<Self> = rules.chain((!protocol.has_peers()).then_some(Self::ReadFromPrimary)).collect();
         if let Some(now) = copies.now.filter(|now| *now == 1 || !protocol.splits_files()) {
             // With one server a second copy takes a second server too, which is tried as a pair.
             let most = u8::try_from(servers.max(2)).unwrap_or(u8::MAX).min(now.saturating_add(3));

@@ -55,6 +55,7 @@ fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
             _ if matches!(timed.command, Command::WithOptions { request: FileRequest::Merge { .. }, .. }) => {
                 ("merge", vec![])
             }
+            _ if matches!(timed.command, Command::ByClient { request: FileRequest::Edit { .. }, .. }) => continue,
             Command::Write { placement, .. } => ("write", vec![("copies", values::of_placement(placement))]),
             Command::Read { from: ReadFrom::Primary, .. } => ("read", vec![("from", Value::Word("primary"))]),
             Command::Read { .. } => ("read", vec![]),

@@ -111,6 +111,7 @@ impl Counterexample {
 fn explain(session: &Session, target: &Target, failure: Failure) -> (String, Vec<Step>) {
     let explanation = match (failure.goal, failure.probe) {
         (SearchGoal::Outage, Some(probe)) => session.explain_operation_from_events(&target.name, probe).ok(),
+        (SearchGoal::Divergence, _) => Some(session.explain_divergence_from_events(&target.name)),
         (SearchGoal::Linearizability, _) => Some(session.explain_anomaly_from_events(&target.name)),
         _ => session.explain_from_events(&target.name).ok(),
     };
@@ -135,6 +136,7 @@ fn headline(origin: &Origin, target: &Target, goal: SearchGoal, invariant: Optio
         (SearchGoal::Linearizability, _) => format!("{cause}, the history of {name} is not linearizable."),
         (SearchGoal::Outage, _) if faults == 0 && !has_earlier => format!("{cause}, requests to {name} keep failing."),
         (SearchGoal::Outage, _) => format!("{cause}, requests to {name} keep failing after all faults have ended."),
+        (SearchGoal::Divergence, _) => format!("{cause}, the sites end up with different contents of {name}."),
         (SearchGoal::Invariant, Some(invariant)) => format!("{cause}, the invariant {invariant} is violated."),
         (SearchGoal::Invariant, None) => format!("{cause}, an invariant is violated."),
     }
@@ -147,6 +149,7 @@ fn expectation(goal: SearchGoal, file: &str) -> String {
         SearchGoal::LostWrite => format!("file = {file}\nverdict = \"lost\""),
         SearchGoal::Invariant => "count = \"broken invariants\"\nat_least = 1".to_owned(),
         SearchGoal::Linearizability => format!("file = {file}\nconsistency = \"linearizable\"\nholds = false"),
+        SearchGoal::Divergence => "count = \"files that differ between sites\"\nat_least = 1".to_owned(),
         SearchGoal::Outage => return String::new(),
     };
     format!("\n[[expect]]\n{condition}\n")

@@ -88,7 +88,18 @@ impl Origin {
         if !settles && settings.goals.contains(&SearchGoal::Outage) {
             notes.push("Outages were not checked, because the cluster's timeouts are too long to wait for.".to_owned());
         }
-        let is_checked = |goal: &SearchGoal| settings.goals.contains(goal) && (settles || *goal != SearchGoal::Outage);
+        let has_sites = targets.iter().any(|target| world.description(target.group).sites().is_some());
+        if !has_sites && settings.goals == [SearchGoal::Divergence] {
+            return Err(SearchError::NoSites);
+        }
+        let is_checked = |goal: &SearchGoal| {
+            settings.goals.contains(goal)
+                && match goal {
+                    SearchGoal::Outage => settles,
+                    SearchGoal::Divergence => has_sites,
+                    _ => true,
+                }
+        };
         let mut repairs: Vec<Command> = Vec::new();
         for repair in session.command_history().iter().filter_map(|timed| repair_of(&timed.command)) {
             if !repairs.contains(&repair) {
@@ -184,6 +195,9 @@ fn choose_names(
     let rows = session.world.ledger().rows;
     let has_failed = |name: &str| {
         rows.iter().any(|row| row.name == name && row.verdict == Verdict::LostAcknowledged)
+            || rows.iter().any(|row| {
+                row.name == name && session.site_difference(row.file).is_some_and(|one| one.has_same_updates)
+            })
             || judged.iter().any(|key| key.key == name && matches!(key.verdict, Linearizable::No(_)))
     };
     let is_new = |name: &str| session.world.group_named(name).is_none();

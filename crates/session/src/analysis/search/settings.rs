@@ -19,11 +19,13 @@ pub enum SearchGoal {
     Linearizability,
     /// Requests still fail after all faults have ended and the cluster has had time to recover.
     Outage,
+    /// Two sites still differ after all faults have ended and they have had time to catch up.
+    Divergence,
 }
 
 impl SearchGoal {
     /// All goals. If a schedule reaches several, the first one is reported.
-    pub const ALL: &[Self] = &[Self::LostWrite, Self::Invariant, Self::Outage, Self::Linearizability];
+    pub const ALL: &[Self] = &[Self::LostWrite, Self::Invariant, Self::Outage, Self::Divergence, Self::Linearizability];
 
     /// Its name on the command line and in JSON.
     #[must_use]
@@ -33,6 +35,7 @@ impl SearchGoal {
             Self::Invariant => "invariant",
             Self::Linearizability => "linearizability",
             Self::Outage => "outage",
+            Self::Divergence => "divergence",
         }
     }
 
@@ -50,6 +53,7 @@ impl SearchGoal {
             Self::Invariant => "violation of an invariant",
             Self::Linearizability => "violation of linearizability",
             Self::Outage => "lasting outage",
+            Self::Divergence => "lasting divergence",
         }
     }
 }
@@ -207,6 +211,9 @@ pub enum SearchError {
     /// The settings have no goal.
     #[error("there is nothing to search for; choose at least one goal")]
     NoGoal,
+    /// The only goal is divergence, but no file has sites.
+    #[error("only the sites of multi-primary replication can diverge; choose another goal")]
+    NoSites,
     /// The settings allow too many faults.
     #[error("a schedule can have at most {limit} faults, not {0}", limit = SearchSettings::FAULTS_LIMIT)]
     TooManyFaults(usize),

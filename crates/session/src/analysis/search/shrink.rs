@@ -94,11 +94,11 @@ impl Shrinker {
         }
     }
 
-    /// An outage keeps its ending, since it counts only once all faults have ended.
+    /// An outage or a divergence keeps its ending, since it counts only once all faults have ended.
     fn concrete(&self, origin: &Origin) -> Schedule {
         let (all, now) = (self.best.commands(origin), self.best.session.now());
         let (commands, ending) = match self.goal {
-            Some(SearchGoal::Outage) => (&all[..self.best.decided], Ending::Probe),
+            Some(SearchGoal::Outage | SearchGoal::Divergence) => (&all[..self.best.decided], Ending::Probe),
             _ => (all, Ending::Watch(now)),
         };
         let mut decisions = Vec::new();

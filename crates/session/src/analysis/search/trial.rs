@@ -321,6 +321,11 @@ impl Trial {
                 }
                 self.begin_wait(origin, target, Wait::Until(probe.deadline));
             }
+            Some(_)
+                if probe.has_written && now < probe.deadline + origin.settling && self.sites_differ(origin, target) =>
+            {
+                self.begin_wait(origin, target, Wait::Units(SHORT_WAIT_UNITS));
+            }
             Some(_) if probe.has_written => return self.end(origin, target, None),
             Some(_) => (probe.pending, probe.has_written) = (None, true),
             None if now >= probe.deadline
@@ -338,6 +343,11 @@ impl Trial {
             }
         }
         self.phase = Phase::Probing(probe);
+    }
+
+    fn sites_differ(&self, origin: &Origin, target: &Target) -> bool {
+        let is_wanted = origin.goals.contains(&SearchGoal::Divergence);
+        is_wanted && target.file.is_some_and(|file| self.session.site_difference(file).is_some())
     }
 
     fn end(&mut self, origin: &Origin, target: &Target, failed_probe: Option<OperationId>) {
@@ -359,11 +369,16 @@ impl Trial {
                 keys.iter().any(|key| key.key == target.name && matches!(key.verdict, Linearizable::No(_)))
             }
             SearchGoal::Outage => failed_probe.is_some(),
+            SearchGoal::Divergence => {
+                matches!(self.phase, Phase::Probing(_)) && failed_probe.is_none() && self.sites_differ(origin, target)
+            }
         };
         let mut goals = origin.goals.iter().copied().filter(|goal| self.goal.is_none_or(|only| only == *goal));
         let goal = goals.find(is_reached)?;
-        let is_allowed =
-            goal == SearchGoal::Linearizability && !session.consistency_promise(&target.name).is_linearizable;
+        // The user's own code is held to what clients saw.
+        let is_allowed = goal == SearchGoal::Linearizability
+            && !session.world.description(target.group).runs_user_code()
+            && !session.consistency_promise(&target.name).is_linearizable;
         Some(Failure { goal, probe: failed_probe, is_allowed })
     }
 }

@@ -6,7 +6,7 @@ use replicarium_engine::world::{Event, EventKind, OperationKind};
 use serde::Serialize;
 
 use super::Trouble;
-use super::symptom::{Symptom, has_anomaly, has_no_leader, last_ending, row_of, trouble_of};
+use super::symptom::{Symptom, has_anomaly, has_diverged, has_no_leader, last_ending, row_of, trouble_of};
 use crate::session::{Session, Subject};
 
 /// What the same run looks like with a change.
@@ -136,6 +136,7 @@ impl Goal {
                 let last = last_ending(session, row.file).map(|last| Symptom::of_operation(session, last));
                 last.is_some_and(|last| last.is_err()) && session.world.overdue(row.file).is_none()
             }
+            Symptom::Divergence => !has_diverged(&session.world, row.file),
             Symptom::Anomaly => !has_anomaly(session, &self.file),
         }
     }

@@ -2,9 +2,10 @@
 
 use replicarium_engine::check::{Claim, Obstacle, Statement};
 use replicarium_engine::client::Refusal;
+use replicarium_engine::notation::shown;
 use replicarium_engine::replication::Describe as _;
 use replicarium_engine::say;
-use replicarium_engine::sim::FileId;
+use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::{Event, EventKind, Importance, OperationKind};
 
 use super::attribution::Attribution;
@@ -31,6 +32,7 @@ pub(super) fn explain(session: &Session, name: &str, symptom: &Symptom, attribut
         Symptom::Operation(ending) if ending.trouble == Trouble::Failed => explain_failure(&mut steps, session, ending),
         Symptom::Operation(ending) => copies::explain_read(&mut steps, session, ending),
         Symptom::Overdue => file().and_then(|file| explain_wait(&mut steps, session, file)),
+        Symptom::Divergence => file().and_then(|file| explain_divergence(&mut steps, session, file)),
         Symptom::Anomaly => anomaly::explain(&mut steps, session, name),
     };
     // If the events don't explain it, fall back to the ledger's reason.
@@ -92,6 +94,28 @@ fn explain_failure(steps: &mut Steps<'_>, session: &Session, ending: &Ending) ->
     let outcome =
         if matches!(end.kind, EventKind::OperationUnknown { .. }) { " was not acknowledged" } else { " failed" };
     Some(say![request(session, *kind, file), outcome, why.map(|why| say![" because ", why]), "."])
+}
+
+/// Lists the last time that each of the two sites broke a rule of delivery.
+fn explain_divergence(steps: &mut Steps<'_>, session: &Session, file: FileId) -> Option<Statement> {
+    let difference = session.site_difference(file)?;
+    let last_at = |site: Option<ServerId>| {
+        session.events().about(Subject::File(file)).rfind(|event| {
+            matches!(&event.kind, EventKind::Protocol { server, fact, .. } if site.is_none_or(|site| site == *server) && fact.importance() == Importance::Fault)
+        })
+    };
+    let mut events: Vec<Event> = difference.sites.into_iter().filter_map(|site| last_at(Some(site))).collect();
+    events.extend(last_at(None).filter(|_| events.is_empty()));
+    steps.list_all(events.iter().map(|event| event.id));
+    let start = say![Statement::quote(session.file_name(file)), " has diverged: ", difference.statement()];
+    Some(events.iter().fold(start, |all, event| {
+        say![
+            all,
+            " At ",
+            Statement::quote(format!("{}, ", shown(event.at.since(session.start())))),
+            Statement::quote(session.sentence(event))
+        ]
+    }))
 }
 
 fn explain_wait(steps: &mut Steps<'_>, session: &Session, file: FileId) -> Option<Statement> {

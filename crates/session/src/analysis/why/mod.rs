@@ -123,6 +123,11 @@ impl Session {
         self.explain_symptom(file, &Symptom::Anomaly)
     }
 
+    /// Likewise, for sites that differ.
+    pub(crate) fn explain_divergence_from_events(&self, file: &str) -> Explanation {
+        self.explain_symptom(file, &Symptom::Divergence)
+    }
+
     fn explain_symptom(&self, file: &str, symptom: &Symptom) -> Explanation {
         mechanism::explain(self, file, symptom, &Attribution::default()).explanation
     }

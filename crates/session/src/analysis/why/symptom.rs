@@ -24,6 +24,8 @@ pub(super) enum Symptom {
     /// An operation has waited for long, and has not ended.
     Overdue,
     Anomaly,
+    /// Two sites have the same updates, but different contents.
+    Divergence,
 }
 
 /// An operation that failed, or returned stale or corrupt data.
@@ -52,6 +54,7 @@ impl Symptom {
         };
         let found = match row.verdict {
             Verdict::LostAcknowledged => Some(Self::Lost(session.world.lost_write(row.file))),
+            _ if has_diverged(&session.world, row.file) => Some(Self::Divergence),
             Verdict::LostUnacknowledged if was_logged(session, row.file) => Some(Self::LostUnacknowledged),
             Verdict::Unavailable => Some(Self::Unavailable),
             _ => last_ending(session, row.file)
@@ -89,7 +92,7 @@ impl Symptom {
             Self::Copy(..) => Trouble::Stale,
             Self::Operation(ending) => ending.trouble,
             Self::Overdue => Trouble::Failed,
-            Self::Anomaly => Trouble::Inconsistent,
+            Self::Anomaly | Self::Divergence => Trouble::Inconsistent,
         }
     }
 
@@ -102,6 +105,7 @@ impl Symptom {
             (_, Trouble::Stale) => "stale copy",
             (_, Trouble::Corrupt) => "corruption",
             (Self::Overdue, _) => "wait",
+            (Self::Divergence, _) => "divergence",
             (_, Trouble::Failed) => "failure",
             (_, Trouble::Inconsistent) => "anomaly",
         }
@@ -117,6 +121,7 @@ impl Symptom {
             Self::Copy(server, health) => row().is_some_and(|row| row.copies.contains(&(*server, *health))),
             Self::Overdue => row().is_some_and(|row| rerun.world.overdue(row.file).is_some()),
             Self::Anomaly => has_anomaly(rerun, name),
+            Self::Divergence => row().is_some_and(|row| has_diverged(&rerun.world, row.file)),
             Self::Operation(ending) => {
                 let Some(operation) = starts_at(rerun, ending.started.at).nth(ending.rank) else { return Some(false) };
                 let end =
@@ -148,6 +153,10 @@ pub(super) fn row_of(world: &World, name: &str) -> Option<LedgerRow> {
 
 pub(super) fn has_no_leader(world: &World, file: FileId) -> bool {
     world.ledger_reason(file).1.claims().any(|claim| *claim == Claim::NoLeader)
+}
+
+pub(super) fn has_diverged(world: &World, file: FileId) -> bool {
+    world.site_difference(file).is_some_and(|difference| difference.has_same_updates)
 }
 
 /// Whether the judge proves that the file's history is not linearizable.

@@ -217,7 +217,7 @@ impl Trace {
 
     /// A member of a quorum has a write only once it is on disk, and its coordinator need not have it at all.
     fn counts_memory(&self) -> bool {
-        !self.protocol.waits_for_quorums()
+        !self.protocol.has_peers()
     }
 
     /// Whether a configuration was forced. Servers then ignore the other cluster in silence, so only disks count.

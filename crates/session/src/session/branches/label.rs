@@ -16,6 +16,7 @@ pub fn label(command: &Command) -> String {
         Command::ByClient { client, via, request } => {
             let what = match request {
                 FileRequest::Merge { file, .. } => format!("merge {file}"),
+                FileRequest::Edit { file, .. } => format!("edit {file}"),
                 _ => label(&command.plain()),
             };
             format!("{what}{} as {client}", via.map(|server| format!(" via {server}")).unwrap_or_default())

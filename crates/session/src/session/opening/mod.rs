@@ -26,6 +26,8 @@ pub struct Opening {
     stage: Stage,
     /// What to replay after the initial files are written.
     script: Script,
+    /// The scenario and the seed, while a page still downloads something that the run needs.
+    awaited: Option<(Arc<Scenario>, u64)>,
 }
 
 #[derive(Clone)]
@@ -83,7 +85,8 @@ impl Opening {
     /// Opens a new run at its start.
     #[must_use]
     pub fn new(scenario: &Arc<Scenario>, seed: u64) -> Self {
-        Self { stage: Stage::Entering(Box::new(Entry::new(scenario, seed))), script: Script::empty() }
+        let awaited = scenario.settings.awaits_download().then(|| (Arc::clone(scenario), seed));
+        Self { stage: Stage::Entering(Box::new(Entry::new(scenario, seed))), script: Script::empty(), awaited }
     }
 
     /// Opens the run of a link, at the time at which the link was made.
@@ -142,14 +145,18 @@ impl Opening {
     #[must_use]
     pub(super) fn from_session(session: &Session, run: &Arc<Run>) -> Self {
         let script = Script { then: Then::Follow(Arc::clone(run), Some(run.now)), ..Script::empty() };
-        Self { stage: Stage::Replaying(Box::new(Replay::new(session.clone(), script))), script: Script::empty() }
+        Self {
+            stage: Stage::Replaying(Box::new(Replay::new(session.clone(), script))),
+            script: Script::empty(),
+            awaited: None,
+        }
     }
 
     /// Advances an open session to `clock` after its start, without adding commands.
     #[must_use]
     pub fn further(session: Session, clock: Span) -> Self {
         let script = Script { until: Some(Time::ZERO + clock), ..Script::empty() };
-        Self { stage: Stage::Replaying(Box::new(Replay::new(session, script))), script: Script::empty() }
+        Self { stage: Stage::Replaying(Box::new(Replay::new(session, script))), script: Script::empty(), awaited: None }
     }
 
     /// Works while `has_time` returns true, and always makes some progress. Returns the run once it is open, and none
@@ -159,6 +166,12 @@ impl Opening {
     ///
     /// If a command of a link or a stored run can't be applied, or a link exceeds the limits of a run.
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Result<Option<Opened>, OpeningError> {
+        if self.awaits_download() {
+            return Ok(None);
+        }
+        if let Some((scenario, seed)) = self.awaited.take() {
+            self.stage = Stage::Entering(Box::new(Entry::new(&scenario, seed)));
+        }
         loop {
             match self.step() {
                 Ok(None) if matches!(self.stage, Stage::Over) => return Ok(None),
@@ -175,6 +188,13 @@ impl Opening {
                 return Ok(None);
             }
         }
+    }
+
+    /// Whether it can't go on until a page has downloaded a protocol or the interpreter.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn awaits_download(&self) -> bool {
+        self.awaited.as_ref().is_some_and(|(scenario, _)| scenario.settings.awaits_download())
     }
 
     /// The current phase; none once the run is open.

@@ -1,0 +1,46 @@
+//! Anti-entropy: a site regularly sends its version vector to one of the sites that feed it, and gets what it lacks.
+
+use std::sync::Arc;
+
+use super::update::{SiteUpdate, Vector};
+use super::{Fact, Message, MultiPrimary, Timer};
+use crate::replication::Out;
+use crate::sim::ServerId;
+
+/// The most updates in one message.
+const BATCH_LIMIT: usize = 64;
+
+impl MultiPrimary {
+    pub(super) fn ask_next_site(&mut self, out: &mut Out<Self>) {
+        out.set_timer(self.settings.catch_up_every, Timer::CatchUp);
+        self.log_lengths = [self.log_lengths[1], self.replica.log.len()];
+        self.rounds += 1;
+        let feeds = |site: &&ServerId| self.settings.topology.sends(&self.members, **site, self.origin.server);
+        let mut sources = self.members.iter().filter(feeds);
+        if let Some(source) = self.rounds.checked_rem(sources.clone().count()).and_then(|turn| sources.nth(turn)) {
+            out.send(*source, Message::Have(self.replica.vector.clone()));
+        }
+    }
+
+    /// The updates of the last round are left out, because they are probably still on their way.
+    pub(super) fn send_missing(&self, to: ServerId, known: &Vector, out: &mut Out<Self>) {
+        let missing = self.replica.missing(known, self.log_lengths[0]);
+        let batch: Vec<Arc<SiteUpdate>> = missing.take(BATCH_LIMIT).cloned().collect();
+        if !batch.is_empty() {
+            out.send(to, Message::Missing(batch));
+        }
+    }
+
+    pub(super) fn on_missing(&mut self, from: ServerId, updates: &[Arc<SiteUpdate>], out: &mut Out<Self>) {
+        let new = updates.iter().filter(|update| !self.replica.has(update)).count();
+        if new > 0 {
+            out.fact(Fact::CatchingUp { from, updates: new });
+        }
+        for update in updates {
+            self.receive(from, update, out);
+        }
+        if new > 0 && updates.len() == BATCH_LIMIT {
+            out.send(from, Message::Have(self.replica.vector.clone()));
+        }
+    }
+}

@@ -1,0 +1,163 @@
+//! What a site keeps, in memory and on disk: its log of updates, and the files that result from them.
+
+use std::sync::Arc;
+
+use rpds::VectorSync;
+
+use super::file::{Conflict, FileState};
+use super::settings::Settings;
+use super::update::{Dot, SiteUpdate, Vector};
+use crate::replication::{Copy, FileMap, Held, Stored, Version, WriteId};
+use crate::sim::{Durable, FileId, SharedMap};
+
+/// The state of a site.
+#[derive(Clone, Debug, Default)]
+pub struct Replica {
+    /// Every update comes after those in its past.
+    pub(super) log: VectorSync<Arc<SiteUpdate>>,
+    /// The updates in the log.
+    pub(super) vector: Vector,
+    places: SharedMap<Dot, usize>,
+    /// The updates that have arrived before a part of their past.
+    pub(super) early: SharedMap<Dot, Arc<SiteUpdate>>,
+    /// The version that each client's request made, by which a retry is recognized.
+    pub(super) writes: SharedMap<WriteId, Version>,
+    pub(super) files: SharedMap<FileId, FileState>,
+    /// For observers, the copy that stands for each file.
+    pub(super) newest: FileMap,
+}
+
+/// A change of a site's disk.
+#[derive(Clone, Debug)]
+pub enum Record {
+    /// An update has arrived.
+    Update(Arc<SiteUpdate>, Settings),
+    /// A corrupt copy is rebuilt.
+    Rebuild(FileId),
+}
+
+impl Record {
+    pub(super) fn size_bytes(&self) -> u64 {
+        match self {
+            Self::Update(update, _) => update.size_bytes(),
+            Self::Rebuild(_) => 100,
+        }
+    }
+}
+
+/// What the arrival of an update leads to.
+pub(super) enum Report {
+    Duplicate,
+    Early,
+    Conflict(FileId, Conflict),
+    /// This update, or one that waited for it, is now in the log.
+    Logged(Arc<SiteUpdate>),
+}
+
+impl Replica {
+    pub(super) fn has(&self, update: &SiteUpdate) -> bool {
+        self.vector.has(update.dot) || self.early.get(&update.dot).is_some()
+    }
+
+    pub(super) fn copies(&self, file: FileId) -> &[Copy] {
+        self.files.get(&file).map_or(&[], |state| &state.copies)
+    }
+
+    pub(super) fn receive(&mut self, update: &Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
+        if self.has(update) {
+            // An update that is held back has not been applied yet.
+            if self.vector.has(update.dot) || !settings.causal_delivery {
+                report(Report::Duplicate);
+                self.change(update.file, |state| state.apply_delta(update));
+            }
+            return;
+        }
+        if !settings.causal_delivery {
+            self.apply(update, settings, report);
+        }
+        if !self.vector.includes(&update.past) {
+            self.early.insert(update.dot, Arc::clone(update));
+            return report(Report::Early);
+        }
+        let mut next = Some(Arc::clone(update));
+        while let Some(ready) = next {
+            if settings.causal_delivery {
+                self.apply(&ready, settings, report);
+            }
+            self.append(ready, settings, report);
+            next = self.early.values().find(|early| self.vector.includes(&early.past)).cloned();
+        }
+    }
+
+    fn apply(&mut self, update: &Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
+        self.writes.insert(update.write, update.version);
+        let conflict = self.change(update.file, |state| state.apply(update, settings.resolution));
+        conflict.into_iter().for_each(|conflict| report(Report::Conflict(update.file, conflict)));
+    }
+
+    fn append(&mut self, update: Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
+        // A head of a CRDT stands for its whole past, so it becomes one only now.
+        if update.delta.is_some() {
+            let conflict = self.change(update.file, |state| state.add_head(&update, settings.resolution));
+            conflict.into_iter().for_each(|conflict| report(Report::Conflict(update.file, conflict)));
+        }
+        self.early.remove(&update.dot);
+        self.vector.advance(update.dot);
+        self.places.insert(update.dot, self.log.len());
+        self.log.push_back_mut(Arc::clone(&update));
+        report(Report::Logged(update));
+    }
+
+    /// The updates among the first `length` of the log that another site lacks.
+    pub(super) fn missing(&self, known: &Vector, length: usize) -> impl Iterator<Item = &Arc<SiteUpdate>> {
+        let first = self.vector.origins().filter_map(|origin| self.places.get(&known.next(origin))).min();
+        let places = first.map_or(length, |first| *first)..length;
+        places.filter_map(|place| self.log.get(place)).filter(|update| !known.has(update.dot))
+    }
+
+    pub(super) fn rebuild(&mut self, file: FileId) {
+        self.change(file, FileState::rebuild_copies);
+    }
+
+    fn change<T>(&mut self, file: FileId, change: impl FnOnce(&mut FileState) -> T) -> T {
+        let state = self.files.get_or_insert_default(&file);
+        let result = change(state);
+        if let Some(newest) = state.copies.iter().max_by_key(|copy| (copy.content.is_some(), copy.revision())) {
+            self.newest.insert(file, newest.clone());
+        }
+        result
+    }
+}
+
+impl Durable for Replica {
+    type Record = Record;
+
+    fn apply(&mut self, record: Record) {
+        match record {
+            Record::Update(update, settings) => self.receive(&update, settings, &mut drop),
+            Record::Rebuild(file) => self.rebuild(file),
+        }
+    }
+
+    fn size_bytes(&self) -> u64 {
+        self.files.values().map(FileState::size_bytes).sum()
+    }
+}
+
+impl Stored for Replica {
+    fn file_map(&self) -> Option<&FileMap> {
+        Some(&self.newest)
+    }
+
+    fn held(&self, file: FileId) -> Held<'_> {
+        Held::Siblings(self.copies(file))
+    }
+
+    fn applied_updates(&self, file: FileId) -> Option<u64> {
+        Some(self.files.get(&file).map_or(0, |state| state.digest))
+    }
+
+    fn rot(&mut self, file: FileId, bit: u64) -> bool {
+        self.files.get(&file).is_some() && self.change(file, |state| state.rot(bit))
+    }
+}

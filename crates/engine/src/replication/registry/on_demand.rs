@@ -1,0 +1,43 @@
+//! Lets a split Wasm program leave the handlers of most protocols out of its first download.
+//!
+//! With the feature `on-demand`, only [`load_protocols`] refers to them, so the splitter moves them to the part that
+//! calls it. In any other build they are called directly.
+
+use std::sync::OnceLock;
+
+use super::{Instance, ProtocolKind, Step};
+
+const IS_ON: bool = cfg!(all(feature = "on-demand", target_arch = "wasm32"));
+
+static ANY_PROTOCOL: OnceLock<fn(&mut Instance, Step<'_>)> = OnceLock::new();
+
+/// Makes every protocol available.
+#[doc(hidden)]
+pub fn load_protocols() {
+    ANY_PROTOCOL.get_or_init(|| Instance::step_any);
+}
+
+impl ProtocolKind {
+    /// Whether a world can run it now. If not, its servers do nothing.
+    pub(crate) fn is_loaded(self) -> bool {
+        !IS_ON || matches!(self, Self::PrimaryReplica(()) | Self::OneCopy(())) || ANY_PROTOCOL.get().is_some()
+    }
+}
+
+impl Instance {
+    #[inline]
+    pub(super) fn step(&mut self, step: Step<'_>) {
+        if !IS_ON {
+            return self.step_any(step);
+        }
+        match self {
+            Self::PrimaryReplica(member) => member.step(step),
+            Self::OneCopy(member) => member.step(step),
+            _ => {
+                if let Some(any_protocol) = ANY_PROTOCOL.get() {
+                    any_protocol(self, step);
+                }
+            }
+        }
+    }
+}
