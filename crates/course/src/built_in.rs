@@ -30,6 +30,8 @@ pub const BUILT_IN: &[(&str, &str)] = &texts![
     "raft-elections",
     "raft-commit",
     "quorums",
+    "conflicts",
+    "crdts",
     "erasure-coding",
     "how-many-nines",
     "choose-a-protocol",
@@ -42,6 +44,7 @@ pub const BUILT_IN: &[(&str, &str)] = &texts![
     "no-rotten-read",
     "plan-the-recovery",
     "size-the-quorums",
+    "count-every-like",
     "archive-on-a-budget",
     "eight-nines",
     "lose-an-ok",
@@ -110,8 +113,25 @@ pub const EARLIER_REVISIONS: &[(&str, &str)] = &texts![
     "revisions/3/repair",
 ];
 
+macro_rules! workshop {
+    ($($id:literal),+) => {
+        &[$(($id, include_str!(concat!(env!("EXERCISES"), "/workshop/", $id, ".toml")))),+]
+    };
+}
+
+/// The exercises of the workshop, in which a student writes the protocol. Only a program with an interpreter reads them.
+pub const WORKSHOP: &[(&str, &str)] = workshop![
+    "survive-a-restart",
+    "copy-to-a-backup",
+    "survive-lost-messages",
+    "fail-over",
+    "quorum-register",
+    "elect-a-leader",
+    "own-protocol"
+];
+
 /// The text of a built-in exercise.
 #[must_use]
 pub fn text_of(id: &str) -> Option<&'static str> {
-    BUILT_IN.iter().find(|(known, _)| *known == id).map(|(_, text)| *text)
+    BUILT_IN.iter().chain(WORKSHOP).find(|(known, _)| *known == id).map(|(_, text)| *text)
 }

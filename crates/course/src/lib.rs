@@ -57,7 +57,7 @@ pub use ablation::{Ablation, Contribution};
 pub use allowed::{Allowed, Limits, NotAllowed, is_test, name_of};
 pub use assignment::assigned_seed;
 #[cfg(feature = "built-in")]
-pub use built_in::{BUILT_IN, EARLIER_REVISIONS, text_of};
+pub use built_in::{BUILT_IN, EARLIER_REVISIONS, WORKSHOP, text_of};
 pub use criterion::{Audited, Criterion, Seeds};
 pub use deciding::Deciding;
 pub use designs::{Designs, DesignsError, PassingDesign};

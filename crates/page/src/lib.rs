@@ -32,6 +32,7 @@ mod text_file;
 mod time;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod vocabulary_tests;
+mod workshop;
 
 #[cfg(test)]
 #[path = "../../../tests/support/depth.rs"]
@@ -43,6 +44,11 @@ use replicarium_stage::{geometry, handover};
 
 /// Mounts the page into the element `app`, and installs a hook that reports a panic in plain words.
 pub fn mount() {
+    replicarium_stage::interpreter::install();
+    // The workshop's worker runs this program too, only for its checks.
+    if web_sys::window().is_none() {
+        return;
+    }
     crash::install();
     theme::apply(theme::stored());
     let Some(root) = dom::document().and_then(|document| document.get_element_by_id("app")) else {

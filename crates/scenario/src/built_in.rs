@@ -75,6 +75,11 @@ files![
     "updates-and-acks",
     "mysql-silent-fallback",
     "mongodb-arbiter",
+    "sites-lost-update",
+    "sites-deleted-item",
+    "sites-counter",
+    "sites-broken-ring",
+    "sites-last-ticket",
 ];
 
 macro_rules! earlier {

@@ -74,8 +74,8 @@ fn check_interpreter(scenario: &Scenario) -> Result<(), Problem> {
     if !scenario.settings.runs_user_code() || replicarium_engine::replication::has_interpreter() {
         return Ok(());
     }
-    let message = "a protocol in JavaScript needs the interpreter of the npm package; after `cargo xtask npm`, give the \
-                   same arguments to `node dist-npm/cli/main.js`, or call `await loadInterpreter()` in a program";
+    let message = "a protocol in JavaScript needs the interpreter of the npm package; after `cargo xtask npm`, use \
+                   `node dist-npm/cli/main.js` with run, sweep, search or grade, or call `await loadInterpreter()`";
     Err(Problem::new("protocol.name", message))
 }
 

@@ -39,16 +39,7 @@ pub fn command_text(command: &Command) -> Option<String> {
         }
         Command::Delete { file } => format!("delete = {}", toml_string(file)),
         Command::ByClient { client, via, request } => {
-            let plain = match request {
-                FileRequest::Delete { file } => format!("delete = {{ file = {} }}", toml_string(file)),
-                FileRequest::Merge { file, add } => {
-                    format!("merge = {{ file = {}, add = {} }}", toml_string(file), toml_string(add))
-                }
-                FileRequest::Edit { file, edit } => {
-                    format!("edit = {{ file = {}, {} }}", toml_string(file), edit_text(edit)?)
-                }
-                FileRequest::Write { .. } | FileRequest::Read { .. } => command_text(&command.plain())?,
-            };
+            let plain = request_text(request, command)?;
             let via = via.map(|server| format!(", via = \"{server}\"")).unwrap_or_default();
             format!("{}, client = {}{via} }}", plain.strip_suffix(" }")?, node(NodeId::Client(*client)))
         }
@@ -118,6 +109,19 @@ pub fn command_text(command: &Command) -> Option<String> {
         Command::BeginChaos { .. } | Command::EndChaos => return None,
     };
     Some(text)
+}
+
+fn request_text(request: &FileRequest, command: &Command) -> Option<String> {
+            Some(match request {
+                FileRequest::Delete { file } => format!("delete = {{ file = {} }}", toml_string(file)),
+                FileRequest::Merge { file, add } => {
+                    format!("merge = {{ file = {}, add = {} }}", toml_string(file), toml_string(add))
+                }
+                FileRequest::Edit { file, edit } => {
+                    format!("edit = {{ file = {}, {} }}", toml_string(file), edit_text(edit)?)
+                }
+                FileRequest::Write { .. } | FileRequest::Read { .. } => command_text(&command.plain())?,
+            })
 }
 
 fn edit_text(edit: &Edit) -> Option<String> {

@@ -29,6 +29,10 @@ pub enum Action {
     ReadFile(String),
     /// Makes a client write the union of the siblings that it has read of a file.
     Merge(ClientId, String),
+    /// Sends a request to a site, from the client in its zone.
+    AtSite(ServerId, FileRequest),
+    /// Cuts a site and the clients in its zone off from the rest.
+    Disconnect(ServerId),
     /// Adds a server.
     AddServer,
     /// Stops a server and destroys its disk.
@@ -78,6 +82,7 @@ pub enum Button {
     Save,
     Open,
     Restore,
+    Offline,
 }
 
 impl Action {
@@ -90,10 +95,19 @@ impl Action {
         }
     }
 
+    /// The same for a running site that can be taken offline.
+    pub(crate) fn of_site_button(site: ServerId, view: &View) -> (&'static str, Self) {
+        let mut links = view.links.iter().filter(|link| [link.first, link.second].contains(&site.into()));
+        let is_cut = view.servers.len() > 1 && links.all(|link| link.cut || matches!(link.second, NodeId::Coordinator(_)));
+        if is_cut { ("Reconnect", Self::Heal) } else { ("Go offline", Self::Disconnect(site)) }
+    }
+
     /// Its name in a figure's events.
     pub(crate) fn name(&self) -> &'static str {
         match self {
-            Self::Write | Self::WriteFile(..) => "write",
+            Self::AtSite(_, FileRequest::Read { .. }) => "read",
+            Self::Disconnect(_) => "offline",
+            Self::Write | Self::WriteFile(..) | Self::AtSite(..) => "write",
             Self::Read | Self::ReadFile(_) => "read",
             Self::Merge(..) => "merge",
             Self::AddServer => "add",
@@ -132,6 +146,7 @@ impl Action {
             | Self::Crash(server)
             | Self::Restart(server)
             | Self::Resume(server)
+            | Self::Disconnect(server)
             | Self::TimeOut(server) => Some(*server),
             _ => None,
         }
@@ -139,6 +154,8 @@ impl Action {
 
     pub(crate) fn command(self, session: &Session, view: &View) -> Command {
         let featured = featured(session, view).map(|featured| session.file_name(featured.file).to_owned());
+        // Peers are about what becomes of one file.
+        let featured = featured.or_else(|| Some(view.ledger.rows.last().filter(|_| session.description().has_peers())?.name.clone()));
         let placement = session.scenario().files.iter().map(|(.., placement)| *placement);
         let placement = placement.into_iter().find(|one| matches!(one, Placement::Ring { .. }));
         let placement = placement.unwrap_or(Placement::EveryServer);
@@ -164,6 +181,13 @@ impl Action {
             Self::Merge(client, file) => {
                 Command::ByClient { client, via: None, request: FileRequest::Merge { file, add: String::new() } }
             }
+            Self::AtSite(site, request) => {
+                Command::ByClient { client: clients_at(site, view).next().unwrap_or(ClientId(1)), via: Some(site), request }
+            }
+            Self::Disconnect(site) => {
+                let side = clients_at(site, view).map(NodeId::Client).chain([site.into()]).collect();
+                Command::Partition { side, direction: Direction::Both }
+            }
             Self::AddServer => Command::AddServer { zone: None },
             Self::Kill(server) => Command::Kill { server },
             Self::Crash(server) => Command::Crash { server },
@@ -181,6 +205,11 @@ impl Action {
             Self::Restore => session.suggested_restore().unwrap_or(Command::Restore { backup: None, to: None }),
         }
     }
+}
+
+fn clients_at(site: ServerId, view: &View) -> impl Iterator<Item = ClientId> {
+    let zone = view.servers.iter().find(|server| server.id == site).map(|server| server.zone);
+    view.clients.iter().filter(move |client| client.zone == zone).map(|client| client.id)
 }
 
 /// The servers around the ring, from the leader on.

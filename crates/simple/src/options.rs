@@ -8,18 +8,19 @@ use replicarium_session::Opening;
 
 use crate::action::Button;
 use crate::gallery::GALLERY;
-use crate::parts::{NOT_LOADED, part};
+use crate::parts::{NOT_LOADED, part, with_protocols};
 use crate::run::Run;
 use replicarium_stage::scene::Topology;
 use replicarium_stage::view::diagrams::{self, Diagrams};
 
-const BUTTONS: [(&str, Button); 21] = [
+const BUTTONS: [(&str, Button); 22] = [
     ("write", Button::Write),
     ("read", Button::Read),
     ("add", Button::Add),
     ("picture", Button::Picture),
     ("kill", Button::Kill),
     ("crash", Button::Crash),
+    ("offline", Button::Offline),
     ("timeout", Button::Timeout),
     ("drop", Button::Drop),
     ("split", Button::Split),
@@ -170,6 +171,12 @@ impl Options {
             buttons.extend([Button::Crash, Button::Timeout, Button::Drop, Button::Split]);
         }
         let topology = run.scene().topology;
+        if topology == Topology::Sites && self.has_usual_buttons {
+            let has_sites = run.scene().protocol.sites().is_some();
+            buttons.retain(|button| ![Button::Add, Button::Picture].contains(button) && (*button != Button::Kill || !has_sites));
+            buttons.push(Button::Read);
+            buttons.extend(has_sites.then_some(Button::Offline));
+        }
         if matches!(topology, Topology::Column | Topology::Row) && self.has_usual_buttons {
             buttons.retain(|button| ![Button::Write, Button::Add, Button::Picture].contains(button));
             let store = if topology == Topology::Row { Button::Picture } else { Button::Write };
@@ -196,12 +203,12 @@ pub(crate) struct Stories {
     pub(crate) diagrams: Diagrams,
 }
 
-part!(pub(crate) STORIES: Stories in stories = Stories {
+part!(pub(crate) STORIES: Stories in stories = with_protocols(Stories {
     built_in,
     of_link: |link| Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
     after: |slug| Scenario::by_slug(GALLERY.after(slug)?),
     diagrams: diagrams::ALL,
-});
+}));
 
 /// Whoever opens a link or names a built-in scenario loads this part first.
 fn loaded_stories() -> Result<Stories, String> {
@@ -267,8 +274,8 @@ fn buttons(names: &str) -> Result<Vec<Button>, String> {
     };
     let names = names.split([' ', ',', '\n', '\t']).filter(|name| !["", "none"].contains(name));
     let buttons: Vec<Button> = names.map(find).collect::<Result<_, _>>()?;
-    if buttons.contains(&Button::Kill) && buttons.contains(&Button::Crash) {
-        return Err("A server has one button. Choose either kill or crash.".to_owned());
+    if [Button::Kill, Button::Crash, Button::Offline].iter().filter(|button| buttons.contains(button)).count() > 1 {
+        return Err("A server has one button. Choose either kill or crash, or else offline.".to_owned());
     }
     Ok(buttons)
 }

@@ -35,6 +35,12 @@ impl<T: Copy> Part<T> {
     }
 }
 
+/// Makes a part bring the protocols that the first download lacks: all but primary–replica.
+pub(crate) fn with_protocols<T>(table: T) -> T {
+    replicarium_engine::replication::load_protocols();
+    table
+}
+
 /// Declares a part. Its functions go into the file `split_FILE.wasm`, which several parts may share.
 macro_rules! part {
     ($visibility:vis $name:ident: $table:ident in $file:ident = $functions:expr) => {

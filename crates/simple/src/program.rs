@@ -27,6 +27,7 @@ pub fn on_panic(report: JsValue) {
 /// Shows the front page in an element of a shadow tree.
 #[wasm_bindgen(js_name = mountFront)]
 pub fn mount_front(root: Element) {
+    replicarium_stage::interpreter::install();
     style::adopt(&root);
     Renderer::<Front>::with_root(root).render();
 }
@@ -53,6 +54,7 @@ impl Figure {
     #[wasm_bindgen(constructor)]
     #[allow(clippy::needless_pass_by_value, reason = "wasm-bindgen can't borrow an optional string")]
     pub fn mount(root: JsValue, attributes: &JsValue, toml: Option<String>, notify: JsValue) -> Result<Self, String> {
+        replicarium_stage::interpreter::install();
         let text = |pair: &Array, index| pair.get(index).as_string().unwrap_or_default();
         let pairs = Array::from(attributes).to_vec().into_iter().map(JsValue::unchecked_into::<Array>);
         let options =
@@ -111,6 +113,18 @@ impl Figure {
     #[must_use]
     pub fn link(&self) -> Option<String> {
         self.run.read(|run| run.session().to_link())
+    }
+
+    /// Each server's name, followed by what its protocol reports about its state now.
+    pub fn states(&self) -> Array {
+        let states = Array::new();
+        self.run.read(|run| {
+            for card in &run.scene().cards {
+                let lines = run.session().server_lines(card.id);
+                states.push(&Array::of2(&card.name.as_str().into(), &lines.first().map(|(_, state)| state.as_str()).into()));
+            }
+        });
+        states
     }
 
     /// Reads the page's colours and font again.

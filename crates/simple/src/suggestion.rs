@@ -48,6 +48,12 @@ pub(crate) fn suggest(run: &Run, buttons: &[Button]) -> Option<Suggestion> {
     if run.scene().protocol.waits_for_quorums() && !is_service(run.view()) {
         return guide.for_featured_file();
     }
+    if buttons.contains(&Button::Offline) {
+        return guide.for_sites();
+    }
+    if run.scene().protocol.runs_user_code() {
+        return None;
+    }
     if is_untouched && (has_script || scenario.variation.is_some()) {
         return guide.variation().or_else(|| guide.press(Button::Replay, "Replay it, and step in yourself."));
     }
@@ -179,6 +185,21 @@ impl Guide<'_> {
             None => Action::merge(session, run.view())
                 .and_then(|merge| self.offer(Button::Read, Step::Act(merge), "Merge the siblings."))
                 .or_else(|| self.after_quorum()),
+        }
+    }
+
+    fn for_sites(&self) -> Option<Suggestion> {
+        let (session, view) = (self.run.session(), self.run.view());
+        let site = self.running().next().map(|server| server.id).filter(|_| !self.run.narrator().is_following())?;
+        let differ = view.ledger.rows.iter().any(|row| session.site_difference(row.file).is_some());
+        let offer = |action, text: &str| self.offer(Button::Offline, Step::Act(action), text);
+        match Action::merge(session, view) {
+            Some(merge) => self.offer(Button::Read, Step::Act(merge), "Merge the siblings."),
+            None if !view.links.iter().any(|link| link.cut) => {
+                offer(Action::Disconnect(site), &format!("Take {site} offline, and edit on both sides.")).filter(|_| self.run.is_over() && view.servers.len() > 1)
+            }
+            None if differ => offer(Action::Heal, "Click another copy to edit it, or reconnect."),
+            None => offer(Action::Heal, "Click a copy to edit it at that site."),
         }
     }
 

@@ -7,6 +7,7 @@ pub mod geometry;
 pub mod handover;
 pub mod history;
 pub mod hue;
+pub mod interpreter;
 pub mod layout;
 pub mod logs;
 mod media;

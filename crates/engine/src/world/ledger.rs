@@ -137,6 +137,10 @@ impl World {
         if receivers.is_empty() {
             return assessment;
         }
+        if self.description(self.group_of_row(file)).runs_user_code() {
+            let place = say![" is only in the memory of ", Claim::InTransit(receivers), ", or on its way there."];
+            return Assessment { verdict: Verdict::AtRisk, reason: say![assessment.evidence.data(), place], ..assessment };
+        }
         let rest =
             say![", but data in memory or in flight may still restore that on ", Claim::InTransit(receivers), "."];
         let reason = say!["The disks no longer have all of ", assessment.evidence.data(), rest];

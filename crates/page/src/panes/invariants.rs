@@ -14,6 +14,8 @@ fn checked(contracts: &[Contract], protocol: Description) -> impl Iterator<Item 
     let applies = move |invariant: &Invariant| {
         let is_promised = contracts.iter().any(|contract| invariant.is_promised(contract));
         match invariant {
+            _ if protocol.runs_user_code() => is_promised,
+            Invariant::HandlersSucceed => is_promised,
             Invariant::OnePrimaryPerEpoch => is_promised || protocol.has_leader(),
             Invariant::NoUpdateWithoutPredecessor => {
                 protocol.has_leader()
@@ -23,8 +25,7 @@ fn checked(contracts: &[Contract], protocol: Description) -> impl Iterator<Item 
             _ => is_promised || !Invariant::OF_CONSENSUS.contains(invariant),
         }
     };
-    let all = Invariant::ALL.into_iter().chain(Invariant::OF_CONSENSUS);
-    all.filter(|invariant| invariant.holds_at_each_step()).filter(applies)
+    Invariant::every().filter(|invariant| invariant.holds_at_each_step()).filter(applies)
 }
 
 /// An invariant's display name.

@@ -1,7 +1,7 @@
 //! The moments that the caption reports.
 
 use replicarium_engine::client::Refusal;
-use replicarium_engine::replication::{Epoch, Version};
+use replicarium_engine::replication::{Describe as _, Epoch, Version};
 use replicarium_engine::sim::{FileId, GroupId, NodeId, OperationId, ServerId, ZoneId};
 use replicarium_engine::world::{Event, EventKind, OperationKind};
 
@@ -248,6 +248,7 @@ impl Beat {
     pub(crate) fn is_lasting(&self) -> bool {
         match self {
             Self::Read { found, acknowledged, is_corrupt, .. } => *is_corrupt || found < acknowledged,
+            Self::Other(Event { kind: EventKind::Protocol { fact, .. }, .. }) => fact.is_error(),
             Self::Opening | Self::Summary | Self::WaitsForOperator => true,
             _ => false,
         }

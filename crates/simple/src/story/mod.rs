@@ -11,6 +11,7 @@ mod quorum_tracker;
 mod quorums;
 mod sentences;
 mod shards;
+mod sites;
 mod survival;
 mod words;
 

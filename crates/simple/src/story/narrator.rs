@@ -90,7 +90,7 @@ impl Narrator {
             primaries: Vec::new(),
             catching_up: Vec::new(),
             elections: session.consensus_view().map(|_| Elections::default()),
-            tracker: session.description().waits_for_quorums().then(QuorumTracker::default),
+            tracker: session.description().has_peers().then(QuorumTracker::default),
         };
         narrator.read(session);
         narrator
@@ -149,7 +149,7 @@ impl Narrator {
             let beat = beat.or_else(|| {
                 self.tracker
                     .as_mut()
-                    .filter(|_| session.description().waits_for_quorums())?
+                    .filter(|_| session.description().has_peers())?
                     .read(&event, session, follows)
             });
             let beat = beat.or_else(|| self.operation(&event, session)).or_else(|| self.message(&event));
@@ -217,7 +217,7 @@ impl Narrator {
                     is_followed && (kind != OperationKind::Call || self.is_first(event) || is_given(session, event.at));
                 (is_news && !is_early).then_some(Beat::Request(Request { operation, client, kind, file }))
             }
-            EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. } if self.tracker.is_some() => None,
+            EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. } if self.tracker.is_some() && session.description().sites().is_none() => None,
             EventKind::UpdateLogged { server, file, version, operation, .. } if self.follows(operation) => {
                 let update = Update { server, file, version };
                 let is_known = self.followed.as_ref().is_some_and(|followed| followed.operation == operation);
@@ -253,7 +253,7 @@ impl Narrator {
                 let request = Request { operation, client, kind: OperationKind::Read, file };
                 let gathered = self.tracker.as_mut().and_then(|tracker| tracker.end(operation));
                 let beat = Beat::Read { request, found: version, acknowledged, is_corrupt: corrupt, gathered };
-                let concludes = is_followed && !session.description().splits_files();
+                let concludes = is_followed && session.description().compares_copies();
                 if let Some(tracker) = self.tracker.as_mut().filter(|_| concludes) {
                     tracker.conclusion = Some(beat.clone());
                 }

@@ -9,7 +9,7 @@ use replicarium_stage::scene::primaries;
 use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
 use super::words::{client_subject, first_sentence, list, short_name, with_client_names, with_names};
-use super::{Caption, Claim, Tone, answers, consensus, quorums, shards};
+use super::{Caption, Claim, Tone, answers, consensus, quorums, shards, sites};
 use crate::action::is_service;
 
 /// The caption for a beat of a run that is now as `view` shows it.
@@ -18,6 +18,8 @@ pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
     let mut caption = Caption { topic: beat.topic(), parts: Vec::new(), claims: Vec::new() };
     let is_written = if protocol.splits_files() {
         shards::write(&mut caption, beat, session, view)
+    } else if protocol.sites().is_some() {
+        sites::write(&mut caption, beat, session, view)
     } else if protocol.waits_for_quorums() {
         quorums::write(&mut caption, beat, session, view)
     } else {
@@ -236,6 +238,7 @@ impl Writer<'_> {
             _ if self.station(server).is_some() && self.is_replicated(id) => {
                 format!("{server}, the {leader}, stores {file} {version} and passes it down the chain.")
             }
+            _ if self.session.description().sites().is_some() => format!("{server} accepts {file} {version} at once."),
             [] if self.is_replicated(id) || self.view.servers.len() == 1 => {
                 format!("{server} stores {file} {version}.")
             }

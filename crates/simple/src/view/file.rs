@@ -2,8 +2,9 @@
 
 use gloo::file::Blob;
 use replicarium_engine::check::CopyHealth;
+use replicarium_engine::replication::DataType;
 use replicarium_engine::sim::{Content, FileId, ServerId};
-use replicarium_engine::world::{Command, ServerStatus};
+use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, ServerStatus};
 use replicarium_stage::export::download;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
@@ -36,6 +37,8 @@ struct Opened {
     content: Option<Content>,
     /// What is known about the copy and the file.
     state: String,
+    /// The site that takes the requests, and what the file is there.
+    site: Option<(ServerId, Option<DataType>)>,
 }
 
 impl Opened {
@@ -43,7 +46,7 @@ impl Opened {
         match Action::Write.command(run.session(), run.view()) {
             Command::Write { file, content, .. } => {
                 let text = Content::new(content.bytes().trim_ascii_end());
-                Self { name: file, content: Some(text), state: String::new() }
+                Self { name: file, content: Some(text), ..Self::default() }
             }
             _ => Self::default(),
         }
@@ -74,6 +77,7 @@ impl Opened {
             name: session.file_name(file).to_owned(),
             content: copy.filter(|_| !is_shard).map(|copy| copy.content.clone()),
             state: session.named(format!("{state} {reason}")),
+            site: session.description().sites().map(|sites| (server, sites.data_type)),
         }
     }
 
@@ -104,12 +108,16 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
         },
     );
     let onsubmit = {
-        let (name, text, file) = (name.clone(), text.clone(), opened.name.clone());
+        let (name, text, file, site) = (name.clone(), text.clone(), opened.name.clone(), opened.site);
         act.reform(move |_: SubmitEvent| {
             let name =
                 name.cast::<HtmlInputElement>().map_or_else(|| file.clone(), |field| field.value().trim().to_owned());
             let text = text.cast::<HtmlTextAreaElement>().map(|field| field.value()).unwrap_or_default();
-            Action::WriteFile(name, Content::new(text.as_bytes()))
+            let content = Content::new(text.as_bytes());
+            match site {
+                Some((site, _)) => Action::AtSite(site, FileRequest::Write { file: name, content, placement: Placement::EveryServer }),
+                None => Action::WriteFile(name, content),
+            }
         })
     };
     let onkeydown = {
@@ -122,7 +130,16 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
         }
     };
     let file = opened.name.clone();
-    let read = act.reform(move |_: SubmitEvent| Action::ReadFile(file.clone()));
+    let site = opened.site;
+    let read = act.reform(move |_: SubmitEvent| match site {
+        Some((site, _)) => Action::AtSite(site, FileRequest::Read { file: file.clone(), from: ReadFrom::Primary }),
+        None => Action::ReadFile(file.clone()),
+    });
+    let edits = site.and_then(|(site, data_type)| {
+        let (data_type, file, value) = (data_type?, opened.name.clone(), known.clone().unwrap_or_default());
+        let edit = act.reform(move |edit| Action::AtSite(site, FileRequest::Edit { file: file.clone(), edit }));
+        (data_type != DataType::Text).then(|| html! { <super::edits::Edits {data_type} {value} {edit} /> })
+    });
     let save = opened.content.clone().map(|content| {
         let name = opened.name.clone();
         Callback::from(move |_| download(&name, Blob::new(content.bytes())).unwrap_or_default())
@@ -130,7 +147,7 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
     html! {
         <>
             if !is_new { <p data-testid="copy-state">{ opened.state.clone() }</p> }
-            if known.is_some() {
+            if let Some(edits) = edits { { edits } } else if known.is_some() {
                 <form method="dialog" class="file-form" {onsubmit}>
                     if is_new {
                         <label>{ "Name" }<input ref={name} required=true maxlength="60" pattern=".*\\S.*" dir="auto" data-testid="file-name" /></label>

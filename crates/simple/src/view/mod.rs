@@ -4,7 +4,8 @@
 pub mod caption;
 mod database;
 mod dialog;
-pub mod embedded;
+pub mod edits;
+mod embedded;
 mod examples;
 mod file;
 pub(crate) mod front;

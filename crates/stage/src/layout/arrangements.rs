@@ -16,7 +16,7 @@ const LONGEST_GAP: f64 = 190.0;
 pub(super) struct Metrics {
     style: Style,
     widths: (f64, f64),
-    client: (f64, f64),
+    pub(super) client: (f64, f64),
 }
 
 impl Metrics {
@@ -28,12 +28,12 @@ impl Metrics {
         }
     }
 
-    fn width(&self, wanted: f64) -> f64 {
+    pub(super) fn width(&self, wanted: f64) -> f64 {
         wanted.clamp(self.widths.0, self.widths.1)
     }
 
     /// The height of a card with so many copies, in a column with so much room for each.
-    fn height(&self, copies: usize, room: f64) -> f64 {
+    pub(super) fn height(&self, copies: usize, room: f64) -> f64 {
         match self.style {
             Style::Roomy(rows) => 56.0 + 40.0 * number(copies.min(rows)),
             Style::Tight(rows) => 38.0 + 28.0 * number(copies.min(rows)),
@@ -58,11 +58,11 @@ fn slot(index: usize, count: usize, size: f64, (from, to): (f64, f64)) -> f64 {
     f64::midpoint(from, to) + (number(index) - number(count.max(1) - 1) / 2.0) * pitch
 }
 
-struct Builder<'a> {
-    input: &'a Input,
-    metrics: Metrics,
-    area: Rect,
-    arrangement: Arrangement,
+pub(super) struct Builder<'a> {
+ pub(super) input: &'a Input,
+ pub(super) metrics: Metrics,
+ pub(super) area: Rect,
+ pub(super) arrangement: Arrangement,
 }
 
 impl<'a> Builder<'a> {
@@ -154,6 +154,10 @@ pub(super) fn all(input: &Input, bounds: Rect, metrics: Metrics) -> Vec<Arrangem
                 all.extend([true, false].map(|has_clients_above| snake(builder(), columns, has_clients_above)));
             }
         }
+        Topology::Sites => {
+ let insets = [((1.0, 0.0), false), ((0.0, 1.0), false), ((0.6, 0.0), input.servers.len() == 2)];
+ all.extend(insets.map(|(inset, is_upright)| super::sites::arrange(builder(), inset, is_upright)));
+ }
         Topology::Pair => all.extend([beside_client(builder()), below_client(builder())]),
         Topology::Mesh | Topology::Ring | Topology::Column | Topology::Row | Topology::Crowd => {
             all.push(two_columns(input, bounds, metrics));

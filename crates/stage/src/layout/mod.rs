@@ -14,6 +14,7 @@ mod panels;
 mod ring;
 mod route;
 mod row;
+mod sites;
 #[cfg(test)]
 mod tests;
 mod wall;

@@ -117,6 +117,11 @@ impl<'a> Cards<'a> {
                 (holders::chip(self.session, file, server).into_iter().collect(), others)
             }
             None if server.status == ServerStatus::Killed => self.lost_copies(server.id),
+            None if self.view.policy.description().sites().is_some() => {
+                let (rows, more) = (&self.view.ledger.rows, server.copies.len().saturating_sub(MOST_CHIPS));
+                let files = rows[rows.len().saturating_sub(MOST_CHIPS)..].iter().filter_map(|row| self.session.describe(row.file));
+                (files.filter_map(|file| holders::chip(self.session, &file, server)).collect(), more)
+            }
             None => self.copies(server),
         };
         for chip in chips.iter_mut().filter(|chip| !chip.versions.is_empty() && self.lost.contains(&chip.file)) {

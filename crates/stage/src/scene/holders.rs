@@ -1,6 +1,7 @@
 //! The chips of the servers that hold the featured file.
 
 use replicarium_engine::check::CopyHealth;
+use replicarium_engine::replication::Copy;
 use replicarium_engine::world::{FileDescription, HolderView, ServerStatus, ServerView};
 use replicarium_session::Session;
 
@@ -24,19 +25,23 @@ pub(super) fn chip(session: &Session, file: &FileDescription, server: &ServerVie
         let kind = if usize::from(shard) < data { "data" } else { "parity" };
         return Some(Chip { name: shard_name(shard, data), kind, ..chip });
     }
-    let copies = holder.copies.iter();
+    // The concurrent updates of a CRDT have one value.
+    let is_merged = file.protocol.sites().is_some_and(|sites| sites.data_type.is_some());
+    let merged = holder.copies.iter().max_by_key(|copy| (copy.content.is_some(), copy.version)).filter(|_| is_merged);
+    let shown = merged.map_or(&holder.copies[..], std::slice::from_ref);
+    let copies = shown.iter();
     let values =
         copies.clone().map(|copy| Value::of(session, server.id, file.file, copy.version, copy.content.as_ref()));
     Some(Chip {
         versions: copies.map(|copy| copy.version.0).collect(),
-        remark: remark(holder),
+        remark: remark(holder, shown),
         values: values.collect::<Option<_>>().unwrap_or_default(),
         ..chip
     })
 }
 
-fn remark(holder: &HolderView) -> Option<String> {
-    match holder.copies.as_slice() {
+fn remark(holder: &HolderView, copies: &[Copy]) -> Option<String> {
+    match copies {
         [] => None,
         _ if !holder.hints.is_empty() => Some(format!("hint for {}", list(&holder.hints, 1, "servers"))),
         [only] => only.content.is_none().then(|| "tombstone".to_owned()),

@@ -56,7 +56,7 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&F
     links.add_topology(scene);
     if scene.topology == Topology::Column {
         links.add_requests(scene, session, file);
-    } else if matches!(scene.topology, Topology::Fan | Topology::Line | Topology::Ring) {
+    } else if matches!(scene.topology, Topology::Fan | Topology::Line | Topology::Ring | Topology::Sites) {
         links.add_direct_uses(scene, session);
     }
     for message in view.messages.iter().filter(|message| carries_data(message) && scene.draws(message)) {
@@ -165,6 +165,17 @@ impl Links<'_> {
                 }
             }
             Topology::Pair => self.add_all(&clients, &servers),
+            Topology::Sites => {
+                let members: Vec<ServerId> = view.servers.iter().map(|server| server.id).collect();
+                for (from, to) in members.iter().flat_map(|from| members.iter().map(move |to| (*from, *to))) {
+                    if scene.protocol.sites().is_none_or(|sites| sites.topology.sends(&members, from, to)) {
+                        self.add(from.into(), to.into(), "live");
+                    }
+                }
+                for client in &scene.clients {
+                    self.add_all(&[NodeId::Client(client.id)], client.uses.map(NodeId::Server).as_slice());
+                }
+            }
             Topology::Ring => {
                 self.add_all(&servers, &servers);
                 self.add_clients(scene, &leaders);
@@ -235,16 +246,21 @@ fn only_reads(client: ClientId, scene: &Scene, view: &View) -> bool {
     scene.clients.len() > 1 && own.peek().is_some() && own.all(|one| one.kind == OperationKind::Read)
 }
 
+/// The first server in a client's zone.
+pub(super) fn own_site(client: ClientId, session: &Session, view: &View) -> Option<ServerId> {
+    let settings = session.settings().clients.get(usize::from(client.0).checked_sub(1)?)?;
+    view.servers.iter().find(|server| Some(server.zone) == settings.zone).map(|server| server.id)
+}
+
 /// The server that a client reads from or that served it last, or else the one that it asks. None if it spreads its reads.
 pub(super) fn used_server(client: ClientId, session: &Session, view: &View) -> Option<ServerId> {
     let settings = session.settings().clients.get(usize::from(client.0).checked_sub(1)?)?;
-    let nearest = view.servers.iter().find(|server| Some(server.zone) == settings.zone).map(|server| server.id);
     let is_served = |one: &&OperationView| {
         one.client == client && one.started >= session.start() && matches!(one.outcome, OutcomeView::Ok { .. })
     };
     match settings.read_from {
         ReadTarget::Any => None,
-        ReadTarget::Nearest => nearest,
+        ReadTarget::Nearest => own_site(client, session, view),
         ReadTarget::Primary => match view.operations.iter().rfind(is_served) {
             Some(operation) => contact(operation, session, view),
             None => last_contact(client, session, view).map(|(_, server)| server).or(view.coordinator.primary),

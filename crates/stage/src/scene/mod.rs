@@ -290,6 +290,7 @@ fn clients(session: &Session, view: &View, topology: Topology, detail: Detail, n
         let outcome = has_own_box.then(|| Outcome::of(id, session, view, detail)).flatten();
         let has_one_server = has_own_box && matches!(topology, Topology::Fan | Topology::Ring);
         let uses = has_one_server.then(|| links::used_server(id, session, view)).flatten();
+        let uses = uses.or_else(|| links::own_site(id, session, view).filter(|_| topology == Topology::Sites));
         Client { id, name, outcome, uses, is_cut_off: cuts.count() == view.servers.len().max(1) }
     };
     view.clients.iter().map(|client| client.id).take(most).enumerate().map(client).collect()

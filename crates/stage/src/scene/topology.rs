@@ -22,6 +22,8 @@ pub enum Topology {
     Column,
     /// The shards of an erasure code.
     Row,
+    /// Peers that each accept writes, with their clients beside them.
+    Sites,
     /// Too many servers for links and single messages.
     Crowd,
 }
@@ -34,6 +36,7 @@ impl Topology {
             _ if is_service(view) => Self::Pair,
             Layout::Column => Self::Column,
             Layout::Row => Self::Row,
+            Layout::Sites => Self::Sites,
             _ if before == Some(Self::Mesh) || has_several_groups(view) => Self::Mesh,
             Layout::Ring => Self::Ring,
             Layout::Line => Self::Line,
@@ -44,7 +47,7 @@ impl Topology {
     /// Whether the servers of a zone may be placed side by side. Otherwise their order has a meaning of its own.
     #[must_use]
     pub fn groups_zones(self) -> bool {
-        !matches!(self, Self::Line | Self::Ring | Self::Row)
+        !matches!(self, Self::Line | Self::Ring | Self::Row | Self::Sites)
     }
 }
 

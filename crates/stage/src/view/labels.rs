@@ -93,6 +93,8 @@ impl Surface for Labelled<'_> {
         }
         match message.kind {
             MessageKind::Request if is_between_servers && protocol.waits_for_quorums() => "read".into(),
+            MessageKind::Request if is_between_servers && has_data => version.into(),
+            MessageKind::Update if protocol.runs_user_code() => version.into(),
             MessageKind::Update | MessageKind::Answer
                 if is_between_servers && has_data && topology == Topology::Row =>
             {

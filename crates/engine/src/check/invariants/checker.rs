@@ -173,6 +173,10 @@ impl Checker {
             EventKind::OperationUnknown { operation, file, kind, .. } => {
                 self.on_not_acknowledged(world, *operation, *file, *kind);
             }
+            EventKind::Protocol { server, group, fact } if fact.is_error() => {
+                let sentence = fact.sentence(*server, *group, &|file| world.file_name(file));
+                self.report(world, *group, Invariant::HandlersSucceed, event, sentence.trim_end_matches('.').to_owned());
+            }
             _ => self.observe_change(world, event),
         }
     }
@@ -224,16 +228,6 @@ impl Checker {
                     state.durability.on_manual_promotion(id, *epoch);
                     state.reads.reset();
                 }
-            }
-            EventKind::Protocol { server, group, fact } if fact.is_error() => {
-                let sentence = fact.sentence(*server, *group, &|file| world.file_name(file));
-                self.report(
-                    world,
-                    *group,
-                    Invariant::HandlersSucceed,
-                    event,
-                    sentence.trim_end_matches('.').to_owned(),
-                );
             }
             EventKind::ConfigurationForced { group, .. } => self.group(world, *group).on_forced(),
             EventKind::InSyncChanged { group, servers } => {

@@ -56,7 +56,7 @@ impl Script {
                     effects.set_timer(after.clamp(Span::from_millis(1), WAIT_LIMIT), self.last_timer);
                 }
                 [verb @ ("reply" | "refuse"), place, id, value] => {
-                    let answer = self.answer(verb, &self.known.json(id), &self.known.json(value), &mut effects);
+                    let answer = Self::answer(verb, &self.known.json(id), &self.known.json(value), &mut effects);
                     done.push(answer.map_err(|message| format!("{place}node.{verb}: {message}"))?);
                     is_notable = true;
                 }
@@ -73,7 +73,7 @@ impl Script {
     }
 
     /// Answers a client, and returns that as a clause.
-    fn answer(&self, verb: &str, id: &Json, value: &Json, out: &mut Out<Self>) -> Result<String, String> {
+    fn answer(verb: &str, id: &Json, value: &Json, out: &mut Out<Self>) -> Result<String, String> {
         let request = id.references().find(|reference| matches!(reference, Reference::Request { .. }));
         let Some(&Reference::Request { client, operation, file, ref write }) = request else {
             return Err(format!("{} is not the id of a request that has reached this server", shortened(id.text())));

@@ -67,11 +67,11 @@ pub(super) struct Known(SharedMap<Arc<str>, Vec<Reference>>);
 
 impl Known {
     /// A text that was written to a file several times stands for the last of those writes.
-    pub fn learn(&mut self, literal: Arc<str>, reference: Reference) {
-        if self.0.get(&literal).is_some_and(|known| known.contains(&reference)) {
+    pub fn learn(&mut self, literal: &Arc<str>, reference: Reference) {
+        if self.0.get(literal).is_some_and(|known| known.contains(&reference)) {
             return;
         }
-        let known = self.0.get_or_insert_default(&literal);
+        let known = self.0.get_or_insert_default(literal);
         if let Reference::Value(file, new) = &reference {
             let is_later = |other: &Reference| matches!(other, Reference::Value(of, old) if of == file && old.version > new.version);
             if known.iter().any(is_later) {
@@ -84,7 +84,7 @@ impl Known {
 
     pub fn learn_all(&mut self, json: &Json) {
         for (literal, reference) in json.references.iter() {
-            self.learn(Arc::clone(literal), reference.clone());
+            self.learn(literal, reference.clone());
         }
     }
 

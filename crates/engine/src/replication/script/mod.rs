@@ -94,7 +94,7 @@ impl Script {
         let value = value.map(|value| format!(",\"value\":{value}")).unwrap_or_default();
         let arguments = format!("{{\"id\":{id},\"type\":\"{kind}\",\"key\":{}{value}}}", literal(&name));
         let about = format!("the {kind} of {name} from {client}");
-        self.known.learn(id.into(), request.clone());
+        self.known.learn(&id.into(), request);
         self.call(now, "onRequest", &arguments, about, out);
     }
 
@@ -211,7 +211,7 @@ impl Protocol for Script {
         let mut value = "null".to_owned();
         if let Change::Put(content) = &update.change {
             value = literal(&String::from_utf8_lossy(content.bytes()));
-            self.known.learn(value.as_str().into(), Reference::Value(file, update.copy()));
+            self.known.learn(&value.as_str().into(), Reference::Value(file, update.copy()));
         }
         let write = Some(update.copy());
         out.note(Note::Logged(update));

@@ -31,9 +31,9 @@ pub(super) const TITLE: &str = "What would my database lose?";
 /// Draws the page with the configuration in the fragment of an address.
 type Page = fn(&str, SharedRun) -> Result<Html, String>;
 
-part!(pub(super) PAGE: Page in databases = |fragment, run| {
+part!(pub(super) PAGE: Page in databases = crate::parts::with_protocols::<Page>(|fragment, run| {
     address::read(fragment).map(|initial| html! { <><style>{ include_str!("database.css") }</style><Database {initial} {run} /></> })
-});
+}));
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {

@@ -1,6 +1,7 @@
 //! The player's caption, stage and controls.
 
 use replicarium_engine::check::Verdict;
+use replicarium_engine::world::ServerStatus;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::text::visible;
 use replicarium_stage::layout::Adjustments;
@@ -40,10 +41,14 @@ impl Player {
             let stop = match buttons {
                 buttons if buttons.contains(&Button::Kill) => Action::Kill,
                 buttons if buttons.contains(&Button::Crash) => Action::Crash,
+                buttons if buttons.contains(&Button::Offline) => Action::Disconnect,
                 _ => return None,
             };
             let status = run.scene().cards.iter().find(|card| card.id == server)?.status;
-            let (label, action) = Action::of_button(server, status, stop(server));
+            let (label, action) = match stop(server) {
+ Action::Disconnect(_) if status == ServerStatus::Up => Action::of_site_button(server, run.view()),
+ stop => Action::of_button(server, status, stop),
+ };
             Some((label, act.reform(move |_| action.clone())))
         };
         let controls = stage::Controls {
@@ -51,7 +56,7 @@ impl Player {
             next: if let Some(Step::Act(action)) = next { action.server() } else { None },
             time_out: buttons.contains(&Button::Timeout).then(|| act.reform(Action::TimeOut)),
             click: buttons.contains(&Button::Drop).then(|| ctx.link().callback(|click| Message::Drop(Some(click)))),
-            open_copy: (props.is_front && run.scene().topology != Topology::Row)
+            open_copy: (props.is_front && run.scene().topology != Topology::Row || buttons.contains(&Button::Offline))
                 .then(|| ctx.link().callback(|copy| Message::File(Some(FileDialog(Some(copy)))))),
             diagrams: STORIES.get().map(|stories| stories.diagrams).or_else(|| DIAGRAMS.get()),
             ..stage::Controls::default()
@@ -148,7 +153,7 @@ impl Player {
         let lost = run.view().ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged);
         let is_told = props.options.captions == Captions::Narrated
             && run.caption().parts.iter().any(|(tone, _)| *tone == Tone::Bad);
-        let why = lost.filter(|_| is_told && run.scene().protocol.waits_for_quorums()).map(|row| {
+        let why = lost.filter(|_| is_told && run.scene().protocol.has_peers()).map(|row| {
             let file = row.name.clone();
             let onclick = ctx.link().callback(move |_| Message::Why(Some(file.clone())));
             html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }

@@ -49,7 +49,7 @@ impl Controls<'_> {
         let site = self.props.options.site.clone().filter(|_| has(Button::Open));
         let (write, read) = match self.run.scene().topology {
             _ if is_service(view) => ("Call the service", ""),
-            Topology::Column | Topology::Row => ("Write", "Read"),
+            Topology::Column | Topology::Row | Topology::Sites => ("Write", "Read"),
             _ => ("Write a file", "Read the file"),
         };
         let merge = Action::merge(self.run.session(), view).filter(|_| has(Button::Read));
@@ -78,7 +78,7 @@ impl Controls<'_> {
                     if has(Button::Search) { { self.button("search", "Try to break it", false, || Message::Search(true)) } }
                     if has(Button::Variations) { { self.variations(is_next(Button::Variations)) } }
                 </div>
-                if self.props.is_front && !self.run.scene().protocol.waits_for_quorums() { { tallies(&self.run.shown().tallies) } }
+                if self.props.is_front && !self.run.scene().protocol.has_peers() { { tallies(&self.run.shown().tallies) } }
                 <div class="transport">
                     if has(Button::Play) {
                         { self.button("play", if is_playing { "Pause" } else { "Play" }, false, move || Message::Play(!is_playing)) }

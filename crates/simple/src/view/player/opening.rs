@@ -7,7 +7,7 @@ use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
 use yew::prelude::*;
 
 use super::{Message, Notice, Player, Props};
-use crate::options::Source;
+use crate::options::{STORIES, Source};
 use crate::parts::NOT_LOADED;
 use crate::run::Run;
 use crate::settings;
@@ -61,6 +61,13 @@ impl Player {
             let notify = ctx.props().notify.clone();
             return ctx.link().send_future_batch(async move {
                 let loaded = HISTORY.load().await.map_err(|_| notify.emit(Notice::Error(NOT_LOADED.to_owned())));
+                loaded.ok().map(|_| Message::Slice)
+            });
+        }
+        if STORIES.get().is_none() && self.opening.as_ref().is_some_and(|(opening, _)| opening.awaits_download()) {
+            let notify = ctx.props().notify.clone();
+            return ctx.link().send_future_batch(async move {
+                let loaded = STORIES.load().await.map_err(|_| notify.emit(Notice::Error(NOT_LOADED.to_owned())));
                 loaded.ok().map(|_| Message::Slice)
             });
         }

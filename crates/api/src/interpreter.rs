@@ -1,0 +1,18 @@
+//! Loads the interpreter for protocols that are written in JavaScript.
+
+use wasm_bindgen::prelude::*;
+
+#[wasm_bindgen]
+extern "C" {
+    /// The package's `interpreter.js` defines it.
+    #[wasm_bindgen(js_name = replicariumInterpret, catch)]
+    fn interpret(source: &str, call: &str) -> Result<Option<String>, JsValue>;
+}
+
+/// Lends the engine the interpreter that the package has loaded. Programs call `loadInterpreter` instead.
+#[wasm_bindgen(js_name = useInterpreter, skip_typescript)]
+pub fn use_interpreter() {
+    replicarium_engine::replication::set_interpreter(|source, call| {
+        interpret(source, call).unwrap_or_else(|_| Some("error\tthe interpreter has failed".to_owned()))
+    });
+}

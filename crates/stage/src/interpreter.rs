@@ -1,0 +1,17 @@
+//! Lends the engine the page's interpreter, for protocols that are written in JavaScript.
+
+use wasm_bindgen::prelude::*;
+
+#[wasm_bindgen]
+extern "C" {
+    /// `static/workshop/on-demand.js` defines it.
+    #[wasm_bindgen(js_name = replicariumInterpret, catch)]
+    fn interpret(source: &str, call: &str) -> Result<Option<String>, JsValue>;
+}
+
+/// Called once, before any scenario is read.
+pub fn install() {
+    replicarium_engine::replication::set_interpreter(|source, call| {
+        interpret(source, call).unwrap_or_else(|_| Some("error\tthis page has no interpreter".to_owned()))
+    });
+}
