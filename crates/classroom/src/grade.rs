@@ -17,7 +17,7 @@ use crate::results::{Grader, Row, Rules, Status, distinguish_namesakes, note_ide
 use crate::students::{self, ROSTER_SIZE_LIMIT_BYTES, Roster, Work};
 use crate::text::{count, has_extension, json, list, quoted_path};
 
-/// Where `npx replicarium serve` serves the site.
+/// Where `replicarium serve` serves the site.
 const LOCAL_SITE: &str = "http://127.0.0.1:8080/";
 
 #[derive(Args)]

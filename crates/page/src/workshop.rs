@@ -50,7 +50,8 @@ impl WorkshopExercise {
     pub fn description(&self) -> String {
         let Exercise { title, text, hints, criteria, scenario, .. } = &self.exercise;
         let criteria: Vec<&String> = criteria.iter().map(|criterion| &criterion.title).collect();
-        json!({ "title": title, "text": text, "hints": hints, "criteria": criteria, "starter": source_of(scenario) }).to_string()
+        json!({ "title": title, "text": text, "hints": hints, "criteria": criteria, "starter": source_of(scenario) })
+            .to_string()
     }
 
     /// Plays the exercise's own scenario with this code.
@@ -120,9 +121,11 @@ pub fn workshop_repeat(link: &str, source: &str) -> Result<String, String> {
     let scenario = Scenario::parse_with(&original.file_name(), &original.source, &overrides).map_err(text)?;
     let session = Attempt::run(&Arc::new(scenario), found.seed(), &[]).session;
     let keys = session.consistency().report.keys;
-    let anomaly = keys.iter().find_map(|key| if let Verdict::No(blame) = &key.verdict { Some(&blame.sentence) } else { None });
+    let anomaly =
+        keys.iter().find_map(|key| if let Verdict::No(blame) = &key.verdict { Some(&blame.sentence) } else { None });
     // A find without an expectation is an outage, which ends with the request that failed.
-    let last = original.plan.last().map_or(Time::ZERO, |timed| timed.at).since(Time::ZERO) + session.start().since(Time::ZERO);
+    let last =
+        original.plan.last().map_or(Time::ZERO, |timed| timed.at).since(Time::ZERO) + session.start().since(Time::ZERO);
     let view = session.view();
     let mut probes = view.operations.iter().filter(|one| one.started.since(Time::ZERO) >= last);
     let is_down = original.expectations.is_empty() && !probes.any(|one| session.failure(one.id).is_none());

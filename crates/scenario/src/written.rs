@@ -112,16 +112,16 @@ pub fn command_text(command: &Command) -> Option<String> {
 }
 
 fn request_text(request: &FileRequest, command: &Command) -> Option<String> {
-            Some(match request {
-                FileRequest::Delete { file } => format!("delete = {{ file = {} }}", toml_string(file)),
-                FileRequest::Merge { file, add } => {
-                    format!("merge = {{ file = {}, add = {} }}", toml_string(file), toml_string(add))
-                }
-                FileRequest::Edit { file, edit } => {
-                    format!("edit = {{ file = {}, {} }}", toml_string(file), edit_text(edit)?)
-                }
-                FileRequest::Write { .. } | FileRequest::Read { .. } => command_text(&command.plain())?,
-            })
+    Some(match request {
+        FileRequest::Delete { file } => format!("delete = {{ file = {} }}", toml_string(file)),
+        FileRequest::Merge { file, add } => {
+            format!("merge = {{ file = {}, add = {} }}", toml_string(file), toml_string(add))
+        }
+        FileRequest::Edit { file, edit } => {
+            format!("edit = {{ file = {}, {} }}", toml_string(file), edit_text(edit)?)
+        }
+        FileRequest::Write { .. } | FileRequest::Read { .. } => command_text(&command.plain())?,
+    })
 }
 
 fn edit_text(edit: &Edit) -> Option<String> {

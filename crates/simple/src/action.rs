@@ -98,7 +98,8 @@ impl Action {
     /// The same for a running site that can be taken offline.
     pub(crate) fn of_site_button(site: ServerId, view: &View) -> (&'static str, Self) {
         let mut links = view.links.iter().filter(|link| [link.first, link.second].contains(&site.into()));
-        let is_cut = view.servers.len() > 1 && links.all(|link| link.cut || matches!(link.second, NodeId::Coordinator(_)));
+        let is_cut =
+            view.servers.len() > 1 && links.all(|link| link.cut || matches!(link.second, NodeId::Coordinator(_)));
         if is_cut { ("Reconnect", Self::Heal) } else { ("Go offline", Self::Disconnect(site)) }
     }
 
@@ -155,7 +156,8 @@ impl Action {
     pub(crate) fn command(self, session: &Session, view: &View) -> Command {
         let featured = featured(session, view).map(|featured| session.file_name(featured.file).to_owned());
         // Peers are about what becomes of one file.
-        let featured = featured.or_else(|| Some(view.ledger.rows.last().filter(|_| session.description().has_peers())?.name.clone()));
+        let featured = featured
+            .or_else(|| Some(view.ledger.rows.last().filter(|_| session.description().has_peers())?.name.clone()));
         let placement = session.scenario().files.iter().map(|(.., placement)| *placement);
         let placement = placement.into_iter().find(|one| matches!(one, Placement::Ring { .. }));
         let placement = placement.unwrap_or(Placement::EveryServer);
@@ -181,9 +183,11 @@ impl Action {
             Self::Merge(client, file) => {
                 Command::ByClient { client, via: None, request: FileRequest::Merge { file, add: String::new() } }
             }
-            Self::AtSite(site, request) => {
-                Command::ByClient { client: clients_at(site, view).next().unwrap_or(ClientId(1)), via: Some(site), request }
-            }
+            Self::AtSite(site, request) => Command::ByClient {
+                client: clients_at(site, view).next().unwrap_or(ClientId(1)),
+                via: Some(site),
+                request,
+            },
             Self::Disconnect(site) => {
                 let side = clients_at(site, view).map(NodeId::Client).chain([site.into()]).collect();
                 Command::Partition { side, direction: Direction::Both }

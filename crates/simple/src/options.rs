@@ -173,7 +173,9 @@ impl Options {
         let topology = run.scene().topology;
         if topology == Topology::Sites && self.has_usual_buttons {
             let has_sites = run.scene().protocol.sites().is_some();
-            buttons.retain(|button| ![Button::Add, Button::Picture].contains(button) && (*button != Button::Kill || !has_sites));
+            buttons.retain(|button| {
+                ![Button::Add, Button::Picture].contains(button) && (*button != Button::Kill || !has_sites)
+            });
             buttons.push(Button::Read);
             buttons.extend(has_sites.then_some(Button::Offline));
         }

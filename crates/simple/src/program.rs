@@ -121,7 +121,10 @@ impl Figure {
         self.run.read(|run| {
             for card in &run.scene().cards {
                 let lines = run.session().server_lines(card.id);
-                states.push(&Array::of2(&card.name.as_str().into(), &lines.first().map(|(_, state)| state.as_str()).into()));
+                states.push(&Array::of2(
+                    &card.name.as_str().into(),
+                    &lines.first().map(|(_, state)| state.as_str()).into(),
+                ));
             }
         });
         states

@@ -196,7 +196,8 @@ impl Guide<'_> {
         match Action::merge(session, view) {
             Some(merge) => self.offer(Button::Read, Step::Act(merge), "Merge the siblings."),
             None if !view.links.iter().any(|link| link.cut) => {
-                offer(Action::Disconnect(site), &format!("Take {site} offline, and edit on both sides.")).filter(|_| self.run.is_over() && view.servers.len() > 1)
+                offer(Action::Disconnect(site), &format!("Take {site} offline, and edit on both sides."))
+                    .filter(|_| self.run.is_over() && view.servers.len() > 1)
             }
             None if differ => offer(Action::Heal, "Click another copy to edit it, or reconnect."),
             None => offer(Action::Heal, "Click a copy to edit it at that site."),

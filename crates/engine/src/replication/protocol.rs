@@ -141,6 +141,35 @@ pub struct Identity<Settings> {
 /// It has no clock and no thread, and its only randomness is the stream in [`Startup`]. The implementing type is its
 /// volatile state, which a crash loses, and [`Protocol::Durable`] is its state on disk. It defines its own types for
 /// messages, timers and facts.
+///
+/// # Examples
+///
+/// A protocol does no I/O. Each input pushes effects for the engine to carry out, so a test can drive it by hand:
+///
+/// ```
+/// # use replicarium_engine as replicarium;
+/// use replicarium::replication::one_copy::{OneCopy, OneCopyDisk};
+/// use replicarium::replication::{
+///     Answer, Change, ControlPolicy, Effect, Identity, Incarnation, Out, Protocol, Request, WriteId,
+/// };
+/// use replicarium::sim::{ClientId, FileId, NodeId, OperationId, ServerId, Time};
+///
+/// let (server, incarnation) = (ServerId(1), Incarnation { disk: 1, start: 1 });
+/// let identity = Identity { server, incarnation, control: ControlPolicy::default(), settings: () };
+/// let mut out = Out::new();
+/// let mut protocol = OneCopy::on_start(identity, &OneCopyDisk::default(), &mut out);
+///
+/// // A client deletes a file. The server asks for a disk write, and doesn't answer yet.
+/// let operation = OperationId(1);
+/// let write = WriteId { operation, attempt: 0 };
+/// let request = Request::Change { file: FileId(0), change: Change::Delete, write };
+/// protocol.on_client(Time::ZERO, NodeId::Client(ClientId(1)), operation, request, &mut out);
+/// assert!(matches!(out.effects.last(), Some(Effect::Write(_))));
+///
+/// // The client gets its acknowledgement once the disk has synced that write.
+/// protocol.on_synced(Time::ZERO, 1, &mut out);
+/// assert!(matches!(out.effects.last(), Some(Effect::Answer { answer: Answer::Done { .. }, .. })));
+/// ```
 pub trait Protocol: Clone + Debug + Sized {
     /// Its settings, which an operator sets for all of its groups.
     type Settings: Settings;

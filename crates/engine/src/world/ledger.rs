@@ -139,7 +139,11 @@ impl World {
         }
         if self.description(self.group_of_row(file)).runs_user_code() {
             let place = say![" is only in the memory of ", Claim::InTransit(receivers), ", or on its way there."];
-            return Assessment { verdict: Verdict::AtRisk, reason: say![assessment.evidence.data(), place], ..assessment };
+            return Assessment {
+                verdict: Verdict::AtRisk,
+                reason: say![assessment.evidence.data(), place],
+                ..assessment
+            };
         }
         let rest =
             say![", but data in memory or in flight may still restore that on ", Claim::InTransit(receivers), "."];

@@ -78,6 +78,32 @@ enum CommandSource {
 }
 
 /// A run of a scenario with a seed, and the commands applied to it.
+///
+/// # Examples
+///
+/// Kill a server, and see what survives:
+///
+/// ```
+/// # use replicarium_engine::sim::{ServerId, Span};
+/// # use replicarium_engine::world::Command;
+/// # use replicarium_scenario::Scenario;
+/// # use replicarium_session::Session;
+///
+/// let scenario = Scenario::by_slug("three-copies").expect("it is built in");
+/// let mut session = Session::new(&scenario, 61);
+/// session.apply(Command::Kill { server: ServerId(1) })?;
+/// session.advance(session.now() + Span::from_millis(1_000));
+///
+/// // The only copy of draft.txt was on that server.
+/// let ledger = session.view().ledger;
+/// let lost: Vec<_> = ledger.rows.iter().filter(|row| !row.verdict.is_intact()).collect();
+/// assert_eq!(lost.len(), 1);
+/// println!("{}", session.why("draft.txt")?.summary);
+///
+/// // A link replays the run, event for event.
+/// assert_eq!(Session::from_link(&session.to_link())?.trace_hash(), session.trace_hash());
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
 #[derive(Clone)]
 pub struct Session {
     pub(crate) scenario: Arc<Scenario>,

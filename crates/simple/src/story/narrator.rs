@@ -147,10 +147,7 @@ impl Narrator {
             let beat = elections.and_then(|elections| elections.read(&event));
             let follows = |id| self.operations.iter().any(|one| one.id == id && one.is_followed);
             let beat = beat.or_else(|| {
-                self.tracker
-                    .as_mut()
-                    .filter(|_| session.description().has_peers())?
-                    .read(&event, session, follows)
+                self.tracker.as_mut().filter(|_| session.description().has_peers())?.read(&event, session, follows)
             });
             let beat = beat.or_else(|| self.operation(&event, session)).or_else(|| self.message(&event));
             let beat = beat.or_else(|| self.fault(&event)).or_else(|| self.reaction(&event, session));
@@ -217,7 +214,11 @@ impl Narrator {
                     is_followed && (kind != OperationKind::Call || self.is_first(event) || is_given(session, event.at));
                 (is_news && !is_early).then_some(Beat::Request(Request { operation, client, kind, file }))
             }
-            EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. } if self.tracker.is_some() && session.description().sites().is_none() => None,
+            EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. }
+                if self.tracker.is_some() && session.description().sites().is_none() =>
+            {
+                None
+            }
             EventKind::UpdateLogged { server, file, version, operation, .. } if self.follows(operation) => {
                 let update = Update { server, file, version };
                 let is_known = self.followed.as_ref().is_some_and(|followed| followed.operation == operation);

@@ -87,8 +87,8 @@ impl QuorumTracker {
             EventKind::Protocol { ref fact, .. } if fact.importance() != Importance::Routine => {
                 let kind: String = fact.label().chars().filter(|letter| !letter.is_ascii_digit()).collect();
                 if session.description().runs_user_code() {
- return Some(Beat::Other(event.clone()));
- } else if !self.reported.contains(&kind) {
+                    return Some(Beat::Other(event.clone()));
+                } else if !self.reported.contains(&kind) {
                     self.reported.push(kind);
                     return Some(Beat::Other(event.clone()));
                 }

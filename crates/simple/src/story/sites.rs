@@ -28,7 +28,8 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             let Some((row, difference)) = rows.find_map(|row| Some((row, session.site_difference(row.file)?))) else {
                 return false;
             };
-            let (sites, name) = (caption.claim(Claim::Ledger(row.file, check::Claim::Differ(difference))), name(row.file));
+            let (sites, name) =
+                (caption.claim(Claim::Ledger(row.file, check::Claim::Differ(difference))), name(row.file));
             if difference.has_same_updates {
                 caption.sentence(Tone::Bad, &format!("{sites} have diverged:"));
                 caption.say(&format!("they have the same updates of {name}, but different contents."));

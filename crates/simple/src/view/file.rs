@@ -115,7 +115,9 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
             let text = text.cast::<HtmlTextAreaElement>().map(|field| field.value()).unwrap_or_default();
             let content = Content::new(text.as_bytes());
             match site {
-                Some((site, _)) => Action::AtSite(site, FileRequest::Write { file: name, content, placement: Placement::EveryServer }),
+                Some((site, _)) => {
+                    Action::AtSite(site, FileRequest::Write { file: name, content, placement: Placement::EveryServer })
+                }
                 None => Action::WriteFile(name, content),
             }
         })

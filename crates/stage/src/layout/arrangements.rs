@@ -59,10 +59,10 @@ fn slot(index: usize, count: usize, size: f64, (from, to): (f64, f64)) -> f64 {
 }
 
 pub(super) struct Builder<'a> {
- pub(super) input: &'a Input,
- pub(super) metrics: Metrics,
- pub(super) area: Rect,
- pub(super) arrangement: Arrangement,
+    pub(super) input: &'a Input,
+    pub(super) metrics: Metrics,
+    pub(super) area: Rect,
+    pub(super) arrangement: Arrangement,
 }
 
 impl<'a> Builder<'a> {
@@ -155,9 +155,9 @@ pub(super) fn all(input: &Input, bounds: Rect, metrics: Metrics) -> Vec<Arrangem
             }
         }
         Topology::Sites => {
- let insets = [((1.0, 0.0), false), ((0.0, 1.0), false), ((0.6, 0.0), input.servers.len() == 2)];
- all.extend(insets.map(|(inset, is_upright)| super::sites::arrange(builder(), inset, is_upright)));
- }
+            let insets = [((1.0, 0.0), false), ((0.0, 1.0), false), ((0.6, 0.0), input.servers.len() == 2)];
+            all.extend(insets.map(|(inset, is_upright)| super::sites::arrange(builder(), inset, is_upright)));
+        }
         Topology::Pair => all.extend([beside_client(builder()), below_client(builder())]),
         Topology::Mesh | Topology::Ring | Topology::Column | Topology::Row | Topology::Crowd => {
             all.push(two_columns(input, bounds, metrics));

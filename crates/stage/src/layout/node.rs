@@ -152,7 +152,12 @@ impl Input {
             servers,
             hub: scene.hub.filter(|_| scene.topology == Topology::Fan),
             clients: scene.clients.iter().map(|client| NodeId::Client(client.id)).collect(),
-            uses: scene.clients.iter().filter(|_| scene.clients.len() > 1 || scene.topology == Topology::Sites).filter_map(used).collect(),
+            uses: scene
+                .clients
+                .iter()
+                .filter(|_| scene.clients.len() > 1 || scene.topology == Topology::Sites)
+                .filter_map(used)
+                .collect(),
             coordinators: scene.coordinators.iter().map(|node| NodeId::Coordinator(node.id)).collect(),
             zones,
             offsets: adjustments.offsets.clone(),

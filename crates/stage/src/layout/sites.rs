@@ -14,30 +14,56 @@ pub(super) fn arrange(mut builder: Builder<'_>, inset: (f64, f64), is_upright: b
     let (input, area, metrics) = (builder.input, builder.area, builder.metrics);
     let (count, (client_width, client_height)) = (input.servers.len(), metrics.client);
     let side = inset.0 * (client_width + 76.0);
-    let inner = Rect { x: area.x + side, width: area.width - 2.0 * side, height: area.height - inset.1 * (client_height + 38.0), ..area };
+    let inner = Rect {
+        x: area.x + side,
+        width: area.width - 2.0 * side,
+        height: area.height - inset.1 * (client_height + 38.0),
+        ..area
+    };
     let width = metrics.width(if is_upright || count == 1 { inner.width } else { inner.width * 0.34 });
     let turn = if count == 2 && !is_upright { -0.25 } else { 0.0 };
-    let directions: Vec<(f64, f64)> = (0..count).map(|place| (TAU * (number(place) / number(count) + turn)).sin_cos()).collect();
+    let directions: Vec<(f64, f64)> =
+        (0..count).map(|place| (TAU * (number(place) / number(count) + turn)).sin_cos()).collect();
     let widest = directions.iter().map(|(sin, _)| sin.abs()).fold(0.1, f64::max);
-    let (top, bottom) = directions.iter().fold((-1.0, 1.0), |(top, bottom): (f64, f64), (_, cos)| (top.max(*cos), bottom.min(*cos)));
+    let (top, bottom) =
+        directions.iter().fold((-1.0, 1.0), |(top, bottom): (f64, f64), (_, cos)| (top.max(*cos), bottom.min(*cos)));
     for (index, (sin, cos)) in directions.into_iter().enumerate() {
         let height = metrics.height(input.servers[index].copies.max(1), 46.0);
         let down = if top - bottom < 0.1 { 0.5 } else { (top - cos) / (top - bottom) };
         let x = inner.x + (inner.width - width) * f64::midpoint(1.0, sin / widest);
         builder.arrangement.nodes[index].rect = Rect { x, y: inner.y + (inner.height - height) * down, width, height };
-        builder.arrangement.links.extend((count > 1 && index + 1 < count.max(3)).then_some((index, (index + 1) % count)));
+        builder
+            .arrangement
+            .links
+            .extend((count > 1 && index + 1 < count.max(3)).then_some((index, (index + 1) % count)));
     }
     for (index, client) in (count..).zip(&input.clients) {
         let nodes = &builder.arrangement.nodes;
-        let used = input.uses.iter().find(|(one, _)| one == client).and_then(|(_, server)| nodes.iter().position(|node| node.id == *server));
+        let used = input
+            .uses
+            .iter()
+            .find(|(one, _)| one == client)
+            .and_then(|(_, server)| nodes.iter().position(|node| node.id == *server));
         let site = used.unwrap_or((index - count) * count.saturating_sub(1) % count.max(1));
-        let (card, outward) = (nodes[site].rect, if nodes[site].rect.centre().x > area.centre().x + 1.0 { 1.0 } else { -1.0 });
+        let (card, outward) =
+            (nodes[site].rect, if nodes[site].rect.centre().x > area.centre().x + 1.0 { 1.0 } else { -1.0 });
         let spot = |length: f64, (x, y): (f64, f64)| {
-            let by = Point { x: x * (f64::midpoint(width, client_width) + length), y: y * (f64::midpoint(card.height, client_height) + length) };
-            Rect { x: card.centre().x - client_width / 2.0, y: card.centre().y - client_height / 2.0, width: client_width, height: client_height }.moved(by)
+            let by = Point {
+                x: x * (f64::midpoint(width, client_width) + length),
+                y: y * (f64::midpoint(card.height, client_height) + length),
+            };
+            Rect {
+                x: card.centre().x - client_width / 2.0,
+                y: card.centre().y - client_height / 2.0,
+                width: client_width,
+                height: client_height,
+            }
+            .moved(by)
         };
         let is_free = |rect: &Rect| {
-            let is_crossed = |(from, to): &(usize, usize)| rect.grown(8.0).is_crossed_by(nodes[*from].rect.centre(), nodes[*to].rect.centre());
+            let is_crossed = |(from, to): &(usize, usize)| {
+                rect.grown(8.0).is_crossed_by(nodes[*from].rect.centre(), nodes[*to].rect.centre())
+            };
             rect.kept_in(&area.grown(1.0)) == *rect
                 && !nodes[..index].iter().any(|node| node.rect.grown(8.0).overlaps(rect))
                 && !builder.arrangement.links.iter().any(is_crossed)

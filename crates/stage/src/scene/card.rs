@@ -119,7 +119,9 @@ impl<'a> Cards<'a> {
             None if server.status == ServerStatus::Killed => self.lost_copies(server.id),
             None if self.view.policy.description().sites().is_some() => {
                 let (rows, more) = (&self.view.ledger.rows, server.copies.len().saturating_sub(MOST_CHIPS));
-                let files = rows[rows.len().saturating_sub(MOST_CHIPS)..].iter().filter_map(|row| self.session.describe(row.file));
+                let files = rows[rows.len().saturating_sub(MOST_CHIPS)..]
+                    .iter()
+                    .filter_map(|row| self.session.describe(row.file));
                 (files.filter_map(|file| holders::chip(self.session, &file, server)).collect(), more)
             }
             None => self.copies(server),

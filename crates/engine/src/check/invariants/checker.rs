@@ -175,7 +175,13 @@ impl Checker {
             }
             EventKind::Protocol { server, group, fact } if fact.is_error() => {
                 let sentence = fact.sentence(*server, *group, &|file| world.file_name(file));
-                self.report(world, *group, Invariant::HandlersSucceed, event, sentence.trim_end_matches('.').to_owned());
+                self.report(
+                    world,
+                    *group,
+                    Invariant::HandlersSucceed,
+                    event,
+                    sentence.trim_end_matches('.').to_owned(),
+                );
             }
             _ => self.observe_change(world, event),
         }

@@ -92,14 +92,18 @@ impl Replica {
     fn apply(&mut self, update: &Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
         self.writes.insert(update.write, update.version);
         let conflict = self.change(update.file, |state| state.apply(update, settings.resolution));
-        if let Some(conflict) = conflict { report(Report::Conflict(update.file, conflict)); }
+        if let Some(conflict) = conflict {
+            report(Report::Conflict(update.file, conflict));
+        }
     }
 
     fn append(&mut self, update: Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
         // A head of a CRDT stands for its whole past, so it becomes one only now.
         if update.delta.is_some() {
             let conflict = self.change(update.file, |state| state.add_head(&update, settings.resolution));
-            if let Some(conflict) = conflict { report(Report::Conflict(update.file, conflict)); }
+            if let Some(conflict) = conflict {
+                report(Report::Conflict(update.file, conflict));
+            }
         }
         self.early.remove(&update.dot);
         self.vector.advance(update.dot);

@@ -1,9 +1,9 @@
 //! The player's caption, stage and controls.
 
 use replicarium_engine::check::Verdict;
-use replicarium_engine::world::ServerStatus;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::text::visible;
+use replicarium_engine::world::ServerStatus;
 use replicarium_stage::layout::Adjustments;
 use replicarium_stage::scene::Topology;
 use replicarium_stage::view as stage;
@@ -46,9 +46,9 @@ impl Player {
             };
             let status = run.scene().cards.iter().find(|card| card.id == server)?.status;
             let (label, action) = match stop(server) {
- Action::Disconnect(_) if status == ServerStatus::Up => Action::of_site_button(server, run.view()),
- stop => Action::of_button(server, status, stop),
- };
+                Action::Disconnect(_) if status == ServerStatus::Up => Action::of_site_button(server, run.view()),
+                stop => Action::of_button(server, status, stop),
+            };
             Some((label, act.reform(move |_| action.clone())))
         };
         let controls = stage::Controls {
