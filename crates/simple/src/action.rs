@@ -106,10 +106,9 @@ impl Action {
     /// Its name in a figure's events.
     pub(crate) fn name(&self) -> &'static str {
         match self {
-            Self::AtSite(_, FileRequest::Read { .. }) => "read",
+            Self::Read | Self::ReadFile(_) | Self::AtSite(_, FileRequest::Read { .. }) => "read",
             Self::Disconnect(_) => "offline",
             Self::Write | Self::WriteFile(..) | Self::AtSite(..) => "write",
-            Self::Read | Self::ReadFile(_) => "read",
             Self::Merge(..) => "merge",
             Self::AddServer => "add",
             Self::Kill(_) => "kill",

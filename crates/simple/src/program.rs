@@ -116,6 +116,7 @@ impl Figure {
     }
 
     /// Each server's name, followed by what its protocol reports about its state now.
+    #[must_use]
     pub fn states(&self) -> Array {
         let states = Array::new();
         self.run.read(|run| {

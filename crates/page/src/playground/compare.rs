@@ -22,6 +22,7 @@ const READ_ONLY: &str = "Runs can't be changed during a comparison. Close it fir
 
 impl Playground {
     /// Handles an action that is meant for the comparison, or returns it as `Err`.
+    #[allow(clippy::result_large_err, reason = "an act that is not handled here is handed back")]
     pub(super) fn in_comparison(&mut self, act: Act) -> Result<bool, Act> {
         match act {
             Act::Compare(what) => {

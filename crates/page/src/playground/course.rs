@@ -33,6 +33,7 @@ const MAP_HEADING: &str = "[data-testid='course'] h1";
 
 impl Playground {
     /// Handles course actions and those that the open exercise locks. Returns any other action as `Err`.
+    #[allow(clippy::result_large_err, reason = "an act that is not handled here is handed back")]
     pub(super) fn in_course(&mut self, act: Act) -> Result<bool, Act> {
         let act = match act {
             Act::Course(act) => {
