@@ -7,7 +7,6 @@ use sha2::{Digest as _, Sha256};
 
 use crate::files;
 use crate::project::Project;
-use crate::site::stories;
 
 /// What stands in the page where its version is to be.
 const PLACE: &str = "no-version";
@@ -18,7 +17,7 @@ pub fn add(project: &Project) -> Result<()> {
     let index = site.join("index.html");
     let mut listed = Vec::new();
     // Embedding pages and link previews need a network anyway.
-    let online_only = ["index.html", "embed/", "site/preview.png", &format!("{}/", stories::FOLDER)];
+    let online_only = ["index.html", "embed/", "site/preview.png", "example/"];
     for address in
         files::below(&site)?.into_iter().filter(|name| !online_only.iter().any(|start| name.starts_with(start)))
     {

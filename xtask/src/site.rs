@@ -1,7 +1,7 @@
 //! Puts the programs and the static files together as the site.
 
 mod header;
-pub mod stories;
+mod stories;
 
 use std::path::Path;
 

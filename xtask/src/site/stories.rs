@@ -9,7 +9,7 @@ use super::header;
 use crate::files;
 
 /// The folder of the site with a page for each story.
-pub const FOLDER: &str = "example";
+const FOLDER: &str = "example";
 
 /// A server never sees the `#` part of an address, so each story needs a file of its own for a preview.
 pub fn write_previews(root: &Path, site: &Path) -> Result<()> {
