@@ -5,7 +5,7 @@ pub mod caption;
 mod database;
 mod dialog;
 pub mod edits;
-mod embedded;
+pub mod embedded;
 mod examples;
 mod file;
 pub(crate) mod front;
