@@ -185,7 +185,7 @@ fn an_override_replaces_the_files_setting_and_errors_name_it() {
 }
 
 /// For each scenario, overrides that remove the premise of its lesson, so that an expectation fails.
-const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 62] = [
+const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 67] = [
     ("mysql-silent-fallback", &[("system.rpl_semi_sync_source_timeout", "4294967295")]),
     ("mongodb-arbiter", &[("system.members", "3"), ("system.arbiters", "0")]),
     ("updates-and-acks", &[("cluster.servers", "1")]),
@@ -239,6 +239,11 @@ const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 62] = [
     ("quorum-skewed-clock", &[("at[1].clock.offset", "0 s")]),
     ("quorum-cart", &[("protocol.conflicts", "last writer wins")]),
     ("quorum-tombstone", &[("protocol.tombstone_lifetime", "never")]),
+    ("sites-lost-update", &[("protocol.resolution", "siblings")]),
+    ("sites-deleted-item", &[("protocol.resolution", "home site")]),
+    ("sites-counter", &[("protocol.resolution", "last writer wins")]),
+    ("sites-broken-ring", &[("protocol.topology", "all-to-all")]),
+    ("sites-last-ticket", &[("protocol.resolution", "home site")]),
     ("erasure-any-two", &[("protocol.parity_shards", "1"), ("protocol.data_shards", "5")]),
     ("erasure-one-too-many", &[("protocol.data_shards", "3"), ("protocol.parity_shards", "3")]),
     ("erasure-repair", &[("policy.repair_after", "1 min")]),
