@@ -3,14 +3,14 @@
 use crate::replication::offered::{About, Choice, Offered, TIMES, Values};
 
 const RESOLUTIONS: Values = &[
-    ("siblings", "keep siblings"),
+    ("\"siblings\"", "keep siblings"),
     ("\"last writer wins\"", "last writer wins"),
     ("\"home site\"", "one home site for each file"),
-    ("counter", "CRDT: counter"),
-    ("set", "CRDT: set"),
-    ("text", "CRDT: text"),
+    ("\"counter\"", "CRDT: counter"),
+    ("\"set\"", "CRDT: set"),
+    ("\"text\"", "CRDT: text"),
 ];
-const TOPOLOGIES: Values = &[("all-to-all", "all-to-all"), ("star", "star"), ("ring", "ring")];
+const TOPOLOGIES: Values = &[("\"all-to-all\"", "all-to-all"), ("\"star\"", "star"), ("\"ring\"", "ring")];
 
 pub(super) const OFFERED: &[Offered] = &[
     Offered::new(
